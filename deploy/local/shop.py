@@ -30,17 +30,17 @@ TERMS = {
 }
 
 
-def set_up_shop(author, control, course, title, prices, about="", for_buyers=False):
+def set_up_shop(author, control, course, title, prices, description="", for_buyers=False):
     """`author` is a Visitor who may change the course, `control(method, path, body)` the sandbox's control API, `prices` are {"RUB": "1500"}.
     Returns the path of the product's page."""
     author.send("/admin/sales", "/admin/sales", name="Coursegate School", contact="school@example.org")
     author.send("/admin/sales/terms", "/admin/sales/terms", **TERMS)
     for provider, settings in (("yookassa", SHOP), ("stripe", STRIPE), ("crypto_pay", APP)):
         path = f"/admin/sales/payment-methods/{provider}"
-        url = re.search(r'id="notices"[^>]* value="([^"]+)"', author.send(path, path, **settings))[1]
-        control("PUT", f"payments/{provider.replace('_', '-')}", {"notice_url": url})
+        url = re.search(r'id="notifications"[^>]* value="([^"]+)"', author.send(path, path, **settings))[1]
+        control("PUT", f"payments/{provider.replace('_', '-')}", {"webhook_url": url})
     author.send(
-        "/admin/sales/payment-methods/stripe", "/admin/sales/payment-methods/stripe", notice_secret="whsec_sandbox"
+        "/admin/sales/payment-methods/stripe", "/admin/sales/payment-methods/stripe", webhook_secret="whsec_sandbox"
     )  # known once the webhook URL is registered with Stripe
     author.send("/admin/sales/payment-methods/crypto_pay", "/admin/sales/payment-methods/crypto_pay/state", state="on")
     if "XTR" in prices:  # the school's bot takes them
@@ -51,8 +51,8 @@ def set_up_shop(author, control, course, title, prices, about="", for_buyers=Fal
         author,
         prices,
         title=title,
-        about=about,
-        opening="by_passing" if for_buyers else None,
+        description=description,
+        opening="on_progress" if for_buyers else None,
         **{f"opens-{course}.0.0": "on"},
     )
     return f"/shop/{product}"
@@ -124,17 +124,17 @@ def sell_show(api, control, buyer):
     show = api("GET", "/v1/shows", None)["shows"][0]
     kept = {
         name: show[name]
-        for name in ("course_id", "title", "about", "starts_at", "ends_at", "time_zone", "place", "state")
+        for name in ("course_id", "title", "description", "starts_at", "ends_at", "time_zone", "place", "state")
     }
-    kind = show["kinds"][0]["kind_id"]
+    kind = show["kinds"][0]["ticket_type_id"]
     api(
         "PUT",
         f"/v1/shows/{show['show_id']}",
         {
             **kept,
-            "places": 5,
+            "capacity": 5,
             "poster": base64.b64encode(_png(800, 450, _code_editor_pixel)).decode(),
-            "kinds": [{"kind_id": kind, "title": "Вход", "currency": "RUB", "amount": "700"}],
+            "kinds": [{"ticket_type_id": kind, "title": "Вход", "currency": "RUB", "amount": "700"}],
         },
     )
     deadline = time.monotonic() + 120
@@ -152,15 +152,15 @@ def sell_show(api, control, buyer):
     raise Refused(f"{show['path']} has sold nothing")
 
 
-def sell_review_package(author, course, title, prices, about="", a_day=3):
+def sell_review_package(author, course, title, prices, description="", a_day=3):
     """Adds a review package with a daily quota for a month to an existing shop. Returns the product ID."""
     page = author.send(
         "/admin/work/new-package",
         "/admin/work/packages/",
         course=str(course),
         title=title,
-        about=about,
-        units_a_day=str(a_day),
+        description=description,
+        submissions_per_day=str(a_day),
         due_hours="48",
     )
     package = re.search(r"/admin/work/packages/([0-9a-f-]{36})", page)[1]
@@ -168,7 +168,7 @@ def sell_review_package(author, course, title, prices, about="", a_day=3):
         author,
         prices,
         title=title,
-        about=about,
+        description=description,
         term="month",
         **{f"opens-{course}.0.0": None, f"opens-{course}.0.0.{package}": "on"},
     )
@@ -181,11 +181,11 @@ def add_sample_submissions(author, buyer, email, product):
         ("https://github.com/ann/setup-checklist", "Правильно ли я использую цикл?"),
         ("https://github.com/ann/tables", "Посмотрите, пожалуйста, второе задание."),
     ):
-        buyer.send("/work", "/work/", address=url, words=text)
+        buyer.send("/work", "/work/", address=url, comment=text)
     task = re.search(r"/admin/work/tasks/[0-9a-f-]{36}", author.send("/admin/work", "/admin/work/next"))[0]
     author.send(
         task,
         f"{task}/result",
         word="done",
-        said="Цикл верный. Попробуйте ещё вариант с enumerate:\nhttps://docs.python.org/3/library/functions.html#enumerate",
+        result="Цикл верный. Попробуйте ещё вариант с enumerate:\nhttps://docs.python.org/3/library/functions.html#enumerate",
     )

@@ -13,7 +13,7 @@ tests:
       - {series: 'coursegate_grants_oldest_seconds', values: '3 60 119x90'}
       - {series: 'coursegate_upstream_circuit{host="stepik.org"}', values: '0 0 2 1 0x90'}
       - {series: 'coursegate_upstream_circuit{host="webhooks"}', values: '2x90'}
-      - {series: 'coursegate_telegram_oldest_message_seconds{lane="broadcast"}', values: '9000x90'}
+      - {series: 'coursegate_telegram_oldest_message_seconds{priority="broadcast"}', values: '9000x90'}
       - {series: 'coursegate_queue_ready{queue="coursegate.billing.sales"}', values: '10000x90'}
       - {series: 'coursegate_queue_ready{queue="coursegate.billing.sales.dead"}', values: '0x90'}
       - {series: 'coursegate_queue_ready{queue="coursegate.unrouted"}', values: '0 5 5 0x90'}
@@ -62,8 +62,8 @@ tests:
   - name: the canary finds Boomstream down
     interval: 1m
     input_series:
-      - {series: 'coursegate_canary_broken{piece="boomstream"}', values: '0 1x9'}
-      - {series: 'coursegate_canary_broken{piece="stepik"}', values: '0x9'}
+      - {series: 'coursegate_canary_broken{component="boomstream"}', values: '0 1x9'}
+      - {series: 'coursegate_canary_broken{component="stepik"}', values: '0x9'}
     promql_expr_test:
       - {eval_time: 0m, expr: *ringing}
       - {eval_time: 1m, expr: *ringing, exp_samples: [{labels: '{alertname="CanaryBroken"}', value: 1}]}
@@ -124,7 +124,7 @@ tests:
     interval: 1m
     input_series:
       - {series: 'coursegate_telegram_oldest_update_seconds', values: '0x9 61x5 0x20'}
-      - {series: 'coursegate_telegram_oldest_message_seconds{lane="notice"}', values: '0x19 301x5 0x20'}
+      - {series: 'coursegate_telegram_oldest_message_seconds{priority="notice"}', values: '0x19 301x5 0x20'}
       - {series: 'coursegate_telegram_poll_age_seconds{bot="main"}', values: '0x29 121x5 0x20'}
     promql_expr_test:
       - {eval_time: 5m, expr: *ringing}
@@ -262,7 +262,7 @@ tests:
   - name: the origin does not respond before a stream, and later a post is overdue
     interval: 1m
     input_series:
-      - {series: 'coursegate_problems{kind="origin_away"}', values: '0 0 1 1 1 0x10'}
+      - {series: 'coursegate_problems{kind="origin_down"}', values: '0 0 1 1 1 0x10'}
       - {series: 'coursegate_problems{kind="posts_overdue"}', values: '0x4 1x10'}
     promql_expr_test:
       - {eval_time: 2m, expr: *ringing}

@@ -91,7 +91,7 @@ groups:
           summary: Tickets have not been issued for paid orders
           runbook: docs/operations/runbook.md#ticketsmissing
       - alert: OriginDown # counts only the streams that are live or about to start
-        expr: max(coursegate_problems{kind="origin_away"}) > 0
+        expr: max(coursegate_problems{kind="origin_down"}) > 0
         for: 1m
         labels: {severity: page}
         annotations:

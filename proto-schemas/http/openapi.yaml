@@ -59,7 +59,7 @@ tags:
   - name: courses
   - name: orders
     description: Asynchronous operations. They return 202 with a request ID to poll.
-  - name: trouble
+  - name: problems
     description: Failures and retries.
   - name: looking
   - name: own
@@ -117,10 +117,10 @@ paths:
                 code_version: 1
                 created_at: '2026-01-02T03:04:05.678901Z'
                 time_zone: Europe/Kyiv
-                notices: {by_email: true, by_telegram: false, quiet_from: '22:00', quiet_to: '07:30'}
+                notifications: {by_email: true, by_telegram: false, quiet_from: '22:00', quiet_to: '07:30'}
                 roles: []
                 identities:
-                  - {way: google, account: anna@example.com}
+                  - {method: google, account: anna@example.com}
                 api_keys:
                   - key_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7ea1
                     name: my phone
@@ -141,7 +141,7 @@ paths:
       x-scope: me
       summary: Update your name, language, time zone and notification settings
       description: >-
-        Omitted fields, including those in `notices`, are unchanged. The email address can be changed only on the site,
+        Omitted fields, including those in `notifications`, are unchanged. The email address can be changed only on the site,
         which verifies the new address.
       security: &by_key
         - apiKey: []
@@ -159,8 +159,8 @@ paths:
                 last_name: {type: string, maxLength: 100}
                 locale: {$ref: '#/components/schemas/Locale'}
                 time_zone: {type: string, description: "An IANA name, such as Europe/Kyiv."}
-                notices: {$ref: '#/components/schemas/NotificationSettings'}
-            example: {time_zone: Europe/Kyiv, notices: {by_telegram: false, quiet_from: '22:00', quiet_to: '07:30'}}
+                notifications: {$ref: '#/components/schemas/NotificationSettings'}
+            example: {time_zone: Europe/Kyiv, notifications: {by_telegram: false, quiet_from: '22:00', quiet_to: '07:30'}}
       responses:
         '200':
           description: The current state.
@@ -192,10 +192,10 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [language, moves, next, sentence, action, link, courses]
+                required: [language, updating, next, sentence, action, link, courses]
                 properties:
                   language: {$ref: '#/components/schemas/Locale'}
-                  moves: {type: boolean, description: An update is pending. Poll again soon.}
+                  updating: {type: boolean, description: An update is pending. Poll again soon.}
                   next:
                     nullable: true
                     description: The student's next lesson.
@@ -244,14 +244,14 @@ paths:
                               lessons: {type: array, items: {$ref: '#/components/schemas/OwnLesson'}}
               example:
                 language: en
-                moves: false
+                updating: false
                 next: &getOwnLesson
                   course_id: 247644
                   lesson_id: 1140055
                   title: Loops
                   path: /lessons/1140055
                   state: locked
-                  state_word: locked
+                  state_label: locked
                   sentence: 'The video unlocks when you solve all tasks in “Loops”: 1 of 2 so far.'
                   action: Solve step 4 of this lesson on Stepik.
                   link: https://stepik.org/lesson/1140055/step/4
@@ -372,7 +372,7 @@ paths:
                 title: Loops
                 path: /lessons/1140055?course=247644
                 state: locked
-                state_word: locked
+                state_label: locked
                 sentence: 'The video unlocks when you solve all tasks in “Loops”: 1 of 2 so far.'
                 action: Solve step 4 of this lesson on Stepik.
                 link: https://stepik.org/lesson/1140055/step/4
@@ -487,7 +487,7 @@ paths:
                     type: array
                     items:
                       type: object
-                      required: [session_id, signed_in_by, created_at, last_seen_at, expires_at, device, address, is_this]
+                      required: [session_id, signed_in_by, created_at, last_seen_at, expires_at, device, address, is_current]
                       properties:
                         session_id: {type: string, format: uuid}
                         signed_in_by: {type: string, description: 'code, password, google, telegram, stepik, bot_link, mail_link, staff_link or mini_app.'}
@@ -496,7 +496,7 @@ paths:
                         expires_at: {$ref: '#/components/schemas/Time'}
                         device: {type: string, description: The browser's user agent.}
                         address: {type: string}
-                        is_this: {type: boolean, description: Whether this is the current session.}
+                        is_current: {type: boolean, description: Whether this is the current session.}
                   next_cursor: {$ref: '#/components/schemas/NextCursor'}
               example:
                 sessions:
@@ -507,7 +507,7 @@ paths:
                     expires_at: '2026-02-02T08:04:05.678901Z'
                     device: Mozilla/5.0
                     address: 192.0.2.7
-                    is_this: false
+                    is_current: false
                 next_cursor: null
         '304': {$ref: '#/components/responses/NotModified'}
         '400': {$ref: '#/components/responses/BadInput'}
@@ -590,14 +590,14 @@ paths:
               schema:
                 type: object
                 additionalProperties: true
-                required: [made_at, user, notices, roles, sessions, api_keys, enrolments, progress, grants, watched, requests, audit]
+                required: [made_at, user, notifications, roles, sessions, api_keys, enrolments, progress, grants, watched, requests, audit]
                 properties:
                   made_at: {type: string}
                   user: {type: object}
               example:
                 made_at: '2026-01-02T03:04:05.678901+00:00'
                 user: {email: anna@example.org}
-                notices: {by_email: true}
+                notifications: {by_email: true}
                 roles: []
                 sessions: []
                 api_keys: []
@@ -1195,8 +1195,8 @@ paths:
                 lessons: {type: array, maxItems: 1000, items: {$ref: '#/components/schemas/StepikId'}}
                 all: {type: boolean, default: false}
                 reason: {$ref: '#/components/schemas/Reason'}
-                for_student: {$ref: '#/components/schemas/MessageToStudent'}
-            example: {course: 247644, what: open, lessons: [1140055], reason: was ill for a month, for_student: Welcome back.}
+                message_to_student: {$ref: '#/components/schemas/MessageToStudent'}
+            example: {course: 247644, what: open, lessons: [1140055], reason: was ill for a month, message_to_student: Welcome back.}
       responses:
         '202':
           description: Accepted. Poll the requests for results.
@@ -1389,7 +1389,7 @@ paths:
       summary: Create a one-time sign-in link for a user
       description: >-
         The bot sends this link to the user only. It is valid for ten minutes and one sign-in; opening the page does not
-        use it up. The link is returned only in this response. Use `let_in_again` to restore access for a user who has
+        use it up. The link is returned only in this response. Use `restore_access` to restore access for a user who has
         lost all sign-in methods: the link is then valid for 24 hours, and the user is notified.
       parameters:
         - $ref: '#/components/parameters/Actor'
@@ -1404,9 +1404,9 @@ paths:
               required: [user]
               properties:
                 user: {type: string, description: The user's ID or email address.}
-                let_in_again: {type: boolean}
+                restore_access: {type: boolean}
                 reason: {$ref: '#/components/schemas/Reason'}
-            example: {user: anna@example.org, let_in_again: true, reason: lost the code}
+            example: {user: anna@example.org, restore_access: true, reason: lost the code}
       responses:
         '201':
           description: Created.
@@ -1576,12 +1576,12 @@ paths:
               schema:
                 type: object
                 additionalProperties: false
-                required: [user_id, from, dry_run, moves, ends, lessons_opened, lessons_closed, sessions_ended]
+                required: [user_id, from, dry_run, moved_fields, ends, lessons_opened, lessons_closed, sessions_ended]
                 properties:
                   user_id: {type: string, format: uuid}
                   from: {type: string, format: uuid}
                   dry_run: {type: boolean}
-                  moves:
+                  moved_fields:
                     type: array
                     items: {type: string, enum: [email, stepik, telegram, google, phone, password]}
                   ends:
@@ -1595,7 +1595,7 @@ paths:
                 user_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e8f
                 from: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e90
                 dry_run: true
-                moves: [email, telegram]
+                moved_fields: [email, telegram]
                 ends: [google]
                 lessons_opened: 3
                 lessons_closed: 0
@@ -1818,7 +1818,7 @@ paths:
                   - &import
                     import_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7eb2
                     file_name: group 7.csv
-                    state: looked_at
+                    state: previewed
                     created_at: '2026-01-02T03:04:05.678901Z'
                     total: 30
                     new: 28
@@ -1944,7 +1944,7 @@ paths:
                     type: array
                     items:
                       type: object
-                      required: [line, email, first_name, last_name, outcome, fills, at_stepik]
+                      required: [line, email, first_name, last_name, outcome, fills, stepik_link_status]
                       description: >-
                         A rejected row has `error`, `field` and `message`, as does a row whose phone is skipped because
                         an earlier row has it.
@@ -1957,12 +1957,12 @@ paths:
                         fills: {type: array, items: {type: string}, description: The missing fields that the row adds to an existing account.}
                         access: {type: string, enum: [gains, keeps, loses, stays_ended, overridden], description: "With `legacy.course_id`: the expected effect on access. `overridden`: staff have decided otherwise."}
                         identities: {type: array, items: {type: string, enum: [telegram, google]}, description: The IDs of `legacy` that are to be linked.}
-                        at_stepik:
+                        stepik_link_status:
                           type: string
                           nullable: true
-                          enum: [linked, awaited, not_found, several, unclear, somebody_elses, others_student]
+                          enum: [linked, awaited, not_found, several, unclear, linked_to_other_user, others_student]
                           description: The Stepik link status. Null before the start, and for others' accounts.
-                        error: {type: string, enum: [invalid_value, missing_field, duplicate, twice_in_file]}
+                        error: {type: string, enum: [invalid_value, missing_field, duplicate, duplicate_in_file]}
                         field: {type: string, description: 'The column; line: there are more cells than columns.'}
                         message: {type: string}
                   next_cursor: {$ref: '#/components/schemas/NextCursor'}
@@ -1974,7 +1974,7 @@ paths:
                     last_name: ''
                     outcome: refused
                     fills: []
-                    at_stepik: null
+                    stepik_link_status: null
                     error: invalid_value
                     field: email
                     message: 'The email address must contain an @, as in name@example.org.'
@@ -2091,7 +2091,7 @@ paths:
                     sweep_seconds: null
                     contact: '@anna_ivanova'
                     connected_at: '2026-01-02T03:04:05.678901Z'
-                    changed_at: '2026-01-02T03:04:05.678901Z'
+                    updated_at: '2026-01-02T03:04:05.678901Z'
                     health:
                       ok: true
                       problems: []
@@ -2149,7 +2149,7 @@ paths:
                 sweep_seconds: null
                 contact: '@anna_ivanova'
                 connected_at: '2026-01-02T03:04:05.678901Z'
-                changed_at: '2026-01-02T03:04:05.678901Z'
+                updated_at: '2026-01-02T03:04:05.678901Z'
                 structure_known: true
                 modules:
                   - module_id: 365062
@@ -2194,10 +2194,10 @@ paths:
         A new course requires `stepik_client_id` and `stepik_client_secret`. Omitted fields are unchanged, and `null`
         clears a field. The operation is idempotent. Keys are encrypted immediately and never returned. Emits
         `course_connected` if anything other than the title and contact changed. Values from web-gateway's environment
-        can be changed only there (`given_by_environment`).
+        can be changed only there (`set_by_environment`).
 
         An earlier access expiry must be confirmed with the number of affected students. Send the request with `dry_run:
-        true` to get `closes_earlier_for`, then send it again with that number. Extending or removing the expiry
+        true` to get `students_losing_access`, then send it again with that number. Extending or removing the expiry
         restores access and needs no confirmation.
       parameters:
         - $ref: '#/components/parameters/Actor'
@@ -2224,7 +2224,7 @@ paths:
                   format: date-time
                   nullable: true
                   description: When access expires; null means never.
-                closes_earlier_for:
+                students_losing_access:
                   type: integer
                   minimum: 0
                   default: 0
@@ -2261,7 +2261,7 @@ paths:
                   - $ref: '#/components/schemas/Course'
                   - type: object
                     properties:
-                      closes_earlier_for: {type: integer, minimum: 0, description: "In a dry run, the number of students who would lose access earlier."}
+                      students_losing_access: {type: integer, minimum: 0, description: "In a dry run, the number of students who would lose access earlier."}
               example: &course
                 course_id: 247644
                 title: Sample course
@@ -2274,7 +2274,7 @@ paths:
                 sweep_seconds: null
                 contact: '@anna_ivanova'
                 connected_at: '2026-01-02T03:04:05.678901Z'
-                changed_at: '2026-01-02T03:04:05.678901Z'
+                updated_at: '2026-01-02T03:04:05.678901Z'
         '201':
           description: Connected. Its structure and its students are synced next.
           content:
@@ -2287,12 +2287,12 @@ paths:
         '429': {$ref: '#/components/responses/TooManyRequests'}
         '404': {$ref: '#/components/responses/CourseNotFound'}
         '409':
-          description: '`given_by_environment`.'
+          description: '`set_by_environment`.'
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Error'}
               example:
-                error: given_by_environment
+                error: set_by_environment
                 message: 'This course is given by the environment of web-gateway: change STEPIK_CLIENT_ID there and start it again.'
                 field: stepik_client_id
         '503': {$ref: '#/components/responses/Unavailable'}
@@ -2519,7 +2519,7 @@ paths:
               schema: {$ref: '#/components/schemas/Team'}
               example: &team
                 members:
-                  - {user_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e8f, name: Olga Petrova, email: olga@example.org, rights: [students, homework], has_joined: true}
+                  - {user_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e8f, name: Olga Petrova, email: olga@example.org, permissions: [students, homework], has_joined: true}
                 invitations: []
         '304': {$ref: '#/components/responses/NotModified'}
         '400': {$ref: '#/components/responses/BadInput'}
@@ -2550,11 +2550,11 @@ paths:
             schema:
               type: object
               additionalProperties: false
-              required: [rights]
+              required: [permissions]
               properties:
-                rights: {$ref: '#/components/schemas/TeamPermissions'}
+                permissions: {$ref: '#/components/schemas/TeamPermissions'}
                 reason: {$ref: '#/components/schemas/Reason'}
-            example: {rights: [students, homework]}
+            example: {permissions: [students, homework]}
       responses:
         '201':
           description: The link is returned only in this response.
@@ -2563,7 +2563,7 @@ paths:
               schema: {$ref: '#/components/schemas/TeamInvitation'}
               example:
                 id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e90
-                rights: [students, homework]
+                permissions: [students, homework]
                 expires_at: '2026-03-04T10:00:00Z'
                 accepted_by: null
                 link: https://school.example/team-invitations/3f2a
@@ -2632,11 +2632,11 @@ paths:
             schema:
               type: object
               additionalProperties: false
-              required: [rights]
+              required: [permissions]
               properties:
-                rights: {$ref: '#/components/schemas/TeamPermissions'}
+                permissions: {$ref: '#/components/schemas/TeamPermissions'}
                 reason: {$ref: '#/components/schemas/Reason'}
-            example: {rights: [students, homework]}
+            example: {permissions: [students, homework]}
       responses:
         '200':
           description: The updated team.
@@ -2698,7 +2698,7 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [unknown_types, unassigned_videos, exposed_videos, former_buyers, move_stopped]
+                required: [unknown_types, unassigned_videos, exposed_videos, former_buyers, migration_stopped]
                 properties:
                   unknown_types:
                     type: array
@@ -2707,10 +2707,10 @@ paths:
                   unassigned_videos: {type: integer, description: Videos without a subscription.}
                   exposed_videos: {type: integer, description: The largest number of videos across lessons that a new student's code unlocks.}
                   former_buyers: {type: integer, description: Students whose old code still unlocks a whole group.}
-                  move_stopped:
+                  migration_stopped:
                     type: boolean
                     description: Boomstream did not accept a student's new code. `POST /v1/courses/{course_id}/sweeps` tries again.
-              example: {unknown_types: [], unassigned_videos: 0, exposed_videos: 0, former_buyers: 3, move_stopped: false}
+              example: {unknown_types: [], unassigned_videos: 0, exposed_videos: 0, former_buyers: 3, migration_stopped: false}
         '400': {$ref: '#/components/responses/BadInput'}
         '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
@@ -3327,7 +3327,7 @@ paths:
                 course_id: 247644
                 course: Python from the start
                 in_bot: false
-                waits_since: '2026-01-02T03:04:05.678901Z'
+                waiting_since: '2026-01-02T03:04:05.678901Z'
                 is_student: true
                 passed: 3
                 lessons: 51
@@ -3698,7 +3698,7 @@ paths:
               properties:
                 people: {type: array, items: {type: string, format: uuid}, description: The students to include. Defaults to the 200 who left most recently. Repeat until lessons is 0.}
                 reason: {$ref: '#/components/schemas/Reason'}
-                for_student: {$ref: '#/components/schemas/MessageToStudent'}
+                message_to_student: {$ref: '#/components/schemas/MessageToStudent'}
             example: {reason: left the course}
       responses:
         '202':
@@ -3796,7 +3796,7 @@ paths:
         content:
           application/json:
             schema: {$ref: '#/components/schemas/LessonAccessRequest'}
-            example: {user: anna@example.org, course: 247644, lesson: 1140055, reason: solved it on paper, for_student: Well done.}
+            example: {user: anna@example.org, course: 247644, lesson: 1140055, reason: solved it on paper, message_to_student: Well done.}
       responses: &order_responses
         '202':
           description: Accepted. Poll for the result.
@@ -3864,21 +3864,21 @@ paths:
                     boom_media: HOP3CJoH
                     state: confirmed
                     cause: on_pass
-                    lane: fresh
+                    priority: fresh
                     attempts: 1
                     provider_reason: null
-                    next_try_at: null
+                    next_attempt_at: null
                     passed_after: '2026-01-02T03:04:05.000000Z'
                     passed_before: '2026-01-02T03:09:05.000000Z'
                     seen_at: '2026-01-02T03:09:05.100000Z'
-                    wanted_at: '2026-01-02T03:09:05.103000Z'
-                    asked_at: '2026-01-02T03:09:05.105000Z'
+                    queued_at: '2026-01-02T03:09:05.103000Z'
+                    requested_at: '2026-01-02T03:09:05.105000Z'
                     confirmed_at: '2026-01-02T03:09:05.109000Z'
                     revoked_at: null
                     revoked_by: null
                     revoke_reason: null
                     end_date: null
-                    changed_at: '2026-01-02T03:09:05.109000Z'
+                    updated_at: '2026-01-02T03:09:05.109000Z'
                 next_cursor: null
         '400': {$ref: '#/components/responses/BadInput'}
         '304': {$ref: '#/components/responses/NotModified'}
@@ -4015,7 +4015,7 @@ paths:
     parameters:
       - $ref: '#/components/parameters/CourseId'
     get:
-      tags: [trouble]
+      tags: [problems]
       operationId: listAudits
       x-scope: read
       summary: List Boomstream reconciliations
@@ -4049,7 +4049,7 @@ paths:
                   - dry_run: true
                     missing: 3
                     extra: 0
-                    wrong_end: 0
+                    wrong_expiry: 0
                     repaired: 0
                     started_at: '2026-01-02T03:04:05.678901Z'
                     state: done
@@ -4221,7 +4221,7 @@ paths:
 
   /v1/problems:
     get:
-      tags: [trouble]
+      tags: [problems]
       operationId: listProblems
       x-scope: read
       summary: List problems that need manual action
@@ -4240,9 +4240,9 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [trouble, next_cursor]
+                required: [problems, next_cursor]
                 properties:
-                  trouble:
+                  problems:
                     type: array
                     items:
                       type: object
@@ -4252,7 +4252,7 @@ paths:
                           type: string
                           description: >-
                             Each daemon declares its own kinds, so expect others than these. For operators, without a
-                            course: letters, email_budget, payments, backup, backup_proof. In a course: stepik_away: Stepik is not
+                            course: letters, email_budget, payments, backup, backup_proof. In a course: stepik_unavailable: Stepik is not
                             responding; sweeps_late: the daemon that reads Stepik is behind; grants_failing,
                             revocations_failing: calls have failed or had no readable outcome for two minutes;
                             calls_late: calls have not gone out for three minutes; stepik: keys or permissions block the
@@ -4262,7 +4262,7 @@ paths:
                             `/v1/courses/{course_id}/external-buyers`; buyers_missing: Boomstream has lost more buyers
                             than one reconciliation can restore; codes_shared: students of several authors keep a code
                             that all of these know, because Boomstream did not accept a new one; subscription_type,
-                            move_stopped: see `/v1/courses/{course_id}/subscription`; free_lessons: see
+                            migration_stopped: see `/v1/courses/{course_id}/subscription`; free_lessons: see
                             `/v1/courses/{course_id}/free-lessons`.
                         course_id: {type: integer, format: int64, minimum: 1, nullable: true, description: 'Null: the whole installation.'}
                         sentence: {type: string, description: A human-readable description.}
@@ -4275,7 +4275,7 @@ paths:
                         page: {type: string, description: The site path where it can be fixed.}
                   next_cursor: {$ref: '#/components/schemas/NextCursor'}
               example:
-                trouble:
+                problems:
                   - kind: devices
                     course_id: 247644
                     sentence: "Anna Example can't watch on a new device: Boomstream's limit is used up."
@@ -4307,12 +4307,12 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [name, accent, mark]
+                required: [name, accent, logo]
                 properties:
                   name: {type: string, nullable: true}
                   accent: {type: string, nullable: true, description: The selected color. Pages darken or lighten it where contrast requires.}
-                  mark: {type: string, nullable: true, description: The site path of the logo.}
-              example: {name: Python School, accent: '#7a3ea8', mark: null}
+                  logo: {type: string, nullable: true, description: The site path of the logo.}
+              example: {name: Python School, accent: '#7a3ea8', logo: null}
         '304': {$ref: '#/components/responses/NotModified'}
         '400': {$ref: '#/components/responses/BadInput'}
         '401': {$ref: '#/components/responses/Unauthorized'}
@@ -4337,7 +4337,7 @@ paths:
               properties:
                 name: {type: string, nullable: true, maxLength: 60, description: Defaults to Coursegate if omitted or null.}
                 accent: {type: string, nullable: true, pattern: '^#[0-9A-Fa-f]{6}$', description: Uses the default color if omitted or null.}
-                mark: {type: string, nullable: true, description: "A JPEG, PNG or WebP of up to 25 MB and 50 megapixels in Base64. Null removes it. Unchanged if omitted."}
+                logo: {type: string, nullable: true, description: "A JPEG, PNG or WebP of up to 25 MB and 50 megapixels in Base64. Null removes it. Unchanged if omitted."}
             example: {name: Python School, accent: '#7a3ea8'}
       responses:
         '200': *school
@@ -4350,7 +4350,7 @@ paths:
 
   /v1/boomstream/writes:
     get:
-      tags: [trouble]
+      tags: [problems]
       operationId: getBoomstreamWrites
       x-scope: read
       summary: Check whether Boomstream writes are paused
@@ -4388,7 +4388,7 @@ paths:
         '429': {$ref: '#/components/responses/TooManyRequests'}
         '503': {$ref: '#/components/responses/Unavailable'}
     put:
-      tags: [trouble]
+      tags: [problems]
       operationId: updateBoomstreamWrites
       x-scope: grants
       summary: Pause or resume Boomstream writes
@@ -4423,7 +4423,7 @@ paths:
     parameters:
       - $ref: '#/components/parameters/CourseId'
     get:
-      tags: [trouble]
+      tags: [problems]
       operationId: listExternalBuyers
       x-scope: read
       summary: List external Boomstream buyers
@@ -4446,14 +4446,14 @@ paths:
                     type: array
                     items:
                       type: object
-                      required: [buyer_id, email, subscription_code, lessons, ends_at, left_alone, user_id]
+                      required: [buyer_id, email, subscription_code, lessons, ends_at, is_ignored, user_id]
                       properties:
                         buyer_id: {type: string, format: uuid}
                         email: {type: string}
                         subscription_code: {type: string}
                         lessons: {type: integer, minimum: 0, description: How many lessons of the course the subscription unlocks.}
                         ends_at: {$ref: '#/components/schemas/NullableTime'}
-                        left_alone: {type: boolean, description: Staff chose to ignore this buyer.}
+                        is_ignored: {type: boolean, description: Staff chose to ignore this buyer.}
                         user_id: {type: string, format: uuid, nullable: true, description: The student with this email address.}
                   count: {type: integer, minimum: 0}
                   of_students: {type: integer, minimum: 0}
@@ -4465,7 +4465,7 @@ paths:
                     subscription_code: SBX00001
                     lessons: 1
                     ends_at: null
-                    left_alone: false
+                    is_ignored: false
                     user_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e8f
                 count: 12
                 of_students: 9
@@ -4541,7 +4541,7 @@ paths:
 
   /v1/failures:
     get:
-      tags: [trouble]
+      tags: [problems]
       operationId: listFailures
       x-scope: read
       summary: List failed grants by cause
@@ -4562,25 +4562,25 @@ paths:
                     type: array
                     items:
                       type: object
-                      required: [course_id, provider_reason, for_person, grants, people, since, next_try_at]
+                      required: [course_id, provider_reason, needs_manual_action, grants, people, since, next_attempt_at]
                       properties:
                         course_id: {$ref: '#/components/schemas/StepikId'}
                         provider_reason: {type: string, description: Boomstream's response; may be empty.}
-                        for_person: {type: boolean, description: Whether manual action is required. Otherwise they are retried automatically.}
+                        needs_manual_action: {type: boolean, description: Whether manual action is required. Otherwise they are retried automatically.}
                         grants: {type: integer, minimum: 1}
                         people: {type: integer, minimum: 1}
                         since: {$ref: '#/components/schemas/Time'}
-                        next_try_at: {$ref: '#/components/schemas/NullableTime'}
+                        next_attempt_at: {$ref: '#/components/schemas/NullableTime'}
                   next_cursor: {$ref: '#/components/schemas/NextCursor'}
               example:
                 failures:
                   - course_id: 247644
                     provider_reason: subscription not found
-                    for_person: true
+                    needs_manual_action: true
                     grants: 17
                     people: 12
                     since: '2026-01-02T03:04:05.678901Z'
-                    next_try_at: null
+                    next_attempt_at: null
                 next_cursor: null
         '304': {$ref: '#/components/responses/NotModified'}
         '400': {$ref: '#/components/responses/BadInput'}
@@ -4591,7 +4591,7 @@ paths:
 
   /v1/failures/retry:
     post:
-      tags: [trouble]
+      tags: [problems]
       operationId: retryFailures
       x-scope: grants
       summary: Retry all grants that failed with one cause
@@ -4606,13 +4606,13 @@ paths:
             schema:
               type: object
               additionalProperties: false
-              required: [course, provider_reason, for_person, reason]
+              required: [course, provider_reason, needs_manual_action, reason]
               properties:
                 course: {$ref: '#/components/schemas/StepikId'}
-                provider_reason: {type: string, description: Pass this and for_person as returned by `/v1/failures`.}
-                for_person: {type: boolean}
+                provider_reason: {type: string, description: Pass this and needs_manual_action as returned by `/v1/failures`.}
+                needs_manual_action: {type: boolean}
                 reason: {$ref: '#/components/schemas/Reason'}
-            example: {course: 247644, provider_reason: subscription not found, for_person: true, reason: it is there now}
+            example: {course: 247644, provider_reason: subscription not found, needs_manual_action: true, reason: it is there now}
       responses:
         '202':
           description: Accepted. Poll the requests for results.
@@ -4646,7 +4646,7 @@ paths:
 
   /v1/dead-letters:
     get:
-      tags: [trouble]
+      tags: [problems]
       operationId: listDeadLetterQueues
       x-scope: read
       summary: List dead-letter queues
@@ -4664,13 +4664,13 @@ paths:
                     type: array
                     items:
                       type: object
-                      required: [queue, parked]
+                      required: [queue, dead_letter_count]
                       properties:
                         queue: {type: string}
-                        parked: {type: integer, minimum: 1}
+                        dead_letter_count: {type: integer, minimum: 1}
               example:
                 queues:
-                  - {queue: boomstream-grant.passes, parked: 1}
+                  - {queue: boomstream-grant.passes, dead_letter_count: 1}
         '304': {$ref: '#/components/responses/NotModified'}
         '400': {$ref: '#/components/responses/BadInput'}
         '401': {$ref: '#/components/responses/Unauthorized'}
@@ -4683,14 +4683,14 @@ paths:
     parameters:
       - {name: queue, in: path, required: true, schema: {type: string}, example: boomstream-grant.passes}
     get:
-      tags: [trouble]
+      tags: [problems]
       operationId: listDeadLetters
       x-scope: read
       summary: List the dead letters of a queue
       description: Returns the matches among the first 20,000 messages. This is also a preview of the POST.
       parameters:
         - {name: message_id, in: query, schema: {type: string}}
-        - {name: put_aside_for, in: query, schema: {type: string}, description: A part of the `reason`.}
+        - {name: reason_contains, in: query, schema: {type: string}, description: A part of the `reason`.}
         - {name: student, in: query, schema: {type: string}, description: "Email address, name or Stepik ID."}
         - {name: course, in: query, schema: {$ref: '#/components/schemas/StepikId'}}
         - {name: from, in: query, schema: {type: string, format: date-time}, description: When it failed first.}
@@ -4703,10 +4703,10 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [found, done_already, more, causes, messages]
+                required: [found, already_processed, more, causes, messages]
                 properties:
                   found: {type: integer}
-                  done_already: {type: integer, description: Already processed. A redrive skips and removes them.}
+                  already_processed: {type: integer, description: Already processed. A redrive skips and removes them.}
                   more: {type: boolean, description: The queue has more messages than were scanned.}
                   causes:
                     type: array
@@ -4720,7 +4720,7 @@ paths:
                     type: array
                     items:
                       type: object
-                      required: [message_id, type, reason, handler, error, failed_at, done_already, body]
+                      required: [message_id, type, reason, handler, error, failed_at, already_processed, body]
                       properties:
                         message_id: {type: string}
                         type: {type: string}
@@ -4728,11 +4728,11 @@ paths:
                         handler: {type: string}
                         error: {type: string, description: The handler's last error.}
                         failed_at: {type: string}
-                        done_already: {type: boolean}
+                        already_processed: {type: boolean}
                         body: {type: string, description: "The start of the body, for the first 300 messages."}
               example:
                 found: 1
-                done_already: 0
+                already_processed: 0
                 more: false
                 causes: [{reason: unreadable, messages: 1}]
                 messages:
@@ -4742,7 +4742,7 @@ paths:
                     handler: boomstream_grant.on_lesson_passed
                     error: 'lesson_id is missing'
                     failed_at: '2026-01-02T03:04:05.678901Z'
-                    done_already: false
+                    already_processed: false
                     body: '{}'
         '304': {$ref: '#/components/responses/NotModified'}
         '400': {$ref: '#/components/responses/BadInput'}
@@ -4752,7 +4752,7 @@ paths:
         '429': {$ref: '#/components/responses/TooManyRequests'}
         '503': {$ref: '#/components/responses/Unavailable'}
     post:
-      tags: [trouble]
+      tags: [problems]
       operationId: redriveDeadLetters
       x-scope: grants
       summary: Redrive dead letters
@@ -4772,12 +4772,12 @@ paths:
               required: [reason]
               properties:
                 message_id: {type: string, description: "Only this one; default: all."}
-                put_aside_for: {type: string, minLength: 1, description: A part of the `reason`.}
+                reason_contains: {type: string, minLength: 1, description: A part of the `reason`.}
                 student: {type: string}
                 course: {$ref: '#/components/schemas/StepikId'}
                 from: {type: string, format: date-time}
                 to: {type: string, format: date-time}
-                forget: {type: boolean, description: Permanently delete the messages instead of requeuing them.}
+                discard: {type: boolean, description: Permanently delete the messages instead of requeuing them.}
                 reason: {$ref: '#/components/schemas/Reason'}
             example: {reason: the daemon understands them now}
       responses:
@@ -4787,11 +4787,11 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [forgotten, more]
+                required: [discarded, more]
                 properties:
-                  forgotten: {type: integer}
+                  discarded: {type: integer}
                   more: {type: boolean, description: The queue has more messages than were scanned.}
-              example: {forgotten: 1, more: false}
+              example: {discarded: 1, more: false}
         '202':
           description: The messages are being requeued. Poll `watch` for results.
           content:
@@ -4816,7 +4816,7 @@ paths:
     parameters:
       - {name: redrive_id, in: path, required: true, schema: {type: string, format: uuid}}
     get:
-      tags: [trouble]
+      tags: [problems]
       operationId: getRedrive
       x-scope: read
       summary: Get the results of a redrive
@@ -4830,14 +4830,14 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [queue, asked_at, done, done_before, failed_again, on_the_way, messages]
+                required: [queue, requested_at, done, previously_processed, failed_again, in_queue, messages]
                 properties:
                   queue: {type: string}
-                  asked_at: {type: string, format: date-time}
+                  requested_at: {type: string, format: date-time}
                   done: {type: integer}
-                  done_before: {type: integer, description: Skipped.}
+                  previously_processed: {type: integer, description: Skipped.}
                   failed_again: {type: integer}
-                  on_the_way: {type: integer, description: "Queued, or waiting for a retry."}
+                  in_queue: {type: integer, description: "Queued, or waiting for a retry."}
                   messages:
                     type: array
                     items:
@@ -4845,15 +4845,15 @@ paths:
                       required: [message_id, outcome, reason]
                       properties:
                         message_id: {type: string}
-                        outcome: {type: string, enum: [done, done_before, failed_again, on_the_way]}
+                        outcome: {type: string, enum: [done, previously_processed, failed_again, in_queue]}
                         reason: {type: string, description: Why it failed again.}
               example:
                 queue: boomstream-grant.passes
-                asked_at: '2026-01-02T03:04:05.678901Z'
+                requested_at: '2026-01-02T03:04:05.678901Z'
                 done: 1
-                done_before: 0
+                previously_processed: 0
                 failed_again: 0
-                on_the_way: 0
+                in_queue: 0
                 messages: [{message_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7ec1, outcome: done, reason: ''}]
         '304': {$ref: '#/components/responses/NotModified'}
         '400': {$ref: '#/components/responses/BadInput'}
@@ -5215,7 +5215,7 @@ paths:
                   opens_on: null
                   access_until: null
                   entitlement: null
-                  decision: {open: false, reason: not_passed, detail: Unlocks when all tasks in the lesson are passed on Stepik., by: null, because: null, for_student: null, decided_at: '2026-01-02T03:04:05.200000Z'}
+                  decision: {open: false, reason: not_passed, detail: Unlocks when all tasks in the lesson are passed on Stepik., by: null, because: null, message_to_student: null, decided_at: '2026-01-02T03:04:05.200000Z'}
                   grants: []
                 student:
                   sentence: 'The video unlocks when you solve all tasks in “Hello”: 11 of 12 so far.'
@@ -5474,19 +5474,19 @@ components:
       allOf:
         - $ref: '#/components/schemas/User'
         - type: object
-          required: [time_zone, notices, roles, identities, api_keys]
+          required: [time_zone, notifications, roles, identities, api_keys]
           properties:
             time_zone: {type: string}
-            notices: {$ref: '#/components/schemas/NotificationSettings'}
+            notifications: {$ref: '#/components/schemas/NotificationSettings'}
             roles: {$ref: '#/components/schemas/Roles'}
             identities:
               type: array
               description: External accounts used to sign in.
               items:
                 type: object
-                required: [way, account]
+                required: [method, account]
                 properties:
-                  way: {type: string, description: 'google, telegram or stepik.'}
+                  method: {type: string, description: 'google, telegram or stepik.'}
                   account: {type: string, description: The display name; may be empty.}
             api_keys:
               type: array
@@ -5517,14 +5517,14 @@ components:
     TimeOfDay: {type: string, nullable: true, pattern: '^[0-2][0-9]:[0-5][0-9]$', description: In the user's time zone.}
     OwnLesson:
       type: object
-      required: [course_id, lesson_id, title, path, state, state_word, sentence, action, link]
+      required: [course_id, lesson_id, title, path, state, state_label, sentence, action, link]
       properties:
         course_id: {$ref: '#/components/schemas/StepikId'}
         lesson_id: {$ref: '#/components/schemas/StepikId'}
         title: {type: string}
         path: {type: string, description: The lesson's page on this site.}
         state: {type: string, enum: [open, moving, locked]}
-        state_word: {type: string, description: "The state as text, in the user's language."}
+        state_label: {type: string, description: "The state as text, in the user's language."}
         sentence: {type: string, description: The reason.}
         action: {type: string, description: What to do next; empty when there is nothing.}
         link: {type: string, format: uri-reference, nullable: true, description: "On Stepik, or a page of this site: /shop?course=5"}
@@ -5542,7 +5542,7 @@ components:
             - database_unavailable
             - duplicate
             - forbidden
-            - given_by_environment
+            - set_by_environment
             - has_another_account
             - idempotency_key_reused
             - invalid_json
@@ -5641,7 +5641,7 @@ components:
               entries: {type: array, items: {$ref: '#/components/schemas/FaqEntry'}}
     Question:
       type: object
-      required: [question_id, user_id, asker, course_id, course, in_bot, waits_since, is_student, passed, lessons, messages]
+      required: [question_id, user_id, asker, course_id, course, in_bot, waiting_since, is_student, passed, lessons, messages]
       properties:
         question_id: {type: string, format: uuid}
         user_id: {type: string, format: uuid}
@@ -5652,7 +5652,7 @@ components:
         lesson: {type: string, description: Its title.}
         homework_number: {type: integer, format: int64, nullable: true, description: The submission that the requester names.}
         in_bot: {type: boolean, description: The answer goes to the bot's chat.}
-        waits_since: {$ref: '#/components/schemas/NullableTime'}
+        waiting_since: {$ref: '#/components/schemas/NullableTime'}
         is_student: {type: boolean, description: The requester is enrolled in the course or has an unlocked video in it.}
         passed: {type: integer, description: The lessons of the course that the requester has passed.}
         lessons: {type: integer, description: The lessons of the course that can be passed.}
@@ -5689,10 +5689,10 @@ components:
     TeamInvitation:
       type: object
       additionalProperties: false
-      required: [id, rights, expires_at, accepted_by]
+      required: [id, permissions, expires_at, accepted_by]
       properties:
         id: {type: string, format: uuid}
-        rights: {$ref: '#/components/schemas/TeamPermissions'}
+        permissions: {$ref: '#/components/schemas/TeamPermissions'}
         expires_at: {type: string, format: date-time}
         accepted_by: {type: string, nullable: true, description: The name of the invitee awaiting confirmation.}
         link: {type: string}
@@ -5706,12 +5706,12 @@ components:
           items:
             type: object
             additionalProperties: false
-            required: [user_id, name, email, rights, has_joined]
+            required: [user_id, name, email, permissions, has_joined]
             properties:
               user_id: {type: string, format: uuid}
               name: {type: string}
               email: {type: string, description: Empty for an account without one.}
-              rights: {$ref: '#/components/schemas/TeamPermissions'}
+              permissions: {$ref: '#/components/schemas/TeamPermissions'}
               has_joined: {type: boolean, description: False for a person who has only `sales` from the team of another course.}
         invitations: {type: array, items: {$ref: '#/components/schemas/TeamInvitation'}}
     RoleName: {type: string, enum: [author, support, ops, admin]}
@@ -5744,7 +5744,7 @@ components:
       properties:
         import_id: {type: string, format: uuid}
         file_name: {type: string}
-        state: {type: string, enum: [looked_at, running, done]}
+        state: {type: string, enum: [previewed, running, done]}
         created_at: {$ref: '#/components/schemas/Time'}
         total: {type: integer, minimum: 0, description: Rows; the sum of the next six.}
         new: {type: integer, minimum: 0, description: Not created yet.}
@@ -5771,7 +5771,7 @@ components:
 
     Course:
       type: object
-      required: [course_id, title, state, source, stepik_client_id, has_boomstream_key, default_subscription, access_until, sweep_seconds, contact, connected_at, changed_at]
+      required: [course_id, title, state, source, stepik_client_id, has_boomstream_key, default_subscription, access_until, sweep_seconds, contact, connected_at, updated_at]
       properties:
         course_id: {$ref: '#/components/schemas/StepikId'}
         title: {type: string}
@@ -5784,7 +5784,7 @@ components:
         sweep_seconds: {type: integer, nullable: true}
         contact: {type: string, nullable: true, description: "The author's contact: an email address, a Telegram username or a URL."}
         connected_at: {$ref: '#/components/schemas/Time'}
-        changed_at: {$ref: '#/components/schemas/Time'}
+        updated_at: {$ref: '#/components/schemas/Time'}
     CourseHealth:
       type: object
       required: [ok, problems]
@@ -5805,7 +5805,7 @@ components:
     CourseProblem:
       type: string
       enum:
-        - stepik_away
+        - stepik_unavailable
         - stepik_busy
         - wrong_secret
         - course_not_found
@@ -5813,7 +5813,7 @@ components:
         - grade_book_needs_plan
         - grade_book_refused
         - learners_not_visible
-        - boomstream_away
+        - boomstream_unavailable
         - boomstream_unclear
         - wrong_api_key
         - subscription_not_found
@@ -5832,7 +5832,7 @@ components:
         rate_per_second: {type: number}
         waiting_fresh: {type: integer}
         waiting_backfill: {type: integer}
-        ends_to_follow: {type: integer, minimum: 0, description: Buyers whose new access expiry has not been sent to Boomstream yet.}
+        pending_expiry_updates: {type: integer, minimum: 0, description: Buyers whose new access expiry has not been sent to Boomstream yet.}
     CourseDetails:
       allOf:
         - $ref: '#/components/schemas/Course'
@@ -5985,7 +5985,7 @@ components:
         course: {$ref: '#/components/schemas/StepikId'}
         lesson: {$ref: '#/components/schemas/StepikId'}
         reason: {$ref: '#/components/schemas/Reason'}
-        for_student: {$ref: '#/components/schemas/MessageToStudent'}
+        message_to_student: {$ref: '#/components/schemas/MessageToStudent'}
     Accepted:
       type: object
       required: [request_id, watch]
@@ -6025,29 +6025,29 @@ components:
                 findings: {description: What was found. An object or a list., nullable: true}
     Audit:
       type: object
-      required: [dry_run, missing, extra, wrong_end, repaired, started_at]
+      required: [dry_run, missing, extra, wrong_expiry, repaired, started_at]
       properties:
         dry_run: {type: boolean}
         missing: {type: integer, description: At Boomstream.}
         extra: {type: integer, description: Boomstream buyers without a grant.}
-        wrong_end: {type: integer}
+        wrong_expiry: {type: integer}
         repaired: {type: integer}
         started_at: {$ref: '#/components/schemas/NullableTime'}
 
     Grant:
       type: object
-      required: [grant_id, subscription_code, state, cause, lane, attempts, provider_reason, next_try_at, wanted_at, asked_at, confirmed_at, revoked_at, revoked_by, revoke_reason, end_date]
+      required: [grant_id, subscription_code, state, cause, priority, attempts, provider_reason, next_attempt_at, queued_at, requested_at, confirmed_at, revoked_at, revoked_by, revoke_reason, end_date]
       properties:
         grant_id: {type: string, format: uuid}
         subscription_code: {type: string}
         state: {$ref: '#/components/schemas/GrantState'}
         cause: {type: string}
-        lane: {type: string, enum: [fresh, backfill]}
+        priority: {type: string, enum: [fresh, backfill]}
         attempts: {type: integer}
         provider_reason: {type: string, nullable: true, description: Boomstream's last response.}
-        next_try_at: {$ref: '#/components/schemas/NullableTime'}
-        wanted_at: {$ref: '#/components/schemas/NullableTime'}
-        asked_at: {$ref: '#/components/schemas/NullableTime'}
+        next_attempt_at: {$ref: '#/components/schemas/NullableTime'}
+        queued_at: {$ref: '#/components/schemas/NullableTime'}
+        requested_at: {$ref: '#/components/schemas/NullableTime'}
         confirmed_at: {$ref: '#/components/schemas/NullableTime'}
         revoked_at: {$ref: '#/components/schemas/NullableTime'}
         revoked_by: {type: string, nullable: true}
@@ -6057,7 +6057,7 @@ components:
       allOf:
         - $ref: '#/components/schemas/Grant'
         - type: object
-          required: [user_id, email, course_id, lesson_id, boom_media, passed_after, passed_before, seen_at, changed_at]
+          required: [user_id, email, course_id, lesson_id, boom_media, passed_after, passed_before, seen_at, updated_at]
           properties:
             user_id: {type: string, format: uuid}
             email: {type: string}
@@ -6067,7 +6067,7 @@ components:
             passed_after: {$ref: '#/components/schemas/NullableTime'}
             passed_before: {$ref: '#/components/schemas/NullableTime'}
             seen_at: {$ref: '#/components/schemas/NullableTime'}
-            changed_at: {$ref: '#/components/schemas/NullableTime'}
+            updated_at: {$ref: '#/components/schemas/NullableTime'}
 
     Progress:
       type: object
@@ -6112,7 +6112,7 @@ components:
         - teaches
         - not_connected
         - stepik_unreadable
-        - to_be_bought
+        - purchase_required
         - steps_missing
         - waits_for_days
         - waits_for_previous
@@ -6188,7 +6188,7 @@ components:
                 detail: {type: string, description: Visible to staff only.}
                 by: {type: string, nullable: true, description: Who manually unlocked or locked it.}
                 because: {type: string, nullable: true, description: The reason. Visible to staff only.}
-                for_student: {type: string, nullable: true, description: The message shown to the student.}
+                message_to_student: {type: string, nullable: true, description: The message shown to the student.}
                 decided_at: {$ref: '#/components/schemas/NullableTime'}
             grants: {type: array, items: {$ref: '#/components/schemas/Grant'}}
         student:

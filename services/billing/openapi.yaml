@@ -26,23 +26,23 @@ paths:
               additionalProperties: false
               properties:
                 product_id: {type: string, format: uuid}
-                way: {type: string, enum: [yookassa, stripe, crypto_pay, stars, transfer], description: The payment method. Not required for free orders.}
+                payment_method: {type: string, enum: [yookassa, stripe, crypto_pay, stars, transfer], description: The payment method. Not required for free orders.}
                 currency: {type: string}
                 amount: {type: string, description: The total price for the whole quantity.}
                 quantity:
                   type: integer
                   minimum: 1
                   maximum: 10
-                  description: Can exceed 1 only for items sold by the unit, within their limits (otherwise 409 too_many_pieces).
+                  description: Can exceed 1 only for items sold by the unit, within their limits (otherwise 409 quantity_too_large).
                 renews:
                   type: boolean
                   description: Starts a subscription at the regular price. Send it only after the user has agreed to that. Where renewal is not offered, the response is 409 cannot_renew.
-                from: {type: string, description: 'A short tracking tag, stored on the order as came_by.'}
+                from: {type: string, description: 'A short tracking tag, stored on the order as tracking_tag.'}
                 opens:
                   type: string
-                  enum: [no_videos, at_once, by_passing, mixed]
-                  description: The unlock mode shown to the buyer. If it has changed, no order is created (409 opening_changed).
-            example: {product_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e02, way: yookassa, currency: RUB, amount: '1500'}
+                  enum: [no_videos, at_once, on_progress, mixed]
+                  description: The unlock mode shown to the buyer. If it has changed, no order is created (409 unlock_mode_changed).
+            example: {product_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e02, payment_method: yookassa, currency: RUB, amount: '1500'}
       responses:
         '201':
           description: The order.
@@ -50,7 +50,7 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [order_id, number, title, how_it_opens, path, pay_url]
+                required: [order_id, number, title, unlock_description, path, pay_url]
                 properties:
                   state: {$ref: '#/components/schemas/OrderState'}
                   quantity: {type: integer}
@@ -58,7 +58,7 @@ paths:
                   number: {type: integer, format: int64}
                   title: {type: string}
                   can_renew: {type: boolean, description: Whether this purchase can be ordered with `renews`.}
-                  how_it_opens: {type: string, description: A sentence to show before the buyer pays; empty without videos.}
+                  unlock_description: {type: string, description: A sentence to show before the buyer pays; empty without videos.}
                   path: {type: string, description: The path of the order page.}
                   held_until: {type: string, format: date-time, nullable: true, description: When the seat reservation expires. Null if capacity is unlimited.}
                   pay_url: {type: string, description: The payment URL. Empty if the order is free or its page has payment instructions.}
@@ -66,7 +66,7 @@ paths:
                 order_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e04
                 number: 1042
                 title: Python from the beginning
-                how_it_opens: All videos unlock immediately.
+                unlock_description: All videos unlock immediately.
                 path: /purchases/018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e04
                 pay_url: https://yoomoney.example/pay?order=1
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
@@ -80,7 +80,7 @@ paths:
                 type: object
                 required: [error, message]
                 properties:
-                  error: {type: string, enum: [price_changed, opening_changed, bought_already, not_on_sale, sold_out, held_too_long, cannot_renew]}
+                  error: {type: string, enum: [price_changed, unlock_mode_changed, bought_already, not_on_sale, sold_out, held_too_long, cannot_renew]}
                   message: {type: string}
               example: {error: bought_already, message: 'The product cannot be purchased with these options, or the user already owns it.'}
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
@@ -173,18 +173,18 @@ paths:
               properties:
                 seller_id: {type: string, format: uuid, description: Optional if you have access to only one shop.}
                 title: {type: string, minLength: 1, maxLength: 120}
-                about: {type: string, maxLength: 4000}
+                description: {type: string, maxLength: 4000}
                 term: {$ref: '#/components/schemas/Term'}
                 days: {type: integer, minimum: 1, maximum: 3650, description: The access duration for the term `days`.}
                 until: {type: string, format: date-time, description: The end of access for the term `until`.}
-                places: {type: integer, minimum: 0, maximum: 10000, description: 'The capacity, including existing orders. Unlimited if omitted.'}
-                shares_places_with: {type: string, format: uuid, description: Another product whose capacity this product shares.}
+                capacity: {type: integer, minimum: 0, maximum: 10000, description: 'The capacity, including existing orders. Unlimited if omitted.'}
+                shares_capacity_with: {type: string, format: uuid, description: Another product whose capacity this product shares.}
                 opens:
                   type: string
-                  enum: [at_once, by_passing]
+                  enum: [at_once, on_progress]
                   description: >-
-                    `by_passing` requires a course restricted to buyers. If omitted, the mode is unchanged; a new product defaults to
-                    `by_passing` in restricted courses and `at_once` elsewhere.
+                    `on_progress` requires a course restricted to buyers. If omitted, the mode is unchanged; a new product defaults to
+                    `on_progress` in restricted courses and `at_once` elsewhere.
                 state: {$ref: '#/components/schemas/ProductState'}
                 contents:
                   type: array
@@ -215,7 +215,7 @@ paths:
                 product_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e02
                 seller_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e01
                 title: Python from the beginning
-                about: ''
+                description: ''
                 term: year
                 days: null
                 until: null
@@ -242,10 +242,10 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [wishes]
+                required: [waitlist_entries]
                 properties:
-                  wishes: {type: array, items: {$ref: '#/components/schemas/WaitlistEntry'}}
-              example: {wishes: []}
+                  waitlist_entries: {type: array, items: {$ref: '#/components/schemas/WaitlistEntry'}}
+              example: {waitlist_entries: []}
         '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
@@ -272,7 +272,7 @@ paths:
               additionalProperties: false
               properties:
                 quantity: {type: integer, minimum: 1, maximum: 10, default: 1}
-                from: {type: string, description: Becomes the order's `came_by`.}
+                from: {type: string, description: Becomes the order's `tracking_tag`.}
             example: {quantity: 2}
       responses:
         '200':
@@ -285,9 +285,9 @@ paths:
                 title: 'Premiere: Stalls'
                 quantity: 2
                 joined_at: '2027-01-05T10:00:00Z'
-                lapses: 0
-                place_in_line: 3
-                places_left: 1
+                expired_offers: 0
+                waitlist_position: 3
+                seats_left: 1
                 order_id: null
                 offered_until: null
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
@@ -302,7 +302,7 @@ paths:
                 type: object
                 required: [error, message]
                 properties:
-                  error: {type: string, enum: [not_sold_out, has_order, bought_already, not_on_sale, held_too_long, line_full, too_many_lines]}
+                  error: {type: string, enum: [not_sold_out, has_order, bought_already, not_on_sale, held_too_long, waitlist_full, too_many_waitlists]}
                   message: {type: string}
               example: {error: not_sold_out, message: 'Enough seats are available. You can order them now.'}
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
@@ -334,28 +334,28 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [places_left, held, people]
+                required: [seats_left, held, people]
                 properties:
-                  places_left: {type: integer, nullable: true}
+                  seats_left: {type: integer, nullable: true}
                   held: {type: integer, description: Seats reserved by unpaid orders and offers.}
                   people:
                     type: array
                     items:
                       type: object
-                      required: [email, quantity, joined_at, lapses, place_in_line, order_id, offered_until, reason]
+                      required: [email, quantity, joined_at, expired_offers, waitlist_position, order_id, offered_until, reason]
                       properties:
                         email: {type: string}
                         quantity: {type: integer}
                         joined_at: {type: string, format: date-time}
-                        lapses: {type: integer}
-                        place_in_line: {type: integer, nullable: true}
+                        expired_offers: {type: integer}
+                        waitlist_position: {type: integer, nullable: true}
                         order_id: {type: string, format: uuid, nullable: true}
                         offered_until: {type: string, format: date-time, nullable: true}
                         reason:
                           type: string
                           nullable: true
-                          description: '`paused`, `no_place`, `too_few_places`, `is_ordering`, or `due`: an offer is being made.'
-              example: {places_left: 0, held: 2, people: []}
+                          description: '`paused`, `no_place`, `too_few_seats`, `is_ordering`, or `due`: an offer is being made.'
+              example: {seats_left: 0, held: 2, people: []}
         '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
@@ -411,17 +411,17 @@ paths:
               properties:
                 seller_id: {type: string, format: uuid, description: Optional if you have access to only one shop.}
                 code: {type: string, minLength: 3, maxLength: 32}
-                percent: {type: integer, minimum: 1, maximum: 100, description: Specify either this or `less`.}
-                less: {$ref: '#/components/schemas/Money'}
+                percent: {type: integer, minimum: 1, maximum: 100, description: Specify either this or `amount_off`.}
+                amount_off: {$ref: '#/components/schemas/Money'}
                 product_id: {type: string, format: uuid, description: Applies to all products if omitted.}
-                most_uses: {type: integer, minimum: 1}
-                most_per_person: {type: integer, minimum: 1, default: 1}
+                max_redemptions: {type: integer, minimum: 1}
+                max_per_person: {type: integer, minimum: 1, default: 1}
                 until: {type: string, format: date-time}
-                is_on: {type: boolean, default: true}
+                is_enabled: {type: boolean, default: true}
             example:
               code: SPRING-20
               percent: 20
-              most_uses: 100
+              max_redemptions: 100
       responses:
         '200':
           description: The saved promo code.
@@ -433,13 +433,13 @@ paths:
                 seller_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e01
                 code: SPRING-20
                 percent: 20
-                less: null
+                amount_off: null
                 product_id: null
-                most_uses: 100
-                most_per_person: 1
+                max_redemptions: 100
+                max_per_person: 1
                 until: null
                 taken: 3
-                is_on: true
+                is_enabled: true
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
@@ -520,7 +520,7 @@ paths:
                 total: {currency: RUB, amount: '1500.00'}
                 code: null
                 state: paid
-                is_given: false
+                is_complimentary: false
                 created_at: '2026-01-02T03:04:05.678901Z'
                 paid_at: '2026-01-02T03:05:01.000000Z'
                 ends_at: '2027-01-02T03:05:01.000000Z'
@@ -559,7 +559,7 @@ paths:
                 total: {currency: RUB, amount: '1500.00'}
                 code: null
                 state: paid
-                is_given: false
+                is_complimentary: false
                 created_at: '2026-01-02T03:04:05.678901Z'
                 paid_at: '2026-01-02T03:05:01.000000Z'
                 ends_at: '2027-01-02T03:05:01.000000Z'
@@ -594,7 +594,7 @@ paths:
               additionalProperties: false
               properties:
                 amount: {type: string, description: In the order's currency. Use 0 to revoke access without a refund.}
-                pieces:
+                unit_count:
                   type: integer
                   minimum: 1
                   maximum: 10
@@ -621,7 +621,7 @@ paths:
                 total: {currency: RUB, amount: '1500.00'}
                 code: null
                 state: paid
-                is_given: false
+                is_complimentary: false
                 created_at: '2026-01-02T03:04:05.678901Z'
                 paid_at: '2026-01-02T03:05:01.000000Z'
                 ends_at: '2027-01-02T03:05:01.000000Z'
@@ -686,15 +686,15 @@ components:
     WaitlistEntry:
       type: object
       description: A waitlist entry has either a position or an offer.
-      required: [product_id, title, quantity, joined_at, lapses, place_in_line, places_left, order_id, offered_until]
+      required: [product_id, title, quantity, joined_at, expired_offers, waitlist_position, seats_left, order_id, offered_until]
       properties:
         product_id: {type: string, format: uuid}
         title: {type: string}
         quantity: {type: integer}
         joined_at: {type: string, format: date-time}
-        lapses: {type: integer, description: The number of expired offers. The entry is removed after the second.}
-        place_in_line: {type: integer, nullable: true}
-        places_left: {type: integer, nullable: true}
+        expired_offers: {type: integer, description: The number of expired offers. The entry is removed after the second.}
+        waitlist_position: {type: integer, nullable: true}
+        seats_left: {type: integer, nullable: true}
         order_id: {type: string, format: uuid, nullable: true}
         offered_until: {type: string, format: date-time, nullable: true}
     Money:
@@ -707,8 +707,8 @@ components:
     Term: {type: string, enum: [forever, days, until, month, year], description: Buyers renew monthly and yearly access manually.}
     UnlockMode:
       type: string
-      enum: [at_once, by_passing, mixed, no_videos]
-      description: How videos unlock. `mixed` means `by_passing` in courses restricted to buyers and `at_once` in the others.
+      enum: [at_once, on_progress, mixed, no_videos]
+      description: How videos unlock. `mixed` means `on_progress` in courses restricted to buyers and `at_once` in the others.
     ProductState: {type: string, enum: [draft, on_sale, withdrawn]}
     OrderState: {type: string, enum: [open, paid, expired, cancelled, refunded]}
     Seller:
@@ -722,28 +722,28 @@ components:
           type: array
           items:
             type: object
-            required: [course_id, title, for_buyers_since, free_lessons]
+            required: [course_id, title, purchase_required_since, free_lessons]
             properties:
               course_id: {type: integer, format: int64}
               title: {type: string}
-              for_buyers_since: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/NullableTime'}
+              purchase_required_since: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/NullableTime'}
               free_lessons: {type: array, items: {type: integer, format: int64}, description: Lessons that require no purchase.}
     Product:
       type: object
-      required: [product_id, seller_id, title, about, term, days, until, state, contents, prices]
+      required: [product_id, seller_id, title, description, term, days, until, state, contents, prices]
       properties:
         product_id: {type: string, format: uuid}
         seller_id: {type: string, format: uuid}
         title: {type: string}
-        about: {type: string, description: CommonMark without HTML or images.}
+        description: {type: string, description: CommonMark without HTML or images.}
         term: {$ref: '#/components/schemas/Term'}
         days: {type: integer, nullable: true}
         opens: {$ref: '#/components/schemas/UnlockMode'}
         until: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/NullableTime'}
         state: {$ref: '#/components/schemas/ProductState'}
-        places: {type: integer, nullable: true}
-        shares_places_with: {type: string, format: uuid, nullable: true}
-        places_left: {type: integer, nullable: true, description: Available seats. Null if unlimited.}
+        capacity: {type: integer, nullable: true}
+        shares_capacity_with: {type: string, format: uuid, nullable: true}
+        seats_left: {type: integer, nullable: true, description: Available seats. Null if unlimited.}
         contents:
           type: array
           items:
@@ -757,22 +757,22 @@ components:
         prices: {type: array, items: {$ref: '#/components/schemas/Money'}}
     PromoCode:
       type: object
-      required: [code_id, seller_id, code, percent, less, product_id, most_uses, most_per_person, until, taken, is_on]
+      required: [code_id, seller_id, code, percent, amount_off, product_id, max_redemptions, max_per_person, until, taken, is_enabled]
       properties:
         code_id: {type: string, format: uuid}
         seller_id: {type: string, format: uuid}
         code: {type: string}
         percent: {type: integer, nullable: true}
-        less: {nullable: true, allOf: [{$ref: '#/components/schemas/Money'}]}
+        amount_off: {nullable: true, allOf: [{$ref: '#/components/schemas/Money'}]}
         product_id: {type: string, format: uuid, nullable: true}
-        most_uses: {type: integer, nullable: true}
-        most_per_person: {type: integer}
+        max_redemptions: {type: integer, nullable: true}
+        max_per_person: {type: integer}
         until: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/NullableTime'}
         taken: {type: integer, description: Uses by open or paid orders.}
-        is_on: {type: boolean}
+        is_enabled: {type: boolean}
     Order:
       type: object
-      required: [order_id, number, seller_id, product_id, user_id, email, title, total, code, state, is_given, created_at, paid_at, ends_at]
+      required: [order_id, number, seller_id, product_id, user_id, email, title, total, code, state, is_complimentary, created_at, paid_at, ends_at]
       properties:
         order_id: {type: string, format: uuid}
         number: {type: integer, format: int64, description: The order number. Starts at 1 for each seller.}
@@ -787,9 +787,9 @@ components:
         state: {$ref: '#/components/schemas/OrderState'}
         quantity: {type: integer, description: The number of items. The total covers all of them.}
         returned: {type: integer, description: The number of items refunded individually.}
-        came_by: {type: string, nullable: true, description: 'The ?from= tag of the tracking link that the buyer followed.'}
+        tracking_tag: {type: string, nullable: true, description: 'The ?from= tag of the tracking link that the buyer followed.'}
         is_test: {type: boolean, description: 'Paid by staff in test mode, with no real money.'}
-        is_given: {type: boolean, description: Granted manually for free.}
+        is_complimentary: {type: boolean, description: Granted manually for free.}
         created_at: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/Time'}
         paid_at: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/NullableTime'}
         ends_at: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/NullableTime'}
@@ -824,10 +824,10 @@ components:
         returned_at: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/NullableTime'}
     LedgerEntry:
       type: object
-      required: [entry_id, booking, account, provider, amount, order_id, at]
+      required: [entry_id, transaction_key, account, provider, amount, order_id, at]
       properties:
         entry_id: {type: integer, format: int64}
-        booking: {type: string}
+        transaction_key: {type: string}
         account: {type: string, enum: [provider, buyer, sales, fees, disputes]}
         provider: {type: string, nullable: true}
         amount: {$ref: '#/components/schemas/Money'}

@@ -4,7 +4,7 @@ tags:
   - {name: shows, description: Events and webinars (`shows` in the API) and their ticket types (`ticket_types`).}
   - {name: ticket-deeds, description: 'Ticket transfers, returns and signing keys.'}
   - {name: attendance, description: Event analytics and attendees.}
-  - {name: doors, description: Check-in and scanner links.}
+  - {name: entrances, description: Check-in and scanner links.}
 
 paths:
   /v1/me/tickets:
@@ -223,13 +223,13 @@ paths:
           application/json:
             schema:
               type: object
-              required: [currency, amount, needs_answer]
+              required: [currency, amount, needs_approval]
               additionalProperties: false
               properties:
                 currency: {type: string}
                 amount: {type: string}
-                needs_answer: {type: boolean}
-            example: {currency: RUB, amount: '500.00', needs_answer: false}
+                needs_approval: {type: boolean}
+            example: {currency: RUB, amount: '500.00', needs_approval: false}
       responses:
         '200':
           description: The updated ticket.
@@ -341,7 +341,7 @@ paths:
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
   /v1/shows/{show_id}/entrances:
     get:
-      tags: [doors]
+      tags: [entrances]
       operationId: listEntrances
       x-scope: sales
       summary: List the entrances of an event, with its check-in report
@@ -354,11 +354,11 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [doors, report]
+                required: [entrances, report]
                 properties:
-                  doors: {type: array, items: {$ref: '#/components/schemas/Entrance'}}
+                  entrances: {type: array, items: {$ref: '#/components/schemas/Entrance'}}
                   report: {$ref: '#/components/schemas/CheckInReport'}
-              example: {doors: [], report: {tickets: 200, came_in: 0, by_door: [], by_time: [], doubles: [], invalid: []}}
+              example: {entrances: [], report: {tickets: 200, checked_in: 0, by_entrance: [], by_time: [], duplicates: [], invalid: []}}
         '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
@@ -367,7 +367,7 @@ paths:
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
     post:
-      tags: [doors]
+      tags: [entrances]
       operationId: createEntrance
       x-scope: sales
       summary: Create a scanner link
@@ -393,7 +393,7 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/Entrance'}
               example:
-                door_id: 01900000-0000-7000-8000-000000000036
+                entrance_id: 01900000-0000-7000-8000-000000000036
                 show_id: 01900000-0000-7000-8000-000000000035
                 title: Main entrance
                 shows_names: true
@@ -428,7 +428,7 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [sold, held, free, waiting, by_season, came, without_ticket, kinds, totals, days, sources, funnel]
+                required: [sold, held, free, waiting, by_season, came, without_ticket, ticket_types, totals, days, sources, funnel]
                 properties:
                   sold: {type: integer, description: 'Seats that are paid for or given, less those that were returned.'}
                   held: {type: integer, description: Seats reserved by unpaid orders and waitlist offers.}
@@ -437,13 +437,13 @@ paths:
                   by_season: {type: integer, description: Tickets that came with a season pass.}
                   came: {type: integer, description: Tickets checked in.}
                   without_ticket: {type: integer, description: Paid orders that lack a ticket.}
-                  kinds:
+                  ticket_types:
                     type: array
                     items:
                       type: object
-                      required: [kind_id, title, sold, held, free, waiting]
+                      required: [ticket_type_id, title, sold, held, free, waiting]
                       properties:
-                        kind_id: {type: string, format: uuid}
+                        ticket_type_id: {type: string, format: uuid}
                         title: {type: string}
                         sold: {type: integer}
                         held: {type: integer}
@@ -467,7 +467,7 @@ paths:
                       tickets: {$ref: '#/components/schemas/ShowRevenue'}
                       tips: {$ref: '#/components/schemas/ShowRevenue'}
                       products: {$ref: '#/components/schemas/ShowRevenue'}
-              example: {sold: 0, held: 2, free: 98, waiting: 0, by_season: 0, came: 0, without_ticket: 0, kinds: [], totals: [], days: [], sources: [], funnel: {clicked: 9, registered: 0, attended: 0, bought: 0, bought_without_attending: 0, tickets: {orders: 0, revenue: []}, tips: {orders: 0, revenue: []}, products: {orders: 0, revenue: []}}}
+              example: {sold: 0, held: 2, free: 98, waiting: 0, by_season: 0, came: 0, without_ticket: 0, ticket_types: [], totals: [], days: [], sources: [], funnel: {clicked: 9, registered: 0, attended: 0, bought: 0, bought_without_attending: 0, tickets: {orders: 0, revenue: []}, tips: {orders: 0, revenue: []}, products: {orders: 0, revenue: []}}}
         '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
@@ -500,7 +500,7 @@ paths:
                     type: array
                     items:
                       type: object
-                      required: [ticket_id, number, name, email, kind, is_free, came_at, free_places_missed]
+                      required: [ticket_id, number, name, email, kind, is_free, came_at, free_seats_missed]
                       properties:
                         ticket_id: {type: string, format: uuid}
                         number: {type: integer}
@@ -509,7 +509,7 @@ paths:
                         kind: {type: string}
                         is_free: {type: boolean}
                         came_at: {type: string, format: date-time, nullable: true}
-                        free_places_missed:
+                        free_seats_missed:
                           type: integer
                           description: Other past events of the course with check-in for which the attendee had a free ticket. 0 if they ever attended.
                   next_cursor: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/NextCursor'}
@@ -534,16 +534,16 @@ paths:
         '404': {$ref: '#/components/responses/NoShowOrDoor'}
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
-  /v1/shows/{show_id}/entrances/{door_id}:
+  /v1/shows/{show_id}/entrances/{entrance_id}:
     delete:
-      tags: [doors]
+      tags: [entrances]
       operationId: revokeEntrance
       x-scope: sales
       summary: Revoke a scanner link
       description: Its scans stay in the report. Scans that a device has not sent yet are refused.
       parameters:
         - {name: show_id, in: path, required: true, schema: {type: string, format: uuid}, example: 01900000-0000-7000-8000-000000000035}
-        - {name: door_id, in: path, required: true, schema: {type: string, format: uuid}, example: 01900000-0000-7000-8000-000000000036}
+        - {name: entrance_id, in: path, required: true, schema: {type: string, format: uuid}, example: 01900000-0000-7000-8000-000000000036}
         - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/IdempotencyKey'
       responses:
         '204': {description: 'The link is revoked, or already was.'}
@@ -596,7 +596,7 @@ paths:
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Show'}
-              example: {show_id: 01900000-0000-7000-8000-000000000035, number: 1, course_id: 247644, title: Open evening, about: '', starts_at: '2030-01-15T16:00:00.000000Z', ends_at: '2030-01-15T18:00:00.000000Z', time_zone: Europe/Moscow, is_online: false, is_live: false, recording_days: 7, place: Main Street 1, join_url: '', places: 100, audience: tickets, state: announced, sequence: 0, version: 1, changed_at: '2029-12-01T10:00:00.000000Z', path: /events/01900000-0000-7000-8000-000000000035, poster_path: null, kinds: [{kind_id: 01900000-0000-7000-8000-000000000036, number: 1, title: Stalls, currency: RUB, amount: '500.00', places: null, is_on: true, admits_to: both, recording_days: null}], sold: 2, held: 0, waiting: 0, income: [{currency: RUB, amount: '1000.00'}], missing: [door]}
+              example: {show_id: 01900000-0000-7000-8000-000000000035, number: 1, course_id: 247644, title: Open evening, description: '', starts_at: '2030-01-15T16:00:00.000000Z', ends_at: '2030-01-15T18:00:00.000000Z', time_zone: Europe/Moscow, is_online: false, is_live: false, recording_days: 7, venue: Main Street 1, join_url: '', capacity: 100, audience: tickets, state: announced, sequence: 0, version: 1, updated_at: '2029-12-01T10:00:00.000000Z', path: /events/01900000-0000-7000-8000-000000000035, poster_path: null, ticket_types: [{ticket_type_id: 01900000-0000-7000-8000-000000000036, number: 1, title: Stalls, currency: RUB, amount: '500.00', capacity: null, is_enabled: true, admits_to: both, recording_days: null}], sold: 2, held: 0, waiting: 0, income: [{currency: RUB, amount: '1000.00'}], missing: [entrance]}
         '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
@@ -622,26 +622,26 @@ paths:
             schema:
               type: object
               additionalProperties: false
-              required: [course_id, title, starts_at, ends_at, time_zone, kinds]
+              required: [course_id, title, starts_at, ends_at, time_zone, ticket_types]
               properties:
                 course_id: {type: integer, format: int64, minimum: 1}
                 title: {type: string, minLength: 1, maxLength: 100}
-                about: {type: string, maxLength: 4000, description: Markdown.}
+                description: {type: string, maxLength: 4000, description: Markdown.}
                 starts_at: {type: string, format: date-time, description: Seconds are dropped.}
                 ends_at: {type: string, format: date-time, description: At most 14 days later.}
                 time_zone: {type: string, description: The IANA name of the event's zone.}
                 is_online: {type: boolean, default: false}
                 is_live: {type: boolean, default: false, description: 'Streamed here, which needs the module stage. An event that is not online then has a venue and a stream. Stays on once tickets with the stream are sold.'}
                 recording_days: {type: integer, minimum: 0, maximum: 3650, default: 7, description: 'From the end of the stream; 0: no recording. Not fewer than sold tickets have.'}
-                place: {type: string, maxLength: 200, description: Required unless the event is online.}
+                venue: {type: string, maxLength: 200, description: Required unless the event is online.}
                 host: {type: string, maxLength: 100, description: Who presents the event.}
                 join_url: {type: string, maxLength: 500, description: Visible only to attendees. Not used for live streams.}
-                places: {type: integer, nullable: true, minimum: 1, maximum: 1000000, description: 'Capacity, excluding stream-only tickets. At least the number of seats sold or reserved.'}
+                capacity: {type: integer, nullable: true, minimum: 1, maximum: 1000000, description: 'Capacity, excluding stream-only tickets. At least the number of seats sold or reserved.'}
                 audience: {type: string, enum: [tickets, course], default: tickets, description: An event for the course's students has no ticket types.}
                 state: {type: string, enum: [draft, announced], default: draft}
                 version: {type: integer, minimum: 0, description: The version the caller last read; 0 for a new event. Omit to skip the check.}
                 poster: {type: string, nullable: true, description: "A JPEG, PNG or WebP of up to 25 MB and 50 megapixels in Base64. Null removes the poster; omit it to keep the current one."}
-                kinds:
+                ticket_types:
                   type: array
                   maxItems: 8
                   description: All in one currency; at most one is free.
@@ -650,21 +650,21 @@ paths:
                     additionalProperties: false
                     required: [title, currency, amount]
                     properties:
-                      kind_id: {type: string, format: uuid, description: 'Default: the ticket type with this title, or a new one.'}
+                      ticket_type_id: {type: string, format: uuid, description: 'Default: the ticket type with this title, or a new one.'}
                       title: {type: string, minLength: 1, maxLength: 40}
                       currency: {type: string, enum: [RUB, UAH, USD, EUR, USDT, TON, XTR]}
                       amount: {type: string}
-                      places: {type: integer, nullable: true, minimum: 1, maximum: 1000000}
-                      admits_to: {type: string, enum: [door, stream, both], default: both, description: Applies only to in-person events with a live stream. Cannot change once tickets are sold.}
+                      capacity: {type: integer, nullable: true, minimum: 1, maximum: 1000000}
+                      admits_to: {type: string, enum: [entrance, stream, both], default: both, description: Applies only to in-person events with a live stream. Cannot change once tickets are sold.}
                       recording_days: {type: integer, nullable: true, minimum: 0, maximum: 3650, description: 'Null: the event default.'}
-            example: {course_id: 247644, title: Open evening, starts_at: '2030-01-15T16:00:00Z', ends_at: '2030-01-15T18:00:00Z', time_zone: Europe/Moscow, place: Main Street 1, places: 100, state: announced, kinds: [{title: Stalls, currency: RUB, amount: '500'}]}
+            example: {course_id: 247644, title: Open evening, starts_at: '2030-01-15T16:00:00Z', ends_at: '2030-01-15T18:00:00Z', time_zone: Europe/Moscow, venue: Main Street 1, capacity: 100, state: announced, ticket_types: [{title: Stalls, currency: RUB, amount: '500'}]}
       responses:
         '200':
           description: The event as it is stored.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Show'}
-              example: {show_id: 01900000-0000-7000-8000-000000000035, number: 1, course_id: 247644, title: Open evening, about: '', starts_at: '2030-01-15T16:00:00.000000Z', ends_at: '2030-01-15T18:00:00.000000Z', time_zone: Europe/Moscow, is_online: false, is_live: false, recording_days: 7, place: Main Street 1, join_url: '', places: 100, audience: tickets, state: announced, sequence: 0, version: 1, changed_at: '2029-12-01T10:00:00.000000Z', path: /events/01900000-0000-7000-8000-000000000035, poster_path: null, kinds: [{kind_id: 01900000-0000-7000-8000-000000000036, number: 1, title: Stalls, currency: RUB, amount: '500.00', places: null, is_on: true, admits_to: both, recording_days: null}], sold: 2, held: 0, waiting: 0, income: [{currency: RUB, amount: '1000.00'}], missing: [door]}
+              example: {show_id: 01900000-0000-7000-8000-000000000035, number: 1, course_id: 247644, title: Open evening, description: '', starts_at: '2030-01-15T16:00:00.000000Z', ends_at: '2030-01-15T18:00:00.000000Z', time_zone: Europe/Moscow, is_online: false, is_live: false, recording_days: 7, venue: Main Street 1, join_url: '', capacity: 100, audience: tickets, state: announced, sequence: 0, version: 1, updated_at: '2029-12-01T10:00:00.000000Z', path: /events/01900000-0000-7000-8000-000000000035, poster_path: null, ticket_types: [{ticket_type_id: 01900000-0000-7000-8000-000000000036, number: 1, title: Stalls, currency: RUB, amount: '500.00', capacity: null, is_enabled: true, admits_to: both, recording_days: null}], sold: 2, held: 0, waiting: 0, income: [{currency: RUB, amount: '1000.00'}], missing: [entrance]}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
@@ -703,7 +703,7 @@ paths:
           content:
             application/json:
               schema: {$ref: '#/components/schemas/ShowCancellation'}
-              example: {is_cancelled: true, people_to_tell: 1, tickets: 2, money: [{currency: RUB, amount: '1000.00'}], is_refund_ordered: true, orders: {returned: 0, under_way: 0, not_begun: 1, stuck_orders: []}}
+              example: {is_cancelled: true, people_to_notify: 1, tickets: 2, money: [{currency: RUB, amount: '1000.00'}], is_refund_ordered: true, orders: {returned: 0, in_progress: 0, not_started: 1, stuck_orders: []}}
         '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
@@ -736,7 +736,7 @@ paths:
           content:
             application/json:
               schema: {$ref: '#/components/schemas/ShowCancellation'}
-              example: {is_cancelled: true, people_to_tell: 1, tickets: 2, money: [{currency: RUB, amount: '1000.00'}], is_refund_ordered: true, orders: {returned: 0, under_way: 0, not_begun: 1, stuck_orders: []}}
+              example: {is_cancelled: true, people_to_notify: 1, tickets: 2, money: [{currency: RUB, amount: '1000.00'}], is_refund_ordered: true, orders: {returned: 0, in_progress: 0, not_started: 1, stuck_orders: []}}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
@@ -758,10 +758,10 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [seasons]
+                required: [season_passes]
                 properties:
-                  seasons: {type: array, items: {$ref: '#/components/schemas/SeasonPass'}}
-              example: {seasons: []}
+                  season_passes: {type: array, items: {$ref: '#/components/schemas/SeasonPass'}}
+              example: {season_passes: []}
         '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
@@ -793,7 +793,7 @@ paths:
                 covers: {type: string, enum: [course, seller], description: '`seller` needs permission in each of the seller''s courses.'}
                 currency: {type: string, enum: [RUB, UAH, USD, EUR, USDT, TON]}
                 amount: {type: string, description: A decimal above 0.}
-                is_on: {type: boolean, description: 'false: no longer sold; its holders keep it.'}
+                is_enabled: {type: boolean, description: 'false: no longer sold; its holders keep it.'}
             example: {course_id: 247644, title: Every evening of the month, term: month, currency: RUB, amount: '1500'}
       responses:
         '200':
@@ -809,7 +809,7 @@ paths:
                 covers: course
                 currency: RUB
                 amount: '1500.00'
-                is_on: true
+                is_enabled: true
                 holders: 0
                 missing: ''
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
@@ -833,10 +833,10 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [seasons]
+                required: [season_passes]
                 properties:
-                  seasons: {type: array, items: {$ref: '#/components/schemas/OfferedSeasonPass'}}
-              example: {seasons: []}
+                  season_passes: {type: array, items: {$ref: '#/components/schemas/OfferedSeasonPass'}}
+              example: {season_passes: []}
         '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
@@ -849,7 +849,7 @@ paths:
       operationId: listOwnShows
       x-scope: me
       summary: List upcoming events visible to you
-      description: A ticket type's `kind_id` is the product to order.
+      description: A ticket type's `ticket_type_id` is the product to order.
       responses:
         '200':
           description: At most 100, the next one first.
@@ -886,12 +886,12 @@ components:
       content:
         application/json:
           schema: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/Error'}
-          example: {error: not_found, message: Entrance not found for this event., field: door_id}
+          example: {error: not_found, message: Entrance not found for this event., field: entrance_id}
   schemas:
     WalletTicket:
       type: object
-      required: [ticket_id, number, show_id, title, starts_at, ends_at, place, kind, standing, companion, is_used, may_hand_over,
-        may_give_back, address, join_url]
+      required: [ticket_id, number, show_id, title, starts_at, ends_at, venue, kind, status, attendee_name, is_used, can_transfer,
+        can_return, address, join_url]
       properties:
         ticket_id: {type: string, format: uuid}
         number: {type: integer}
@@ -899,13 +899,13 @@ components:
         title: {type: string}
         starts_at: {type: string, format: date-time}
         ends_at: {type: string, format: date-time}
-        place: {type: string, description: Empty for an online event.}
+        venue: {type: string, description: Empty for an online event.}
         kind: {type: string}
-        standing: {type: string, enum: [valid, returned, handed_over, cancelled, over]}
-        companion: {type: string, nullable: true, description: 'The attendee, if not the holder.'}
+        status: {type: string, enum: [valid, returned, transferred, cancelled, over]}
+        attendee_name: {type: string, nullable: true, description: 'The attendee, if not the holder.'}
         is_used: {type: boolean, description: The ticket was checked in or used to watch the stream.}
-        may_hand_over: {type: boolean}
-        may_give_back: {type: boolean}
+        can_transfer: {type: boolean}
+        can_return: {type: boolean}
         address:
           type: string
           nullable: true
@@ -914,7 +914,7 @@ components:
         join_url: {type: string, nullable: true, description: 'Of an online or live event, for a valid ticket; also while the recording lasts.'}
     SeasonPass:
       type: object
-      required: [season_id, course_id, title, term, covers, currency, amount, is_on, holders, missing]
+      required: [season_id, course_id, title, term, covers, currency, amount, is_enabled, holders, missing]
       properties:
         season_id: {type: string, format: uuid}
         course_id: {type: integer, format: int64}
@@ -923,16 +923,16 @@ components:
         covers: {type: string, enum: [course, seller]}
         currency: {type: string}
         amount: {type: string}
-        is_on: {type: boolean}
+        is_enabled: {type: boolean}
         holders: {type: integer}
-        missing: {type: string, description: 'Why nobody can pay: `seller`, `terms` or `way_to_pay`. Empty: nothing.'}
+        missing: {type: string, description: 'Why nobody can pay: `seller`, `terms` or `payment_method`. Empty: nothing.'}
     OfferedSeasonPass:
       type: object
-      required: [season_id, title, about, term, currency, amount, is_on_sale]
+      required: [season_id, title, description, term, currency, amount, is_on_sale]
       properties:
         season_id: {type: string, format: uuid}
         title: {type: string}
-        about: {type: string}
+        description: {type: string}
         term: {type: string, enum: [month, year]}
         currency: {type: string}
         amount: {type: string}
@@ -940,28 +940,28 @@ components:
         held_until: {type: string, format: date-time, nullable: true}
     ShowDetails:
       type: object
-      required: [show_id, number, course_id, title, about, starts_at, ends_at, time_zone, is_online, is_live, recording_days, place, join_url, places, audience, state, sequence, version, changed_at, path, poster_path]
+      required: [show_id, number, course_id, title, description, starts_at, ends_at, time_zone, is_online, is_live, recording_days, venue, join_url, capacity, audience, state, sequence, version, updated_at, path, poster_path]
       properties:
         show_id: {type: string, format: uuid}
         number: {type: integer}
         course_id: {type: integer, format: int64}
         title: {type: string}
-        about: {type: string}
+        description: {type: string}
         starts_at: {type: string, format: date-time}
         ends_at: {type: string, format: date-time}
         time_zone: {type: string}
         is_online: {type: boolean}
         is_live: {type: boolean}
         recording_days: {type: integer}
-        place: {type: string}
+        venue: {type: string}
         host: {type: string, maxLength: 100, description: Who presents the event.}
         join_url: {type: string, description: Empty unless the caller is an attendee or may edit the event.}
-        places: {type: integer, nullable: true}
+        capacity: {type: integer, nullable: true}
         audience: {type: string, enum: [tickets, course]}
         state: {type: string, enum: [draft, announced, cancelled]}
         sequence: {type: integer, description: Increments with each change that people are notified of.}
         version: {type: integer, description: Increments with each change.}
-        changed_at: {type: string, format: date-time}
+        updated_at: {type: string, format: date-time}
         path: {type: string}
         poster_path: {type: string, nullable: true}
     ShowTotals:
@@ -971,83 +971,83 @@ components:
       allOf:
         - $ref: '#/components/schemas/ShowDetails'
         - type: object
-          required: [kinds, sold, held, waiting, income, missing]
+          required: [ticket_types, sold, held, waiting, income, missing]
           properties:
-            kinds:
+            ticket_types:
               type: array
               items:
                 type: object
-                required: [kind_id, number, title, currency, amount, places, is_on, admits_to, recording_days]
+                required: [ticket_type_id, number, title, currency, amount, capacity, is_enabled, admits_to, recording_days]
                 properties:
-                  kind_id: {type: string, format: uuid}
+                  ticket_type_id: {type: string, format: uuid}
                   number: {type: integer}
                   title: {type: string}
                   currency: {type: string}
                   amount: {type: string}
-                  places: {type: integer, nullable: true}
-                  is_on: {type: boolean, description: 'False: no longer sold.'}
-                  admits_to: {type: string, enum: [door, stream, both], description: '`both`: all that the event has.'}
+                  capacity: {type: integer, nullable: true}
+                  is_enabled: {type: boolean, description: 'False: no longer sold.'}
+                  admits_to: {type: string, enum: [entrance, stream, both], description: '`both`: all that the event has.'}
                   recording_days: {type: integer, nullable: true, description: 'Null: the event default.'}
             sold: {type: integer}
             held: {type: integer, description: Seats of unpaid orders.}
             waiting: {type: integer, description: People on the waitlist.}
             income: {$ref: '#/components/schemas/ShowTotals'}
-            missing: {type: array, items: {type: string, enum: [announcement, seller, terms, way_to_pay, link, stream, door, poster]}}
+            missing: {type: array, items: {type: string, enum: [announcement, seller, terms, payment_method, link, stream, entrance, poster]}}
     OfferedShow:
       allOf:
         - $ref: '#/components/schemas/ShowDetails'
         - type: object
-          required: [kinds, tickets]
+          required: [ticket_types, tickets]
           properties:
             tickets: {type: integer, description: Valid tickets you hold.}
-            kinds:
+            ticket_types:
               type: array
               items:
                 type: object
-                required: [kind_id, title, currency, amount, places_left, can_be_ordered, open_order_id, place_in_line, admits_to, recording_days]
+                required: [ticket_type_id, title, currency, amount, seats_left, can_be_ordered, open_order_id, waitlist_position, admits_to, recording_days]
                 properties:
-                  kind_id: {type: string, format: uuid}
+                  ticket_type_id: {type: string, format: uuid}
                   title: {type: string}
                   currency: {type: string}
                   amount: {type: string}
-                  places_left: {type: integer, nullable: true}
+                  seats_left: {type: integer, nullable: true}
                   can_be_ordered: {type: boolean}
                   open_order_id: {type: string, format: uuid, nullable: true}
-                  place_in_line: {type: integer, nullable: true}
-                  admits_to: {type: string, enum: [door, stream, both], description: '`both`: all that the event has.'}
+                  waitlist_position: {type: integer, nullable: true}
+                  admits_to: {type: string, enum: [entrance, stream, both], description: '`both`: all that the event has.'}
                   recording_days: {type: integer, nullable: true, description: 'Null: the ticket has no stream.'}
     ShowCancellation:
       type: object
-      required: [is_cancelled, people_to_tell, tickets, money, is_refund_ordered, orders]
+      required: [is_cancelled, people_to_notify, tickets, money, is_refund_ordered, orders]
       properties:
         is_cancelled: {type: boolean}
-        people_to_tell: {type: integer}
+        people_to_notify: {type: integer}
         tickets: {type: integer, description: Tickets that are still valid.}
         money: {$ref: '#/components/schemas/ShowTotals'}
         is_refund_ordered: {type: boolean}
         orders:
           type: object
           description: Paid ones only.
-          required: [returned, under_way, not_begun, stuck_orders]
+          required: [returned, in_progress, not_started, stuck_orders]
           properties:
             returned: {type: integer}
-            under_way: {type: integer}
-            not_begun: {type: integer}
+            in_progress: {type: integer}
+            not_started: {type: integer}
             stuck_orders: {type: array, items: {type: string, format: uuid}, description: The seller has to act.}
     ChangedTicket:
       type: object
-      required: [ticket_id, show_id, number, name, state, is_offered, request]
+      required: [ticket_id, show_id, number, name, state, has_pending_transfer, request]
       properties:
         ticket_id: {type: string, format: uuid}
         show_id: {type: string, format: uuid}
         number: {type: integer}
         name: {type: string, description: The attendee name; may be empty.}
         state: {type: string, enum: [valid, returned]}
-        is_offered: {type: boolean, description: A transfer is pending.}
+        has_pending_transfer: {type: boolean, description: A transfer is pending.}
         request: {type: string, enum: ['', asked, declined], description: The refund request.}
       example:
         {ticket_id: 018f3c6e-7b1a-7c3d-9e2f-0a1b2c3d4e5f, show_id: 018f3c6e-7b1a-7c3d-9e2f-0a1b2c3d4e60, number: 17,
-         name: '', state: valid, is_offered: false, request: ''}
+         name: '', state: valid, has_pending_transfer: false, request: ''}
     TicketTransfer:
       type: object
       required: [secret, url]
@@ -1060,12 +1060,12 @@ components:
       required: [is_possible]
       properties:
         is_possible: {type: boolean}
-        obstacle: {type: string, description: 'Why not, in English. The other members are then omitted.'}
-        needs_answer: {type: boolean, description: The refund requires seller approval; otherwise it is immediate.}
+        blocked_reason: {type: string, description: 'Why not, in English. The other members are then omitted.'}
+        needs_approval: {type: boolean, description: The refund requires seller approval; otherwise it is immediate.}
         percent: {type: integer, description: 'Percentage of the price, according to the refund schedule.'}
         currency: {type: string}
         amount: {type: string, description: The refund amount.}
-      example: {is_possible: true, needs_answer: false, percent: 50, currency: RUB, amount: '250.00'}
+      example: {is_possible: true, needs_approval: false, percent: 50, currency: RUB, amount: '250.00'}
     TicketRefundRequests:
       type: object
       required: [requests]
@@ -1074,12 +1074,12 @@ components:
           type: array
           items:
             type: object
-            required: [ticket_id, number, order_id, asked_at, currency, amount]
+            required: [ticket_id, number, order_id, requested_at, currency, amount]
             properties:
               ticket_id: {type: string, format: uuid}
               number: {type: integer}
               order_id: {type: string, format: uuid}
-              asked_at: {type: string, format: date-time}
+              requested_at: {type: string, format: date-time}
               currency: {type: string}
               amount: {type: string}
       example: {requests: []}
@@ -1107,19 +1107,19 @@ components:
     ShowSales:
       type: object
       description: Paid orders of one currency. A refund counts where its order does. Bundles count as seats, not as money.
-      required: [currency, places, paid, refunded]
+      required: [currency, capacity, paid, refunded]
       properties:
         day: {type: string, format: date, description: 'In `days`: the day of payment, in the event''s zone.'}
-        came_by: {type: string, description: 'In `sources`: the value of `?from=`, or empty.'}
+        tracking_tag: {type: string, description: 'In `sources`: the value of `?from=`, or empty.'}
         currency: {type: string}
-        places: {type: integer}
+        capacity: {type: integer}
         paid: {type: string, description: A decimal amount.}
         refunded: {type: string}
     Entrance:
       type: object
-      required: [door_id, show_id, title, shows_names, opens_at, closes_at, state, url]
+      required: [entrance_id, show_id, title, shows_names, opens_at, closes_at, state, url]
       properties:
-        door_id: {type: string, format: uuid}
+        entrance_id: {type: string, format: uuid}
         show_id: {type: string, format: uuid}
         title: {type: string}
         shows_names: {type: boolean, description: False if the link was shown to someone who lacks the `students` permission now.}
@@ -1129,7 +1129,7 @@ components:
         url: {type: string, nullable: true, description: 'Null once the entrance has closed, and for a caller who could not create this entrance.'}
     InvalidCheckIn:
       type: object
-      required: [ticket_id, number, name, kind, why, scanned_at, door, first_at, first_door]
+      required: [ticket_id, number, name, kind, why, scanned_at, entrance, first_at, first_entrance]
       properties:
         ticket_id: {type: string, format: uuid}
         number: {type: integer}
@@ -1137,33 +1137,33 @@ components:
         kind: {type: string}
         why: {type: string, enum: [double, returned, replaced], description: '`replaced`: the ticket had a newer code.'}
         scanned_at: {type: string, format: date-time}
-        door: {type: string}
+        entrance: {type: string}
         first_at: {type: string, format: date-time, nullable: true, description: 'For a duplicate, the first check-in.'}
-        first_door: {type: string, nullable: true}
+        first_entrance: {type: string, nullable: true}
     CheckInReport:
       type: object
-      required: [tickets, came_in, by_door, by_time, doubles, invalid]
+      required: [tickets, checked_in, by_entrance, by_time, duplicates, invalid]
       properties:
         tickets: {type: integer, description: 'Valid, or admitted.'}
-        came_in: {type: integer, description: Each ticket counts once.}
-        by_door:
+        checked_in: {type: integer, description: Each ticket counts once.}
+        by_entrance:
           type: array
           items:
             type: object
-            required: [door_id, title, came_in, turned_away]
+            required: [entrance_id, title, checked_in, rejected_scans]
             properties:
-              door_id: {type: string, format: uuid}
+              entrance_id: {type: string, format: uuid}
               title: {type: string}
-              came_in: {type: integer, description: Tickets whose first entry was here.}
-              turned_away: {type: integer, description: Refused scans of this event's tickets.}
+              checked_in: {type: integer, description: Tickets whose first entry was here.}
+              rejected_scans: {type: integer, description: Refused scans of this event's tickets.}
         by_time:
           type: array
           description: Check-ins per 15-minute interval.
           items:
             type: object
-            required: [since, came_in]
+            required: [since, checked_in]
             properties:
               since: {type: string, format: date-time}
-              came_in: {type: integer}
-        doubles: {type: array, items: {$ref: '#/components/schemas/InvalidCheckIn'}, description: Duplicate check-ins.}
+              checked_in: {type: integer}
+        duplicates: {type: array, items: {$ref: '#/components/schemas/InvalidCheckIn'}, description: Duplicate check-ins.}
         invalid: {type: array, items: {$ref: '#/components/schemas/InvalidCheckIn'}, description: Returned tickets and old codes that were admitted.}

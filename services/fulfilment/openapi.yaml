@@ -21,13 +21,13 @@ paths:
               type: object
               additionalProperties: false
               properties:
-                most: {type: integer, minimum: 1, maximum: 50, default: 1}
+                max_tasks: {type: integer, minimum: 1, maximum: 50, default: 1}
                 wait: {type: integer, minimum: 0, maximum: 20, default: 0, description: Seconds.}
                 course_id: {type: integer, format: int64}
                 package_id: {type: string, format: uuid}
                 category: {type: string, maxLength: 50}
                 worker: {type: string, maxLength: 50}
-            example: {most: 5, wait: 20, category: reviews, worker: reviewer-2}
+            example: {max_tasks: 5, wait: 20, category: reviews, worker: reviewer-2}
       responses:
         '200':
           description: The leased tasks, oldest first. Empty if none became available.
@@ -327,10 +327,10 @@ paths:
               course_id: 247644
               title: Homework reviews
               category: reviews
-              units_a_day: 2
+              submissions_per_day: 2
               features: [An answer within a day]
-              address_kinds: [github]
-              takes_file: true
+              link_types: [github]
+              accepts_file: true
               required_fields: [Group]
               due_seconds: 86400
       responses:
@@ -427,11 +427,11 @@ paths:
                 task_id: {type: string, format: uuid}
                 package_id: {type: string, format: uuid}
                 address: {type: string, description: A link of a type that the package allows.}
-                words: {type: string, maxLength: 2000}
+                comment: {type: string, maxLength: 2000}
                 lesson_id: {type: integer, format: int64, description: A lesson in the package's course. The submission and its feedback appear on the lesson page.}
-                reply_to: {type: string, format: uuid, description: 'One of your completed tasks. A reply uses a unit, requires only `words`, and inherits the lesson and link.'}
+                reply_to: {type: string, format: uuid, description: 'One of your completed tasks. A reply uses a unit, requires only `comment`, and inherits the lesson and link.'}
                 fields: {type: object, additionalProperties: {type: string}, description: Values of the package's custom fields.}
-            example: {package_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e05, address: github.com/anna/homework, words: Only the second exercise., fields: {Group: B2}}
+            example: {package_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e05, address: github.com/anna/homework, comment: Only the second exercise., fields: {Group: B2}}
       responses:
         '201':
           description: The submission is queued.
@@ -450,21 +450,21 @@ paths:
         '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
         '409':
           description: >-
-            `no_unit_left`: `next_at` is when the next unit becomes available. `too_many_tries`: three times the daily quota was submitted
-            today, cancelled ones included. `no_room`: a storage quota is used up.
+            `no_submissions_left`: `next_at` is when the next unit becomes available. `too_many_attempts`: three times the daily quota was submitted
+            today, cancelled ones included. `storage_full`: a storage quota is used up.
           content:
             application/json:
               schema:
                 type: object
                 required: [error, message]
                 properties:
-                  error: {type: string, enum: [no_unit_left, too_many_tries, no_room, duplicate]}
+                  error: {type: string, enum: [no_submissions_left, too_many_attempts, storage_full, duplicate]}
                   message: {type: string}
-                  units_a_day: {type: integer}
+                  submissions_per_day: {type: integer}
                   left: {type: integer}
                   next_at: {type: string, format: date-time, nullable: true}
                   until: {type: string, format: date-time, nullable: true}
-              example: {error: no_unit_left, message: No units are available right now., next_at: '2026-01-02T21:00:00.000000Z'}
+              example: {error: no_submissions_left, message: No units are available right now., next_at: '2026-01-02T21:00:00.000000Z'}
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
   /api/tasks/pending:
@@ -603,8 +603,8 @@ components:
     TaskState: {type: string, enum: [waiting, leased, done, failed, cancelled]}
     Task:
       type: object
-      required: [task_id, number, package_id, course_id, title, category, address, words, fields, file, state, tries, created_at, due_at, ended_at,
-        said, token, leased_until]
+      required: [task_id, number, package_id, course_id, title, category, address, comment, fields, file, state, attempt_count, created_at, due_at, ended_at,
+        result, token, leased_until]
       properties:
         task_id: {type: string, format: uuid}
         number: {type: integer, format: int64, description: The task number shown to users.}
@@ -613,17 +613,17 @@ components:
         title: {type: string, description: The package title.}
         category: {type: string}
         address: {type: string, nullable: true, description: The link that the buyer submitted.}
-        words: {type: string, description: The buyer's comment.}
+        comment: {type: string, description: The buyer's comment.}
         fields: {type: object, additionalProperties: {type: string}, description: Values of the package's custom fields.}
         file: {type: string, nullable: true, description: The name of the attached file.}
         lesson_id: {type: integer, format: int64, nullable: true, description: The lesson that the work belongs to.}
         reply_to: {type: string, format: uuid, nullable: true, description: The earlier task whose result the buyer replies to.}
         state: {$ref: '#/components/schemas/TaskState'}
-        tries: {type: integer, description: The number of failed attempts.}
+        attempt_count: {type: integer, description: The number of failed attempts.}
         created_at: {type: string, format: date-time}
         due_at: {type: string, format: date-time, nullable: true, description: The deadline.}
         ended_at: {type: string, format: date-time, nullable: true}
-        said: {type: string, nullable: true, description: 'The result, or why there is none.'}
+        result: {type: string, nullable: true, description: 'The result, or why there is none.'}
         token: {type: integer, format: int64, nullable: true, description: The token of the current lease. Send it with every report.}
         leased_until: {type: string, format: date-time, nullable: true}
     OwnTask:
@@ -643,9 +643,9 @@ components:
         reply_to: {type: string, format: uuid, nullable: true, description: The earlier task whose result the buyer replies to.}
     Quota:
       type: object
-      required: [units_a_day, left, next_at, until]
+      required: [submissions_per_day, left, next_at, until]
       properties:
-        units_a_day: {type: integer}
+        submissions_per_day: {type: integer}
         left: {type: integer, description: Units left today.}
         next_at: {type: string, format: date-time, nullable: true, description: When the next unit becomes available. Null if one is available now or none remain.}
         until: {type: string, format: date-time, nullable: true, description: When the purchase expires.}
@@ -687,28 +687,28 @@ components:
       properties:
         course_id: {type: integer, format: int64}
         title: {type: string, minLength: 1, maxLength: 100}
-        about: {type: string, maxLength: 1000}
+        description: {type: string, maxLength: 1000}
         category: {type: string, maxLength: 50, description: Workers can filter tasks by category.}
-        units_a_day: {type: integer, minimum: 1, maximum: 1000, default: 1}
+        submissions_per_day: {type: integer, minimum: 1, maximum: 1000, default: 1}
         features: {type: array, items: {type: string}, description: The feature list shown to buyers.}
         ranges: {type: array, items: {type: string}}
-        address_kinds:
+        link_types:
           type: array
           items: {type: string, enum: [t.me, youtube, instagram, tiktok, github, any]}
           description: Allowed link types. If empty, no link is requested.
-        takes_file: {type: boolean, default: false}
+        accepts_file: {type: boolean, default: false}
         required_fields: {type: array, items: {type: string}, description: Custom fields that the buyer must fill in.}
         optional_fields: {type: array, items: {type: string}}
         lease_seconds: {type: integer, minimum: 5, default: 3600, description: The lease duration.}
-        most_tries: {type: integer, minimum: 1, maximum: 100, default: 3}
+        max_attempts: {type: integer, minimum: 1, maximum: 100, default: 3}
         retry_seconds: {type: integer, minimum: 0, default: 60, description: The delay before a retry. Doubles after each failure.}
         due_seconds: {type: integer, minimum: 60, nullable: true, description: 'The turnaround time, counted from submission.'}
     WorkPackage:
       allOf:
         - {$ref: '#/components/schemas/PackageInput'}
         - type: object
-          required: [package_id, about, category, units_a_day, features, ranges, address_kinds, takes_file, required_fields, optional_fields,
-            lease_seconds, most_tries, retry_seconds, due_seconds]
+          required: [package_id, description, category, submissions_per_day, features, ranges, link_types, accepts_file, required_fields, optional_fields,
+            lease_seconds, max_attempts, retry_seconds, due_seconds]
           properties:
             package_id: {type: string, format: uuid}
     LegacyTask:

@@ -60,12 +60,12 @@ paths:
                 send_at: {type: [string, 'null'], format: date-time, description: 'If null or in the past, the post is published on approval.'}
                 time_zone: {type: string, description: The time zone shown in the editor.}
                 if_late: {type: string, enum: [send, skip, ask]}
-                ad_mark: {type: string, maxLength: 200, description: 'Ad disclosure, added as the last line.'}
+                ad_label: {type: string, maxLength: 200, description: 'Ad disclosure, added as the last line.'}
                 has_poster: {type: boolean}
                 is_trusted: {type: boolean, description: Publish an unedited template without reapproval if its facts change.}
                 approve: {type: boolean, description: Approves in the same transaction; a rejected approval saves nothing.}
                 facts_digest: {type: string, description: The value last read. Approval is rejected if the facts have changed since.}
-                confirms_marks: {type: boolean, description: Required to approve a text with warnings (`marks`).}
+                confirms_warnings: {type: boolean, description: Required to approve a text with warnings (`marks`).}
             example: {course_id: 67, subject_kind: course, subject_id: '67', locale: en, texts: ['{{title}}: {{link}}']}
       responses:
         '201': {$ref: '#/components/responses/WholePost'}
@@ -99,7 +99,7 @@ paths:
       x-scope: sales
       summary: Update a post
       description: >-
-        Omitted fields are unchanged. An edit removes the approval. In a published post, only `texts`, `ad_mark` and
+        Omitted fields are unchanged. An edit removes the approval. In a published post, only `texts`, `ad_label` and
         `has_poster` can change, and only with `approve`; the bot then edits the messages.
       parameters:
         - {name: id, in: path, required: true, schema: {type: string, format: uuid}, example: 01900000-0000-7000-8000-000000000037}
@@ -120,12 +120,12 @@ paths:
                 send_at: {type: [string, 'null'], format: date-time, description: 'If null or in the past, the post is published on approval.'}
                 time_zone: {type: string, description: The time zone shown in the editor.}
                 if_late: {type: string, enum: [send, skip, ask]}
-                ad_mark: {type: string, maxLength: 200, description: 'Ad disclosure, added as the last line.'}
+                ad_label: {type: string, maxLength: 200, description: 'Ad disclosure, added as the last line.'}
                 has_poster: {type: boolean}
                 is_trusted: {type: boolean, description: Publish an unedited template without reapproval if its facts change.}
                 approve: {type: boolean, description: Approves in the same transaction; a rejected approval saves nothing.}
                 facts_digest: {type: string, description: The value last read. Approval is rejected if the facts have changed since.}
-                confirms_marks: {type: boolean, description: Required to approve a text with warnings (`marks`).}
+                confirms_warnings: {type: boolean, description: Required to approve a text with warnings (`marks`).}
             example: {revision: 1, has_poster: false}
       responses:
         '200': {$ref: '#/components/responses/WholePost'}
@@ -159,7 +159,7 @@ paths:
               properties:
                 revision: {type: integer, minimum: 1, description: The revision last read.}
                 facts_digest: {type: string, description: The value last read. Approval is rejected if the facts have changed since.}
-                confirms_marks: {type: boolean, description: Required to approve a text with warnings (`marks`).}
+                confirms_warnings: {type: boolean, description: Required to approve a text with warnings (`marks`).}
             example: {revision: 1}
       responses:
         '200': {$ref: '#/components/responses/WholePost'}
@@ -475,12 +475,12 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [title, state, is_out, held_because, revision, facts_digest, send_at, poster_url, channels, button, link, texts]
+                required: [title, state, is_published, hold_reason, revision, facts_digest, send_at, poster_url, channels, button, link, texts]
                 properties:
                   title: {type: string}
                   state: {type: string}
-                  is_out: {type: boolean, description: 'Published in at least one channel, so cancelling unpublishes it there.'}
-                  held_because: {type: string, nullable: true}
+                  is_published: {type: boolean, description: 'Published in at least one channel, so cancelling unpublishes it there.'}
+                  hold_reason: {type: string, nullable: true}
                   revision: {type: integer}
                   facts_digest: {type: string, nullable: true}
                   send_at: {type: string, format: date-time}
@@ -497,7 +497,7 @@ paths:
                         html: {type: string, description: Telegram's HTML.}
                         faults: {type: array, items: {type: string}, description: Errors that prevent approval.}
                         marks: {type: array, items: {type: string}, description: Warnings that the approver must confirm.}
-              example: {title: Algebra, state: draft, is_out: false, held_because: null, revision: 1, facts_digest: 5d41402abc4b2a76, send_at: '2030-01-10T10:00:00.000000Z', poster_url: null, channels: [News], button: Open, link: 'https://school.example/p/3f2a8c7e6b10', texts: [{html: '<b>Algebra</b>', faults: [], marks: []}]}
+              example: {title: Algebra, state: draft, is_published: false, hold_reason: null, revision: 1, facts_digest: 5d41402abc4b2a76, send_at: '2030-01-10T10:00:00.000000Z', poster_url: null, channels: [News], button: Open, link: 'https://school.example/p/3f2a8c7e6b10', texts: [{html: '<b>Algebra</b>', faults: [], marks: []}]}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
@@ -519,7 +519,7 @@ paths:
           content:
             application/json:
               schema: {type: object, required: [drafts], properties: {drafts: {type: array, items: {$ref: '#/components/schemas/Draft'}}}}
-              example: {drafts: [{draft_id: 01900000-0000-7000-8000-000000000040, kind: text, wish: For beginners, state: ready, text: 'Begin with {{title}}: {{link}}', failure: null, calls: 1, tokens: 640, asked_at: '2030-01-10T10:00:00.000000Z'}]}
+              example: {drafts: [{draft_id: 01900000-0000-7000-8000-000000000040, kind: text, prompt: For beginners, state: ready, text: 'Begin with {{title}}: {{link}}', failure: null, calls: 1, tokens: 640, requested_at: '2030-01-10T10:00:00.000000Z'}]}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
@@ -543,15 +543,15 @@ paths:
               additionalProperties: false
               properties:
                 kind: {type: string, enum: [text, picture], default: text}
-                wish: {type: string, maxLength: 500, description: A prompt for tone and audience. It is sent to the AI provider.}
-            example: {wish: For beginners}
+                prompt: {type: string, maxLength: 500, description: A prompt for tone and audience. It is sent to the AI provider.}
+            example: {prompt: For beginners}
       responses:
         '202':
           description: The draft is queued.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Draft'}
-              example: {draft_id: 01900000-0000-7000-8000-000000000040, kind: text, wish: For beginners, state: waiting, text: null, failure: null, calls: 0, tokens: 5000, asked_at: '2030-01-10T10:00:00.000000Z'}
+              example: {draft_id: 01900000-0000-7000-8000-000000000040, kind: text, prompt: For beginners, state: waiting, text: null, failure: null, calls: 0, tokens: 5000, requested_at: '2030-01-10T10:00:00.000000Z'}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
@@ -639,7 +639,7 @@ components:
       content:
         application/json:
           schema: {$ref: '#/components/schemas/Post'}
-          example: {post_id: 01900000-0000-7000-8000-000000000037, course_id: 67, subject_kind: course, subject_id: '67', subject_title: Algebra, locale: en, time_zone: UTC, texts: ['{{title}}: {{link}}'], ad_mark: '', has_poster: true, is_trusted: false, send_at: '2030-01-10T10:00:00.000000Z', if_late: send, state: draft, status: draft, held_because: null, revision: 1, approved_at: null, path: /admin/posts/01900000-0000-7000-8000-000000000037, placements: [], twins: [], facts_digest: 0123456789ab, looks: [{html: 'Algebra: https://school.example/p/xxxxxxxxxxxx', length: 46, faults: [], marks: []}]}
+          example: {post_id: 01900000-0000-7000-8000-000000000037, course_id: 67, subject_kind: course, subject_id: '67', subject_title: Algebra, locale: en, time_zone: UTC, texts: ['{{title}}: {{link}}'], ad_label: '', has_poster: true, is_trusted: false, send_at: '2030-01-10T10:00:00.000000Z', if_late: send, state: draft, status: draft, hold_reason: null, revision: 1, approved_at: null, path: /admin/posts/01900000-0000-7000-8000-000000000037, placements: [], similar_posts: [], facts_digest: 0123456789ab, previews: [{html: 'Algebra: https://school.example/p/xxxxxxxxxxxx', length: 46, faults: [], marks: []}]}
     DraftConflict:
       description: A limit is reached, or the post is published or cancelled.
       content:
@@ -651,7 +651,7 @@ components:
               error: {type: string, enum: [limit_reached, post_closed, idempotency_key_reused]}
               field: {type: string}
               message: {type: string}
-          example: {error: limit_reached, field: wish, message: 'You have reached your daily AI quota. Write the text yourself or try again tomorrow.'}
+          example: {error: limit_reached, field: prompt, message: 'You have reached your daily AI quota. Write the text yourself or try again tomorrow.'}
   schemas:
     PostStatus:
       type: string
@@ -671,7 +671,7 @@ components:
       items: {type: object, required: [rule, found, message], properties: {rule: {type: string}, found: {type: string}, message: {type: string}}}
     Post:
       type: object
-      required: [post_id, course_id, subject_kind, subject_id, subject_title, locale, time_zone, texts, ad_mark, has_poster, is_trusted, send_at, if_late, state, status, held_because, revision, approved_at, path, placements, twins, facts_digest, looks]
+      required: [post_id, course_id, subject_kind, subject_id, subject_title, locale, time_zone, texts, ad_label, has_poster, is_trusted, send_at, if_late, state, status, hold_reason, revision, approved_at, path, placements, similar_posts, facts_digest, previews]
       properties:
         post_id: {type: string, format: uuid}
         course_id: {type: integer}
@@ -681,14 +681,14 @@ components:
         locale: {type: string}
         time_zone: {type: string}
         texts: {type: array, items: {type: string}}
-        ad_mark: {type: string}
+        ad_label: {type: string}
         has_poster: {type: boolean}
         is_trusted: {type: boolean}
         send_at: {type: string, format: date-time}
         if_late: {type: string, enum: [send, skip, ask]}
         state: {type: string, enum: [draft, approved, held, done, cancelled]}
         status: {$ref: '#/components/schemas/PostStatus'}
-        held_because: {type: [string, 'null'], description: '`facts_changed`, `subject_gone` or `late`.'}
+        hold_reason: {type: [string, 'null'], description: '`facts_changed`, `subject_gone` or `late`.'}
         revision: {type: integer}
         approved_at: {type: [string, 'null'], format: date-time}
         path: {type: string, description: The path of the post page.}
@@ -706,9 +706,9 @@ components:
               reason: {type: string}
               sent_at: {type: [string, 'null'], format: date-time}
               url: {type: [string, 'null']}
-        twins: {type: array, items: {$ref: '#/components/schemas/PostEntry'}, description: Posts about the same subject in the same channel within a day.}
+        similar_posts: {type: array, items: {$ref: '#/components/schemas/PostEntry'}, description: Posts about the same subject in the same channel within a day.}
         facts_digest: {type: [string, 'null'], description: Null if the subject is gone.}
-        looks:
+        previews:
           type: array
           description: Each text with the current facts; empty if the subject is gone.
           items:
@@ -734,7 +734,7 @@ components:
           type: string
           description: >-
             Empty, Telegram's error message, or one of `channel_gone`, `late_skipped`, `show_began`, `show_cancelled`,
-            `skipped`, `deleted_by_hand` and `unknown_message`. With `sent` it says why the post can't be changed.
+            `skipped`, `deleted_manually` and `unknown_message`. With `sent` it says why the post can't be changed.
         sent_at: {type: string, format: date-time, nullable: true}
         url: {type: string, nullable: true, description: The message in Telegram.}
         is_changing: {type: boolean, description: An edit or removal is in progress.}
@@ -802,14 +802,14 @@ components:
           items: {type: object, required: [hour, clicks], properties: {hour: {type: string, format: date-time}, clicks: {type: integer}}}
     Draft:
       type: object
-      required: [draft_id, kind, wish, state, text, failure, calls, tokens, asked_at]
+      required: [draft_id, kind, prompt, state, text, failure, calls, tokens, requested_at]
       properties:
         draft_id: {type: string, format: uuid}
         kind: {type: string, enum: [text, picture]}
-        wish: {type: string}
+        prompt: {type: string}
         state: {type: string, enum: [waiting, running, ready, failed]}
         text: {type: string, nullable: true, description: 'The validated text, with placeholders.'}
         failure: {type: string, nullable: true, description: 'One of `rules`, `refusal`, `unavailable`, `key`, `quota`, `budget` and `gone`.'}
         calls: {type: integer}
         tokens: {type: integer, description: 'Tokens used, plus those reserved for a pending call.'}
-        asked_at: {type: string, format: date-time}
+        requested_at: {type: string, format: date-time}

@@ -2,7 +2,7 @@
 tags:
   - name: gifts
     description: Gifts in Telegram for students who finish a course, paid with a bot's Stars.
-  - {name: sittings, description: Taking an exam.}
+  - {name: attempts, description: Taking an exam.}
   - name: certificates
     description: What students get for finishing a course.
   - name: own-certificates
@@ -11,7 +11,7 @@ tags:
     description: The signatures of certificates, and the keys that make them.
   - name: exams
     description: Exams, their questions and their results, for the staff.
-  - name: places
+  - name: leaderboards
     description: Points and the anonymous monthly leaderboard of a course.
 
 paths:
@@ -221,11 +221,11 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [sightings, next_cursor]
+                required: [catalog_changes, next_cursor]
                 properties:
-                  sightings: {type: array, items: {$ref: '#/components/schemas/GiftCatalogChange'}}
+                  catalog_changes: {type: array, items: {$ref: '#/components/schemas/GiftCatalogChange'}}
                   next_cursor: {type: string, nullable: true}
-              example: {sightings: [], next_cursor: null}
+              example: {catalog_changes: [], next_cursor: null}
         '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
@@ -251,7 +251,7 @@ paths:
         content:
           application/json:
             schema: {$ref: '#/components/schemas/GiftRuleInput'}
-            example: {occasion: certificate, stars_to: 25, text: 'Well done!', stars_a_day: 150, gifts_a_person: 1}
+            example: {occasion: certificate, stars_to: 25, text: 'Well done!', max_stars_per_day: 150, max_gifts_per_person: 1}
       responses:
         '200':
           description: The rule.
@@ -264,9 +264,9 @@ paths:
                 occasion: certificate
                 stars_to: 25
                 text: Well done!
-                stars_a_day: 150
-                gifts_a_person: 1
-                asks_first: true
+                max_stars_per_day: 150
+                max_gifts_per_person: 1
+                requires_approval: true
                 since: '2026-01-02T03:04:05.678901Z'
                 version: 1
                 stopped_by: null
@@ -313,7 +313,7 @@ paths:
         content:
           application/json:
             schema: {$ref: '#/components/schemas/GiftRuleInput'}
-            example: {occasion: certificate, stars_to: 25, text: 'Well done!', stars_a_day: 150, gifts_a_person: 1}
+            example: {occasion: certificate, stars_to: 25, text: 'Well done!', max_stars_per_day: 150, max_gifts_per_person: 1}
       responses:
         '200':
           description: The sums.
@@ -331,10 +331,10 @@ paths:
                     type: array
                     items:
                       type: object
-                      required: [occasions, why_not]
+                      required: [occasions, skip_reason]
                       properties:
                         occasions: {type: integer}
-                        why_not: {$ref: '#/components/schemas/GiftReason'}
+                        skip_reason: {$ref: '#/components/schemas/GiftReason'}
               example: {occasions: 23, gifts: 23, stars: 345, balance: 210, not_given: []}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
@@ -357,12 +357,12 @@ paths:
           application/json:
             schema:
               type: object
-              required: [is_on]
+              required: [is_enabled]
               additionalProperties: false
               properties:
                 bot: {type: string, description: 'Default: the first of `GET /v1/gifts`.'}
-                is_on: {type: boolean}
-            example: {is_on: true}
+                is_enabled: {type: boolean}
+            example: {is_enabled: true}
       responses:
         '200':
           description: The setting.
@@ -370,10 +370,10 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [is_on]
+                required: [is_enabled]
                 properties:
-                  is_on: {type: boolean}
-              example: {is_on: true}
+                  is_enabled: {type: boolean}
+              example: {is_enabled: true}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
@@ -383,7 +383,7 @@ paths:
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
   /v1/me/exams:
     get:
-      tags: [sittings]
+      tags: [attempts]
       operationId: listOwnExams
       x-scope: me
       summary: List the exams you can take or have taken
@@ -404,7 +404,7 @@ paths:
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
   /v1/me/exams/{id}:
     get:
-      tags: [sittings]
+      tags: [attempts]
       operationId: getOwnExam
       x-scope: me
       summary: Get an exam with your attempts and results
@@ -424,7 +424,7 @@ paths:
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
   /v1/me/exams/{id}/attempts:
     post:
-      tags: [sittings]
+      tags: [attempts]
       operationId: startAttempt
       x-scope: me
       summary: Start an attempt
@@ -447,20 +447,20 @@ paths:
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
         '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
         '409':
-          description: No attempt can begin now. The error is the exam's `obstacle`.
+          description: No attempt can begin now. The error is the exam's `blocked_reason`.
           content:
             application/json:
               schema:
                 type: object
                 required: [error, message]
                 properties:
-                  error: {type: string, enum: [passed, no_questions, not_offered, courses_unfinished, no_try_left, pause, idempotency_key_reused, limit_reached]}
+                  error: {type: string, enum: [passed, no_questions, not_offered, courses_unfinished, no_attempts_left, pause, idempotency_key_reused, limit_reached]}
                   message: {type: string}
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
   /v1/me/attempts/{id}:
     get:
-      tags: [sittings]
+      tags: [attempts]
       operationId: getOwnAttempt
       x-scope: me
       summary: Get your attempt, with its questions while it is in progress
@@ -480,7 +480,7 @@ paths:
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
   /v1/me/attempts/{id}/answers/{nth}:
     put:
-      tags: [sittings]
+      tags: [attempts]
       operationId: saveAnswer
       x-scope: me
       summary: Answer a question
@@ -522,13 +522,13 @@ paths:
                 type: object
                 required: [error, message]
                 properties:
-                  error: {type: string, enum: [sitting_over, idempotency_key_reused, limit_reached]}
+                  error: {type: string, enum: [attempt_over, idempotency_key_reused, limit_reached]}
                   message: {type: string}
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
   /v1/me/attempts/{id}/submit:
     post:
-      tags: [sittings]
+      tags: [attempts]
       operationId: submitAttempt
       x-scope: me
       summary: Submit an attempt
@@ -572,8 +572,8 @@ paths:
           description: Oldest first; a course has at most 20.
           content:
             application/json:
-              schema: {type: object, required: [designs], properties: {designs: {type: array, items: {$ref: '#/components/schemas/CertificateTemplate'}}}}
-              example: {designs: []}
+              schema: {type: object, required: [templates], properties: {templates: {type: array, items: {$ref: '#/components/schemas/CertificateTemplate'}}}}
+              example: {templates: []}
         '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
@@ -625,10 +625,10 @@ paths:
                 signer: {type: string, maxLength: 100}
                 signer_role: {type: string, maxLength: 100}
                 is_sold: {type: boolean, description: 'Default: unchanged. Needs the `sales` permission and the module billing. A product with the item_id of this template sets the price.'}
-                is_on: {type: boolean, description: 'Default: unchanged, or disabled for a new template.'}
-                tells_earlier: {type: boolean, default: false, description: Notify students who receive the certificate through this call.}
+                is_enabled: {type: boolean, description: 'Default: unchanged, or disabled for a new template.'}
+                notifies_past_graduates: {type: boolean, default: false, description: Notify students who receive the certificate through this call.}
                 dry_run: {type: boolean, default: false, description: Saves nothing.}
-            example: {courses: [247644], language: en, signer: Vera Ivanova, is_on: true, dry_run: true}
+            example: {courses: [247644], language: en, signer: Vera Ivanova, is_enabled: true, dry_run: true}
       responses:
         '200': {$ref: '#/components/responses/CertificateTemplate'}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
@@ -688,7 +688,7 @@ paths:
       x-scope: rewards
       summary: List issued and pending certificates
       parameters:
-        - {name: design_id, in: query, schema: {type: string, format: uuid}}
+        - {name: template_id, in: query, schema: {type: string, format: uuid}}
         - {name: user_id, in: query, schema: {type: string, format: uuid}}
         - {name: state, in: query, schema: {type: string, enum: [earned, issued, withdrawn]}}
         - {name: q, in: query, description: 'A part of the name or the email address, or the whole code.', schema: {type: string, maxLength: 100}}
@@ -826,10 +826,10 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [certificates, prospects]
+                required: [certificates, unearned]
                 properties:
                   certificates: {type: array, items: {$ref: '#/components/schemas/OwnCertificate'}}
-                  prospects: {type: array, items: {$ref: '#/components/schemas/CertificateRequirements'}}
+                  unearned: {type: array, items: {$ref: '#/components/schemas/CertificateRequirements'}}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
@@ -985,7 +985,7 @@ paths:
                 url: 'https://school.example/certificates/keys/2'
                 pem: "-----BEGIN PUBLIC KEY-----\nMIIBIjANBgkq…\n-----END PUBLIC KEY-----\n"
                 created_at: '2026-01-02T03:04:05.678901Z'
-                stolen_at: null
+                compromised_at: null
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
@@ -1034,10 +1034,10 @@ paths:
               properties:
                 course_id: {type: integer, format: int64, minimum: 1}
                 title: {type: string, minLength: 1, maxLength: 150}
-                draw: {type: integer, minimum: 1, maximum: 100, description: Questions in an attempt; all of them if the exam has fewer.}
+                questions_per_attempt: {type: integer, minimum: 1, maximum: 100, description: Questions in an attempt; all of them if the exam has fewer.}
                 minutes: {type: integer, minimum: 1, maximum: 600}
                 pass_percent: {type: integer, minimum: 1, maximum: 100}
-                tries: {type: integer, minimum: 1, maximum: 100, description: Free attempts per student.}
+                attempt_count: {type: integer, minimum: 1, maximum: 100, description: Free attempts per student.}
                 pause_minutes: {type: integer, minimum: 0, maximum: 43200, description: Between two attempts of one person.}
             example: {course_id: 247644, title: Final exam}
       responses:
@@ -1046,7 +1046,7 @@ paths:
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Exam'}
-              example: {exam_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7ea1, course_id: 247644, title: Final exam, draw: 20, minutes: 30, pass_percent: 70, tries: 3, pause_minutes: 60, question_count: 0}
+              example: {exam_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7ea1, course_id: 247644, title: Final exam, questions_per_attempt: 20, minutes: 30, pass_percent: 70, attempt_count: 3, pause_minutes: 60, question_count: 0}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
@@ -1074,7 +1074,7 @@ paths:
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Exam'}
-              example: {exam_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7ea1, course_id: 247644, title: Final exam, draw: 20, minutes: 30, pass_percent: 70, tries: 3, pause_minutes: 60, question_count: 0, questions: []}
+              example: {exam_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7ea1, course_id: 247644, title: Final exam, questions_per_attempt: 20, minutes: 30, pass_percent: 70, attempt_count: 3, pause_minutes: 60, question_count: 0, questions: []}
         '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
@@ -1099,10 +1099,10 @@ paths:
               additionalProperties: false
               properties:
                 title: {type: string, minLength: 1, maxLength: 150}
-                draw: {type: integer, minimum: 1, maximum: 100, description: Questions in an attempt; all of them if the exam has fewer.}
+                questions_per_attempt: {type: integer, minimum: 1, maximum: 100, description: Questions in an attempt; all of them if the exam has fewer.}
                 minutes: {type: integer, minimum: 1, maximum: 600}
                 pass_percent: {type: integer, minimum: 1, maximum: 100}
-                tries: {type: integer, minimum: 1, maximum: 100, description: Free attempts per student.}
+                attempt_count: {type: integer, minimum: 1, maximum: 100, description: Free attempts per student.}
                 pause_minutes: {type: integer, minimum: 0, maximum: 43200, description: Between two attempts of one person.}
             example: {minutes: 30}
       responses:
@@ -1111,7 +1111,7 @@ paths:
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Exam'}
-              example: {exam_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7ea1, course_id: 247644, title: Final exam, draw: 20, minutes: 30, pass_percent: 70, tries: 3, pause_minutes: 60, question_count: 0}
+              example: {exam_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7ea1, course_id: 247644, title: Final exam, questions_per_attempt: 20, minutes: 30, pass_percent: 70, attempt_count: 3, pause_minutes: 60, question_count: 0}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
@@ -1155,14 +1155,14 @@ paths:
         content:
           application/json:
             schema: {$ref: '#/components/schemas/ExamQuestionInput'}
-            example: {kind: one, text: 'What is 2 + 2?', options: [{text: '4', is_right: true}, {text: '5', is_right: false}]}
+            example: {kind: one, text: 'What is 2 + 2?', options: [{text: '4', is_correct: true}, {text: '5', is_correct: false}]}
       responses:
         '201':
           description: The question.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/ExamQuestion'}
-              example: {question_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7ea2, step_id: null, kind: one, text: 'What is 2 + 2?', options: [{text: '4', is_right: true}, {text: '5', is_right: false}]}
+              example: {question_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7ea2, step_id: null, kind: one, text: 'What is 2 + 2?', options: [{text: '4', is_correct: true}, {text: '5', is_correct: false}]}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
@@ -1192,14 +1192,14 @@ paths:
         content:
           application/json:
             schema: {$ref: '#/components/schemas/ExamQuestionInput'}
-            example: {kind: one, text: 'What is 2 + 2?', options: [{text: '4', is_right: true}, {text: '5', is_right: false}]}
+            example: {kind: one, text: 'What is 2 + 2?', options: [{text: '4', is_correct: true}, {text: '5', is_correct: false}]}
       responses:
         '200':
           description: The question.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/ExamQuestion'}
-              example: {question_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7ea2, step_id: null, kind: one, text: 'What is 2 + 2?', options: [{text: '4', is_right: true}, {text: '5', is_right: false}]}
+              example: {question_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7ea2, step_id: null, kind: one, text: 'What is 2 + 2?', options: [{text: '4', is_correct: true}, {text: '5', is_correct: false}]}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
@@ -1269,7 +1269,7 @@ paths:
                   format: {type: string, enum: [gift, lines, table]}
                   added: {type: integer, description: '0 in a dry run.'}
                   questions: {type: array, items: {$ref: '#/components/schemas/ExamDraft'}}
-              example: {format: gift, added: 1, questions: [{state: new, reason: null, line: 1, question_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7ea2, step_id: null, kind: one, text: 'What is 2 + 2?', options: [{text: '4', is_right: true}, {text: '5', is_right: false}]}]}
+              example: {format: gift, added: 1, questions: [{state: new, reason: null, line: 1, question_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7ea2, step_id: null, kind: one, text: 'What is 2 + 2?', options: [{text: '4', is_correct: true}, {text: '5', is_correct: false}]}]}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
@@ -1294,7 +1294,7 @@ paths:
                 type: object
                 required: [state, read_at, questions]
                 properties:
-                  state: {type: string, enum: [not_asked, waiting, read, refused, failed], description: '`refused`: the Stepik API keys of the course cannot access correct answers.'}
+                  state: {type: string, enum: [not_requested, waiting, read, refused, failed], description: '`refused`: the Stepik API keys of the course cannot access correct answers.'}
                   read_at: {type: string, nullable: true, format: date-time}
                   questions: {type: array, items: {$ref: '#/components/schemas/ExamDraft'}}
               example: {state: waiting, read_at: null, questions: []}
@@ -1377,12 +1377,12 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [takers, passed, questions]
+                required: [participants, passed, questions]
                 properties:
-                  takers: {type: integer}
+                  participants: {type: integer}
                   passed: {type: integer}
                   questions: {type: array, items: {$ref: '#/components/schemas/ExamQuestionResults'}}
-              example: {takers: 0, passed: 0, questions: []}
+              example: {participants: 0, passed: 0, questions: []}
         '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
@@ -1409,11 +1409,11 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [takers, next_cursor]
+                required: [participants, next_cursor]
                 properties:
-                  takers: {type: array, items: {$ref: '#/components/schemas/ExamParticipant'}}
+                  participants: {type: array, items: {$ref: '#/components/schemas/ExamParticipant'}}
                   next_cursor: {type: string, nullable: true}
-              example: {takers: [], next_cursor: null}
+              example: {participants: [], next_cursor: null}
         '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
@@ -1440,10 +1440,10 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [tries_left]
+                required: [attempts_left]
                 properties:
-                  tries_left: {type: integer}
-              example: {tries_left: 1}
+                  attempts_left: {type: integer}
+              example: {attempts_left: 1}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
@@ -1458,7 +1458,7 @@ paths:
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
   /v1/me/leaderboards:
     get:
-      tags: [places]
+      tags: [leaderboards]
       operationId: listOwnLeaderboards
       x-scope: me
       summary: Get your points and rank on each course leaderboard
@@ -1469,10 +1469,10 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [places]
+                required: [leaderboards]
                 properties:
-                  places: {type: array, items: {$ref: '#/components/schemas/OwnLeaderboard'}}
-              example: {places: []}
+                  leaderboards: {type: array, items: {$ref: '#/components/schemas/OwnLeaderboard'}}
+              example: {leaderboards: []}
         '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
@@ -1480,7 +1480,7 @@ paths:
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
   /v1/me/leaderboards/{course_id}:
     put:
-      tags: [places]
+      tags: [leaderboards]
       operationId: updateOwnLeaderboardVisibility
       x-scope: me
       summary: Leave or rejoin a course leaderboard
@@ -1505,7 +1505,7 @@ paths:
           content:
             application/json:
               schema: {$ref: '#/components/schemas/OwnLeaderboard'}
-              example: {course_id: 247644, title: Python, points: 70, month_points: 10, is_hidden: true, place: null, around: [], medals: [First steps]}
+              example: {course_id: 247644, title: Python, points: 70, month_points: 10, is_hidden: true, rank: null, around: [], medals: [First steps]}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
@@ -1515,7 +1515,7 @@ paths:
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
   /v1/leaderboards:
     get:
-      tags: [places]
+      tags: [leaderboards]
       operationId: listLeaderboardSettings
       x-scope: rewards
       summary: List the leaderboard settings of your courses
@@ -1537,7 +1537,7 @@ paths:
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
   /v1/leaderboards/{course_id}:
     put:
-      tags: [places]
+      tags: [leaderboards]
       operationId: updateLeaderboardSettings
       x-scope: rewards
       summary: Enable or disable a course leaderboard
@@ -1551,18 +1551,18 @@ paths:
           application/json:
             schema:
               type: object
-              required: [is_on]
+              required: [is_enabled]
               additionalProperties: false
               properties:
-                is_on: {type: boolean}
-            example: {is_on: true}
+                is_enabled: {type: boolean}
+            example: {is_enabled: true}
       responses:
         '200':
           description: The updated state.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/LeaderboardSettings'}
-              example: {course_id: 247644, title: Python, is_on: true, ranked: 0}
+              example: {course_id: 247644, title: Python, is_enabled: true, ranked: 0}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
@@ -1585,9 +1585,9 @@ components:
         total: {type: integer, nullable: true}
     GiftCatalogChange:
       type: object
-      required: [sighting_id, seen_at, is_listed, is_new, gift_id, emoji, stars]
+      required: [change_id, seen_at, is_listed, is_new, gift_id, emoji, stars]
       properties:
-        sighting_id: {type: integer}
+        change_id: {type: integer}
         seen_at: {type: string, format: date-time}
         is_listed: {type: boolean, description: 'False: the gift has left the catalog.'}
         is_new: {type: boolean, description: The bot had never seen this ID.}
@@ -1606,7 +1606,7 @@ components:
           enum: [refused_by_telegram, rule_stopped, before_rule, tried_recently, catalogue_unknown, gone,
             no_gift_fits, price_changed, limited_for_channel, sold_out, earlier_unsettled, over_person_limit,
             over_total_limit, over_day_limit, over_limit, balance_unknown, not_enough_stars, kept_for_refunds,
-            never_met, bot_limit_reached, receiver_declines, not_in_their_country, not_in_channel, text_refused,
+            no_chat_with_bot, bot_limit_reached, receiver_declines, not_in_their_country, not_in_channel, text_refused,
             unknown, not_sent, not_your_stars]
         needed: {type: integer, nullable: true, description: 'The values that were compared: Stars, or gifts for `over_person_limit`.'}
         allowed: {type: integer, nullable: true}
@@ -1624,14 +1624,14 @@ components:
         stars_to: {type: integer, minimum: 1, nullable: true}
         total_from: {type: integer, minimum: 1, nullable: true, description: Total supply of a limited-edition gift.}
         total_to: {type: integer, minimum: 1, nullable: true}
-        stars_a_day: {type: integer, minimum: 1, nullable: true, description: Within any 24 hours.}
-        gifts_a_person: {type: integer, minimum: 1, nullable: true}
-        stars_in_all: {type: integer, minimum: 1, nullable: true}
+        max_stars_per_day: {type: integer, minimum: 1, nullable: true, description: Within any 24 hours.}
+        max_gifts_per_person: {type: integer, minimum: 1, nullable: true}
+        max_total_stars: {type: integer, minimum: 1, nullable: true}
         channel: {type: string, nullable: true, description: '`@name` or `-100…`. Null: the student. `new_gift` needs a channel.'}
         text: {type: string, maxLength: 128}
     GiftRule:
       type: object
-      required: [rule_id, bot, occasion, text, asks_first, since, version, stopped_by]
+      required: [rule_id, bot, occasion, text, requires_approval, since, version, stopped_by]
       properties:
         rule_id: {type: string, format: uuid}
         bot: {type: string}
@@ -1642,19 +1642,19 @@ components:
         stars_to: {type: integer, minimum: 1, nullable: true}
         total_from: {type: integer, minimum: 1, nullable: true, description: Total supply of a limited-edition gift.}
         total_to: {type: integer, minimum: 1, nullable: true}
-        stars_a_day: {type: integer, minimum: 1, nullable: true, description: Within any 24 hours.}
-        gifts_a_person: {type: integer, minimum: 1, nullable: true}
-        stars_in_all: {type: integer, minimum: 1, nullable: true}
+        max_stars_per_day: {type: integer, minimum: 1, nullable: true, description: Within any 24 hours.}
+        max_gifts_per_person: {type: integer, minimum: 1, nullable: true}
+        max_total_stars: {type: integer, minimum: 1, nullable: true}
         channel: {type: string, nullable: true, description: '`@name` or `-100…`. Null: the student. `new_gift` needs a channel.'}
         text: {type: string, maxLength: 128}
-        asks_first: {type: boolean}
+        requires_approval: {type: boolean}
         since: {type: string, format: date-time, description: Earlier occasions get nothing.}
         version: {type: integer}
         stopped_by: {$ref: '#/components/schemas/GiftReason'}
         author_id: {type: string, format: uuid, nullable: true, description: Gets the rule's notifications.}
     GiftBot:
       type: object
-      required: [bot, username, courses, balance, reserve, spent_in_24_hours, stars_a_day, tells_of_new_gifts, catalogue, rules]
+      required: [bot, username, courses, balance, reserve, spent_in_24_hours, max_stars_per_day, notifies_of_new_gifts, catalogue, rules]
       properties:
         bot: {type: string}
         username: {type: string}
@@ -1662,13 +1662,13 @@ components:
         balance: {type: integer, nullable: true, description: 'Null: not known, and nothing is bought.'}
         reserve: {type: integer, description: What buyers paid in the last 30 days. Automatic rules leave it for refunds.}
         spent_in_24_hours: {type: integer, description: Unknown outcomes count.}
-        stars_a_day: {type: integer, description: The operator's limit.}
-        tells_of_new_gifts: {type: boolean}
+        max_stars_per_day: {type: integer, description: The operator's limit.}
+        notifies_of_new_gifts: {type: boolean}
         catalogue: {type: array, items: {$ref: '#/components/schemas/Gift'}}
         rules: {type: array, items: {$ref: '#/components/schemas/GiftRule'}}
     GiftDecision:
       type: object
-      required: [rule_id, occasion, occasion_id, user_id, name, gift, why_not]
+      required: [rule_id, occasion, occasion_id, user_id, name, gift, skip_reason]
       properties:
         rule_id: {type: string, format: uuid, nullable: true, description: 'Null: sent manually.'}
         occasion: {type: string, enum: [certificate, new_gift]}
@@ -1676,10 +1676,10 @@ components:
         user_id: {type: string, format: uuid, nullable: true}
         name: {type: string, description: 'The student''s name, or the new gift''s emoji.'}
         gift: {$ref: '#/components/schemas/Gift'}
-        why_not: {$ref: '#/components/schemas/GiftReason'}
+        skip_reason: {$ref: '#/components/schemas/GiftReason'}
     GiftPurchase:
       type: object
-      required: [purchase_id, rule_id, user_id, name, channel, gift_id, emoji, stars, state, reason, detail, asked_at]
+      required: [purchase_id, rule_id, user_id, name, channel, gift_id, emoji, stars, state, reason, detail, requested_at]
       properties:
         purchase_id: {type: string, format: uuid}
         rule_id: {type: string, format: uuid, nullable: true}
@@ -1692,10 +1692,10 @@ components:
         state: {type: string, enum: [asked, unknown, done, refused, not_done, skipped]}
         reason: {$ref: '#/components/schemas/GiftReason'}
         detail: {type: string, description: The error message from Telegram.}
-        asked_at: {type: string, format: date-time}
+        requested_at: {type: string, format: date-time}
     OwnExam:
       type: object
-      required: [exam_id, course_id, title, question_count, minutes, pass_percent, tries_left, pause_until, obstacle, sittings,
+      required: [exam_id, course_id, title, question_count, minutes, pass_percent, attempts_left, pause_until, blocked_reason, attempts,
         lessons_to_review]
       properties:
         exam_id: {type: string, format: uuid}
@@ -1704,13 +1704,13 @@ components:
         question_count: {type: integer, description: In one attempt.}
         minutes: {type: integer}
         pass_percent: {type: integer}
-        tries_left: {type: integer, description: Includes granted and purchased attempts.}
+        attempts_left: {type: integer, description: Includes granted and purchased attempts.}
         pause_until: {type: string, format: date-time, nullable: true}
-        obstacle:
+        blocked_reason:
           type: string
           description: Why no attempt can begin now.
-          enum: [none, sitting_open, passed, no_questions, not_offered, courses_unfinished, no_try_left, pause]
-        sittings: {type: array, description: Newest first., items: {$ref: '#/components/schemas/OwnAttempt'}}
+          enum: [none, attempt_open, passed, no_questions, not_offered, courses_unfinished, no_attempts_left, pause]
+        attempts: {type: array, description: Newest first., items: {$ref: '#/components/schemas/OwnAttempt'}}
         lessons_to_review:
           type: array
           description: In the order of the course. Empty unless the newest attempt failed.
@@ -1722,21 +1722,21 @@ components:
               title: {type: string}
     OwnAttempt:
       type: object
-      required: [sitting_id, exam_id, is_trial, started_at, ends_at, handed_in_at, is_open, ms_left, given_back_seconds,
-        question_count, pass_percent, right_count, is_passed]
+      required: [attempt_id, exam_id, is_trial, started_at, ends_at, submitted_at, is_open, ms_left, extra_time_seconds,
+        question_count, pass_percent, correct_count, is_passed]
       properties:
-        sitting_id: {type: string, format: uuid}
+        attempt_id: {type: string, format: uuid}
         exam_id: {type: string, format: uuid}
         is_trial: {type: boolean, description: A staff preview. The result does not count.}
         started_at: {type: string, format: date-time}
         ends_at: {type: string, format: date-time, description: Extended after an outage.}
-        handed_in_at: {type: string, format: date-time, nullable: true}
+        submitted_at: {type: string, format: date-time, nullable: true}
         is_open: {type: boolean, description: Answers are accepted.}
         ms_left: {type: integer, format: int64, description: "Until `ends_at`, by the server's clock."}
-        given_back_seconds: {type: integer, description: For outages. `ends_at` includes them.}
+        extra_time_seconds: {type: integer, description: For outages. `ends_at` includes them.}
         question_count: {type: integer}
         pass_percent: {type: integer}
-        right_count: {type: integer, nullable: true}
+        correct_count: {type: integer, nullable: true}
         is_passed: {type: boolean, nullable: true}
     OwnAttemptWithQuestions:
       allOf:
@@ -1760,9 +1760,9 @@ components:
         clarification: {type: string, description: 'What to ask the student if a number has no reading, or two. Otherwise empty.'}
     CertificateTemplate:
       type: object
-      required: [design_id, courses, exam_id, language, title, text, signer, signer_role, has_signature, is_sold, is_on, since, tells_earlier]
+      required: [template_id, courses, exam_id, language, title, text, signer, signer_role, has_signature, is_sold, is_enabled, since, notifies_past_graduates]
       properties:
-        design_id: {type: string, format: uuid}
+        template_id: {type: string, format: uuid}
         courses: {type: array, items: {type: integer, format: int64}, description: All of them must be finished.}
         exam_id: {type: string, format: uuid, nullable: true}
         language: {type: string, enum: [ru, uk, en]}
@@ -1772,9 +1772,9 @@ components:
         signer_role: {type: string}
         has_signature: {type: boolean}
         is_sold: {type: boolean}
-        is_on: {type: boolean}
+        is_enabled: {type: boolean}
         since: {type: string, format: date-time, nullable: true, description: 'When it was last enabled, or its requirements changed.'}
-        tells_earlier: {type: boolean, description: Students who finished before `since` are notified.}
+        notifies_past_graduates: {type: boolean, description: Students who finished before `since` are notified.}
         forecast:
           type: object
           description: Not in lists. Each person who has finished is in one count, by the first thing that is missing.
@@ -1789,11 +1789,11 @@ components:
             unfinishable: {type: array, items: {type: integer, format: int64}, description: Courses without any graded step.}
     HeldCertificate:
       type: object
-      required: [certificate_id, design_id, courses, title, user_id, name, email, code, url, state, missing, version, is_shared, earned_at,
-        issued_at, withdrawn_at, withdrawn_reason]
+      required: [certificate_id, template_id, courses, title, user_id, name, email, code, url, state, missing, version, is_shared, earned_at,
+        issued_at, revoked_at, revocation_reason]
       properties:
         certificate_id: {type: string, format: uuid}
-        design_id: {type: string, format: uuid}
+        template_id: {type: string, format: uuid}
         courses: {type: array, items: {type: integer, format: int64}}
         title: {type: string}
         user_id: {type: string, format: uuid}
@@ -1809,20 +1809,20 @@ components:
         completed_at: {type: string, format: date-time, description: 'The date on the document; before there is one, `earned_at`.'}
         time_zone: {type: string, description: The zone of the holder in which that day is counted.}
         issued_at: {type: string, format: date-time, nullable: true}
-        withdrawn_at: {type: string, format: date-time, nullable: true}
-        withdrawn_reason: {type: string, nullable: true}
+        revoked_at: {type: string, format: date-time, nullable: true}
+        revocation_reason: {type: string, nullable: true}
     OwnCertificate:
       type: object
-      required: [code, design_id, state, version, is_shared, may_correct_name, withdrawn_at, withdrawn_reason, issued]
+      required: [code, template_id, state, version, is_shared, may_correct_name, revoked_at, revocation_reason, issued]
       properties:
         code: {type: string}
-        design_id: {type: string, format: uuid}
+        template_id: {type: string, format: uuid}
         state: {type: string, enum: [earned, issued, withdrawn]}
         version: {type: integer}
         is_shared: {type: boolean}
         may_correct_name: {type: boolean}
-        withdrawn_at: {type: string, format: date-time, nullable: true}
-        withdrawn_reason: {type: string, nullable: true}
+        revoked_at: {type: string, format: date-time, nullable: true}
+        revocation_reason: {type: string, nullable: true}
         issued:
           type: object
           nullable: true
@@ -1838,9 +1838,9 @@ components:
             jws: {type: string, description: The signed credential of Open Badges 3.0.}
     CertificateRequirements:
       type: object
-      required: [design_id, title, code, exam_id, missing, courses]
+      required: [template_id, title, code, exam_id, missing, courses]
       properties:
-        design_id: {type: string, format: uuid}
+        template_id: {type: string, format: uuid}
         title: {type: string}
         code: {type: string, nullable: true, description: Null until all lessons are passed.}
         exam_id: {type: string, format: uuid, nullable: true}
@@ -1857,24 +1857,24 @@ components:
               passable: {type: integer}
     CertificateKey:
       type: object
-      required: [number, url, pem, created_at, stolen_at]
+      required: [number, url, pem, created_at, compromised_at]
       properties:
         number: {type: integer}
         url: {type: string, description: 'Where anyone gets the key as a JWK: the `kid` of what the key signs.'}
         pem: {type: string, description: The same key for openssl.}
         created_at: {type: string, format: date-time}
-        stolen_at: {type: string, format: date-time, nullable: true}
+        compromised_at: {type: string, format: date-time, nullable: true}
     Exam:
       type: object
-      required: [exam_id, course_id, title, draw, minutes, pass_percent, tries, pause_minutes, question_count]
+      required: [exam_id, course_id, title, questions_per_attempt, minutes, pass_percent, attempt_count, pause_minutes, question_count]
       properties:
         exam_id: {type: string, format: uuid}
         course_id: {type: integer, format: int64}
         title: {type: string, minLength: 1, maxLength: 150}
-        draw: {type: integer, minimum: 1, maximum: 100, description: Questions in an attempt; all of them if the exam has fewer.}
+        questions_per_attempt: {type: integer, minimum: 1, maximum: 100, description: Questions in an attempt; all of them if the exam has fewer.}
         minutes: {type: integer, minimum: 1, maximum: 600}
         pass_percent: {type: integer, minimum: 1, maximum: 100}
-        tries: {type: integer, minimum: 1, maximum: 100, description: Free attempts per student.}
+        attempt_count: {type: integer, minimum: 1, maximum: 100, description: Free attempts per student.}
         pause_minutes: {type: integer, minimum: 0, maximum: 43200, description: Between two attempts of one person.}
         question_count: {type: integer}
         questions: {type: array, description: Only where one exam is read., items: {$ref: '#/components/schemas/ExamQuestion'}}
@@ -1884,7 +1884,7 @@ components:
       additionalProperties: false
       properties:
         text: {type: string, description: 'An option; of `text` and `number` questions an accepted answer, which is always correct.'}
-        is_right: {type: boolean}
+        is_correct: {type: boolean}
         tolerance: {type: string, description: 'Of `number` questions: how far an answer may be off.'}
     ExamOptionOrder:
       type: string
@@ -1945,45 +1945,45 @@ components:
         chosen: {type: object, additionalProperties: {type: integer}, description: 'How many chose each option, or typed each frequent wrong answer.'}
     ExamParticipant:
       type: object
-      required: [user_id, name, email, sittings, best_percent, is_passed, is_sitting, tries_left, last_started_at]
+      required: [user_id, name, email, attempts, best_percent, is_passed, has_open_attempt, attempts_left, last_started_at]
       properties:
         user_id: {type: string, format: uuid}
         name: {type: string}
         email: {type: string, nullable: true}
-        sittings: {type: integer}
+        attempts: {type: integer}
         best_percent: {type: integer, nullable: true}
         is_passed: {type: boolean}
-        is_sitting: {type: boolean}
-        tries_left: {type: integer}
+        has_open_attempt: {type: boolean}
+        attempts_left: {type: integer}
         last_started_at: {type: string, format: date-time}
     OwnLeaderboard:
       type: object
-      required: [course_id, title, points, month_points, is_hidden, place, around, medals]
+      required: [course_id, title, points, month_points, is_hidden, rank, around, medals]
       properties:
         course_id: {type: integer, format: int64}
         title: {type: string}
         points: {type: integer, description: '10 for a lesson, 50 for a module, 100 for the course, 50 for an exam.'}
         month_points: {type: integer, description: Months begin at midnight UTC.}
         is_hidden: {type: boolean}
-        place: {type: integer, nullable: true, description: 'Null: hidden, or without points this month.'}
+        rank: {type: integer, nullable: true, description: 'Null: hidden, or without points this month.'}
         around:
           type: array
           description: The student, five before and five behind, without names.
           items:
             type: object
-            required: [place, points, is_me]
+            required: [rank, points, is_me]
             properties:
-              place: {type: integer}
+              rank: {type: integer}
               points: {type: integer, description: Of this month.}
               is_me: {type: boolean}
         medals: {type: array, items: {type: string}, description: The titles of the finished modules.}
     LeaderboardSettings:
       type: object
-      required: [course_id, title, is_on, ranked]
+      required: [course_id, title, is_enabled, ranked]
       properties:
         course_id: {type: integer, format: int64}
         title: {type: string}
-        is_on: {type: boolean}
+        is_enabled: {type: boolean}
         ranked: {type: integer, description: Students ranked this month.}
   responses:
     CertificateTemplate:
@@ -1992,7 +1992,7 @@ components:
         application/json:
           schema: {$ref: '#/components/schemas/CertificateTemplate'}
           example:
-            design_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e01
+            template_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e01
             courses: [247644]
             exam_id: null
             language: en
@@ -2002,9 +2002,9 @@ components:
             signer_role: ''
             has_signature: false
             is_sold: false
-            is_on: false
+            is_enabled: false
             since: null
-            tells_earlier: false
+            notifies_past_graduates: false
             forecast: {at_once: 214, without_account: 3, without_exam: 0, without_purchase: 0, without_name: 1, already: 0, unfinishable: []}
     HeldCertificate:
       description: The updated certificate.
@@ -2013,7 +2013,7 @@ components:
           schema: {$ref: '#/components/schemas/HeldCertificate'}
           example:
             certificate_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e02
-            design_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e01
+            template_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e01
             courses: [247644]
             title: Python from scratch
             user_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e03
@@ -2027,8 +2027,8 @@ components:
             is_shared: false
             earned_at: '2026-01-02T03:04:05.678901Z'
             issued_at: '2026-01-02T03:04:06.678901Z'
-            withdrawn_at: null
-            withdrawn_reason: null
+            revoked_at: null
+            revocation_reason: null
     CertificateConflict:
       description: '`invalid_value` where the present state forbids the change, `duplicate`, `limit_reached`, `idempotency_key_reused`.'
       content:

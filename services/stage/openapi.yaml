@@ -275,7 +275,7 @@ paths:
                   messages: {type: array, items: {$ref: '#/components/schemas/ChatMessage'}}
                   is_banned: {type: boolean}
               example:
-                rules: {slow_seconds: 0, is_questions_only: false, is_open: true}
+                rules: {slow_mode_seconds: 0, is_questions_only: false, is_open: true}
                 reactions: {heart: 12, clap: 3, fire: 0, laugh: 0}
                 messages: []
                 is_banned: false
@@ -316,7 +316,7 @@ paths:
           content:
             application/json:
               schema: {$ref: '#/components/schemas/ChatMessage'}
-              example: {number: 7, speaker: 3, name: Anna P., is_staff: false, text: Hello, sent_at: '2026-12-26T18:00:00Z', thanks: null}
+              example: {number: 7, speaker: 3, name: Anna P., is_staff: false, text: Hello, sent_at: '2026-12-26T18:00:00Z', tip: null}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
@@ -384,7 +384,7 @@ paths:
                   bans: {type: array, items: {$ref: '#/components/schemas/ChatBan'}}
                   next_cursor: {type: string, nullable: true}
               example:
-                rules: {slow_seconds: 0, is_questions_only: false, is_open: true}
+                rules: {slow_mode_seconds: 0, is_questions_only: false, is_open: true}
                 reactions: {heart: 12, clap: 3, fire: 0, laugh: 0}
                 messages: []
                 bans: []
@@ -413,11 +413,11 @@ paths:
             schema:
               type: object
               additionalProperties: false
-              required: [slow_seconds, is_questions_only]
+              required: [slow_mode_seconds, is_questions_only]
               properties:
-                slow_seconds: {type: integer, minimum: 0, maximum: 600}
+                slow_mode_seconds: {type: integer, minimum: 0, maximum: 600}
                 is_questions_only: {type: boolean, description: A message needs a question mark.}
-            example: {slow_seconds: 30, is_questions_only: false}
+            example: {slow_mode_seconds: 30, is_questions_only: false}
       responses:
         '204': {description: The settings were applied.}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
@@ -593,7 +593,7 @@ paths:
           content:
             application/json:
               schema: {$ref: '#/components/schemas/StreamSales'}
-              example: {offer: null, products: [], takes_thanks: true, orders: []}
+              example: {offer: null, products: [], accepts_tips: true, orders: []}
         '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
@@ -627,15 +627,15 @@ paths:
                     With `minutes`, instead of `code_id`: creates a promo code for the product, with the permissions that
                     promo codes need. The card appears when the code exists, usually within a second.
                 minutes: {type: integer, minimum: 1, maximum: 43200, description: How long the new code is valid. Its end is rounded up to a whole minute.}
-                takes_thanks: {type: boolean}
-            example: {takes_thanks: false}
+                accepts_tips: {type: boolean}
+            example: {accepts_tips: false}
       responses:
         '200':
           description: The stream's offer, tip setting and orders.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/StreamSales'}
-              example: {offer: null, products: [], takes_thanks: true, orders: []}
+              example: {offer: null, products: [], accepts_tips: true, orders: []}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
@@ -658,7 +658,7 @@ paths:
           content:
             application/json:
               schema: {type: object, required: [offer], properties: {offer: {$ref: '#/components/schemas/StreamOffer'}}}
-              example: {offer: {title: The whole course, path: '/shop/0b6f1a52-7c1e-4f0a-9d55-3f2a8c7e6b10?from=live-42', prices: {RUB: '5000.00'}, places_left: 12, discount: null}}
+              example: {offer: {title: The whole course, path: '/shop/0b6f1a52-7c1e-4f0a-9d55-3f2a8c7e6b10?from=live-42', prices: {RUB: '5000.00'}, seats_left: 12, discount: null}}
         '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
@@ -686,9 +686,9 @@ paths:
               type: object
               additionalProperties: false
               properties:
-                words: {type: string, maxLength: 300}
+                comment: {type: string, maxLength: 300}
                 is_anonymous: {type: boolean, default: false}
-            example: {words: Thank you for the lesson}
+            example: {comment: Thank you for the lesson}
       responses:
         '200':
           description: The product to buy.
@@ -723,7 +723,7 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [audience, peak, takings, minutes, offers, stars, comments]
+                required: [audience, peak, revenue_totals, minutes, offers, stars, comments]
                 properties:
                   audience:
                     type: object
@@ -739,23 +739,23 @@ paths:
                       bought: {type: integer, description: Viewers who have bought an offered product through its card.}
                       viewers_now: {type: integer}
                   peak: {type: integer, description: Peak viewers per minute.}
-                  takings: {$ref: '#/components/schemas/StreamRevenue'}
+                  revenue_totals: {$ref: '#/components/schemas/StreamRevenue'}
                   minutes:
                     type: array
                     items:
                       type: object
-                      required: [minute, clock, viewers, offer, takings]
+                      required: [minute, clock, viewers, offer, revenue_totals]
                       properties:
                         minute: {type: string, format: date-time}
                         clock: {type: string, description: In the show's time zone.}
                         viewers: {type: integer}
                         offer: {type: string, description: "The title of the offered product, or empty."}
-                        takings: {$ref: '#/components/schemas/StreamRevenue'}
+                        revenue_totals: {$ref: '#/components/schemas/StreamRevenue'}
                   offers:
                     type: array
                     items:
                       type: object
-                      required: [offer_id, title, shown_at, hidden_at, clock, viewers, takings]
+                      required: [offer_id, title, shown_at, hidden_at, clock, viewers, revenue_totals]
                       properties:
                         offer_id: {type: integer}
                         title: {type: string}
@@ -763,7 +763,7 @@ paths:
                         hidden_at: {type: string, format: date-time, nullable: true}
                         clock: {type: string}
                         viewers: {type: integer}
-                        takings: {$ref: '#/components/schemas/StreamRevenue'}
+                        revenue_totals: {$ref: '#/components/schemas/StreamRevenue'}
                   stars: {type: array, items: {type: integer}, description: Rating counts for one to five stars.}
                   comments: {type: array, items: {$ref: '#/components/schemas/StreamRating'}, description: The last 20 ratings with feedback.}
         '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
@@ -797,7 +797,7 @@ paths:
                     type: array
                     items:
                       type: object
-                      required: [name, email, since, live_seconds, recording_seconds, has_seen_offer, has_bought, stars, words]
+                      required: [name, email, since, live_seconds, recording_seconds, has_seen_offer, has_bought, stars, comment]
                       properties:
                         name: {type: string}
                         email: {type: string}
@@ -807,7 +807,7 @@ paths:
                         has_seen_offer: {type: boolean}
                         has_bought: {type: boolean, nullable: true, description: Null without the `sales` permission.}
                         stars: {type: integer, nullable: true}
-                        words: {type: string}
+                        comment: {type: string}
                   next_cursor: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/NextCursor'}
         '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
@@ -835,8 +835,8 @@ paths:
               additionalProperties: false
               properties:
                 stars: {type: integer, minimum: 1, maximum: 5}
-                words: {type: string, maxLength: 500}
-            example: {stars: 5, words: Clear and lively.}
+                comment: {type: string, maxLength: 500}
+            example: {stars: 5, comment: Clear and lively.}
       responses:
         '200':
           description: The saved rating.
@@ -862,7 +862,7 @@ components:
       content:
         application/json:
           schema: {$ref: '#/components/schemas/Stream'}
-          example: {show_id: 01900000-0000-7000-8000-000000000035, state: waiting, began_at: null, ended_at: null, is_origin_away: false, arrival: null}
+          example: {show_id: 01900000-0000-7000-8000-000000000035, state: waiting, started_at: null, ended_at: null, is_origin_down: false, encoder_statistics: null}
     NoLiveShow:
       description: No published show with this ID and a live stream is visible to the caller.
       content:
@@ -896,7 +896,7 @@ components:
             required: [state, problem, seconds, bytes, delete_at, hours_left, is_paused, upload]
             properties:
               state: {type: string, enum: [none, wanted, joining, ready, failed, deleted]}
-              problem: {type: string, nullable: true, description: 'Why it has failed: `nothing`, `no_room` or `broken`.'}
+              problem: {type: string, nullable: true, description: 'Why it has failed: `nothing`, `storage_full` or `broken`.'}
               version: {type: string, format: uuid, nullable: true, description: Changes when the recording is reprocessed.}
               seconds: {type: integer}
               bytes: {type: integer, format: int64}
@@ -937,17 +937,17 @@ components:
   schemas:
     Stream:
       type: object
-      required: [show_id, state, began_at, ended_at, is_origin_away, arrival]
+      required: [show_id, state, started_at, ended_at, is_origin_down, encoder_statistics]
       properties:
         show_id: {type: string, format: uuid}
         state:
           type: string
           enum: [waiting, rehearsal, live, away, over]
           description: A `rehearsal` is the private preview, which only staff see. A stream is `away` while its encoder is disconnected.
-        began_at: {type: string, nullable: true, format: date-time}
+        started_at: {type: string, nullable: true, format: date-time}
         ended_at: {type: string, nullable: true, format: date-time}
-        is_origin_away: {type: boolean, description: The stream server is not responding.}
-        arrival:
+        is_origin_down: {type: boolean, description: The stream server is not responding.}
+        encoder_statistics:
           type: object
           nullable: true
           description: Encoder statistics; null without an encoder.
@@ -967,9 +967,9 @@ components:
               items: {type: string, enum: [video_codec, video_profile, slow_encoder, rare_keyframes, large_picture, high_bit_rate, no_sound, audio_codec, audio_format, silence, too_loud]}
     ChatRules:
       type: object
-      required: [slow_seconds, is_questions_only, is_open]
+      required: [slow_mode_seconds, is_questions_only, is_open]
       properties:
-        slow_seconds: {type: integer}
+        slow_mode_seconds: {type: integer}
         is_questions_only: {type: boolean}
         is_open: {type: boolean}
     ChatReactions:
@@ -982,7 +982,7 @@ components:
         laugh: {type: integer}
     ChatMessage:
       type: object
-      required: [number, speaker, name, is_staff, text, sent_at, thanks]
+      required: [number, speaker, name, is_staff, text, sent_at, tip]
       properties:
         number: {type: integer}
         speaker: {type: integer, description: The number of the sender's first message in this chat.}
@@ -991,7 +991,7 @@ components:
         text: {type: string, description: Plain text.}
         html: {type: string, nullable: true, description: The escaped text with links. Only staff messages have it.}
         sent_at: {type: string, format: date-time}
-        thanks: {type: object, nullable: true, required: [currency, amount], properties: {currency: {type: string}, amount: {type: string}}}
+        tip: {type: object, nullable: true, required: [currency, amount], properties: {currency: {type: string}, amount: {type: string}}}
         is_hidden: {type: boolean, description: Only in the list for staff.}
     ChatBan:
       type: object
@@ -1005,12 +1005,12 @@ components:
       type: object
       nullable: true
       description: Null while no product is shown, or the product is off sale.
-      required: [title, path, prices, places_left, discount]
+      required: [title, path, prices, seats_left, discount]
       properties:
         title: {type: string}
         path: {type: string, description: "The product's page, with `from=live-<number>`."}
         prices: {type: object, additionalProperties: {type: string}, description: A decimal for each currency that can be paid.}
-        places_left: {type: integer, nullable: true, description: Null for an unlimited product.}
+        seats_left: {type: integer, nullable: true, description: Null for an unlimited product.}
         discount:
           type: object
           nullable: true
@@ -1022,7 +1022,7 @@ components:
             until: {type: string, nullable: true, format: date-time}
     StreamSales:
       type: object
-      required: [offer, products, takes_thanks, orders]
+      required: [offer, products, accepts_tips, orders]
       properties:
         offer: {$ref: '#/components/schemas/StreamOffer'}
         products:
@@ -1036,13 +1036,13 @@ components:
               is_whole_course: {type: boolean}
               is_shown: {type: boolean}
               is_on_sale: {type: boolean}
-        takes_thanks: {type: boolean}
+        accepts_tips: {type: boolean}
         orders:
           type: array
           description: Paid orders of the course's seller, newest first.
           items:
             type: object
-            required: [order_id, title, paid_at, currency, amount, refunded, is_thanks]
+            required: [order_id, title, paid_at, currency, amount, refunded, is_tip]
             properties:
               order_id: {type: string, format: uuid}
               title: {type: string}
@@ -1050,21 +1050,21 @@ components:
               currency: {type: string}
               amount: {type: string, description: A decimal.}
               refunded: {type: string, description: A decimal.}
-              is_thanks: {type: boolean}
+              is_tip: {type: boolean}
     StreamRating:
       type: object
-      required: [stars, words]
+      required: [stars, comment]
       properties:
         stars: {type: integer}
-        words: {type: string}
+        comment: {type: string}
     StreamRevenue:
       type: object
       description: Paid orders less refunds, with a sum for each currency.
-      required: [orders, sales, thanks]
+      required: [orders, sales, tip]
       properties:
         orders: {type: integer, description: Excludes tips.}
         sales: {$ref: '#/components/schemas/StreamTotals'}
-        thanks: {$ref: '#/components/schemas/StreamTotals'}
+        tip: {$ref: '#/components/schemas/StreamTotals'}
     StreamTotals:
       type: array
       items:

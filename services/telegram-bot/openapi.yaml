@@ -2,7 +2,7 @@
 tags:
   - name: channel members
     description: Membership of private Telegram channels and groups.
-  - name: letters
+  - name: messages
     description: Messages to one or more students, by Telegram or email.
   - name: channels
     description: Telegram channels and groups in which a bot is an administrator. They are connected in Telegram.
@@ -76,13 +76,13 @@ paths:
                     type: array
                     items:
                       type: object
-                      required: [telegram_id, name, username, status, has_right, is_managed, is_held, checked_at]
+                      required: [telegram_id, name, username, status, has_access, is_managed, is_held, checked_at]
                       properties:
                         telegram_id: {type: integer, format: int64}
                         name: {type: string}
                         username: {type: string}
                         status: {type: string, enum: [inside, manager, asked, banned]}
-                        has_right: {type: boolean}
+                        has_access: {type: boolean}
                         is_managed: {type: boolean, description: The member is removed when access ends.}
                         is_held: {type: boolean}
                         checked_at: {type: string, format: date-time, nullable: true}
@@ -134,7 +134,7 @@ paths:
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
   /v1/broadcasts:
     get:
-      tags: [letters]
+      tags: [messages]
       operationId: listBroadcasts
       x-scope: read
       summary: List broadcasts in your courses
@@ -160,7 +160,7 @@ paths:
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
     post:
-      tags: [letters]
+      tags: [messages]
       operationId: sendBroadcast
       x-scope: people
       summary: Send a broadcast
@@ -191,7 +191,7 @@ paths:
                 is_automatic: false
                 state: sending
                 send_at: null
-                has_lost_rights: false
+                has_lost_permissions: false
                 recipients: 1
                 outcomes: {by_telegram: 0, by_email: 0, unreachable: 0, limited: 0, failed: 0}
                 created_at: '2026-01-02T03:04:05.678901Z'
@@ -204,7 +204,7 @@ paths:
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
   /v1/broadcast-previews:
     post:
-      tags: [letters]
+      tags: [messages]
       operationId: previewBroadcast
       x-scope: people
       summary: Preview a broadcast and count its recipients
@@ -240,7 +240,7 @@ paths:
     parameters:
       - {name: id, in: path, required: true, schema: {type: string, format: uuid}}
     get:
-      tags: [letters]
+      tags: [messages]
       operationId: getBroadcast
       x-scope: read
       summary: Get a broadcast and its delivery statuses
@@ -277,7 +277,7 @@ paths:
                 is_automatic: false
                 state: sending
                 send_at: null
-                has_lost_rights: false
+                has_lost_permissions: false
                 recipients: 1
                 outcomes: {by_telegram: 0, by_email: 0, unreachable: 0, limited: 0, failed: 0}
                 created_at: '2026-01-02T03:04:05.678901Z'
@@ -294,7 +294,7 @@ paths:
     parameters:
       - {name: id, in: path, required: true, schema: {type: string, format: uuid}}
     post:
-      tags: [letters]
+      tags: [messages]
       operationId: stopBroadcast
       x-scope: people
       summary: Stop a broadcast
@@ -318,7 +318,7 @@ paths:
                 is_automatic: false
                 state: stopping
                 send_at: null
-                has_lost_rights: false
+                has_lost_permissions: false
                 recipients: 1
                 outcomes: {by_telegram: 0, by_email: 0, unreachable: 0, limited: 0, failed: 0}
                 created_at: '2026-01-02T03:04:05.678901Z'
@@ -333,7 +333,7 @@ paths:
     parameters:
       - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/CourseId'
     get:
-      tags: [letters]
+      tags: [messages]
       operationId: listAutomatedMessages
       x-scope: read
       summary: List the automated messages of a course
@@ -344,12 +344,12 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [letters]
+                required: [messages]
                 properties:
-                  letters: {type: array, items: {$ref: '#/components/schemas/AutomatedMessage'}}
+                  messages: {type: array, items: {$ref: '#/components/schemas/AutomatedMessage'}}
               example:
-                letters:
-                  - {occasion: stuck, is_on: false, subject: null, text: null, is_offer: false, reach: {by_telegram: 9, by_email: 12, unreachable: 1, limited: 0}}
+                messages:
+                  - {occasion: stuck, is_enabled: false, subject: null, text: null, is_offer: false, reach: {by_telegram: 9, by_email: 12, unreachable: 1, limited: 0}}
         '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
@@ -358,7 +358,7 @@ paths:
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
     put:
-      tags: [letters]
+      tags: [messages]
       operationId: updateAutomatedMessage
       x-scope: people
       summary: Update, enable or disable an automated message
@@ -372,14 +372,14 @@ paths:
         content:
           application/json:
             schema: {$ref: '#/components/schemas/AutomatedMessageInput'}
-            example: {occasion: stuck, is_on: false}
+            example: {occasion: stuck, is_enabled: false}
       responses:
         '200':
           description: The updated message.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/AutomatedMessage'}
-              example: {occasion: stuck, is_on: false, subject: null, text: null, is_offer: false, reach: {by_telegram: 9, by_email: 12, unreachable: 1, limited: 0}}
+              example: {occasion: stuck, is_enabled: false, subject: null, text: null, is_offer: false, reach: {by_telegram: 9, by_email: 12, unreachable: 1, limited: 0}}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
@@ -436,9 +436,9 @@ paths:
                 title: Club
                 username: null
                 course_id: 247644
-                bot_is: administrator
-                missing_rights: []
-                is_goods: true
+                bot_status: administrator
+                missing_permissions: []
+                is_sellable: true
                 with_course: true
                 show_ids: []
                 buyers: 0
@@ -501,7 +501,7 @@ components:
   schemas:
     Channel:
       type: object
-      required: [channel_id, bot, kind, title, username, course_id, bot_is, missing_rights, is_goods, with_course, show_ids, buyers]
+      required: [channel_id, bot, kind, title, username, course_id, bot_status, missing_permissions, is_sellable, with_course, show_ids, buyers]
       properties:
         channel_id: {type: string, format: uuid, description: Also the `item_id` in a product.}
         bot: {type: string, description: The bot's name in the settings.}
@@ -509,12 +509,12 @@ components:
         title: {type: string}
         username: {type: string, nullable: true, description: Null for a private chat.}
         course_id: {type: integer, format: int64, nullable: true, description: Null until it is chosen.}
-        bot_is:
+        bot_status:
           type: string
           enum: [administrator, removed, held]
           description: '`held`: the bot is inactive because it was re-added by someone without the sales permission.'
-        missing_rights: {type: array, items: {type: string, enum: [post, invite, restrict]}}
-        is_goods: {type: boolean, description: The channel can be sold now. Products of this channel alone pause while it is false.}
+        missing_permissions: {type: array, items: {type: string, enum: [post, invite, restrict]}}
+        is_sellable: {type: boolean, description: The channel can be sold now. Products of this channel alone pause while it is false.}
         with_course: {type: boolean, description: Students in the course have access.}
         show_ids: {type: array, items: {type: string, format: uuid}, description: Attendees of these events have access.}
         buyers: {type: integer, description: Buyers and ticket holders whose access has not expired.}
@@ -569,26 +569,26 @@ components:
         is_automatic: {type: boolean}
         state: {type: string, enum: [scheduled, accepted, sending, stopping, done, stopped]}
         send_at: {type: string, format: date-time, nullable: true}
-        has_lost_rights: {type: boolean, description: It was stopped because its author may no longer message this audience.}
+        has_lost_permissions: {type: boolean, description: It was stopped because its author may no longer message this audience.}
         recipients: {type: integer}
         outcomes: {$ref: '#/components/schemas/Reach'}
         created_at: {type: string, format: date-time}
     AutomatedMessageInput:
       type: object
-      required: [occasion, is_on]
+      required: [occasion, is_enabled]
       additionalProperties: false
       properties:
         occasion: {$ref: '#/components/schemas/MessageTrigger'}
-        is_on: {type: boolean}
+        is_enabled: {type: boolean}
         subject: {type: string, maxLength: 100}
         text: {$ref: '#/components/schemas/MessageText'}
         is_offer: {$ref: '#/components/schemas/IsOffer'}
     AutomatedMessage:
       type: object
-      required: [occasion, is_on, subject, text, is_offer, reach]
+      required: [occasion, is_enabled, subject, text, is_offer, reach]
       properties:
         occasion: {$ref: '#/components/schemas/MessageTrigger'}
-        is_on: {type: boolean}
+        is_enabled: {type: boolean}
         subject: {type: string, nullable: true, description: 'Null: use the default template.'}
         text: {type: string, nullable: true, description: 'Null: use the default template.'}
         is_offer: {type: boolean}

@@ -52,7 +52,7 @@ void schedule_jobs(runtime::slice_daemon& daemon, gateway& g)
     daemon.run_periodically(
         std::chrono::minutes(1), "people in need", [&g] { return refresh_student_segments(g); });
     add_gauge_timers(daemon);
-    daemon.run_when(security_alert_is_due, "ways in", [&g] { return send_security_alerts(g); });
+    daemon.run_when(security_alert_is_due, "methods in", [&g] { return send_security_alerts(g); });
     daemon.run_periodically(
         std::chrono::seconds(15), "invitations", [&g] { return queue_invitation_emails(g); });
     // Crash before COMMIT: the next run writes the event. After COMMIT: the outbox has it.

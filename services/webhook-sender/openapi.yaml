@@ -72,7 +72,7 @@ paths:
                 with_contacts: false
                 owner: anna@example.org
                 state: active
-                off_because: null
+                disabled_reason: null
                 failing_since: null
                 old_secret_until: null
                 created_at: '2026-01-02T03:04:05.678901Z'
@@ -112,7 +112,7 @@ paths:
                 with_contacts: false
                 owner: anna@example.org
                 state: active
-                off_because: null
+                disabled_reason: null
                 failing_since: null
                 old_secret_until: null
                 created_at: '2026-01-02T03:04:05.678901Z'
@@ -130,7 +130,7 @@ paths:
       summary: Update, pause or resume a webhook
       description: |
         Omitted fields are unchanged. Events are queued while the webhook is paused, and sent when it resumes. The state `off` means
-        that it was disabled automatically (`off_because`): no new events are queued until it is active again.
+        that it was disabled automatically (`disabled_reason`): no new events are queued until it is active again.
       parameters:
         - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/Actor'
         - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/IdempotencyKey'
@@ -217,7 +217,7 @@ paths:
                 with_contacts: false
                 owner: anna@example.org
                 state: active
-                off_because: null
+                disabled_reason: null
                 failing_since: null
                 old_secret_until: '2026-01-03T03:04:05.678901Z'
                 created_at: '2026-01-02T03:04:05.678901Z'
@@ -287,16 +287,16 @@ paths:
                     type: array
                     items:
                       type: object
-                      required: [event_id, type, event, state, tries, created_at, tried_at, next_try_at, status, answer, problem, took_ms]
+                      required: [event_id, type, event, state, attempt_count, created_at, last_attempt_at, next_attempt_at, status, answer, problem, duration_ms]
                       properties:
                         event_id: {type: string, format: uuid, description: The header `webhook-id`.}
                         type: {type: string}
                         event: {type: object, description: The body as it is sent.}
                         state: {$ref: '#/components/schemas/DeliveryState'}
-                        tries: {type: integer, minimum: 0}
+                        attempt_count: {type: integer, minimum: 0}
                         created_at: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/Time'}
-                        tried_at: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/NullableTime'}
-                        next_try_at:
+                        last_attempt_at: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/NullableTime'}
+                        next_attempt_at:
                           type: string
                           format: date-time
                           nullable: true
@@ -304,7 +304,7 @@ paths:
                         status: {type: integer, nullable: true, description: HTTP status of the last response.}
                         answer: {type: string, description: Its first 1024 bytes.}
                         problem: {type: string, description: Why no response was received.}
-                        took_ms: {type: integer, nullable: true}
+                        duration_ms: {type: integer, nullable: true}
                   next_cursor: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/NextCursor'}
               example:
                 deliveries:
@@ -312,14 +312,14 @@ paths:
                     type: lesson_passed
                     event: {type: lesson_passed, event_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e94, time: '2026-01-02T03:09:05.102000Z', course_id: 247644, lesson_id: 1140055, stepik_user_id: 900000101, backfill: false, passed_before: '2026-01-02T03:09:05.000000Z', seen_at: '2026-01-02T03:09:05.100000Z'}
                     state: waiting
-                    tries: 2
+                    attempt_count: 2
                     created_at: '2026-01-02T03:09:05.140000Z'
-                    tried_at: '2026-01-02T03:09:10.200000Z'
-                    next_try_at: '2026-01-02T03:09:19.900000Z'
+                    last_attempt_at: '2026-01-02T03:09:10.200000Z'
+                    next_attempt_at: '2026-01-02T03:09:19.900000Z'
                     status: 503
                     answer: later
                     problem: ''
-                    took_ms: 41
+                    duration_ms: 41
                 next_cursor: '4711'
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
@@ -421,7 +421,7 @@ components:
     DeliveryState: {type: string, enum: [waiting, delivered, given_up]}
     Webhook:
       type: object
-      required: [webhook_id, url, types, course_id, with_contacts, owner, state, off_because, failing_since, old_secret_until, created_at]
+      required: [webhook_id, url, types, course_id, with_contacts, owner, state, disabled_reason, failing_since, old_secret_until, created_at]
       properties:
         webhook_id: {type: string, format: uuid}
         url: {$ref: '#/components/schemas/WebhookUrl'}
@@ -430,7 +430,7 @@ components:
         with_contacts: {type: boolean}
         owner: {type: string, nullable: true, description: 'Email address; null for the admin token.'}
         state: {type: string, enum: [active, paused, 'off']}
-        off_because:
+        disabled_reason:
           type: string
           nullable: true
           enum: [gone, failing]

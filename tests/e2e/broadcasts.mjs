@@ -26,11 +26,11 @@ const server = new SMTPServer({
   },
 });
 await new Promise((listening) => { server.listen(port, '127.0.0.1', listening); });
-const inTelegram = async () => (await (await fetch(chat)).json()).messages.filter((m) => m.text?.includes('Hello, Olga!') && m.text.includes('giving you trouble'));
+const inTelegram = async () => (await (await fetch(chat)).json()).messages.filter((m) => m.text?.includes('Hello, Olga!') && m.text.includes('giving you problems'));
 
 async function waitUntilSent(page, result) {
-  for (let tries = 0; !await page.getByRole('status').getByText(result).isVisible(); ++tries) {
-    assert.ok(tries < 200, `the page says: ${await page.getByRole('status').textContent()}`);
+  for (let attempt_count = 0; !await page.getByRole('status').getByText(result).isVisible(); ++attempt_count) {
+    assert.ok(attempt_count < 200, `the page says: ${await page.getByRole('status').textContent()}`);
     await page.waitForTimeout(300);
     await page.reload();
   }
@@ -116,7 +116,7 @@ async function offerToRita(page, checkPage) {
   const box = hers.getByLabel('I agree to receive offers');
   assert.equal(await box.isChecked(), false);
   await box.check();
-  await hers.locator('#notices').getByRole('button', { name: 'Save' }).click();
+  await hers.locator('#notifications').getByRole('button', { name: 'Save' }).click();
   await hers.getByText('Saved.').waitFor();
   await hers.context().close();
 

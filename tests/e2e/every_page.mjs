@@ -7,7 +7,7 @@ import { checkFormErrors, checkErrorPages } from './error_pages.mjs';
 import { signIn } from './sign_in.mjs';
 
 const [site, images, what] = process.argv.slice(2);
-const { email, code, course, lesson, student, other, redrive, routes, notices: notifications, letter: broadcast, channel, post, others, rewards, boxOffice } = JSON.parse(what);
+const { email, code, course, lesson, student, other, redrive, routes, notifications: notifications, letter: broadcast, channel, post, others, rewards, boxOffice } = JSON.parse(what);
 await mkdir(images, { recursive: true });
 
 // Routes that do not return a page.
@@ -34,7 +34,7 @@ const notPages = [
 ];
 const filled = { '{course_id}': course, '{lesson_id}': lesson, '{id}': { lessons: lesson, students: student, messages: broadcast, channels: channel, posts: post }, '{redrive_id}': redrive, '{provider}': 'transfer' };
 Object.assign(filled, { '{code}': rewards.code, '{question}': rewards.question });
-Object.assign(filled, { '{secret_door}': boxOffice.door, '{secret}': boxOffice.offer });
+Object.assign(filled, { '{secret_entrance}': boxOffice.entrance, '{secret}': boxOffice.offer });
 Object.assign(filled['{id}'], rewards.ids, boxOffice.ids);
 // Routes whose parameter has a name that means something else elsewhere.
 const addresses = {

@@ -10,7 +10,7 @@ const [site, who] = process.argv.slice(2);
 const student = JSON.parse(who);
 const floor = 95;
 const firstVisit = 60 * 1024; // bytes over the wire
-const tries = 3;              // a busy machine makes a page slow, never fast
+const attempt_count = 3;              // a busy machine makes a page slow, never fast
 
 async function freePort() {
   const server = createServer().listen(0, '127.0.0.1');
@@ -29,7 +29,7 @@ try {
   const report = [];
   const checkPage = async (name, path) => {
     let result;
-    for (let i = 0; i < tries; i += 1) {
+    for (let i = 0; i < attempt_count; i += 1) {
       result = (await lighthouse(`${site}${path}`, { port, output: 'json', logLevel: 'error',
         onlyCategories: ['performance', 'accessibility', 'best-practices'] })).lhr;
       assert.ok(!result.runtimeError, `${name}: ${result.runtimeError?.message}`);

@@ -27,14 +27,14 @@ await inBrowser('live-numbers', async ({ signedIn, inMiniApp, checkPage }) => {
 
   await author.goto(author.url().replace(/live$/, 'edit'));
   await author.getByLabel('Очно и в эфире').check();
-  await author.locator('#place').fill('Тверская, 7');
+  await author.locator('#venue').fill('Тверская, 7');
   await author.getByLabel('Куда пускает').first().selectOption('stream');
   await author.getByLabel('Дней записи по этому билету').first().fill('21');
   await author.getByRole('button', { name: 'Сохранить', exact: true }).click();
   await author.getByRole('link', { name: 'Открыть страницу' }).click();
   await author.getByText('Эфир, запись на 21 день').waitFor({ state: 'attached' });
 
-  await author.goto(site + params.door);
+  await author.goto(site + params.entrance);
   await author.waitForFunction(() => /\d/.test(document.querySelector('#count').textContent));
   await author.locator('[name=code]').fill(params.code);
   await author.keyboard.press('Enter');

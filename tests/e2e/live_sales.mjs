@@ -21,7 +21,7 @@ async function assertFillsPhone(page, name) {
       return top < 0 || right > window.innerWidth || !document.elementFromPoint((left + right) / 2, bottom - 2)?.closest(selector);
     }));
     assert.deepEqual(misplaced, [], `${name} at ${width} px`);
-    if (name === 'app') assert.ok((await page.locator('[data-thanks]').boundingBox()).y >= height); // the other viewer is banned, and cannot tip
+    if (name === 'app') assert.ok((await page.locator('[data-tip]').boundingBox()).y >= height); // the other viewer is banned, and cannot tip
   }
   await page.setViewportSize(original);
 }

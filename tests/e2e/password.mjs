@@ -40,7 +40,7 @@ const plain = (text) => Buffer.from(text.replace(/=\r\n/g, '').replace(/=([0-9A-
 
 // The newest that has this in it; each is found once.
 async function waitForEmail(address, part) {
-  for (let tries = 0; tries < 1200; tries += 1) {
+  for (let attempt_count = 0; attempt_count < 1200; attempt_count += 1) {
     const found = emails.findLast((l) => l.to === address && !l.isFound && plain(l.text).includes(part));
     if (found) return Object.assign(found, { isFound: true });
     await new Promise((later) => { setTimeout(later, 100); });

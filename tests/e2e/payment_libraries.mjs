@@ -23,7 +23,7 @@ const isAbout = (parameter) => ({ response }) => response.status === 400 && resp
 async function sellByYooKassa() {
   const heard = createServer().listen(0, '127.0.0.1');
   await once(heard, 'listening');
-  await control('PUT', 'payments/yookassa', { notice_url: `http://127.0.0.1:${heard.address().port}/` });
+  await control('PUT', 'payments/yookassa', { webhook_url: `http://127.0.0.1:${heard.address().port}/` });
   const shop = new yookassa.YooCheckout({ shopId: '100500', secretKey: 'live_sandbox-shop-key' });
   shop.root = `${sandbox}/yookassa/v3`;
 
@@ -42,7 +42,7 @@ async function sellByYooKassa() {
   assert.deepEqual([notification.event, notification.object.metadata.order], ['payment.succeeded', '7']);
   assert.equal((await shop.getPayment(payment.id)).status, 'succeeded');
 
-  await control('PUT', 'payments/yookassa', { notice_url: '' });
+  await control('PUT', 'payments/yookassa', { webhook_url: '' });
   heard.close();
   const refund = await shop.createRefund({ payment_id: payment.id, amount: rub('500.00'), receipt: receipt('500.00') });
   assert.equal((await shop.getRefund(refund.id)).status, 'succeeded');
@@ -71,7 +71,7 @@ async function sellByStripe() {
     heard.emit('notice');
   }).listen(0, '127.0.0.1');
   await once(heard, 'listening');
-  await control('PUT', 'payments/stripe', { notice_url: `http://127.0.0.1:${heard.address().port}/` });
+  await control('PUT', 'payments/stripe', { webhook_url: `http://127.0.0.1:${heard.address().port}/` });
   // The event that an action leads to; none if the library rejects its signature.
   const expectWebhook = async (action) => {
     const notification = once(heard, 'notice');
@@ -119,7 +119,7 @@ async function sellByStripe() {
 
 async function sellByCryptoPay() {
   const path = '/secret-path';
-  await control('PUT', 'payments/crypto-pay', { notice_url: `http://127.0.0.1:${port}${path}` });
+  await control('PUT', 'payments/crypto-pay', { webhook_url: `http://127.0.0.1:${port}${path}` });
   const { host, protocol } = new URL(sandbox);
   const shop = new cryptoPay.CryptoPay('42:sandbox-crypto-pay-token-known-to-all', { protocol, host: `${host}/crypto-pay`,
     webhook: { serverHostname: '127.0.0.1', serverPort: Number(port), path }, updateVerification: true });

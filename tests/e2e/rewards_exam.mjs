@@ -102,7 +102,7 @@ async function withScript(context) {
   await isSaved(question(page, 'изменяемые'));
   assert.ok(await page.getByLabel('01', { exact: true }).isChecked());
   await page.emulateMedia({ colorScheme: 'light' });
-  await checkPage(page, 'sitting');
+  await checkPage(page, 'attempt');
 
   // A number with two readings stops the submission.
   await question(page, '7 / 2').getByRole('textbox').fill('3,500');

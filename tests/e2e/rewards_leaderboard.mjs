@@ -5,7 +5,7 @@ import { inBrowser, reloadUntil } from './visit_helpers.mjs';
 const [site, , given] = process.argv.slice(2);
 const params = JSON.parse(given);
 
-await inBrowser('places', async ({ signedIn, inMiniApp, checkPage }) => {
+await inBrowser('leaderboards', async ({ signedIn, inMiniApp, checkPage }) => {
   const student = await signedIn('desk', params.student);
   await student.goto(`${site}/library`);
   const entry = student.locator('main a[href="/leaderboard"]');

@@ -104,7 +104,7 @@ async function reviewQuestions() {
   await follow('Кто сдавал экзамен');
   await page.getByRole('button', { name: 'Дать ещё попытку' }).first().click();
   await waitToSee('осталось: 3');
-  await checkPage('takers');
+  await checkPage('participants');
 }
 
 try {

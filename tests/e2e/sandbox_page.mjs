@@ -132,12 +132,12 @@ await onEachScreen(url, async (page, screen) => {
 
   // a game day: its runner is notified of the button, and everybody sees the progress
   const reportGameDay = async (day) => (await page.request.put(`${url}/control/game-day`, { data: { ...day, status_page: `${site}/status` } })).json();
-  await reportGameDay({ is_on: false, sabotages: [] });
+  await reportGameDay({ is_enabled: false, sabotages: [] });
   const pendingResponse = page.waitForResponse((r) => r.request().method() === 'POST' && r.url().endsWith('/game-day'));
   await page.getByRole('button', { name: 'Start', exact: true }).click();
   await pendingResponse;
   const hangs = { what: 'hangs', noticed_after: 3, said: 'boomstream-grant does not answer', healed_after: 2 };
-  assert.deepEqual(await reportGameDay({ is_on: true, sabotages: [hangs, { what: 'memory' }] }), { is_wanted: true });
+  assert.deepEqual(await reportGameDay({ is_enabled: true, sabotages: [hangs, { what: 'memory' }] }), { is_wanted: true });
   await page.locator('#sabotages').getByText('recovered after 2 s').waitFor();
   await page.screenshot({ path: `${images}/sandbox-${screen}-game-day.png`, fullPage: true, scale: 'css' });
 

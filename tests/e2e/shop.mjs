@@ -85,7 +85,7 @@ async function checkGuestCheckout(page, screen, checkPage) {
 
   await buyAsGuest(page, screen, 'yookassa', async () => {
     const atProvider = page.url();
-    await page.goto(`${site}${shop}?way=yookassa%20RUB%20150000`, { waitUntil: 'networkidle' }); // as a link on a foreign page would
+    await page.goto(`${site}${shop}?payment_method=yookassa%20RUB%20150000`, { waitUntil: 'networkidle' }); // as a link on a foreign page would
     assert.ok(await page.getByRole('button', { name: /^Buy for/ }).isVisible(), 'an address alone has ordered');
     await page.goto(atProvider);
   });

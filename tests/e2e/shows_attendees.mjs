@@ -29,35 +29,35 @@ async function register({ signedIn, checkPage }) {
 }
 
 async function checkInByName(author, checkPage) {
-  const door = await openScanner(author.context().browser(), site, params.door);
-  door.network.cuts = /./;
-  await door.locator('#code').fill('sokolova m');
-  await checkPage(door, 'scanner');
-  await press(door, 'Отметить');
-  assert.match((await door.nthVerdict(0)).text, /Проходите Мария Соколова/);
-  await door.keyboard.press('Escape');
-  await door.locator('#code').fill('Соколова');
-  await door.locator('#matches [data-for=double]').waitFor();
-  await door.reconnect();
+  const entrance = await openScanner(author.context().browser(), site, params.entrance);
+  entrance.network.cuts = /./;
+  await entrance.locator('#code').fill('sokolova m');
+  await checkPage(entrance, 'scanner');
+  await press(entrance, 'Отметить');
+  assert.match((await entrance.nthVerdict(0)).text, /Проходите Мария Соколова/);
+  await entrance.keyboard.press('Escape');
+  await entrance.locator('#code').fill('Соколова');
+  await entrance.locator('#matches [data-for=double]').waitFor();
+  await entrance.reconnect();
   await reloadUntil(author, author.getByRole('button', { name: 'Снять отметку Мария Соколова' }));
-  await press(door, 'Снять отметку');
-  await door.getByText('Прошли 0 из 2').waitFor();
+  await press(entrance, 'Снять отметку');
+  await entrance.getByText('Прошли 0 из 2').waitFor();
   await reloadUntil(author, author.getByRole('button', { name: 'Отметить Мария Соколова' }));
 
   // The phone learns that staff have undone its check-in.
-  await door.locator('#code').fill('Орлов');
-  await press(door, 'Отметить');
+  await entrance.locator('#code').fill('Орлов');
+  await press(entrance, 'Отметить');
   await reloadUntil(author, author.getByRole('button', { name: 'Снять отметку Олег Орлов' }));
   await press(author, 'Снять отметку Олег Орлов');
   await press(author, 'Отметить Мария Соколова');
   await author.getByRole('button', { name: 'Снять отметку Мария Соколова' }).waitFor();
-  await door.again();
-  await door.waitForFunction(() => {
+  await entrance.again();
+  await entrance.waitForFunction(() => {
     document.getElementById('code').value = 'Orlov';
     document.getElementById('code').dispatchEvent(new Event('input'));
     return document.querySelector('#matches button');
   });
-  assert.deepEqual(door.errors, []);
+  assert.deepEqual(entrance.errors, []);
 }
 
 async function publish(author) {

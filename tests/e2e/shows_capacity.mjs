@@ -8,8 +8,8 @@ const params = JSON.parse(process.argv[4]);
 await inBrowser('stocks', async ({ signedIn, checkPage }) => {
   const other = await signedIn('phone', params.other);
   await other.goto(`${site}/shop/${params.product}`);
-  assert.equal(await other.locator('[data-places]').innerText(), 'Мест нет');
-  assert.equal(await other.locator('button[name=way]').count(), 0);
+  assert.equal(await other.locator('[data-seats]').innerText(), 'Мест нет');
+  assert.equal(await other.locator('button[name=payment_method]').count(), 0);
   await checkPage(other, 'sold-out');
 
   const holder = await signedIn('phone', params.holder);
@@ -20,7 +20,7 @@ await inBrowser('stocks', async ({ signedIn, checkPage }) => {
 
   const seller = await signedIn('desk', params.seller);
   await seller.goto(`${site}/admin/sales/products/${params.product}`);
-  assert.equal(await seller.locator('[data-places]').innerText(), 'Занято мест: 3 из 3, из них ждут оплаты: 2');
+  assert.equal(await seller.locator('[data-seats]').innerText(), 'Занято мест: 3 из 3, из них ждут оплаты: 2');
   await seller.getByLabel('Сколько мест').fill('4');
   await seller.getByRole('button', { name: 'Сохранить' }).click();
   await seller.getByText('Занято мест: 3 из 4').waitFor();

@@ -80,13 +80,13 @@ async function worksOffline(front, yard) {
 async function checkStoreAcrossDays() {
   const source = readFileSync(new URL('../../services/box-office/pages/assets/scanner_store.js', import.meta.url), 'base64');
   const { ScanStore } = await import(`data:text/javascript;base64,${source}`);
-  const ledger = Object.assign(new ScanStore(), { scans: [1, 2].map((number) => ({ number, is_let_in: true, at: number * 86_400_000 })) });
+  const ledger = Object.assign(new ScanStore(), { scans: [1, 2].map((number) => ({ number, is_admitted: true, at: number * 86_400_000 })) });
   ledger.list = { opens_at: 2 * 86_400 };
   ledger.index();
   assert.deepEqual([...ledger.entries.keys()], [2]);
 
   // Midnight passes without a network. Ticket 2 came in here, and ticket 3 at another entrance.
-  ledger.list = { opens_at: 2 * 86_400, day_starts: [3 * 86_400], entries: [[3, 2 * 86_400, 0]], doors: ['Двор'] };
+  ledger.list = { opens_at: 2 * 86_400, day_starts: [3 * 86_400], entries: [[3, 2 * 86_400, 0]], entrances: ['Двор'] };
   const admitted = () => [2, 3].filter((number) => ledger.firstEntryToday(number));
   ledger.now = () => 3 * 86_400_000 - 1;
   ledger.index();
@@ -100,7 +100,7 @@ async function checkStoreAcrossDays() {
 
 await checkStoreAcrossDays();
 useCamera(film);
-await inBrowser('door', async ({ signedIn, checkPage }) => {
+await inBrowser('entrance', async ({ signedIn, checkPage }) => {
   const author = await signedIn('desk', link);
   const browser = author.context().browser();
   const [main, side] = await makeLinks(author);
@@ -126,7 +126,7 @@ await inBrowser('door', async ({ signedIn, checkPage }) => {
   await front.getByText('Прошли 8 из 10').waitFor();
 
   await author.reload();
-  assert.match(await author.locator('#doubles ul').innerText(), /^Борис Орлов · Партер · № \d+\s+\S+ в \d\d:\d\d · (Главный вход|Двор)\s+\S+ в \d\d:\d\d · (Главный вход|Двор)\s*$/);
+  assert.match(await author.locator('#duplicates ul').innerText(), /^Борис Орлов · Партер · № \d+\s+\S+ в \d\d:\d\d · (Главный вход|Двор)\s+\S+ в \d\d:\d\d · (Главный вход|Двор)\s*$/);
   await checkPage(author, 'report');
   await author.locator('.scanner-link[open] summary', { hasText: 'Отключить ссылку' }).click();
   await author.getByRole('button', { name: 'Отключить ссылку Двор' }).click();

@@ -6,7 +6,7 @@ import { inBrowser } from './visit_helpers.mjs';
 const [site, , params] = process.argv.slice(2);
 const { step, person, show } = JSON.parse(params);
 
-await inBrowser('seasons', async ({ signedIn, checkPage }) => {
+await inBrowser('season_passes', async ({ signedIn, checkPage }) => {
   const page = await signedIn('phone', person);
   if (step === 'make') {
     await page.goto(`${site}/admin/events`);

@@ -10,7 +10,7 @@ const params = JSON.parse(given);
 async function orderThree(page, checkPage) {
   await forgetCookies(page);
   await page.goto(`${site}/shops/${params.shop}?from=Пост-42`);
-  await page.locator(`a[href^="/shop/${params.tries}"]`).click();
+  await page.locator(`a[href^="/shop/${params.attempt_count}"]`).click();
   await page.locator('.chips').getByRole('link', { name: '3', exact: true }).click();
   await page.locator('.price').getByText('за 3 шт.').waitFor();
   await checkPage(page, 'three');

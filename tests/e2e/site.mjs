@@ -176,8 +176,8 @@ async function profile(page, checkPage) {
   assert.equal(await page.getByLabel('Time zone').inputValue(), 'Europe/Kyiv');
   await checkPage('profile');
   await page.getByLabel('Quiet hours from').fill('22:00');
-  await page.locator('#notices').getByRole('button', { name: 'Save' }).click();
-  await page.locator('#notices').getByRole('alert').waitFor();
+  await page.locator('#notifications').getByRole('button', { name: 'Save' }).click();
+  await page.locator('#notifications').getByRole('alert').waitFor();
   await page.waitForFunction(() => document.activeElement.id === 'quiet_from');
   await page.locator('#more > summary').click();
   await page.getByText('What will be deleted').click();

@@ -57,15 +57,15 @@ await onEachScreen(site, async (page, screen) => {
   await page.goto(`${site}/admin/problems`);
   assert.equal(await page.getByText('No action is needed').count(), 0);
   await page.getByRole('link', { name: queue }).click();
-  for (let tries = 0; (await page.getByRole('article').count()) < 2; ++tries) {
-    assert.ok(tries < 300, 'the messages were not put aside');
+  for (let attempt_count = 0; (await page.getByRole('article').count()) < 2; ++attempt_count) {
+    assert.ok(attempt_count < 300, 'the messages were not put aside');
     await page.waitForTimeout(100);
     await page.reload();
   }
   const cause = page.getByRole('article', { name: 'the body is not a JSON object' });
   await cause.getByText('Message details').click();
   await cause.getByText('not json').waitFor();
-  await checkPage('parked');
+  await checkPage('dead_letter_count');
   await cause.getByRole('link', { name: 'Show only this group' }).click();
   await page.getByText('1 message will be retried.').waitFor();
   await page.getByLabel('Reason').fill('   ');

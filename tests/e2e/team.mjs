@@ -59,7 +59,7 @@ await onEachScreen(site, async (page, screen) => {
   assert.equal(await page.getByText('Restore access').count(), 0);
   await page.goto(team);
   await page.locator('summary', { hasText: 'Leave team' }).click();
-  await checkPage('own-rights');
+  await checkPage('own-permissions');
   await press('button', 'Leave team');
   await page.getByText('You have left the team').first().waitFor();
   assert.equal((await page.goto(`${site}/admin/students`)).status(), 403);

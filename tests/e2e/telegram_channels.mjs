@@ -16,7 +16,7 @@ async function setUp(sandbox, control) {
   const person = async () => (await control('POST', 'telegram/users', {})).user;
   const owner = await person();
   const at = (chat, method, path, body) => control(method, `telegram/chats/${chat}${path}`, body);
-  const setMember = (chat, who, status, rights) => at(chat, 'PUT', `/members/${who}`, { status, rights });
+  const setMember = (chat, who, status, permissions) => at(chat, 'PUT', `/members/${who}`, { status, permissions });
   let offset = 0;
   const newUpdates = async () => {
     const updates = await api.getUpdates({ offset });

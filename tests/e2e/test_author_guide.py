@@ -51,13 +51,13 @@ class Cast:
 
     def buy_product(self):
         product = self._newest("product_id", "billing.products")
-        self._maria.send(f"/shop/{product}", f"/shop/{product}/order", way="yookassa RUB 150000")
+        self._maria.send(f"/shop/{product}", f"/shop/{product}/order", payment_method="yookassa RUB 150000")
         box_office.pay(self._school, self._newest("order_id", "billing.orders", "ordinal"))
 
     def submit_homework(self):
         self.buy_product()
-        eventually(60, "the package can be used", lambda: 'name="words"' in self._maria.get("/work"))
-        self._maria.send("/work", "/work/", address="https://github.com/maria/loops", words="Is my loop right?")
+        eventually(60, "the package can be used", lambda: 'name="comment"' in self._maria.get("/work"))
+        self._maria.send("/work", "/work/", address="https://github.com/maria/loops", comment="Is my loop right?")
 
     def buy_stars(self):
         self._world.control("PUT", "/telegram/balance", {"stars": 1000})

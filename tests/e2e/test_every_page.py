@@ -26,17 +26,17 @@ def add_rewards(world, user_id):
     their ids."""
     design, rule = str(uuid.uuid4()), str(uuid.uuid4())
     exam, question = add_exam(world.gateway, COURSE)
-    world.gateway("PUT", f"/v1/leaderboards/{COURSE}", {"is_on": True})
+    world.gateway("PUT", f"/v1/leaderboards/{COURSE}", {"is_enabled": True})
     world.gateway(
         "PUT",
         f"/v1/certificate-templates/{design}",
-        {"courses": [COURSE], "language": "en", "signer": "Boris", "is_on": True},
+        {"courses": [COURSE], "language": "en", "signer": "Boris", "is_enabled": True},
     )
     world.sql(
         """
-        insert into rewards.certificates (certificate_id, design_id, user_id, code, state, courses, earned_at, shared_at)
-          select gen_random_uuid(), design_id, %s, 'everypagexyz', 'earned', courses, now(), now() from rewards.certificate_templates;
-        insert into rewards.issuance_queue (design_id, user_id, is_bulk) select design_id, %s, false from rewards.certificate_templates;
+        insert into rewards.certificates (certificate_id, template_id, user_id, code, state, courses, earned_at, shared_at)
+          select gen_random_uuid(), template_id, %s, 'everypagexyz', 'earned', courses, now(), now() from rewards.certificate_templates;
+        insert into rewards.issuance_queue (template_id, user_id, is_bulk) select template_id, %s, false from rewards.certificate_templates;
         notify rewards_due""",
         user_id,
         user_id,
@@ -49,7 +49,7 @@ def add_rewards(world, user_id):
     return {
         "code": issued["code"],
         "question": question,
-        "ids": {"designs": design, "certificates": issued["certificate_id"], "exams": exam, "rules": rule},
+        "ids": {"templates": design, "certificates": issued["certificate_id"], "exams": exam, "rules": rule},
     }
 
 
@@ -62,15 +62,15 @@ def add_box_office(world, admin, giver):
         {
             "course_id": COURSE,
             "title": "Open evening",
-            "about": "Bring a **laptop**.",
+            "description": "Bring a **laptop**.",
             "starts_at": in_hours(20),
             "ends_at": in_hours(22),
             "time_zone": "Europe/Moscow",
-            "place": "Main Street 1",
-            "places": 2,
+            "venue": "Main Street 1",
+            "capacity": 2,
             "is_live": True,
             "state": "announced",
-            "kinds": [{"title": "Entry", "currency": "RUB", "amount": "0"}],
+            "ticket_types": [{"title": "Entry", "currency": "RUB", "amount": "0"}],
         },
     )
     admin, giver = world.visitor(admin), world.visitor(giver)
@@ -79,10 +79,10 @@ def add_box_office(world, admin, giver):
     offer = giver.send(f"/tickets/{offered}/transfer", f"/tickets/{offered}/transfer")
     return {
         "ids": {"events": show["show_id"], "live": show["show_id"], "tickets": own},
-        "kind": show["kinds"][0]["kind_id"],
+        "kind": show["ticket_types"][0]["ticket_type_id"],
         "code": re.search(r"/T/([0-9A-Z]+)", admin.get("/tickets"))[1],
         "offer": re.search(r"/accept-ticket/([\w-]+)", offer)[1],
-        "door": add_entrance(world, show, "Main door").split("/")[-1],
+        "entrance": add_entrance(world, show, "Main door").split("/")[-1],
     }
 
 
@@ -123,7 +123,7 @@ def test_every_page_is_accessible_and_fits_the_screen(world):
     world.gateway("PUT", f"/v1/users/{ids[1]}/roles", {"role": "author", "course_id": COURSE})
     world.gateway("PUT", f"/v1/users/{ids[5]}/roles", {"role": "support"})
     world.sql(
-        "insert into accounts.team_members (course_id, user_id, rights) values (%s, %s, '{homework}') returning 1",
+        "insert into accounts.team_members (course_id, user_id, permissions) values (%s, %s, '{homework}') returning 1",
         COURSE,
         ids[6],
     )
@@ -175,7 +175,7 @@ def test_every_page_is_accessible_and_fits_the_screen(world):
         "other": ids[3],
         "redrive": redrive,
         "routes": page_routes(),
-        "notices": notifications,
+        "notifications": notifications,
         "letter": broadcast["broadcast_id"],
         "others": others,
         "channel": channel,

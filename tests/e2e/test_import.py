@@ -20,7 +20,7 @@ def brake_url(world):
     with contextlib.closing(psycopg2.connect(world.database_url())) as db:
 
         def hold():
-            db.cursor().execute("select from accounts.imports where state = 'looked_at' for key share")
+            db.cursor().execute("select from accounts.imports where state = 'previewed' for key share")
 
         with serve_callbacks({"hold": hold, "release": db.rollback}) as url:
             yield url

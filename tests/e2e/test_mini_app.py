@@ -22,7 +22,7 @@ def open_shop(world, free_lesson):
         """
         with s as (insert into billing.sellers (seller_id, name) values (gen_random_uuid(), 'School') returning seller_id),
         c as (insert into billing.seller_courses (course_id, seller_id) select %s, seller_id from s),
-        a as (insert into billing.provider_accounts (account_id, seller_id, provider, settings, currencies, waits, notice_token)
+        a as (insert into billing.provider_accounts (account_id, seller_id, provider, settings, currencies, payment_window, webhook_token)
           select gen_random_uuid(), seller_id, 'stars', '{}', '{XTR}', '30 min', 'x' from s),
         p as (insert into billing.products (product_id, seller_id, title, term, state)
           select gen_random_uuid(), seller_id, 'The whole course', 'forever', 'on_sale' from s returning product_id),
@@ -92,7 +92,7 @@ def test_students_guests_and_buyers_in_the_mini_app(world):
             },
         )
         world.sql(
-            "update accounts.users set telegram_id = %s, telegram_proved_at = now() where email = %s",
+            "update accounts.users set telegram_id = %s, telegram_verified_at = now() where email = %s",
             1000 + number,
             student["email"],
         )
@@ -102,7 +102,7 @@ def test_students_guests_and_buyers_in_the_mini_app(world):
         guest = f"guest-{screen}@example.org"
         world.gateway("POST", "/v1/users", {"email": guest, "locale": "en"})
         world.sql(
-            "update accounts.users set telegram_id = %s, telegram_proved_at = now() where email = %s",
+            "update accounts.users set telegram_id = %s, telegram_verified_at = now() where email = %s",
             2000 + number,
             guest,
         )

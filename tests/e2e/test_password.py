@@ -33,7 +33,7 @@ def test_students_set_passwords_and_change_addresses_by_email(world):
         )
         == [("failed", True)],
     )
-    waiting = world.sql("select count(*) from accounts.mail_queue where state = 'waiting' or secret_box is not null")[
+    waiting = world.sql("select count(*) from accounts.mail_queue where state = 'waiting' or secret_ciphertext is not null")[
         0
     ][0]
     assert not waiting, f"{waiting} messages are still pending"

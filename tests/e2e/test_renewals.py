@@ -162,7 +162,7 @@ def test_renewal_follows_what_has_changed_since_the_last_one(shop):
     unpaid = shop.state(late).unpaid_order_id
     page = shop.visit(late.email).get(f"/purchases/{unpaid}")
     assert "One payment, without automatic renewal" in page
-    shop.visit(late.email).send(f"/purchases/{unpaid}", f"/purchases/{unpaid}/pay", way="transfer")
+    shop.visit(late.email).send(f"/purchases/{unpaid}", f"/purchases/{unpaid}/pay", payment_method="transfer")
     shop.run_until(shop.now() + 4 * DAY)
     shop.pay(late, again := shop.order(late, small))
     shop.wait_until_paid(again)
@@ -231,7 +231,7 @@ def test_outage_uses_no_grace_and_a_late_charge_is_announced(shop):
     due_in_outage.phone.wait_for_message("renews soon")
     assert charges_of(shop, due_in_outage) == []
     assert shop.has_access(failing) and shop.has_access(due_in_outage)
-    assert shop.world.sql("select has_left_place from billing.orders where order_id = %s", due_in_outage.order) == [
+    assert shop.world.sql("select has_released_seat from billing.orders where order_id = %s", due_in_outage.order) == [
         (False,)
     ]
     assert shop.state(changes_mind).cancel_reason == "buyer"
@@ -303,7 +303,7 @@ def test_renewal_is_refused_where_it_cannot_work(shop):
         order = shop.order(who, renews="on")
         page = lambda: text_of(shop.visit(who.email).get(f"/purchases/{order}"))
         eventually(60, "the buyer is told", lambda: "You can pay for one period" in page(), every=1)
-        shop.visit(who.email).send(f"/purchases/{order}", f"/purchases/{order}/pay", way="yookassa")
+        shop.visit(who.email).send(f"/purchases/{order}", f"/purchases/{order}/pay", payment_method="yookassa")
         shop.pay(who, order)
         shop.wait_until_paid(order)
         assert "does not renew automatically" in page()

@@ -26,7 +26,7 @@ def test_lesson_passed_on_the_sandbox_page_opens_its_video(world):
     world.attach_videos(lessons)
     world.enrol(3)
     world.sql(
-        "update accounts.users set telegram_id = stepik_user_id + %s, telegram_proved_at = now(), locale = 'en' where stepik_user_id is not null",
+        "update accounts.users set telegram_id = stepik_user_id + %s, telegram_verified_at = now(), locale = 'en' where stepik_user_id is not null",
         TELEGRAM_OFFSET,
     )
     print(run_node("sandbox_page.mjs", world.sandbox_url, SCREENSHOTS, world.gateway_url, BOT, timeout=3600))

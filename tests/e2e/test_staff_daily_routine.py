@@ -89,12 +89,12 @@ def add_students(world, students, lessons):
 
 
 def add_team(world):
-    for name, rights in (("curator", ["students"]), ("checker", ["homework"])):
+    for name, permissions in (("curator", ["students"]), ("checker", ["homework"])):
         user = world.gateway(
             "POST", "/v1/users", {"email": f"{name}@example.org", "first_name": name.title(), "locale": "en"}
         )["id"]
         world.sql(
-            "insert into accounts.team_members (course_id, user_id, rights) values (%s, %s, %s)", COURSE, user, rights
+            "insert into accounts.team_members (course_id, user_id, permissions) values (%s, %s, %s)", COURSE, user, permissions
         )
 
 
@@ -106,7 +106,7 @@ def buy_and_ask(world, student):
     for buyer in market.buyers:
         market.wait_until_paid(market.order(buyer, reviews))
     for buyer in market.buyers[:2]:
-        buyer.send("/work", "/work/", address="https://github.com/ann/loops", words="Is my loop right?")
+        buyer.send("/work", "/work/", address="https://github.com/ann/loops", comment="Is my loop right?")
     world.visitor(student["email"]).send(
         f"/help/ask?course={COURSE}", "/help/ask", text="When does the next module open?"
     )

@@ -19,8 +19,8 @@ from visitor import Refused
 TABS = ["/dashboard", "/library", "/shop", "/help", "/profile"]
 # The student who owns everything must see every other route.
 NOT_STUDENT_PAGES = re.compile(
-    r"^/(admin|door|team-invitations)\b|/bot$"  # for staff
-    r"|^/(login|connect)\b|/(confirm|way-in)$|^/block-sender"  # need a token or a provider: test_every_page.py
+    r"^/(admin|entrance|team-invitations)\b|/bot$"  # for staff
+    r"|^/(login|connect)\b|/(confirm|payment_method-in)$|^/block-sender"  # need a token or a provider: test_every_page.py
     r"|^/(app|play)\b|^/dashboard/"  # parts of pages
     r"|^/(me$|go/|p/|t/)|/order$"  # redirects and aliases
     r"|^/(assets|school|covers|healthz)\b|/(posters?|pictures|data|receipt|light)\b|\.\w+$"  # files
@@ -42,14 +42,14 @@ class StudentPageCrawler(SiteCrawler):
 def open_school(world):
     school = SmallSchool(world)
     logo = base64.b64encode(photo_jpeg(256, 256)).decode()
-    world.gateway("PUT", "/v1/school", {"name": "Школа программирования Веры Ивановой", "mark": logo})
+    world.gateway("PUT", "/v1/school", {"name": "Школа программирования Веры Ивановой", "logo": logo})
     school.unlinked_paths = [*school.add_samples(), f"/free/{COURSE}/{school.lessons[1]}"]
     world.sql("update accounts.users set locale = 'ru' where id = %s", school.student["id"])
     return school
 
 
 def buy_product(school, person, product, roubles, **fields):
-    person.send(f"/shop/{product}", f"/shop/{product}/order", way=f"yookassa RUB {roubles}00", **fields)
+    person.send(f"/shop/{product}", f"/shop/{product}/order", payment_method=f"yookassa RUB {roubles}00", **fields)
     box_office.pay(school, school.world.sql("select order_id::text from billing.orders order by ordinal desc")[0][0])
 
 
@@ -60,12 +60,12 @@ def school():
         owner = school.sign_in("student")
         club = PrivateChannel(school, "Закрытый клуб начинающих питонистов")
         buy_product(school, owner, club.product, 300, renews="on")
-        webinar = add_live_show(school, title="Вебинар: объектно-ориентированное программирование", places=1)
+        webinar = add_live_show(school, title="Вебинар: объектно-ориентированное программирование", capacity=1)
         box_office.buy(school, owner, webinar)
         go_live(school, webinar)
         school.tonight = box_office.add_show(school, title="Вечер живого кода с разбором ваших проектов", hours=5)
         box_office.buy(school, owner, school.tonight)
-        school.unlinked_paths += [f"/shop/{webinar['kinds'][0]['kind_id']}/waitlist", f"/live/{webinar['show_id']}/chat"]
+        school.unlinked_paths += [f"/shop/{webinar['kinds'][0]['ticket_type_id']}/waitlist", f"/live/{webinar['show_id']}/chat"]
         yield school
         world.assert_no_crashes()
 

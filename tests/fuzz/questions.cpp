@@ -32,7 +32,7 @@ void fuzz(std::string_view bytes)
         for (const auto& o : d.parsed.options)
             must(can_be_stored(o.text) && can_be_stored(o.tolerance), "an option is text");
         must(!d.error.empty() || std::any_of(d.parsed.options.begin(), d.parsed.options.end(),
-                                     [](const option& o) { return o.is_right; }),
+                                     [](const option& o) { return o.is_correct; }),
             "a question that is taken has a right answer");
     }
 }

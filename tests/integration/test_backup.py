@@ -32,17 +32,17 @@ pytestmark = [
 core_only = pytest.mark.parametrize("installation", [()], indirect=True, ids=["core"])
 # As if a part of the database had been lost.
 INCONSISTENT_ROWS = """
-insert into access.grants (grant_id, user_id, course_id, lesson_id, subscription_code, boom_media, state, cause, lane)
+insert into access.grants (grant_id, user_id, course_id, lesson_id, subscription_code, boom_media, state, cause, priority)
   values (gen_random_uuid(), gen_random_uuid(), 5, 6, 'x', 'x', 'confirmed', 'on_pass', 'fresh');
-with d as (insert into rewards.certificate_templates (design_id, courses, language, title, text, signer, signer_role)
-    values (gen_random_uuid(), '{5}', 'en', '', '', '', '') returning design_id)
-  insert into rewards.certificates (certificate_id, design_id, user_id, code, state, earned_at, version)
-  select gen_random_uuid(), design_id, gen_random_uuid(), 'UNSIGNED', 'issued', now(), 1 from d;
+with d as (insert into rewards.certificate_templates (template_id, courses, language, title, text, signer, signer_role)
+    values (gen_random_uuid(), '{5}', 'en', '', '', '', '') returning template_id)
+  insert into rewards.certificates (certificate_id, template_id, user_id, code, state, earned_at, version)
+  select gen_random_uuid(), template_id, gen_random_uuid(), 'UNSIGNED', 'issued', now(), 1 from d;
 insert into tickets.shows (show_id, course_id, title, starts_at, ends_at, time_zone, is_online)
   values (gen_random_uuid(), 5, '', now(), now() + interval '1 day', 'UTC', true);
-insert into tickets.ticket_types (kind_id, show_id, course_id, number, title, currency, amount)
+insert into tickets.ticket_types (ticket_type_id, show_id, course_id, number, title, currency, amount)
   select show_id, show_id, 5, 1, '', 'RUB', 0 from tickets.shows;
-insert into tickets.tickets (ticket_id, show_id, kind_id, order_id, nth)
+insert into tickets.tickets (ticket_id, show_id, ticket_type_id, order_id, nth)
   select show_id, show_id, show_id, show_id, 1 from tickets.shows;
 """
 SUBSCRIPTION = """

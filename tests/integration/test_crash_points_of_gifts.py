@@ -28,7 +28,7 @@ class GiftCrashRun(CrashRun):
         passed."""
         if daemon == "telegram-bot":
             self.world.sql(
-                "update telegram.gift_calls set asked_at = asked_at - interval '16 min' where state in ('asked',"
+                "update telegram.gift_calls set requested_at = requested_at - interval '16 min' where state in ('asked',"
                 " 'unknown')"
             )
         return super().start(daemon, at)

@@ -51,7 +51,7 @@ class SignInCrashRun(CrashRun):
             tried = [self.points(*share) for share in shares]
             eventually(300, "the last stranger is in", self.settled)
             accounts = world.sql(
-                "select count(*), count(distinct email), count(email_proved_at), (select count(*)"
+                "select count(*), count(distinct email), count(email_verified_at), (select count(*)"
                 " from accounts.sessions)"
                 " from accounts.users where email like 'stranger%%'"
             )

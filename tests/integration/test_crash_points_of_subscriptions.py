@@ -58,7 +58,7 @@ class GroupMoveCrashRun(SubscriptionCrashRun):
         self.world.sql(
             "delete from access.group_migrations; update access.subscription_lists set next_at = now();"
             " with turn as (update access.buyers set may_move = true where user_id = %s returning user_id)"
-            " insert into access.reconcile_queue (user_id, lane) select user_id, 'backfill' from turn on conflict do nothing",
+            " insert into access.reconcile_queue (user_id, priority) select user_id, 'backfill' from turn on conflict do nothing",
             self.users[self.passed],
         )
 

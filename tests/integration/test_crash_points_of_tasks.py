@@ -31,7 +31,7 @@ class TaskCrashRun(CrashRun):
         shop, submission = self.shop, {
             "task_id": str(uuid.uuid4()),
             "package_id": self.shop.package,
-            "words": "Please look at it.",
+            "comment": "Please look at it.",
         }
         shop.ask(self.buyer, "POST", "/v1/me/submissions", submission)
         deadline = time.monotonic() + 900

@@ -55,7 +55,7 @@ def count_audit_rows(world):
 
 
 def count_dead_letters(world):
-    return sum(q["parked"] for q in world.gateway("GET", "/v1/dead-letters")["queues"])
+    return sum(q["dead_letter_count"] for q in world.gateway("GET", "/v1/dead-letters")["queues"])
 
 
 def test_redrive_applies_each_message_once():
@@ -69,21 +69,21 @@ def test_redrive_applies_each_message_once():
         started_at = time.monotonic()
         plan = json.loads(world.ctl("dead", "redrive", QUEUE, "--json").stdout)
         inspect_seconds = time.monotonic() - started_at
-        assert (plan["found"], plan["done_already"]) == (
+        assert (plan["found"], plan["already_processed"]) == (
             COUNT,
             HANDLED,
-        ), f"the preview says {plan['found']}, {plan['done_already']} done already"
+        ), f"the preview says {plan['found']}, {plan['already_processed']} done already"
         started_at = time.monotonic()
         result = json.loads(
             world.ctl("dead", "redrive", QUEUE, "--yes", "--reason", "there is room again", "--json").stdout
         )
         elapsed = time.monotonic() - started_at
-        outcomes = {name: result[name] for name in ("done", "done_before", "failed_again", "on_the_way")}
+        outcomes = {name: result[name] for name in ("done", "previously_processed", "failed_again", "in_queue")}
         assert outcomes == {
             "done": COUNT - HANDLED,
-            "done_before": HANDLED,
+            "previously_processed": HANDLED,
             "failed_again": 0,
-            "on_the_way": 0,
+            "in_queue": 0,
         }, f"after {elapsed:.0f} s: {outcomes}"
         assert count_audit_rows(world) == COUNT, f"{count_audit_rows(world)} effects of {COUNT}"
         assert elapsed < LIMIT, f"it took {elapsed:.0f} s"

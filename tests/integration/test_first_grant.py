@@ -166,7 +166,7 @@ def test_a_paid_course_opens_only_to_buyers(own_world):
     shop, product = str(uuid.uuid4()), str(uuid.uuid4())
     world.sql("insert into billing.sellers (seller_id, name) values (%s, 'Anna')", shop)
     world.sql(
-        "insert into billing.seller_courses (course_id, seller_id, for_buyers_since) values (%s, %s, '2000-01-01')",
+        "insert into billing.seller_courses (course_id, seller_id, purchase_required_since) values (%s, %s, '2000-01-01')",
         COURSE,
         shop,
     )
@@ -189,7 +189,7 @@ def test_a_paid_course_opens_only_to_buyers(own_world):
     eventually(30, "the pass is seen", lambda: why()["trail"]["progress"]["passed"])
     explanation = why()
     assert (
-        explanation["stage"] == "to_be_bought"
+        explanation["stage"] == "purchase_required"
         and explanation["student"]["link"] == f"/shop?course={COURSE}&lesson={lessons[0]}"
     ), f"nobody says where to buy: {explanation}"
 
@@ -315,12 +315,12 @@ def test_a_poison_message_is_parked_redriven_and_dropped(world):
     ), f"it was understood: {result.stdout}{result.stderr}"
     # the same by the API
     queue = "/v1/dead-letters/boomstream-grant.passes"
-    assert {"queue": "boomstream-grant.passes", "parked": 1} in world.gateway("GET", "/v1/dead-letters")[
+    assert {"queue": "boomstream-grant.passes", "dead_letter_count": 1} in world.gateway("GET", "/v1/dead-letters")[
         "queues"
     ], "the API does not report it"
-    parked = world.gateway("GET", queue)["messages"][0]
-    assert parked["body"] == "not json", "the API shows something else"
-    watch = world.gateway("POST", queue, {"reason": "once more", "put_aside_for": parked["reason"]})["watch"]
+    dead_letter_count = world.gateway("GET", queue)["messages"][0]
+    assert dead_letter_count["body"] == "not json", "the API shows something else"
+    watch = world.gateway("POST", queue, {"reason": "once more", "reason_contains": dead_letter_count["reason"]})["watch"]
     eventually(30, "it has failed once more", lambda: world.gateway("GET", watch)["failed_again"] == 1)
     gone = world.ctl("dead", "drop", "boomstream-grant.passes", "--yes", "--reason", "nobody knows it").stdout
     assert "1 dropped" in gone, f"it stays: {gone}"

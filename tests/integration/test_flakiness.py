@@ -114,18 +114,18 @@ def test_database_tests_pass_on_a_busy_machine(part):
     free_lanes, seconds = queue.SimpleQueue(), {}  # seconds: of each program's last run
 
     def passes(program, number):
-        lane, log = free_lanes.get(timeout=60), LOGS / f"{program.name}-{number}.log"
+        priority, log = free_lanes.get(timeout=60), LOGS / f"{program.name}-{number}.log"
         try:
             for _ in range(20):
                 started_at, first_guess = time.monotonic(), program.stat().st_size / 2e6
-                code, was_set = lane.run(program, log, 0.8 * seconds.get(program, first_guess))
+                code, was_set = priority.run(program, log, 0.8 * seconds.get(program, first_guess))
                 seconds[program] = time.monotonic() - started_at
                 if code != 0 or was_set:  # a run that ended before its step does not count
                     break
             else:
                 raise Failed(f"{program.name} always ended before the clock was set")
         finally:
-            free_lanes.put(lane)
+            free_lanes.put(priority)
         print(
             f"{'ok    ' if code == 0 else 'FAILED'} {program.name}, round {number}: {seconds[program]:.0f} s",
             flush=True,

@@ -16,7 +16,7 @@ SLOW_SENDERS = 200
 OTHER_FILES = 600  # of the gateway and of this script
 
 
-def hold_connections(world, url, count, tries=3):
+def hold_connections(world, url, count, attempt_count=3):
     """Returns the connections. The server closes an idle one after 15 s; if not all are open by then, this starts
     over with a third as many."""
     silent = [
@@ -35,9 +35,9 @@ def hold_connections(world, url, count, tries=3):
     except (Failed, OSError):
         for one in silent:
             one.close()
-        if tries == 1:
+        if attempt_count == 1:
             raise
-    return hold_connections(world, url, count // 3, tries - 1)
+    return hold_connections(world, url, count // 3, attempt_count - 1)
 
 
 @pytest.fixture

@@ -178,7 +178,7 @@ def test_every_absent_student_is_noted(school, slow):
 @pytest.mark.parametrize("audience", AUDIENCES)
 def test_broadcast(school, slow, audience):
     broadcast, recipients = send_broadcast(school, audience.format(**school.ids))
-    stored = "select count(distinct user_id), max(place) from telegram.broadcast_recipients where broadcast_id = %s"
+    stored = "select count(distinct user_id), max(ordinal) from telegram.broadcast_recipients where broadcast_id = %s"
     assert school.world.sql(stored, broadcast) == [(recipients, recipients)]
     assert (
         recipients >= STUDENTS // 50

@@ -36,7 +36,7 @@ def test_analytics_are_exact_and_fast():
         go_live(school, show)
         go_live(school, show, "over")
         world.sql(
-            """update stage.streams set began_at = date_trunc('minute', now()) - interval '120 minutes'
+            """update stage.streams set started_at = date_trunc('minute', now()) - interval '120 minutes'
                 where show_id = %s;
             insert into accounts.users (id, email, first_name, stepik_user_id)
                 select gen_random_uuid(), 'viewer' || n || '@example.org', 'Viewer', 900000000 + n
@@ -46,12 +46,12 @@ def test_analytics_are_exact_and_fast():
                 select %s, stepik_user_id, now(), now(), true, gen_random_uuid()
                     from accounts.users where first_name = 'Viewer';
             insert into stage.viewed_minutes (show_id, user_id, minute, seconds)
-                select show_id, u.id, began_at + n * interval '1 minute', 60
+                select show_id, u.id, started_at + n * interval '1 minute', 60
                 from stage.streams, generate_series(0, 119) n, accounts.users u
                     where show_id = %s and first_name = 'Viewer' order by n;
             insert into stage.offers (show_id, product_id, title, shown_at, hidden_at)
                 select show_id, gen_random_uuid(), 'Course',
-                began_at + n * interval '20 minutes', began_at + n * interval '21 minutes'
+                started_at + n * interval '20 minutes', started_at + n * interval '21 minutes'
                     from stage.streams, generate_series(1, 5) n where show_id = %s;
             analyze""",
             show_id,

@@ -78,7 +78,7 @@ def access_loss_scenarios(school, show, for_course):
         },
     )
     eventually(120, "the season is offered", lambda: f"/shop/{season}" in holder.get("/events"))
-    holder.send(f"/shop/{season}", f"/shop/{season}/order", way="yookassa RUB 50000")
+    holder.send(f"/shop/{season}", f"/shop/{season}/order", payment_method="yookassa RUB 50000")
     pay(school, order_of(world, holder))
     out["season refunded"] = (holder, show, lambda: refund(holder))
 

@@ -139,7 +139,7 @@ def test_hanging_guard_is_reported(school):
     os.kill(guard, signal.SIGSTOP)
     try:
         assert call(school.media.origin_url, "GET", "/ready")[0] == 504
-        eventually(60, "the studio reports the outage", lambda: studio.status()["is_origin_away"], every=0.3)
+        eventually(60, "the studio reports the outage", lambda: studio.status()["is_origin_down"], every=0.3)
     finally:
         os.kill(guard, signal.SIGCONT)
     assert call(school.media.origin_url, "GET", "/ready")[0] == 204

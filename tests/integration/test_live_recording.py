@@ -166,7 +166,7 @@ def test_full_disk_stops_the_recording_but_not_the_stream(school):
     def reported_problems():
         return [
             fault["kind"]
-            for fault in world.gateway("GET", "/v1/problems")["trouble"]
+            for fault in world.gateway("GET", "/v1/problems")["last_error"]
             if fault["kind"].startswith("recording")
         ]
 
@@ -196,7 +196,7 @@ def test_full_disk_stops_the_recording_but_not_the_stream(school):
         fill_disk(0)
     go_live(school, show, "over")
     if is_mounted:
-        await_recording(school, show, state="failed", problem="no_room")
+        await_recording(school, show, state="failed", problem="storage_full")
         assert reported_problems() == [
             "recording_failed"
         ], f"a recording without room, and the faults are {reported_problems()}"

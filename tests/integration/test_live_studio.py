@@ -82,7 +82,7 @@ def check_unauthorized_encoders(studio, url):
             eventually(60, "a wrong key is refused", stranger.is_refused)
         played = subprocess.run(["ffprobe", "-v", "error", "-show_streams", url], capture_output=True, timeout=60)
         assert played.returncode != 0 and not played.stdout, "RTMP plays the stream"
-        assert studio.history() == states and studio.status()["arrival"], "a stranger has disturbed the stream"
+        assert studio.history() == states and studio.status()["encoder_statistics"], "a stranger has disturbed the stream"
     check_duration("the encoder dies → away", 1, lambda: studio.wait_for_state("away"))
 
 
@@ -92,7 +92,7 @@ def check_origin_crash(school, studio, url):
         studio.wait_for_encoder_stats()
         media.kill("origin")
         check_duration("the origin is killed → away", 10, lambda: studio.wait_for_state("away"))
-    eventually(60, "the studio says that the origin is away", lambda: studio.status()["is_origin_away"], every=0.3)
+    eventually(60, "the studio says that the origin is away", lambda: studio.status()["is_origin_down"], every=0.3)
     certificate, key = write_certificate(world.log_dir)
     media.start_origin(RTMPS_CERTIFICATE=certificate, RTMPS_KEY=key, RTMPS_PORT=str(port))
     with Encoder(url.replace(media.rtmp_url, f"rtmps://127.0.0.1:{port}/live")):
@@ -111,8 +111,8 @@ def check_no_false_alarms(school, studio, url):
                 school.world.kill_and_restart("stage")
                 school.world.wait_ready("stage")
             wait(0.5)
-            arrival = studio.status()["arrival"]
-            assert (arrival["findings"], arrival["keyframe_seconds"]) == ([], 1), arrival
+            encoder_statistics = studio.status()["encoder_statistics"]
+            assert (encoder_statistics["findings"], encoder_statistics["keyframe_seconds"]) == ([], 1), encoder_statistics
         assert "#EXTINF:1.7" in (school.media.folder / "hls" / studio.id / "index.m3u8").read_text()
 
 

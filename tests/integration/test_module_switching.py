@@ -20,7 +20,7 @@ from support.world import World, eventually, free_port, services, eval_on_broker
 
 SELL_A_COURSE = """
     with s as (insert into billing.sellers (seller_id, name) values (gen_random_uuid(), 'Vera') returning seller_id)
-    insert into billing.seller_courses (course_id, seller_id, for_buyers_since) select 5, seller_id, now() from s"""
+    insert into billing.seller_courses (course_id, seller_id, purchase_required_since) select 5, seller_id, now() from s"""
 
 
 class Operator:

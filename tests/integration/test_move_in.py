@@ -60,7 +60,7 @@ def test_each_student_keeps_the_end_of_access(world, move_in):
     passwords |= {"inactive": {"active": False}, "limited": {"end_date": NEXT_MONTH}}
     existing = world.gateway("POST", "/v1/users", {"email": "existing@example.org", **users["existing"]})["id"]
     other = world.gateway("POST", "/v1/users", {"email": "other@example.org", **users["renamed"]})["id"]
-    world.sql("update accounts.users set stepik_proved_at = now() where id = %s", other)
+    world.sql("update accounts.users set stepik_verified_at = now() where id = %s", other)
     eventually(60, "the existing accounts have the video", lambda: world.grants() == 2)
 
     assert "with --course" in move_in(users, passwords, "--yes", course=())
@@ -87,7 +87,7 @@ def test_each_student_keeps_the_end_of_access(world, move_in):
 
 
 def test_ids_are_verified_only_on_request_and_for_new_accounts_without_a_role(world, move_in):
-    verified = "select email, telegram_id, google_sub from accounts.users where telegram_proved_at is not null or google_sub is not null"
+    verified = "select email, telegram_id, google_sub from accounts.users where telegram_verified_at is not null or google_sub is not null"
     users = {"earlier": {"telegram_id": 70, "google_sub": "170"}}
     assert "1 created" in move_in(users, {}, "--yes")
     users |= {

@@ -65,14 +65,14 @@ def test_only_staff_pay_with_test_keys(school, provider):
     assert not any(is_public())
 
     with contextlib.suppress(Refused):
-        buyer.send(product, f"{product}/order", way=payment_method)
+        buyer.send(product, f"{product}/order", payment_method=payment_method)
     [(forged, _)] = payments_of(student)
     with pytest.raises(Refused, match="/pay: 400"):
-        buyer.send(f"/purchases/{forged}", f"/purchases/{forged}/pay", way=provider)
+        buyer.send(f"/purchases/{forged}", f"/purchases/{forged}/pay", payment_method=provider)
     assert not world.sql("select 1 from billing.payments where order_id = %s", forged)
 
     assert "Test mode: only staff" in author.get(product)
-    assert "This is a test order" in author.send(product, f"{product}/order", way=payment_method)
+    assert "This is a test order" in author.send(product, f"{product}/order", payment_method=payment_method)
     [(order, payment)] = eventually(60, "the payment is open", lambda: [p for p in payments_of(staff) if p[1]])
     world.control("POST", f"/payments/{payment}/pay", {})
     eventually(90, "the order is paid", lambda: "paid (test)" in author.get(f"/admin/sales/orders/{order}"))
@@ -82,4 +82,4 @@ def test_only_staff_pay_with_test_keys(school, provider):
     for path in ("/admin/sales/orders", f"/admin/sales/ledger?order={order}", "/purchases"):
         assert "(test)" in author.get(path), path
     assert world.gateway("GET", f"/v1/orders/{order}")["is_test"]
-    assert "This is a test order" not in buyer.send(f"/purchases/{forged}", f"/purchases/{forged}/pay", way=provider)
+    assert "This is a test order" not in buyer.send(f"/purchases/{forged}", f"/purchases/{forged}/pay", payment_method=provider)

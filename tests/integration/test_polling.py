@@ -29,7 +29,7 @@ def test_polling_survives_a_429_failing_calls_and_the_leaders_death():
         for student, user in students:
             world.pass_lesson(student, lessons[0])
             assert request_progress_refresh(world, user) == "checked"
-        world.sql("update learning.student_checks set asked_at = asked_at - interval '3 seconds'")
+        world.sql("update learning.student_checks set requested_at = requested_at - interval '3 seconds'")
         assert request_progress_refresh(world, students[-1][1]) == "checked"
 
         world.control("POST", "/faults", {"target": "stepik", "kind": "status_429", "count": 1, "retry_after": 1})

@@ -30,14 +30,14 @@ ROLES = {
 
 def grant_sql(lesson, state):
     return (
-        f"insert into access.grants (grant_id, user_id, course_id, lesson_id, subscription_code, boom_media, state, cause, lane)"
+        f"insert into access.grants (grant_id, user_id, course_id, lesson_id, subscription_code, boom_media, state, cause, priority)"
         f" values (gen_random_uuid(), {STUDENT}, 5, {lesson}, 's{lesson}', 'm', '{state}', 'on_pass', 'fresh')"
     )
 
 
 def overdue_call_sql(state, failures):
     return (
-        "insert into access.buyers (buyer_id, user_id, course_id, subscription_code, boom_media, state, lane, hash_box,"
+        "insert into access.buyers (buyer_id, user_id, course_id, subscription_code, boom_media, state, priority, hash_ciphertext,"
         f" failures, ends_at, created_at, due_at) select gen_random_uuid(), {STUDENT}, 6, '{state}{failures}', 'm', '{state}',"
         f" 'fresh', 'x', {failures}, '2100-01-01', t, t from (values (now() - interval '4 minutes')) as since (t)",
         "delete from access.buyers",
@@ -87,7 +87,7 @@ def stream_sql(number, state, break_sql, fix_sql):
     return (
         f"""insert into tickets.shows (show_id, course_id, title, starts_at, ends_at, time_zone, is_online, is_live, state)
                   values ({show}, 5, '', now() + interval '2 days', now() + interval '3 days', 'UTC', true, true, 'announced');
-                insert into stage.streams (show_id, began_at) values ({show}, now());
+                insert into stage.streams (show_id, started_at) values ({show}, now());
                 update stage.streams set state = '{state}' where show_id = {show}; {break_sql}""",
         f"{fix_sql}; delete from stage.streams; delete from tickets.shows",
     )
@@ -95,7 +95,7 @@ def stream_sql(number, state, break_sql, fix_sql):
 
 INJECTIONS = {  # kind: (SQL that causes it, SQL that fixes it). A course has one sync problem at a time.
     "stepik": unreadable_course_sql(5, "wrong_secret"),
-    "stepik_away": unreadable_course_sql(6, "stepik_unreachable"),
+    "stepik_unavailable": unreadable_course_sql(6, "stepik_unreachable"),
     "sweeps_late": (
         "update learning.course_health set checked_at = now() - interval '1 hour' where course_id = 7",
         "update learning.course_health set checked_at = now() + interval '1 hour'",
@@ -110,7 +110,7 @@ INJECTIONS = {  # kind: (SQL that causes it, SQL that fixes it). A course has on
     "refused": (grant_sql(1, "failed"), "delete from access.grants"),
     "devices": (
         grant_sql(2, "confirmed")
-        + "; insert into access.buyers (buyer_id, user_id, course_id, subscription_code, boom_media, state, lane, hash_box,"
+        + "; insert into access.buyers (buyer_id, user_id, course_id, subscription_code, boom_media, state, priority, hash_ciphertext,"
         f" ends_at, used_up_at) values (gen_random_uuid(), {STUDENT}, 5, 's2', 'm', 'live', 'fresh', 'x', now(), now())",
         "delete from access.grants; delete from access.buyers",
     ),
@@ -118,24 +118,24 @@ INJECTIONS = {  # kind: (SQL that causes it, SQL that fixes it). A course has on
     "subscription_type": (
         "insert into catalog.subscriptions (course_id, subscription_code, set_at, check_at)"
         " values (5, 's', now() - interval '1 hour', 'infinity');"
-        " update catalog.courses set default_subscription = 's', boomstream_api_key_box = 'x' where course_id = 5",
+        " update catalog.courses set default_subscription = 's', boomstream_api_key_ciphertext = 'x' where course_id = 5",
         "delete from catalog.subscriptions;"
-        " update catalog.courses set default_subscription = null, boomstream_api_key_box = null",
+        " update catalog.courses set default_subscription = null, boomstream_api_key_ciphertext = null",
     ),
-    "move_stopped": (
+    "migration_stopped": (
         "insert into access.group_migrations values (5, 's', true);"
-        " insert into access.buyers (buyer_id, user_id, course_id, subscription_code, boom_media, state, lane, hash_box,"
+        " insert into access.buyers (buyer_id, user_id, course_id, subscription_code, boom_media, state, priority, hash_ciphertext,"
         f" ends_at, must_move) values (gen_random_uuid(), {STUDENT}, 5, 'g', 'm', 'live', 'fresh', 'x', now(), true)",
         "delete from access.group_migrations; delete from access.buyers",
     ),
     "free_lessons": (
-        "insert into access.free_videos (course_id, boom_media, subscription_code, asked_at, lesson_id, part, position, problem)"
+        "insert into access.free_videos (course_id, boom_media, subscription_code, requested_at, lesson_id, part, position, problem)"
         " values (5, 'm', 's', now(), 1, 1, 1, 'refused')",
         "delete from access.free_videos",
     ),
     "buyers_missing": finding_sql("buyers_missing"),
     "external_buyers": (
-        "insert into access.external_buyers (foreign_id, course_id, subscription_code, hash_hmac, hash_box, email)"
+        "insert into access.external_buyers (external_buyer_id, course_id, subscription_code, hash_hmac, hash_ciphertext, email)"
         " values (gen_random_uuid(), 5, 's', 'x', 'x', 'x@example.org')",
         "delete from access.external_buyers",
     ),
@@ -146,18 +146,18 @@ INJECTIONS = {  # kind: (SQL that causes it, SQL that fixes it). A course has on
     ),
     "payments": (
         "with s as (insert into billing.sellers (seller_id, name) values (gen_random_uuid(), 'Анна') returning seller_id)"
-        " insert into billing.provider_accounts (account_id, seller_id, provider, settings, currencies, waits, notice_token, trouble)"
+        " insert into billing.provider_accounts (account_id, seller_id, provider, settings, currencies, payment_window, webhook_token, last_error)"
         " select gen_random_uuid(), seller_id, 'yookassa', '{}', '{}', '1 hour', 't', '401' from s",
         "delete from billing.provider_accounts",
     ),
     "letters": (
-        "insert into telegram.mail_queue (letter_id, due_at, problem) values (gen_random_uuid(), now() + interval '1 hour', '451')",
+        "insert into telegram.mail_queue (email_id, due_at, problem) values (gen_random_uuid(), now() + interval '1 hour', '451')",
         "delete from telegram.mail_queue",
     ),
     "channel_removals_held": channel_member_sql(True),
     "channel_members_stuck": channel_member_sql(False),
     "gifts_unknown": (
-        "insert into telegram.gift_calls (purchase_id, bot, gift_id, stars, message, state, asked_at)"
+        "insert into telegram.gift_calls (purchase_id, bot, gift_id, stars, message, state, requested_at)"
         " values (gen_random_uuid(), 'gone', '7', 15, '', 'unknown', now() - interval '1 hour')",
         "delete from telegram.gift_calls",
     ),
@@ -166,16 +166,16 @@ INJECTIONS = {  # kind: (SQL that causes it, SQL that fixes it). A course has on
         "delete from telegram.channels where chat_id = -1",
     ),
     "certificates": (
-        "with d as (insert into rewards.certificate_templates (design_id, courses, language, title, text, signer, signer_role)"
-        " values (gen_random_uuid(), '{5}', 'ru', '', '', '', '') returning design_id)"
-        f" insert into rewards.issuance_queue select design_id, {STUDENT}, false, now() - interval '1 hour' from d",
+        "with d as (insert into rewards.certificate_templates (template_id, courses, language, title, text, signer, signer_role)"
+        " values (gen_random_uuid(), '{5}', 'ru', '', '', '', '') returning template_id)"
+        f" insert into rewards.issuance_queue select template_id, {STUDENT}, false, now() - interval '1 hour' from d",
         "delete from rewards.certificate_templates",
     ),
     "tickets_missing": (
         f"""
         insert into tickets.shows (show_id, course_id, title, starts_at, ends_at, time_zone, is_online)
           values ({STUDENT}, 5, '', now(), now() + interval '1 day', 'UTC', true);
-        insert into tickets.ticket_types (kind_id, show_id, course_id, number, title, currency, amount) values ({STUDENT}, {STUDENT}, 5, 1, '', 'RUB', 0);
+        insert into tickets.ticket_types (ticket_type_id, show_id, course_id, number, title, currency, amount) values ({STUDENT}, {STUDENT}, 5, 1, '', 'RUB', 0);
         insert into billing.sellers (seller_id, name, contact) values ({STUDENT}, 'Школа', '');
         insert into billing.products (product_id, seller_id, title, term) values ({STUDENT}, {STUDENT}, '', 'forever');
         insert into billing.orders (order_id, seller_id, product_id, user_id, email, title, term, contents, currency, full_price, total, state,
@@ -194,8 +194,8 @@ INJECTIONS = {  # kind: (SQL that causes it, SQL that fixes it). A course has on
     "recording_failed": stream_sql(
         3, "over", "update stage.recordings set state = 'failed', problem = 'broken'", "delete from stage.recordings"
     ),
-    "origin_away": (
-        "insert into tickets.shows (show_id, course_id, title, starts_at, ends_at, time_zone, is_online, is_live, state, changed_at)"
+    "origin_down": (
+        "insert into tickets.shows (show_id, course_id, title, starts_at, ends_at, time_zone, is_online, is_live, state, updated_at)"
         " values (gen_random_uuid(), 5, '', now(), now() + interval '1 day', 'UTC', true, true, 'announced', now() - interval '1 hour')",
         "delete from tickets.shows where is_live",
     ),
@@ -207,7 +207,7 @@ INJECTIONS = {  # kind: (SQL that causes it, SQL that fixes it). A course has on
     "model_key": failed_draft_sql("text", "key"),
     "model_quota": failed_draft_sql("picture", "quota"),
     "email_budget": (
-        "insert into accounts.mail_queue (letter_id, source, held_at) values (gen_random_uuid(), 'flood', now())",
+        "insert into accounts.mail_queue (email_id, source, held_at) values (gen_random_uuid(), 'flood', now())",
         "delete from accounts.mail_queue where source = 'flood'",
     ),
     "backup": stale_backup_sql("backup"),
@@ -314,7 +314,7 @@ def test_a_fault_is_shown_to_its_readers_only(world, readers, inject, name):
             readers[0].page("/admin/problems").count(translate_to_russian("Stepik and Boomstream are responding.")) == 2
         ), f"{name}: its course is shown as working"
     assert translate_to_russian(kind["advice"]) in readers[2].page("/admin"), f"{name}: Today has no remedy"
-    reported = [(fault["kind"], fault["advice"]) for fault in world.gateway("GET", "/v1/problems")["trouble"]]
+    reported = [(fault["kind"], fault["advice"]) for fault in world.gateway("GET", "/v1/problems")["last_error"]]
     assert reported == [(name, kind["advice"])], f"{name}: the API reports {reported}"
 
 
@@ -323,7 +323,7 @@ def test_a_disabled_wal_archive_reaches_health_status_and_doctor(world, readers)
     assert "ok      backup" not in world.ctl("doctor", check=False).stdout
     world.sql("insert into accounts.backups values ('backup', now(), now(), ''), ('archive', now(), null, '')")
     try:
-        assert [fault["kind"] for fault in world.gateway("GET", "/v1/problems")["trouble"]] == ["backup"]
+        assert [fault["kind"] for fault in world.gateway("GET", "/v1/problems")["last_error"]] == ["backup"]
         assert translate_to_russian(reason) in readers[2].page("/admin/problems")
         for command in ("status", "doctor"):
             done = world.ctl(command, check=False)
@@ -360,9 +360,9 @@ def test_all_faults_reach_status_doctor_metric_and_bot(world, readers, inject):
             reader.site.get(kind["page"].format(course=5, detail=""))
 
     def all_are_incidents():
-        world.sql("update telegram.incidents set began_at = now() - interval '2 minutes' where told_at is null")
+        world.sql("update telegram.incidents set started_at = now() - interval '2 minutes' where notified_at is null")
         return world.sql(
-            "select 1 from telegram.incidents where told_at is not null and ended_at is null having count(*) = %s",
+            "select 1 from telegram.incidents where notified_at is not null and ended_at is null having count(*) = %s",
             len(KINDS),
         )
 

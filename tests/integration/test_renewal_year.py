@@ -18,7 +18,7 @@ pytestmark = pytest.mark.long("renewals")
 
 SUBSCRIBERS = int(os.environ.get("SUBSCRIBERS", 200))
 CALL_FAULTS = ("status_500", "drop", "drop_after", "truncated", "bad_gateway_html")
-WEBHOOK_FAULTS = ("notice_doubled", "notice_lost", "notice_reordered")
+WEBHOOK_FAULTS = ("webhook_doubled", "webhook_lost", "webhook_reordered")
 # What happens to a subscriber, and the share of those with each provider to whom it happens. The others stay.
 FATES = {
     "cancels": 0.12,

@@ -21,7 +21,7 @@ def enable_for_past_graduates(world):
     """Returns the certificate template of another course, whose students have finished long ago."""
     course = COURSE + 1
     world.sql(
-        """insert into catalog.courses (course_id, title, source, state, stepik_client_id, stepik_client_secret_box)
+        """insert into catalog.courses (course_id, title, source, state, stepik_client_id, stepik_client_secret_ciphertext)
             values ({course}, 'Old', 'admin', 'paused', 'x', 'x');
         insert into learning.stepik_modules (course_id, module_id, position, title) values ({course}, 1, 1, '');
         insert into learning.stepik_lessons (course_id, lesson_id, module_id, position, title, steps_amount,
@@ -49,7 +49,7 @@ def enable_for_past_graduates(world):
             "text": "finished the course",
             "signer": "Clara",
             "signer_role": "Author",
-            "is_on": True,
+            "is_enabled": True,
         },
     )
     print(
@@ -77,7 +77,7 @@ def test_certificates_are_issued_promptly_and_verifiable():
         eventually(600, "nothing is due", lambda: not world.sql("select 1 from rewards.issuance_queue limit 1"), every=0.5)
         count, elapsed = world.sql(
             "select count(*), date_part('epoch', max(issued_at) - min(since)) from rewards.certificates"
-            " join rewards.certificate_templates using (design_id) where design_id = %s",
+            " join rewards.certificate_templates using (template_id) where template_id = %s",
             old,
         )[0]
         expect(count, EARLIER, "certificates of earlier finishers")

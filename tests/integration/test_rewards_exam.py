@@ -36,7 +36,7 @@ class ExamParticipant:
     def __init__(self, world, stepik_id, exam):
         visitor = world.visitor(f"{stepik_id}@example.org")
         page = visitor.send(f"/exams/{exam}", f"/exams/{exam}/start")
-        self.attempt_id = re.search(r'data-sitting="/attempts/([^"]+)"', page)[1]
+        self.attempt_id = re.search(r'data-attempt="/attempts/([^"]+)"', page)[1]
         self.csrf = re.search(r'name="csrf" value="([^"]+)"', page)[1]
         self.cookie = "; ".join(f"{cookie.name}={cookie.value}" for cookie in visitor.cookies)
         self.connection = http.client.HTTPConnection(urllib.parse.urlsplit(world.gateway_url).netloc, timeout=8)
@@ -87,11 +87,11 @@ class ExamParticipant:
 
 
 @contextlib.contextmanager
-def answering_in_background(takers, with_faults):
+def answering_in_background(participants, with_faults):
     """All takers tap inside the block. Afterwards the list holds what tap_until() returned."""
     stop, elapsed = threading.Event(), []
-    with concurrent.futures.ThreadPoolExecutor(len(takers)) as threads:
-        each = [threads.submit(taker.tap_until, stop, with_faults) for taker in takers]
+    with concurrent.futures.ThreadPoolExecutor(len(participants)) as threads:
+        each = [threads.submit(taker.tap_until, stop, with_faults) for taker in participants]
         try:
             yield elapsed
         finally:
@@ -116,7 +116,7 @@ def start_attempts(world):
     )
     exam = add_exam(world, [("text", f"Question {n}", ["yes"], []) for n in range(QUESTIONS)])
     world.sql(
-        "insert into rewards.issuance_queue (design_id, user_id, is_bulk) select design_id, id, true from rewards.certificate_templates,"
+        "insert into rewards.issuance_queue (template_id, user_id, is_bulk) select template_id, id, true from rewards.certificate_templates,"
         " accounts.users "
         "where stepik_user_id = any (%s)",
         people,
@@ -127,14 +127,14 @@ def start_attempts(world):
     return [ExamParticipant(world, person, exam) for person in people]
 
 
-def assert_nothing_lost(world, takers):
+def assert_nothing_lost(world, participants):
     stored = {
         (attempt_id, nth): (version, given)
         for attempt_id, nth, version, given in world.sql(
-            "select sitting_id::text, nth, version, given from rewards.answers"
+            "select attempt_id::text, nth, version, given from rewards.answers"
         )
     }
-    for taker in takers:
+    for taker in participants:
         for nth, confirmed in taker.confirmed.items():
             version, given = stored.get((taker.attempt_id, nth), (0, None))
             assert version >= confirmed and given == (
@@ -142,21 +142,21 @@ def assert_nothing_lost(world, takers):
             ), f"version {confirmed} was confirmed, and {version} is stored with {given!r}"
 
 
-def measure_latency(takers):
+def measure_latency(participants):
     """Returns the p99 and the maximum, in seconds."""
-    with answering_in_background(takers, with_faults=False) as elapsed:
+    with answering_in_background(participants, with_faults=False) as elapsed:
         wait(20)
     assert None not in elapsed, f"{elapsed.count(None)} of {len(elapsed)} answers were not saved"
     elapsed.sort()
     p99 = elapsed[int(len(elapsed) * 0.99) - 1]
     print(
-        f"{TAKERS} takers, {len(elapsed)} answers: median {elapsed[len(elapsed) // 2] * 1000:.0f} ms, p99 {p99 * 1000:.0f} ms,"
+        f"{TAKERS} participants, {len(elapsed)} answers: median {elapsed[len(elapsed) // 2] * 1000:.0f} ms, p99 {p99 * 1000:.0f} ms,"
         f" slowest {elapsed[-1] * 1000:.0f} ms"
     )
     return p99, elapsed[-1]
 
 
-def survive_outage(world, takers, name, kill, start):
+def survive_outage(world, participants, name, kill, start):
     def time_extension_range():
         return [
             float(one)
@@ -167,7 +167,7 @@ def survive_outage(world, takers, name, kill, start):
         ]
 
     before = time_extension_range()[0]
-    with answering_in_background(takers, with_faults=True):
+    with answering_in_background(participants, with_faults=True):
         wait(SECONDS_BETWEEN_TAPS + random.random())
         killed = time.monotonic()
         kill()
@@ -183,34 +183,34 @@ def survive_outage(world, takers, name, kill, start):
     minimum, maximum = (seconds - before for seconds in time_extension_range())
     print(f"{name} was killed: down between {down:.1f} and {longest:.1f} s, {minimum:.1f} s given back")
     assert down - 0.5 <= minimum <= maximum <= longest, f"between {minimum:.1f} and {maximum:.1f} s were given back"
-    assert_nothing_lost(world, takers)
+    assert_nothing_lost(world, participants)
 
 
-def survive_kills(world, takers):
+def survive_kills(world, participants):
     for names in (("rewards", "rewards-2"), ("web-gateway",)):
         survive_outage(
             world,
-            takers,
+            participants,
             names[0],
             lambda names=names: [world.stop(name, signal.SIGKILL) for name in names],
             lambda names=names: [world.start(names[0], name, ready=False) for name in names],
         )
     survive_outage(
         world,
-        takers,
+        participants,
         "the database",
         lambda: control_servers("kill-database"),
         lambda: control_servers("start-database"),
     )
-    with answering_in_background(takers, with_faults=True):
+    with answering_in_background(participants, with_faults=True):
         for _ in range(8):
             wait(random.uniform(0.5, 3))
             world.kill_and_restart(random.choice(("rewards", "web-gateway")))
     for instance in ("web-gateway", "rewards"):
         world.wait_ready(instance)
-    assert_nothing_lost(world, takers)
+    assert_nothing_lost(world, participants)
     print(
-        f"{world.kills} further kills: none of {sum(len(taker.confirmed) for taker in takers)} confirmed answers is"
+        f"{world.kills} further kills: none of {sum(len(taker.confirmed) for taker in participants)} confirmed answers is"
         " lost"
     )
 
@@ -219,12 +219,12 @@ def run_out_of_time(world):
     wait(2)
     world.sql("update rewards.exam_attempts set ends_at = now() + interval '1 second'")
     eventually(
-        60, "all are handed in", lambda: not world.sql("select 1 from rewards.exam_attempts where handed_in_at is null")
+        60, "all are handed in", lambda: not world.sql("select 1 from rewards.exam_attempts where submitted_at is null")
     )
     first, last, misgraded = world.sql(
-        "select extract(epoch from min(handed_in_at - ends_at)), extract(epoch from max(handed_in_at - ends_at)),"
+        "select extract(epoch from min(submitted_at - ends_at)), extract(epoch from max(submitted_at - ends_at)),"
         " count(*) filter (where "
-        "right_count <> (select count(*) from rewards.answers a where a.sitting_id = s.sitting_id"
+        "correct_count <> (select count(*) from rewards.answers a where a.attempt_id = s.attempt_id"
         " and a.version % 2 = 0)) from rewards.exam_attempts s"
     )[0]
     print(f"handed in between {first - GRACE:.1f} and {last - GRACE:.1f} s after the grace")
@@ -235,7 +235,7 @@ def run_out_of_time(world):
         60,
         "one event for each attempt",
         lambda: world.sql(
-            "select count(*), count(distinct event->'data'->>'sitting_id') from accounts.v_event_log"
+            "select count(*), count(distinct event->'data'->>'attempt_id') from accounts.v_event_log"
             " where event->>'type' = 'exam_finished'"
         )
         == [(TAKERS, TAKERS)],
@@ -244,9 +244,9 @@ def run_out_of_time(world):
 
 def test_exam_loses_no_answer_and_no_time_in_outages():
     with World("rewards_exam") as world:
-        takers = start_attempts(world)
-        p99, slowest = measure_latency(takers)
-        survive_kills(world, takers)
+        participants = start_attempts(world)
+        p99, slowest = measure_latency(participants)
+        survive_kills(world, participants)
         run_out_of_time(world)
         world.assert_no_crashes()
         # Speed is judged last, so that a slow machine does not hide a lost answer.

@@ -63,8 +63,8 @@ def test_each_gift_is_paid_once_despite_faults_and_kills(world, gift_scenario):
             world.kill_and_restart(PROCESSES[world.kills % len(PROCESSES)])
             next_kill = time.monotonic() + rng.uniform(2, 6)
         world.sql(
-            "update telegram.gift_calls set asked_at = asked_at - %s::interval"
-            " where state = 'unknown' and asked_at > now() - interval '10 min'",
+            "update telegram.gift_calls set requested_at = requested_at - %s::interval"
+            " where state = 'unknown' and requested_at > now() - interval '10 min'",
             MOVED,
         )
         wait(0.2)
@@ -76,7 +76,7 @@ def test_each_gift_is_paid_once_despite_faults_and_kills(world, gift_scenario):
         if rule["kind"] != "latency"
     }
     spent = gift_scenario.assert_paid_once()
-    elapsed = "extract(epoch from settled_at - asked_at)"
+    elapsed = "extract(epoch from settled_at - requested_at)"
     (found,) = world.sql(
         f"select max({elapsed} - case when {elapsed} > 600 then extract(epoch from %s::interval) else 0 end)"
         " from telegram.gift_calls where state = 'done'",
@@ -114,18 +114,18 @@ def test_rule_stops_after_a_call_with_unknown_outcome(world, gift_scenario):
         "gift_id": GIFT,
         "stars_from": PRICE,
         "stars_to": PRICE,
-        "stars_a_day": 500,
-        "stars_in_all": 500,
+        "max_stars_per_day": 500,
+        "max_total_stars": 500,
     }
     world.gateway("PUT", f"/v1/gifts/rules/{rule}", limits)
     world.control("POST", "/faults", {"target": "telegram", "path": "/sendGift", "kind": "drop_after", "share": 1})
     gift_scenario.add_graduates(20)
-    world.sql("update rewards.gift_rules set asks_first = false, author_id = %s", author)
+    world.sql("update rewards.gift_rules set requires_approval = false, author_id = %s", author)
     world.control("PUT", "/telegram/gifts/1", {})  # a change of the list wakes the planner
     eventually(90, "the rule stops", lambda: gift_scenario.count("rewards.gift_rules", "stopped_by = 'unknown'"))
     eventually(60, "its call is settled", lambda: not gift_scenario.count("rewards.gift_purchases", f"state in {OPEN}"))
     elapsed, calls = world.sql(
-        "select extract(epoch from max(r.changed_at) - min(c.asked_at)), count(*) from rewards.gift_rules r"
+        "select extract(epoch from max(r.updated_at) - min(c.requested_at)), count(*) from rewards.gift_rules r"
         " join rewards.gift_purchases p using (rule_id) join telegram.gift_calls c using (purchase_id)"
     )[0]
     print(

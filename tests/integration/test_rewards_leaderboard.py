@@ -13,7 +13,7 @@ STUDENTS, LESSONS, SECONDS, ROUNDS = int(os.environ.get("PLACES_STUDENTS", 10_00
 POINTS = 10 * LESSONS + 50 * 5 + 100
 
 SCHOOL = f"""
-insert into catalog.courses (course_id, title, source, stepik_client_id, stepik_client_secret_box)
+insert into catalog.courses (course_id, title, source, stepik_client_id, stepik_client_secret_ciphertext)
     values (5, 'Drawing', 'admin', 'x', 'x');
 insert into learning.stepik_modules (course_id, module_id, position, title)
     select 5, m, m, 'Module' from generate_series(0, 4) m;
@@ -48,7 +48,7 @@ def full_cache_digest(world):
 
 
 def test_emptied_leaderboard_cache_is_rebuilt():
-    with World("rewards_places") as world:
+    with World("rewards_leaderboards") as world:
         world.sql(SCHOOL)
         world.start("rewards", APP_URL="http://127.0.0.1")
         first, elapsed = full_cache_digest(world), []

@@ -22,7 +22,7 @@ FILMED = 3 * max(1, min(6, TICKETS // 50))
 
 
 def test_check_in_reads_every_code_and_reports_duplicates():
-    with World("shows_door") as world, tempfile.TemporaryDirectory() as folder:
+    with World("shows_entrance") as world, tempfile.TemporaryDirectory() as folder:
         school = School(world, daemons=("box-office", "billing", "telegram-bot"))
         show = add_show(school, hours=2)
         filmed = [buy_ticket_codes(school, show, 1, "Гость", f"N{nth}N")[0] for nth in range(2 * FILMED)]
@@ -52,17 +52,17 @@ def test_check_in_reads_every_code_and_reports_duplicates():
         )
         report = check_in_report(world, show)
         listed = sorted(
-            double["number"] for double in report["doubles"] if {double["door"], double["first_door"]} == {"A", "B"}
+            double["number"] for double in report["duplicates"] if {double["entrance"], double["first_entrance"]} == {"A", "B"}
         )
         print(
-            f"{sum(map(len, queues))} scans merged: {report['came_in']} came in,"
-            f" {len(report['doubles'])} doubles listed of {len(twice)}",
+            f"{sum(map(len, queues))} scans merged: {report['checked_in']} came in,"
+            f" {len(report['duplicates'])} doubles listed of {len(twice)}",
             flush=True,
         )
         assert (
             listed == sorted(map(ticket_number, twice))
-            and len(listed) == len(report["doubles"])
-            and report["came_in"] == len(codes + filmed)
+            and len(listed) == len(report["duplicates"])
+            and report["checked_in"] == len(codes + filmed)
         ), f"the report is wrong: {report}"
         world.assert_no_crashes()
         if not is_sanitized("box-office"):

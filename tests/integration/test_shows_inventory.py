@@ -78,7 +78,7 @@ class SalesSimulation:
         try:
             self.crowd.add_course(rng.randint(20, 60), self.group)
             self.crowd.add_course(
-                rng.choice((None, 15)), self.tariff, **rng.choice(({}, {"shares_places_with": self.group}))
+                rng.choice((None, 15)), self.tariff, **rng.choice(({}, {"shares_capacity_with": self.group}))
             )
         except Failed as rejection:
             if ": 50" not in str(rejection):  # 50x: billing was just killed
@@ -99,7 +99,7 @@ def test_stock_matches_orders_and_is_never_oversold():
         eventually(
             120,
             "the checker has looked",
-            lambda: world.sql("select from billing.ledger_check_cursor where looked_at > %s", now),
+            lambda: world.sql("select from billing.ledger_check_cursor where previewed > %s", now),
         )
         wrong = world.sql(WRONG) + world.sql("select what from billing.ledger_errors")
         assert not wrong, f"what does not add up: {wrong[:3]}"

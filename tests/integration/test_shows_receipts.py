@@ -18,19 +18,19 @@ ORDERS = int(os.environ.get("ORDERS", 200))
 
 
 def slowest_change(school, show):
-    kind, out = show["kinds"][0], 0
+    kind, out = show["ticket_types"][0], 0
     for price in range(501, 511):
         update_show(
             school,
             show,
-            kinds=[{"kind_id": kind["kind_id"], "title": kind["title"], "currency": "RUB", "amount": str(price)}],
+            ticket_types=[{"ticket_type_id": kind["ticket_type_id"], "title": kind["title"], "currency": "RUB", "amount": str(price)}],
         )
         started_at = time.monotonic()
         eventually(
             120,
             "billing has the price",
             lambda: school.world.sql(
-                "select 1 from billing.prices where product_id = %s and amount = %s", kind["kind_id"], price * 100
+                "select 1 from billing.prices where product_id = %s and amount = %s", kind["ticket_type_id"], price * 100
             ),
             0.01,
         )
@@ -71,11 +71,11 @@ def test_each_prepayment_gets_one_second_receipt():
         )
         update_show(school, show, starts_at=in_hours(0))
         for quarter in (1, 2, 3):
-            eventually(300, "billing asks for receipts", lambda: count("looks > 0") >= quarter * ORDERS // 4, 0.01)
+            eventually(300, "billing asks for receipts", lambda: count("poll_count > 0") >= quarter * ORDERS // 4, 0.01)
             world.kill_and_restart("billing")
         world.control("DELETE", "/faults")
         # spares the wait for the leases
-        world.sql("update billing.final_receipts set look_at = now() where state = 'due'")
+        world.sql("update billing.final_receipts set next_check_at = now() where state = 'due'")
         eventually(300, "all receipts are issued", lambda: count("state = 'issued'") == ORDERS)
         wrong = [
             one

@@ -19,7 +19,7 @@ ORDERS = int(os.environ.get("ORDERS", 500)) // 5 * 5
 def test_cancelled_show_refunds_each_order_once():
     with World("shows_returns") as world:
         school = School(world, daemons=("box-office", "billing", "telegram-bot"))
-        show = add_show(school, kinds=(("Партер", "333.33", 3 * ORDERS),))
+        show = add_show(school, ticket_types=(("Партер", "333.33", 3 * ORDERS),))
 
         def count(what):
             return world.sql(f"select count(*) from {what}")[0][0]
@@ -80,7 +80,7 @@ def test_cancelled_show_refunds_each_order_once():
         eventually(
             120,
             "the checker has looked",
-            lambda: world.sql("select 1 from billing.ledger_check_cursor where looked_at > %s", now),
+            lambda: world.sql("select 1 from billing.ledger_check_cursor where previewed > %s", now),
             0.5,
         )
         assert not count("billing.ledger_errors") and not count(

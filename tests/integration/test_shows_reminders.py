@@ -21,7 +21,7 @@ def test_each_student_is_reminded_once_despite_kills():
         school = School(world, daemons=("box-office", "billing", "telegram-bot"))
         world.start("box-office", INSTANCES[1])
         world.stop("stepik-sync")  # it would find that Stepik does not know these students
-        show = add_show(school, kinds=(), audience="course")
+        show = add_show(school, ticket_types=(), audience="course")
         insert_enrolments(world, list(range(70_000_000, 70_000_000 + STUDENTS)))
         # telegram-bot drops a repeated fact, so what box-office has committed is counted here.
         world.sql(

@@ -30,7 +30,7 @@ def press_buy(world, person, product, is_over):
             world.gateway_url,
             "POST",
             "/v1/me/purchases",
-            {"product_id": product, "way": "yookassa", "currency": "RUB", "amount": "500"},
+            {"product_id": product, "payment_method": "yookassa", "currency": "RUB", "amount": "500"},
             key,
         )
         assert status != 201, "a passer-by got a place"
@@ -41,8 +41,8 @@ def press_buy(world, person, product, is_over):
 def test_freed_seat_goes_to_the_first_on_the_waitlist():
     with World("shows_waiting") as world, concurrent.futures.ThreadPoolExecutor() as passers:
         school = School(world, daemons=("box-office", "billing", "telegram-bot"))
-        show = add_show(school, places=1)
-        product = show["kinds"][0]["kind_id"]
+        show = add_show(school, capacity=1)
+        product = show["ticket_types"][0]["ticket_type_id"]
         line = f"/shop/{product}/waitlist"
         buy(school, add_person(school), show)
         people = [add_person(school) for _ in range(PEOPLE)]
@@ -56,7 +56,7 @@ def test_freed_seat_goes_to_the_first_on_the_waitlist():
             for nth, person in enumerate(people):
                 cause = list(times)[nth % 3]
                 if cause == "higher limit":
-                    world.sql("update tickets.shows set places = places + 1 where show_id = %s", show["show_id"])
+                    world.sql("update tickets.shows set capacity = capacity + 1 where show_id = %s", show["show_id"])
                 elif cause == "declined offer":
                     people[nth - 1].send(f"/purchases/{offer}", f"{line}/leave")
                 else:

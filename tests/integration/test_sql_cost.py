@@ -65,9 +65,9 @@ def school():
         Students(world).grow_to(STUDENTS)
         # These buyers are deleted ones, so no audit misses them at Boomstream.
         world.sql(
-            "insert into access.buyers (buyer_id, user_id, course_id, subscription_code, boom_media, scope, state, lane,"
+            "insert into access.buyers (buyer_id, user_id, course_id, subscription_code, boom_media, scope, state, priority,"
             " code_version, ends_at) select grant_id, user_id, course_id, subscription_code, boom_media, boom_media,"
-            " 'gone', lane, 1, now() from access.grants where buyer_id is null; analyze access.buyers"
+            " 'gone', priority, 1, now() from access.grants where buyer_id is null; analyze access.buyers"
         )
         # A connection compares its plans with those that it made while the tables were empty, so start without any.
         for daemon in DAEMONS:

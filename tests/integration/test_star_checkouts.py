@@ -23,8 +23,8 @@ def create_invoices(world, buyers):
         seller,
     )
     world.sql(
-        "insert into billing.provider_accounts (account_id, seller_id, provider, settings, currencies, waits,"
-        " notice_token) "
+        "insert into billing.provider_accounts (account_id, seller_id, provider, settings, currencies, payment_window,"
+        " webhook_token) "
         "values (%s, %s, 'stars', '{}', '{XTR}', '30 min', 'x')",
         account,
         seller,

@@ -36,7 +36,7 @@ class Worker(threading.Thread):
             self.fault = why
 
     def work(self):
-        _, given = self.shop.ask(self.key, "POST", "/v1/tasks/lease", {"most": 5, "wait": 1})
+        _, given = self.shop.ask(self.key, "POST", "/v1/tasks/lease", {"max_tasks": 5, "wait": 1})
         for task in given["tasks"]:
             roll = self.rng.random()
             if roll < 0.02:  # dies; another one begins under this key and knows of nothing

@@ -32,7 +32,7 @@ def check_unlock_notification(world, phone, stepik_id, lesson, title):
     eventually(
         60,
         "the notification is in the ledger",
-        lambda: world.sql("select 1 from telegram.v_notices where lesson_id = %s and told_at is not null", lesson),
+        lambda: world.sql("select 1 from telegram.v_notifications where lesson_id = %s and notified_at is not null", lesson),
     )
 
 
@@ -59,8 +59,8 @@ def set_up_shop(world):
     world.sql(
         """
         with s as (insert into billing.sellers (seller_id, name) values (gen_random_uuid(), 'School') returning seller_id),
-        c as (insert into billing.seller_courses (course_id, seller_id, for_buyers_since) select %s, seller_id, '2020-01-01' from s),
-        a as (insert into billing.provider_accounts (account_id, seller_id, provider, settings, currencies, waits, notice_token)
+        c as (insert into billing.seller_courses (course_id, seller_id, purchase_required_since) select %s, seller_id, '2020-01-01' from s),
+        a as (insert into billing.provider_accounts (account_id, seller_id, provider, settings, currencies, payment_window, webhook_token)
           select gen_random_uuid(), seller_id, 'stars', '{}', '{XTR}', '30 min', 'x' from s),
         p as (insert into billing.products (product_id, seller_id, title, term, state)
           select gen_random_uuid(), seller_id, 'The whole course', 'forever', 'on_sale' from s returning product_id),
@@ -148,7 +148,7 @@ def check_account_deletion(world, phone, user):
             "course": COURSE,
             "lesson": world.lessons()[0][0],
             "reason": f"{email} was ill",
-            "for_student": f"Get well soon, {profile[0]}",
+            "message_to_student": f"Get well soon, {profile[0]}",
         },
     )
     like = world.ctl("users", "erase", email[1:], "--reason", "asked for it by email", "--yes", check=False)

@@ -223,8 +223,8 @@ def author_conversation(world, author, student, lessons):
 
     def enable_second_factor(until):
         world.sql(
-            "insert into accounts.second_factors (user_id, secret_box, confirmed_at, bot_until) select id, '', now(), now() + %s::interval"
-            " from accounts.users where telegram_id = %s on conflict (user_id) do update set bot_until = excluded.bot_until",
+            "insert into accounts.second_factors (user_id, secret_ciphertext, confirmed_at, bot_unlocked_until) select id, '', now(), now() + %s::interval"
+            " from accounts.users where telegram_id = %s on conflict (user_id) do update set bot_unlocked_until = excluded.bot_unlocked_until",
             until,
             author + OFFSET,
         )

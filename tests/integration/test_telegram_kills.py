@@ -59,7 +59,7 @@ def test_each_message_is_delivered_once_despite_kills():
         world.control("DELETE", "/faults")
         check_against_telegram(world)
         world.assert_no_crashes()
-        unsure = world.sql("select count(*) from telegram.messages where unsure_at is not null")[0][0]
+        unsure = world.sql("select count(*) from telegram.messages where unconfirmed_at is not null")[0][0]
         print(
             f"{STUDENTS * (ROUNDS + 1)} answers, {STUDENTS} notifications, {world.kills} kills;"
             f" of {unsure} messages nobody could know"
@@ -67,20 +67,20 @@ def test_each_message_is_delivered_once_despite_kills():
 
 
 def count_replies(world):
-    return world.sql("select count(*) from telegram.messages where state in ('sent', 'unsure') and lane = 0")[0][0]
+    return world.sql("select count(*) from telegram.messages where state in ('sent', 'unsure') and priority = 0")[0][0]
 
 
 def count_notifications(world):
     return world.sql(
-        "select count(*) from telegram.notifications where told_at is not null or (state = 'failed'"
-        " and unsure_at is not null)"
+        "select count(*) from telegram.notifications where notified_at is not null or (state = 'failed'"
+        " and unconfirmed_at is not null)"
     )[0][0]
 
 
 def check_against_telegram(world):
     """The delivered messages match the ledger, and duplicates are marked in it."""
     ours = dict(world.sql("select chat_id, count(*) from telegram.messages where state = 'sent' group by 1"))
-    unsure = {chat for chat, in world.sql("select chat_id from telegram.messages where unsure_at is not null")}
+    unsure = {chat for chat, in world.sql("select chat_id from telegram.messages where unconfirmed_at is not null")}
     ledger = world.control("GET", "/telegram/ledger")
     theirs = Counter(e["chat"] for e in ledger["entries"] if e["deed"] == "sent")
     often = dict(world.sql("select chat_id, count(*) from telegram.messages group by 1"))

@@ -56,7 +56,7 @@ def add_hidden_students(world):
     hidden = [make_identity("here", n, number) for n, (number, _) in enumerate(students)]
     for who, (_, user_id) in zip(hidden, students):
         world.sql(
-            "update accounts.users set email = %s, phone = %s, email_proved_at = now(), stepik_proved_at = now()"
+            "update accounts.users set email = %s, phone = %s, email_verified_at = now(), stepik_verified_at = now()"
             " where id = %s",
             who["email"],
             who["phone"][1:],
@@ -75,7 +75,7 @@ def set_passwords(world, hidden, nobodies):
     world.sql(
         "insert into accounts.password_hashes (user_id, hash) select id, (select min(hash)"
         " from accounts.password_hashes) "
-        "from accounts.users where email_proved_at is not null"
+        "from accounts.users where email_verified_at is not null"
     )
 
 

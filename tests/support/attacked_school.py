@@ -28,7 +28,7 @@ class AttackedSchool:
         invitation = world.gateway("POST", "/v1/guest-links", {"course_id": COURSE, "uses": 1})
         self.invitation_path = invitation["url"].removeprefix(world.gateway_url)
         self.cookies = [cookie_of(world.visitor(self.school.enrol()["email"])) for _ in range(students)]
-        design = {"courses": [COURSE], "signer": "Boris", "is_on": True}
+        design = {"courses": [COURSE], "signer": "Boris", "is_enabled": True}
         world.gateway("PUT", f"/v1/certificate-templates/{uuid.uuid4()}", design)
         self.school.finish(self.school.enrol("Anna", "Petrova"))
         share = "update rewards.certificates set shared_at = now() where state = 'issued' returning code"

@@ -353,7 +353,7 @@ def ticket_pdfs(target):
 
 def scan_batches(target):
     """The holder of a scanner link, which has no rate limit, sends the largest batch of signed codes."""
-    scan = {"code": target.ticket_code, "is_let_in": False, "scanned_at": "2025-01-01T00:00:00Z"}
+    scan = {"code": target.ticket_code, "is_admitted": False, "scanned_at": "2025-01-01T00:00:00Z"}
     scans = [{**scan, "scan_id": str(uuid.uuid4())} for _ in range(200)]
     return repeated_call(target, None, "POST", f"{target.scanner_path}/scans", {"scans": scans})
 

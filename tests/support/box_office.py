@@ -52,10 +52,10 @@ def in_hours(hours):
     )
 
 
-def add_show(school, kinds=(("Партер", "500", None),), hours=72, **changes):
-    """Publishes a show that begins in `hours` and lasts two, and waits until billing sells it. `kinds` are (title,
+def add_show(school, ticket_types=(("Партер", "500", None),), hours=72, **changes):
+    """Publishes a show that begins in `hours` and lasts two, and waits until billing sells it. `ticket_types` are (title,
     roubles, capacity); `changes` go into PUT /v1/shows/{id}: places=3, is_online=True. Returns the response:
-    show_id, path, kinds[n]["kind_id"].
+    show_id, path, kinds[n]["ticket_type_id"].
     """
     seller(school)
     show = school.world.gateway(
@@ -67,16 +67,16 @@ def add_show(school, kinds=(("Партер", "500", None),), hours=72, **changes
             "starts_at": in_hours(hours),
             "ends_at": in_hours(hours + 2),
             "time_zone": "Europe/Moscow",
-            "place": "Москва, Тверская, 7",
+            "venue": "Москва, Тверская, 7",
             "state": "announced",
-            "kinds": [
-                {"title": title, "currency": "RUB", "amount": price, "places": places} for title, price, places in kinds
+            "ticket_types": [
+                {"title": title, "currency": "RUB", "amount": price, "capacity": capacity} for title, price, capacity in ticket_types
             ],
             **changes,
         },
     )
     if show["state"] == "announced":
-        ids = [kind["kind_id"] for kind in show["kinds"]]
+        ids = [kind["ticket_type_id"] for kind in show["ticket_types"]]
         eventually(
             120,
             "billing sells the show",
@@ -88,11 +88,11 @@ def add_show(school, kinds=(("Партер", "500", None),), hours=72, **changes
     return show
 
 
-def order(person, show, kind=0, quantity=1, came_by=None):
+def order(person, show, kind=0, quantity=1, tracking_tag=None):
     """Presses the button on the show's page. Returns the order's id; a free order is paid at once."""
-    product = show["kinds"][kind]["kind_id"]
+    product = show["ticket_types"][kind]["ticket_type_id"]
     page = person.send(
-        f"{show['path']}?kind={product}&quantity={quantity}&from={came_by or ''}",
+        f"{show['path']}?kind={product}&quantity={quantity}&from={tracking_tag or ''}",
         f"/shop/{product}/order",
         quantity=str(quantity),
     )
@@ -111,12 +111,12 @@ def payment_of(school, order_id):
     return payment
 
 
-def add_promo_code(school, code, less, unit="percent", product=""):
+def add_promo_code(school, code, amount_off, unit="percent", product=""):
     """Returns the code's id."""
     code_id, page = str(uuid.uuid4()), seller(school).get("/admin/sales/codes")
     fields = {name: re.search(f'name="{name}" value="([^"]+)"', page)[1] for name in ("csrf", "seller")}
-    fields |= {"code": code, "less": less, "in": unit, "product": product}
-    fields |= {"most_uses": "", "most_per_person": "1", "until": ""}
+    fields |= {"code": code, "amount_off": amount_off, "in": unit, "product": product}
+    fields |= {"max_redemptions": "", "max_per_person": "1", "until": ""}
     seller(school).get(f"/admin/sales/codes/{code_id}", fields)
     return code_id
 
@@ -139,9 +139,9 @@ def pay(school, order_id):
     eventually(120, "the order is paid", is_paid)
 
 
-def buy(school, person, show, kind=0, quantity=1, came_by=None):
+def buy(school, person, show, kind=0, quantity=1, tracking_tag=None):
     """Orders, pays and waits for the tickets. Returns the tickets' ids."""
-    order_id = order(person, show, kind, quantity, came_by)
+    order_id = order(person, show, kind, quantity, tracking_tag)
     pay(school, order_id)
 
     def tickets():
@@ -160,12 +160,12 @@ def update_show(school, show, **changes):
     """Saves `show`, a response of the API, with these changes. Returns the new response."""
     kept = {
         name: show[name]
-        for name in ("course_id", "title", "starts_at", "ends_at", "time_zone", "is_online", "place", "places", "state")
+        for name in ("course_id", "title", "starts_at", "ends_at", "time_zone", "is_online", "venue", "capacity", "state")
     }
-    kinds = [
-        {name: kind[name] for name in ("kind_id", "title", "currency", "amount", "places")} for kind in show["kinds"]
+    ticket_types = [
+        {name: kind[name] for name in ("ticket_type_id", "title", "currency", "amount", "capacity")} for kind in show["ticket_types"]
     ]
-    return school.world.gateway("PUT", f"/v1/shows/{show['show_id']}", {**kept, "kinds": kinds, **changes})
+    return school.world.gateway("PUT", f"/v1/shows/{show['show_id']}", {**kept, "ticket_types": ticket_types, **changes})
 
 
 def receipts_of(school, order_id):
@@ -193,7 +193,7 @@ def add_telegram(school, person):
     world = school.world
     phone = Phone(world, world.control("POST", "/telegram/users", {"first_name": "Guest"})["user"])
     world.sql(
-        "update accounts.users set telegram_id = %s, telegram_proved_at = now() where id = %s returning 1",
+        "update accounts.users set telegram_id = %s, telegram_verified_at = now() where id = %s returning 1",
         phone.id,
         person.id,
     )
@@ -211,7 +211,7 @@ def move_start_to_next_hour(school, show):
     )
     return world.sql(
         "update tickets.shows set starts_at = now() + interval '58 minutes' where show_id = %s;"
-        "update tickets.shows set timed_at = now() - interval '2 days' where show_id = %s returning starts_at",
+        "update tickets.shows set scheduled_at = now() - interval '2 days' where show_id = %s returning starts_at",
         show["show_id"],
         show["show_id"],
     )[0][0]

@@ -40,7 +40,7 @@ def add_recipients(world, lesson):
                 "need": "stuck" if days == 1 else "away",
             }
         )
-    world.sql("update accounts.users set notice_email = false where id = %s", ids["sam"])
+    world.sql("update accounts.users set notify_by_email = false where id = %s", ids["sam"])
     owner = world.control("POST", "/students", {"count": 1})["students"][0][
         "user"
     ]  # the sandbox gives phones to its own people
@@ -97,10 +97,10 @@ def check_api(world, ids):
     )
 
     rules = f"/v1/automated-messages/{COURSE}"
-    world.gateway("PUT", rules, {"occasion": "finishing", "is_on": False, "text": "Nearly!"})
+    world.gateway("PUT", rules, {"occasion": "finishing", "is_enabled": False, "text": "Nearly!"})
     expect(
         "the automated messages",
-        [(a["is_on"], a["text"]) for a in world.gateway("GET", rules)["letters"]],
+        [(a["is_enabled"], a["text"]) for a in world.gateway("GET", rules)["letters"]],
         [(False, None), (True, None), (False, "Nearly!")],
     )
     expect(

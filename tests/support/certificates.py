@@ -32,9 +32,9 @@ class Graduation:
     def __init__(self, school):
         self.school, self.world = school, school.world
         self.design = self.world.sql(
-            "insert into rewards.certificate_templates (design_id, courses, language, title, text, signer, signer_role, is_on, since) values"
+            "insert into rewards.certificate_templates (template_id, courses, language, title, text, signer, signer_role, is_enabled, since) values"
             " (gen_random_uuid(), %s, 'ru', 'Python с нуля', 'за прохождение курса', 'Клара Орлова', 'Автор', true, now())"
-            " returning design_id::text",
+            " returning template_id::text",
             [COURSE],
         )[0][0]
 
@@ -65,7 +65,7 @@ class Graduation:
             60,
             "the certificate is issued",
             lambda: self.world.sql(
-                "select certificate_id::text, code from rewards.certificates where design_id = %s and user_id = %s and state = 'issued'",
+                "select certificate_id::text, code from rewards.certificates where template_id = %s and user_id = %s and state = 'issued'",
                 self.design,
                 student["id"],
             ),
@@ -86,7 +86,7 @@ class Graduation:
         """Returns the number of feed events for this template, and of distinct certificates in them."""
         return self.world.sql(
             "select count(*), count(distinct event #>> '{data,certificate_id}') from accounts.v_event_log"
-            " where event ->> 'type' = %s and event #>> '{data,design_id}' = %s",
+            " where event ->> 'type' = %s and event #>> '{data,template_id}' = %s",
             event,
             self.design,
         )[0]

@@ -26,7 +26,7 @@ def link_telegram(school, account, starts=True):
     """Links a new person on Telegram to the account ({"id": …}) and returns the Phone. With `starts`, the person sends /start."""
     phone = new_telegram_user(school, account.get("first_name") or "Somebody")
     school.world.sql(
-        "update accounts.users set telegram_id = %s, telegram_proved_at = now() where id = %s", phone.id, account["id"]
+        "update accounts.users set telegram_id = %s, telegram_verified_at = now() where id = %s", phone.id, account["id"]
     )
     if starts:
         phone.send("/start")
@@ -37,7 +37,7 @@ def link_telegram(school, account, starts=True):
 # ---- what the owner does -------------------------------------------------------------------------
 
 
-def add_channel(school, owner, kind="channel", username=None, rights=ALL_RIGHTS, title="Club", people=()):
+def add_channel(school, owner, kind="channel", username=None, permissions=ALL_RIGHTS, title="Club", people=()):
     """The owner creates a "channel", "supergroup" or "group" and makes the bot an administrator. Returns the chat.
 
     The chat is private unless it has a `username`. `people` are inside before the bot comes. With rights=None the
@@ -53,8 +53,8 @@ def add_channel(school, owner, kind="channel", username=None, rights=ALL_RIGHTS,
         username=username,
         people=[_id(person) for person in people],
     )["id"]
-    if rights is not None:
-        set_rights(school, chat, rights)
+    if permissions is not None:
+        set_rights(school, chat, permissions)
     return chat
 
 
@@ -77,16 +77,16 @@ def connect_channel(school, owner=None, course=COURSE, with_course=False, shows=
     return chat, channel_id
 
 
-def set_status(school, chat, person, status, by=None, rights=None):
+def set_status(school, chat, person, status, by=None, permissions=None):
     """`by` (the owner, if left out) makes the person or bot an "administrator", a "member", "left" or "kicked" (banned)."""
     _control(
-        school, "PUT", f"chats/{chat}/members/{_id(person)}", status=status, by=_id(by), rights=rights and list(rights)
+        school, "PUT", f"chats/{chat}/members/{_id(person)}", status=status, by=_id(by), permissions=permissions and list(permissions)
     )
 
 
-def set_rights(school, chat, rights=ALL_RIGHTS, by=None):
+def set_rights(school, chat, permissions=ALL_RIGHTS, by=None):
     """Makes the bot an administrator with exactly these rights."""
-    set_status(school, chat, BOT, "administrator", by, rights)
+    set_status(school, chat, BOT, "administrator", by, permissions)
 
 
 def remove_bot(school, chat, by=None):

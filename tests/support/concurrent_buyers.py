@@ -52,7 +52,7 @@ class ConcurrentBuyers:
         world.sql(BUYERS.format(count=count))
         self.csrf = self.each(range(count), self._read_csrf, at_once=8)
 
-    def add_course(self, places, product=None, **changes):
+    def add_course(self, capacity, product=None, **changes):
         """A tariff of the course for 500 roubles, or a change of `product`. Returns the product's id."""
         product = product or str(uuid.uuid4())
         self.world.gateway(
@@ -63,15 +63,15 @@ class ConcurrentBuyers:
                 "state": "on_sale",
                 "prices": [{"currency": "RUB", "amount": "500"}],
                 "contents": [{"course_id": COURSE}],
-                **({} if places is None else {"places": places}),
+                **({} if capacity is None else {"capacity": capacity}),
                 **changes,
             },
         )
         return product
 
-    def add_show(self, places):
+    def add_show(self, capacity):
         """A show with one ticket type for 500 roubles. Returns the product's id."""
-        return box_office.add_show(self, places=places)["kinds"][0]["kind_id"]
+        return box_office.add_show(self, capacity=capacity)["kinds"][0]["ticket_type_id"]
 
     async def _request(self, port, buyer, path, fields=None):
         body = urllib.parse.urlencode(fields or {})
@@ -107,7 +107,7 @@ class ConcurrentBuyers:
             {
                 "csrf": self.csrf[buyer],
                 "once": uuid.uuid4(),
-                "way": f"yookassa RUB {50000 * quantity}",
+                "payment_method": f"yookassa RUB {50000 * quantity}",
                 "quantity": quantity,
                 "email": f"buyer.{buyer}@example.org",
             },

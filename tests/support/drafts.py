@@ -191,7 +191,7 @@ def draft_and_approve(school, show, channel_id, response, is_stubborn):
     """The model gives `answer`, and then the same again or a good text. A careless author takes whatever is ready, and confirms all marks.
     Returns "at once", "corrected" or the failure."""
     world = school.world
-    post = add_post(school, [channel_id], show, approve=False, ad_mark="я" * 200)
+    post = add_post(school, [channel_id], show, approve=False, ad_label="я" * 200)
     draft = wait_for_draft(
         world,
         post,
@@ -201,7 +201,7 @@ def draft_and_approve(school, show, channel_id, response, is_stubborn):
     )
     if draft["state"] == "ready":
         world.gateway(
-            "POST", f"/v1/posts/{post['post_id']}/approve", {**accept_draft(world, post, draft), "confirms_marks": True}
+            "POST", f"/v1/posts/{post['post_id']}/approve", {**accept_draft(world, post, draft), "confirms_warnings": True}
         )
     return draft["failure"] or ("at once" if draft["calls"] == 1 else "corrected")
 

@@ -17,7 +17,7 @@ class TaskScenario:
         world.start("web-gateway", API_REQUESTS_PER_MINUTE="0")
         world.start("fulfilment")
         world.sql(
-            "insert into catalog.courses (course_id, title, source, stepik_client_id, stepik_client_secret_box)"
+            "insert into catalog.courses (course_id, title, source, stepik_client_id, stepik_client_secret_ciphertext)"
             " values (%s, 'Sample', 'admin', 'x', 'x')",
             COURSE,
         )
@@ -32,9 +32,9 @@ class TaskScenario:
             {
                 "course_id": COURSE,
                 "title": "Reviews",
-                "units_a_day": units,
+                "submissions_per_day": units,
                 "lease_seconds": 5,
-                "most_tries": 100,
+                "max_attempts": 100,
                 "retry_seconds": 0,
             },
         )
@@ -81,7 +81,7 @@ class TaskScenario:
         world = self.world
         eventually(60, "an empty outbox", lambda: world.sql("select count(*) from fulfilment.outbox")[0][0] == 0)
         done = world.sql(
-            "select task_id::text, array_agg(said) from fulfilment.lease_results where outcome = 'done' group by 1"
+            "select task_id::text, array_agg(result) from fulfilment.lease_results where outcome = 'done' group by 1"
         )
         wrong = {task: reported for task, reported in done if reported != [results.get(task)]}
         if wrong or len(done) != len(results):

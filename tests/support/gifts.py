@@ -18,8 +18,8 @@ class GiftScenario:
         for daemon in ("web-gateway", "rewards", "telegram-bot"):
             world.start(daemon)
         world.sql(
-            "insert into catalog.courses (course_id, title, source, stepik_client_id, stepik_client_secret_box) values (5, 'Drawing', 'admin', 'x', 'x');"
-            "insert into rewards.certificate_templates (design_id, courses, language, title, text, signer, signer_role)"
+            "insert into catalog.courses (course_id, title, source, stepik_client_id, stepik_client_secret_ciphertext) values (5, 'Drawing', 'admin', 'x', 'x');"
+            "insert into rewards.certificate_templates (template_id, courses, language, title, text, signer, signer_role)"
             " values (gen_random_uuid(), '{5}', 'en', 'Drawing', '', '', '')"
         )
         eventually(
@@ -37,11 +37,11 @@ class GiftScenario:
             self.world.control("GET", f"/telegram/chat?user={person}")
         self.world.sql(
             """
-            with people as (insert into accounts.users (id, email, first_name, telegram_id, telegram_proved_at)
+            with people as (insert into accounts.users (id, email, first_name, telegram_id, telegram_verified_at)
                 select gen_random_uuid(), n || '@example.org', 'Ann', n, now() from unnest(%s::bigint[]) n returning id, telegram_id),
             chats as (insert into telegram.chats (bot, chat_id) select 'main', telegram_id from people)
-            insert into rewards.certificates (certificate_id, design_id, user_id, code, state, courses, earned_at, issued_at)
-            select gen_random_uuid(), design_id, id, telegram_id, 'issued', courses, now(), now() from people, rewards.certificate_templates""",
+            insert into rewards.certificates (certificate_id, template_id, user_id, code, state, courses, earned_at, issued_at)
+            select gen_random_uuid(), template_id, id, telegram_id, 'issued', courses, now(), now() from people, rewards.certificate_templates""",
             people,
         )
         self.people += people
@@ -52,7 +52,7 @@ class GiftScenario:
         payloads = [
             {"occasion_id": d["occasion_id"], "gift_id": GIFT, "stars": PRICE}
             for d in plan
-            if d["occasion"] == "certificate" and not d["why_not"]
+            if d["occasion"] == "certificate" and not d["skip_reason"]
         ]
         if payloads:
             self.world.gateway("POST", "/v1/gifts/purchases", {"gifts": payloads[:maximum]}, expect=(200, 409, 422))

@@ -6,8 +6,8 @@ from support.box_office import add_person, in_hours
 from support.world import COURSE, call
 
 DESIGN = {"courses": [COURSE], "language": "en", "signer": "Boris"}
-PACKAGE = {"course_id": COURSE, "title": "Reviews", "units_a_day": 2}
-SEASON = {"course_id": COURSE, "title": "Season", "term": "month", "currency": "RUB", "amount": "900", "is_on": False}
+PACKAGE = {"course_id": COURSE, "title": "Reviews", "submissions_per_day": 2}
+SEASON = {"course_id": COURSE, "title": "Season", "term": "month", "currency": "RUB", "amount": "900", "is_enabled": False}
 
 
 def product_body(roubles="500", **content):
@@ -53,7 +53,7 @@ def member_api_client(school, permissions):
     """Adds a team member. Returns a function (method, path, body) -> (status, response) that uses the member's key."""
     world, member, key = school.world, add_person(school), "cgk_" + secrets.token_hex(32)
     world.sql(
-        "insert into accounts.team_members (course_id, user_id, rights) values (%s, %s, %s)",
+        "insert into accounts.team_members (course_id, user_id, permissions) values (%s, %s, %s)",
         COURSE,
         member.id,
         permissions,

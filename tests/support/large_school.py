@@ -96,7 +96,7 @@ class LargeSchool:
         api("PUT", f"/v1/users/{ids['administrator']}/roles", {"role": "admin", "reason": "runs the school"})
 
         ids["product"] = self._value("select product_id::text from billing.products")
-        buyer.send(f"/shop/{ids['product']}", f"/shop/{ids['product']}/order", way="yookassa RUB 500000")
+        buyer.send(f"/shop/{ids['product']}", f"/shop/{ids['product']}/order", payment_method="yookassa RUB 500000")
         ids["order"] = self._value("select order_id::text from billing.orders")
         box_office.pay(school, ids["order"])
         show = box_office.add_show(school, is_live=True)
@@ -106,8 +106,8 @@ class LargeSchool:
         go_live(school, show, "over")
 
         ids["exam"], ids["exam_question"] = add_exam(api, COURSE)
-        api("PUT", f"/v1/leaderboards/{COURSE}", {"is_on": True})
-        api("PUT", f"/v1/certificate-templates/{ids['design']}", {"courses": [COURSE], "signer": "Boris", "is_on": True})
+        api("PUT", f"/v1/leaderboards/{COURSE}", {"is_enabled": True})
+        api("PUT", f"/v1/certificate-templates/{ids['design']}", {"courses": [COURSE], "signer": "Boris", "is_enabled": True})
         eventually(60, "the bot has read its gifts", lambda: world.sql("select 1 from telegram.gift_lists"))
         api("PUT", f"/v1/gifts/rules/{ids['gift_rule']}", {"occasion": "certificate"})
         api("PUT", f"/v1/packages/{ids['package']}", {**in_course, "title": "Reviews"})
@@ -119,7 +119,7 @@ class LargeSchool:
         owner.send("/admin/students/import", "/admin/students/import", table=b"email\nnew@example.org")
         ids["import"] = self._value("select import_id::text from accounts.imports")
         ids["redrive"] = self._value(
-            "insert into accounts.redrives (redrive_id, queue, who, sent, done_before)"
+            "insert into accounts.redrives (redrive_id, queue, who, sent, previously_processed)"
             " values (gen_random_uuid(), 'boomstream-grant.passes', 'user/' || %s, '{}', '{}') returning redrive_id::text",
             ids["owner"],
         )

@@ -24,7 +24,7 @@ insert into accounts.event_log (xid, event_id, event, recorded_at, type, course_
 -- Support.
 insert into accounts.audit_log (at, who, what, target, request_id)
   select at, 'user/' || %(owner)s, 'user.create', 'user/' || user_id, user_id from people;
-insert into accounts.questions (question_id, user_id, course_id, bot, waits_since, last_at)
+insert into accounts.questions (question_id, user_id, course_id, bot, waiting_since, last_at)
   select user_id, user_id, %(course)s, '', case when mod(n, 100) = 3 then at end, at from people where mod(n, 10) = 3;
 insert into accounts.question_messages (message_id, question_id, nth, is_answer, written_by, text)
   select question_id, question_id, 1, false, user_id, 'When does the next module open?' from accounts.questions;
@@ -56,11 +56,11 @@ insert into billing.payments (payment_id, order_id, account_id, currency, amount
     succeeded_at)
   select new_id, new_id, account_id, currency, amount, state, new_id, new_id, at, at
     from sales join billing.payments on order_id = sample;
-insert into billing.ledger (booking, account, seller_id, provider, currency, amount, order_id, at)
-  select replace(booking, split_part(booking, '/', 2), new_id::text), account, seller_id, provider, currency, amount,
+insert into billing.ledger (transaction_key, account, seller_id, provider, currency, amount, order_id, at)
+  select replace(transaction_key, split_part(transaction_key, '/', 2), new_id::text), account, seller_id, provider, currency, amount,
          new_id, s.at
     from sales s join billing.ledger on order_id = sample;
-update billing.ledger_check_cursor set seen_entry = (select max(entry_id) from billing.ledger);
+update billing.ledger_check_cursor set last_entry_id = (select max(entry_id) from billing.ledger);
 insert into billing.entitlements (order_id, user_id, course_id, lesson_id, since, until)
   select new_id, s.user_id, course_id, lesson_id, at, at + interval '60 days'
     from sales s join billing.entitlements on order_id = sample;
@@ -75,30 +75,30 @@ insert into fulfilment.tasks (task_id, package_id, order_id, user_id, day, state
   select user_id, %(package)s, new_id, user_id, at, case when mod(n, 100) = 0 then 'waiting' else 'done' end, at,
          case when mod(n, 100) > 0 then at end from sales where sample = %(order)s;
 update webhooks.webhooks set user_id = %(owner)s;
-insert into webhooks.deliveries (webhook_id, event_id, type, course_id, about, body, state, tries, tried_at, status)
+insert into webhooks.deliveries (webhook_id, event_id, type, course_id, ordering_key, body, state, attempt_count, last_attempt_at, status)
   select %(webhook)s, new_id, 'grant_issued', %(course)s, '', '{}', 'delivered', 1, now(), 200 from sales;
 
 -- The show: half of the ticket holders have checked in, and the others have watched the stream for half an hour.
-insert into tickets.tickets (ticket_id, show_id, kind_id, order_id, nth, buyer_id, holder_id, holder_name, created_at)
-  select new_id, show_id, kind_id, new_id, nth, user_id, user_id, first_name, at
+insert into tickets.tickets (ticket_id, show_id, ticket_type_id, order_id, nth, buyer_id, holder_id, holder_name, created_at)
+  select new_id, show_id, ticket_type_id, new_id, nth, user_id, user_id, first_name, at
     from sales join tickets.tickets on order_id = sample;
-insert into tickets.scans (scan_id, door_id, ticket_id, is_let_in, scanned_at)
-  select new_id, door_id, new_id, true, now() from sales, tickets.entrances where sample = %(ticket_order)s and mod(n, 20) = 0;
-update stage.streams set began_at = date_trunc('minute', now()) - interval '30 minutes';
+insert into tickets.scans (scan_id, entrance_id, ticket_id, is_admitted, scanned_at)
+  select new_id, entrance_id, new_id, true, now() from sales, tickets.entrances where sample = %(ticket_order)s and mod(n, 20) = 0;
+update stage.streams set started_at = date_trunc('minute', now()) - interval '30 minutes';
 insert into stage.viewed_minutes (show_id, user_id, minute, seconds)
-  select show_id, user_id, began_at + m * interval '1 minute', 60
+  select show_id, user_id, started_at + m * interval '1 minute', 60
     from stage.streams, generate_series(0, 29) m, people where mod(n, 20) = 10;
 
 -- Rewards: one in five has taken the exam, and one in ten has a certificate.
-insert into rewards.exam_attempts (sitting_id, exam_id, user_id, questions, pass_percent, started_at, ends_at, handed_in_at,
-    right_count, is_passed, stepik_user_id)
+insert into rewards.exam_attempts (attempt_id, exam_id, user_id, questions, pass_percent, started_at, ends_at, submitted_at,
+    correct_count, is_passed, stepik_user_id)
   select user_id, %(exam)s, user_id, jsonb_build_array(jsonb_build_object('question_id', %(exam_question)s)), 60, at, at, at,
          (mod(n, 10) = 9)::int, mod(n, 10) = 9, stepik_user_id from people where mod(n, 5) = 4;
-insert into rewards.answers (sitting_id, nth, question_id, given, is_right)
-  select sitting_id, 1, %(exam_question)s, '"3"', is_passed from rewards.exam_attempts;
-insert into rewards.certificates (certificate_id, design_id, user_id, code, state, courses, stepik_user_id, earned_at,
+insert into rewards.answers (attempt_id, nth, question_id, given, is_correct)
+  select attempt_id, 1, %(exam_question)s, '"3"', is_passed from rewards.exam_attempts;
+insert into rewards.certificates (certificate_id, template_id, user_id, code, state, courses, stepik_user_id, earned_at,
     issued_at, version, name)
-  select user_id, design_id, user_id, left(md5(email), 12), 'issued', courses, stepik_user_id, day, day, 1, first_name
+  select user_id, template_id, user_id, left(md5(email), 12), 'issued', courses, stepik_user_id, day, day, 1, first_name
     from people, rewards.certificate_templates, lateral (select now() - mod(n, 367) * interval '1 day' as day) d where mod(n, 10) = 9;
 insert into rewards.leaderboard_entries (course_id, stepik_user_id, user_id, points, month_points, reached_at, exams)
   select %(course)s, stepik_user_id, user_id, 10 * mod(n * 31, 50), 10 * mod(n * 31, 50), at, (mod(n, 10) = 9)::int from people;

@@ -86,7 +86,7 @@ def run_legacy_worker(world, author, product):
     """`product` contains the package "Homework reviews"; the author's first orders were paid in roubles. Stops fulfilment."""
     user = world.gateway("POST", "/v1/users", {"email": "vera@example.org", "locale": "en"})["id"]
     world.sql(
-        "update accounts.users set telegram_id = 7000000001, telegram_username = 'vera', telegram_proved_at = now() where id = %s",
+        "update accounts.users set telegram_id = 7000000001, telegram_username = 'vera', telegram_verified_at = now() where id = %s",
         user,
     )
     world.gateway("POST", "/v1/orders", {"email": "vera@example.org", "product_id": product})

@@ -9,7 +9,7 @@ OFFSET = 6_000_000_000  # Telegram ID = Stepik ID + this offset
 def link_account(world, stepik_id, user_id):
     """As if the student had linked Telegram by the bot."""
     world.sql(
-        "update accounts.users set telegram_id = %s, telegram_proved_at = now() where id = %s",
+        "update accounts.users set telegram_id = %s, telegram_verified_at = now() where id = %s",
         stepik_id + OFFSET,
         user_id,
     )
@@ -17,13 +17,13 @@ def link_account(world, stepik_id, user_id):
 
 def enable_staff_commands(world):
     """As if all staff without a second factor had pressed the button for it on the site."""
-    world.sql("update accounts.user_roles set bot_until = now() + interval '12 hours'")
+    world.sql("update accounts.user_roles set bot_unlocked_until = now() + interval '12 hours'")
 
 
 def insert_enrolments(world, stepik_ids):
     """Accounts and enrolments as the other daemons would have written them."""
     world.sql(
-        "insert into accounts.users (id, email, stepik_user_id, telegram_id, telegram_proved_at) "
+        "insert into accounts.users (id, email, stepik_user_id, telegram_id, telegram_verified_at) "
         "select gen_random_uuid(), id || '@example.org', id, id + %s, now() from unnest(%s::bigint[]) id",
         OFFSET,
         stepik_ids,

@@ -70,11 +70,11 @@ class PurchaseScenario:
         page = retry_until_response(lambda: buyer.get(f"/shop/{product}"))
         fields = {name: re.search(rf'name="{name}" value="([^"]+)"', page)[1] for name in ("csrf", "once")}
         payment_method, price = re.search(
-            rf'name="way" value="({self.rng.choice(self.providers)} [A-Z]+ (\d+))"', page
+            rf'name="payment_method" value="({self.rng.choice(self.providers)} [A-Z]+ (\d+))"', page
         ).groups()
         email = re.search(r'name="email"[^>]* value="([^"]*)"', page)[1]
         page = retry_until_response(
-            lambda: buyer.get(f"/shop/{product}/order", {**fields, "way": payment_method, "email": email, "code": ""})
+            lambda: buyer.get(f"/shop/{product}/order", {**fields, "payment_method": payment_method, "email": email, "code": ""})
         )
         order = re.search(r"/purchases/([0-9a-f-]{36})", page)[1]
         self.payment_methods[order] = payment_method.split()[0]
@@ -98,7 +98,7 @@ class PurchaseScenario:
             buyer, _ = self.orders.get(order, (None, 0))
             if buyer:
                 try:
-                    buyer.send(f"/purchases/{order}", f"/purchases/{order}/pay", way=self.payment_methods[order])
+                    buyer.send(f"/purchases/{order}", f"/purchases/{order}/pay", payment_method=self.payment_methods[order])
                 except (*CONNECTION_ERRORS, Refused):  # down, or already paid; the next poll will show
                     pass
 
@@ -203,7 +203,7 @@ class PurchaseScenario:
             limit,
             "the ledger was looked through",
             lambda: world.sql(
-                "select seen_entry >= (select max(entry_id) from billing.ledger) from billing.ledger_check_cursor"
+                "select last_entry_id >= (select max(entry_id) from billing.ledger) from billing.ledger_check_cursor"
             )[0][0],
         )
         wrong = world.sql("select what from billing.ledger_errors") + world.sql(

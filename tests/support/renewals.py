@@ -26,10 +26,10 @@ HOUR, DAY = datetime.timedelta(hours=1), datetime.timedelta(days=1)
 # When the work that is under way is due again; null if there is none.
 NEXT_RETRY = """
     select min(at) from (
-        select look_at as at from billing.payments where state <> 'succeeded' and look_at is not null
-            and (state <> 'open' or charged_method is not null or look_at <= now())
-        union all select reversals_at from billing.payments where reversals_at is not null
-        union all select look_at from billing.refunds where look_at is not null
+        select next_check_at as at from billing.payments where state <> 'succeeded' and next_check_at is not null
+            and (state <> 'open' or charged_method is not null or next_check_at <= now())
+        union all select next_reversal_check_at from billing.payments where next_reversal_check_at is not null
+        union all select next_check_at from billing.refunds where next_check_at is not null
         union all select release_at from billing.saved_methods where release_at is not null
         union all select due_at from billing.subscriptions where due_at <= now() + interval '1 minute'
         union all select now() from billing.outbox
@@ -170,7 +170,7 @@ class RenewalShop:
         person = self.world.control("POST", "/telegram/users", {"first_name": "Ann"})["user"]
         email = f"buyer{person}@example.org"
         user = self.world.gateway("POST", "/v1/users", {"email": email, "locale": locale})["id"]
-        linked = "update accounts.users set telegram_id = %s, telegram_proved_at = now() where id = %s"
+        linked = "update accounts.users set telegram_id = %s, telegram_verified_at = now() where id = %s"
         self.world.sql(linked, person, user)
         phone = Phone(self.world, person)
         phone.send("/start")
@@ -182,9 +182,9 @@ class RenewalShop:
     def order(self, who, product=None, price=None, **fields):
         """Submits the product's form, and returns the order's ID."""
         currency, regular = PRICES[who.provider]
-        path, way = f"/shop/{product or self.product}", f"{who.provider} {currency} {price or regular}"
+        path, payment_method = f"/shop/{product or self.product}", f"{who.provider} {currency} {price or regular}"
         return re.search(
-            r"/purchases/([0-9a-f-]{36})", self.visit(who.email).send(path, f"{path}/order", way=way, **fields)
+            r"/purchases/([0-9a-f-]{36})", self.visit(who.email).send(path, f"{path}/order", payment_method=payment_method, **fields)
         )[1]
 
     def pay(self, who, order):
@@ -221,7 +221,7 @@ class RenewalShop:
 
     def pay_by_hand(self, who):
         order = self.state(who).unpaid_order_id
-        self.visit(who.email).send(f"/purchases/{order}", f"/purchases/{order}/pay", way=who.provider)
+        self.visit(who.email).send(f"/purchases/{order}", f"/purchases/{order}/pay", payment_method=who.provider)
         self.pay(who, order)
         self.wait_until_paid(order)
 
@@ -319,7 +319,7 @@ class RenewalShop:
         for currency, paid, refunded in theirs.values():
             balances[currency] += paid - refunded
         booked = """select currency, sum(amount)::bigint from billing.ledger
-            where account = 'provider' and booking similar to '%/(received|returned)' group by 1"""
+            where account = 'provider' and transaction_key similar to '%/(received|returned)' group by 1"""
         assert dict(self.world.sql(booked)) == dict(balances)
         assert self.world.sql("select sum(amount) from billing.ledger where account = 'buyer'")[0][0] == 0
         assert self.world.sql("select kind, object_id from billing.discrepancies") == []

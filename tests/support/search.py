@@ -27,11 +27,11 @@ def other_readers(world):
 
     member = add_account()
     world.sql(
-        "insert into accounts.team_members (course_id, user_id, rights) values (%s, %s, '{}')", COURSE, member["id"]
+        "insert into accounts.team_members (course_id, user_id, permissions) values (%s, %s, '{}')", COURSE, member["id"]
     )
     visitor = world.visitor(member["email"])
     for right in RIGHTS:
-        world.sql("update accounts.team_members set rights = %s where user_id = %s", [right], member["id"])
+        world.sql("update accounts.team_members set permissions = %s where user_id = %s", [right], member["id"])
         yield right, visitor
     world.sql("delete from accounts.team_members where user_id = %s", member["id"])
 

@@ -17,7 +17,7 @@ create temp table new_progress on commit drop as
                  from learning.v_structure v where course_id = %(course)s) l
    order by s.n, l.nth;
 
-insert into accounts.users (id, email, first_name, boom_code_box, boom_code_hmac, stepik_user_id, telegram_id, telegram_proved_at, locale, created_at)
+insert into accounts.users (id, email, first_name, boom_code_ciphertext, boom_code_hmac, stepik_user_id, telegram_id, telegram_verified_at, locale, created_at)
   select user_id, 'student.' || n || '@example.org', 'Student ' || n, sha256(n::text::bytea), sha256(n::text::bytea), stepik_user_id,
          stepik_user_id + 6000000000, now(), 'en', now() - interval '40 days' from new_students;
 insert into accounts.sessions (session_id, token_hash, user_id, signed_in_by, expires_at)
@@ -36,8 +36,8 @@ insert into access.lesson_decisions (user_id, course_id, lesson_id, open, reason
   select user_id, %(course)s, lesson_id, is_passed, case when is_passed then 'passed' else 'not_passed' end,
          case when is_passed then 'All tasks in the lesson are passed.' else 'Unlocks when all tasks in the lesson are passed.' end
     from new_progress;
-insert into access.grants (grant_id, user_id, course_id, lesson_id, subscription_code, boom_media, stepik_user_id, state, cause, lane,
-    attempts, passed_after, passed_before, seen_at, wanted_at, asked_at, confirmed_at, scopes, open_scopes, videos)
+insert into access.grants (grant_id, user_id, course_id, lesson_id, subscription_code, boom_media, stepik_user_id, state, cause, priority,
+    attempts, passed_after, passed_before, seen_at, queued_at, requested_at, confirmed_at, scopes, open_scopes, videos)
   select gen_random_uuid(), user_id, %(course)s, lesson_id, m.subscription_code, m.boom_media, stepik_user_id, grant_state, 'on_pass',
          'fresh', 1, t.at, t.at, t.at, t.at, t.at, case when grant_state = 'confirmed' then t.at end,
          array[m.boom_media], playing.videos, playing.videos

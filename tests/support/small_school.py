@@ -100,7 +100,7 @@ def add_order(school):
     box_office.seller(school)
     ((product,),) = school.world.sql("select product_id::text from billing.products")
     school.ids["product"] = product
-    school.sign_in("administrator").send(f"/shop/{product}", f"/shop/{product}/order", way="yookassa RUB 500000")
+    school.sign_in("administrator").send(f"/shop/{product}", f"/shop/{product}/order", payment_method="yookassa RUB 500000")
     box_office.pay(school, school.world.sql("select order_id::text from billing.orders")[0][0])
 
 
@@ -111,7 +111,7 @@ def add_subscription(school):
     fields |= {"term": "month", "prices": [{"currency": "USD", "amount": "9"}], "contents": [{"course_id": COURSE}]}
     api("PUT", f"/v1/products/{product}", fields)
     order = school.sign_in("student").send(
-        f"/shop/{product}", f"/shop/{product}/order", way="stripe USD 900", renews="on"
+        f"/shop/{product}", f"/shop/{product}/order", payment_method="stripe USD 900", renews="on"
     )
     box_office.pay(school, re.search(r"/purchases/([0-9a-f-]{36})", order)[1])
     eventually(60, "the subscription has begun", lambda: school.world.sql("select from billing.subscriptions"))
@@ -140,8 +140,8 @@ def add_draft(school):
 
 
 def add_rewards(school):
-    api, design = school.world.gateway, {"courses": [COURSE], "signer": "Boris", "is_on": True}
-    api("PUT", f"/v1/leaderboards/{COURSE}", {"is_on": True})
+    api, design = school.world.gateway, {"courses": [COURSE], "signer": "Boris", "is_enabled": True}
+    api("PUT", f"/v1/leaderboards/{COURSE}", {"is_enabled": True})
     api("PUT", f"/v1/certificate-templates/{uuid.uuid4()}", design)
     api("PUT", f"/v1/certificate-templates/{uuid.uuid4()}", {**design, "exam_id": add_exam(api, COURSE)[0]})
     eventually(60, "a certificate is issued", lambda: api("GET", "/v1/certificates?state=issued")["certificates"])

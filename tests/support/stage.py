@@ -23,7 +23,7 @@ def add_live_show(school, kinds=(("Эфир", "500", None),), minutes=10, **chan
         school,
         kinds,
         hours=minutes / 60,
-        **{"title": "Живой урок", "is_online": True, "is_live": True, "place": "", **changes},
+        **{"title": "Живой урок", "is_online": True, "is_live": True, "venue": "", **changes},
     )
 
 

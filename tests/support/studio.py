@@ -29,7 +29,7 @@ class Studio:
         Returns the statistics."""
 
         def is_judged():
-            got = self.status()["arrival"]
+            got = self.status()["encoder_statistics"]
             is_whole = got and (
                 "video_codec" in findings
                 or got["keyframe_seconds"]

@@ -46,7 +46,7 @@ def former_buyers(world):
 def expire_claims(world):
     """Time passes while boomstream-grant is dead, so the work that it had claimed is due again."""
     world.sql(
-        "update access.buyers set asked_until = now() where asked_until is not null;"
+        "update access.buyers set request_deadline = now() where request_deadline is not null;"
         "update access.subscription_lists set next_at = now();"
         "update access.duplicate_email_probes set due_at = now() where due_at is not null;"
         "update access.free_videos set claimed_until = now() where claimed_until is not null"

@@ -41,7 +41,7 @@ def assert_tickets_match_orders(world):
     """Each paid order has as many valid tickets as it has units left, and no other order has one."""
     uneven = world.sql(
         """
-        select o.number, o.state, o.quantity, o.returned, t.valid from billing.orders o join tickets.ticket_types k on k.kind_id = o.product_id,
+        select o.number, o.state, o.quantity, o.returned, t.valid from billing.orders o join tickets.ticket_types k on k.ticket_type_id = o.product_id,
           lateral (select count(*) as valid from tickets.tickets where order_id = o.order_id and state = 'valid') t
         where k.show_id is not null and t.valid <> case when o.state = 'paid' then o.quantity - o.returned else 0 end"""
     )

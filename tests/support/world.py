@@ -557,12 +557,12 @@ class World:
     def pass_second_factor(self, user):
         """As if the user had set up a second factor, and had entered its code in every session and in the bot."""
         self.sql(
-            "insert into accounts.second_factors (user_id, secret_box, confirmed_at, bot_until)"
+            "insert into accounts.second_factors (user_id, secret_ciphertext, confirmed_at, bot_unlocked_until)"
             " values (%s, '', now(), now() + interval '12 hours')"
-            " on conflict (user_id) do update set confirmed_at = now(), bot_until = excluded.bot_until",
+            " on conflict (user_id) do update set confirmed_at = now(), bot_unlocked_until = excluded.bot_unlocked_until",
             user,
         )
-        self.sql("update accounts.sessions set factor_at = now() where user_id = %s", user)
+        self.sql("update accounts.sessions set second_factor_at = now() where user_id = %s", user)
 
     def pass_lesson(self, stepik_id, lesson_id):
         self.control("POST", "/pass", {"course": COURSE, "user": stepik_id, "lesson": lesson_id})
@@ -596,9 +596,9 @@ class World:
         """Counts for each stage from a pass to its grant, which show where grants are stuck."""
         stages = {
             "passes": "select count(*) from learning.lesson_progress where passed",
-            "queued students": "select lane, count(*) from access.reconcile_queue group by 1",
-            "due calls": "select lane, count(*) from access.buyers where due_at <= now() group by 1",
-            "grants": "select lane, state, count(*) from access.grants group by 1, 2",
+            "queued students": "select priority, count(*) from access.reconcile_queue group by 1",
+            "due calls": "select priority, count(*) from access.buyers where due_at <= now() group by 1",
+            "grants": "select priority, state, count(*) from access.grants group by 1, 2",
         }
         return {stage: self.sql(query) for stage, query in stages.items()}
 
@@ -698,6 +698,6 @@ class World:
 
     def assert_no_dead_letters(self):
         state = json.loads(self.ctl("status", "--json", check=False).stdout)
-        parked = {q["name"]: q["parked"] for q in state["queues"] if q["parked"]}
-        if parked:
-            raise Failed(f"parked messages: {parked}\n{self.ctl('dead', 'list', check=False).stdout}")
+        dead_letter_count = {q["name"]: q["dead_letter_count"] for q in state["queues"] if q["dead_letter_count"]}
+        if dead_letter_count:
+            raise Failed(f"dead_letter_count messages: {dead_letter_count}\n{self.ctl('dead', 'list', check=False).stdout}")

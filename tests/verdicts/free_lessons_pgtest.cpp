@@ -92,7 +92,7 @@ TEST_CASE("visitors get no buyer in a group or under a device ban, whatever the 
         else
             changed.bans_devices = true;
         c.boomstream_project().add_subscription(changed);
-        c.sql("update catalog.free_lessons set asked_at = now()");
+        c.sql("update catalog.free_lessons set requested_at = now()");
         co_await c.wait_for_buyers(0);
     });
     CHECK(c.query_value("select distinct problem from access.v_free_video_problems") == problem);

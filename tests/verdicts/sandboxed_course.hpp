@@ -77,12 +77,12 @@ public:
     async::task<void> skip_waits()
     {
         sql(R"(
-    update access.buyers set asked_until = now() where buyer_id in (select buyer_id from access.buyers
-      where asked_until > now() and (buyer_id, flight) in (table lost_calls) for update skip locked);
+    update access.buyers set request_deadline = now() where buyer_id in (select buyer_id from access.buyers
+      where request_deadline > now() and (buyer_id, flight) in (table lost_calls) for update skip locked);
     update access.buyers set due_at = now() where buyer_id in (select buyer_id from access.buyers
       where due_at > now() for update skip locked);
-    update access.students set look_again_at = now() where user_id in (select user_id from access.students
-      where look_again_at > now() for update skip locked))");
+    update access.students set recheck_at = now() where user_id in (select user_id from access.students
+      where recheck_at > now() for update skip locked))");
         sql("update access.subscription_lists set next_at = now() where next_at > now()");
         sql(R"(
     update access.duplicate_email_probes set due_at = now() where subscription_code in (select subscription_code
@@ -116,10 +116,10 @@ public:
         return pass_time_until("nothing is left to do", [this] {
             return query_number(R"(
     select count(*) from (select from access.reconcile_queue
-      union all select from access.students where look_again_at is not null
+      union all select from access.students where recheck_at is not null
       union all select from access.duplicate_email_probes where due_at is not null
       union all select from access.v_group_migrations
-      union all select from access.buyers where due_at is not null or asked_until is not null) work)") == 0;
+      union all select from access.buyers where due_at is not null or request_deadline is not null) work)") == 0;
         });
     }
 
@@ -129,7 +129,7 @@ public:
         static constexpr db::statement one_snapshot{
             "test.one_snapshot", "set transaction isolation level repeatable read", db::plan_each_call};
         static constexpr db::statement select_code{"test.select_code", R"(
-    select buyer_id, hash_box from access.v_buyer_hashes
+    select buyer_id, hash_ciphertext from access.v_buyer_hashes
     where user_id = $1 and subscription_code = $2 and coalesce(boom_media, $3) = $3 order by boom_media limit 1)"};
         return owner().transact([&](db::transaction& tx) {
             tx.exec(one_snapshot);
@@ -143,7 +143,7 @@ public:
                     for (const auto& row :
                         tx.exec(select_code, user, subscription_of(l.t, part), part.boom_media))
                         code = decrypt_access_code(
-                            keys, db::get<base::uuid>(row, "buyer_id"), db::get_bytes(row, "hash_box"))
+                            keys, db::get<base::uuid>(row, "buyer_id"), db::get_bytes(row, "hash_ciphertext"))
                                    .value()
                                    .expose();
                 }
@@ -198,7 +198,7 @@ private:
         const auto hmac = hmac_of_code(keys, base::secret(body.value("hash", "")));
         sql(fmt::format(R"(
     insert into lost_calls select buyer_id, flight from access.buyers
-    where asked_until is not null and subscription_code = '{}' and hash_hmac = '\x{}')",
+    where request_deadline is not null and subscription_code = '{}' and hash_hmac = '\x{}')",
             body.value("code", ""), base::to_hex(hmac)));
         co_return http::response::text(502, "Bad Gateway");
     }

@@ -52,27 +52,27 @@ CORE_PROGRAMS = ["sandbox", "web-gateway", "stepik-sync", "boomstream-grant"]
 
 FIRST_LINKS = """
 The core is running. The bot and the enabled modules start next. Meanwhile, open in a browser:
-  as the author      {door}/author
-  as a student       {door}/student
+  as the author      {entrance}/author
+  as a student       {entrance}/student
   simulator          {sandbox}/          pass a lesson by clicking, and see its grant here
 """
 
 # A line that ends with [module] is printed only if that module is enabled.
 ALL_LINKS = """
 The demo is running. Open in a browser:
-  as the author      {door}/author     then follow docs/development/demo.md
-  as a student       {door}/student    Ann; in a private window you are both at once
-  as a graduate      {door}/graduate   Maria has finished the course: her certificate, an exam, her rank [rewards]
+  as the author      {entrance}/author     then follow docs/development/demo.md
+  as a student       {entrance}/student    Ann; in a private window you are both at once
+  as a graduate      {entrance}/graduate   Maria has finished the course: her certificate, an exam, her rank [rewards]
                      {site}/admin/gifts   the author can thank her with a gift in Telegram [rewards]
   as a buyer         {site}/shop          Ann buys the course at "YooKassa": its videos unlock immediately [billing]
                      {site}/work          homework reviews; the author does them in {site}/admin/work [fulfilment]
-                     {door}/student/club    a private channel on sale: Ann buys it, and the bot lets her in [billing]
+                     {entrance}/student/club    a private channel on sale: Ann buys it, and the bot lets her in [billing]
   at an event        {site}{show} [box-office]
                      this evening, three seats left. Maria has two tickets; the author sets up check-in in {site}/admin/events [box-office]
-  at a webinar       {door}/student/live    live now, with a chat and the course's offer [stage]
-                     {door}/author/studio   its studio; "Stream from this device" replaces the clock with your camera [stage]
+  at a webinar       {entrance}/student/live    live now, with a chat and the course's offer [stage]
+                     {entrance}/author/studio   its studio; "Stream from this device" replaces the clock with your camera [stage]
   in Telegram        {sandbox}/{news}   a public channel with a post about this evening [publisher]
-                     {door}/author/posts    the calendar of posts [publisher]
+                     {entrance}/author/posts    the calendar of posts [publisher]
   email              {mailbox}
   simulator          {sandbox}/          pass a step or a lesson by clicking
   on their phones    {sandbox}/phone     send /start to the bot, pass a lesson, and see the notification arrive
@@ -215,10 +215,10 @@ def add_rewards(system):
             "title": "Python Basics, with the exam",
             "signer": "Vera Ivanova",
             "signer_role": "Course author",
-            "is_on": True,
+            "is_enabled": True,
         },
     )
-    api("PUT", f"/v1/leaderboards/{recovery.COURSE}", {"is_on": True})
+    api("PUT", f"/v1/leaderboards/{recovery.COURSE}", {"is_enabled": True})
     system.control("PUT", "telegram/balance", {"stars": 210})
     system.control(
         "POST", "telegram/send", {"user": GRADUATE_IN_TELEGRAM, "text": "/start"}
@@ -305,7 +305,7 @@ def print_links(system, entrance, pages):
     text = re.sub(r"(.*) \[([a-z-]+)\]\n", lambda line: f"{line[1]}\n" if line[2] in system.modules else "", ALL_LINKS)
     print_line(
         text.format(
-            door=entrance,
+            entrance=entrance,
             sandbox=system.resolve_placeholder("url", "sandbox"),
             site=system.resolve_placeholder("url", "web-gateway"),
             mailbox=system.mailbox,
@@ -390,7 +390,7 @@ def run(once, counts, started):
     pages = {}
     entrance = serve_links(system, pages)
     enable_ctl(system)
-    print_line(FIRST_LINKS.format(door=entrance, sandbox=system.resolve_placeholder("url", "sandbox")))
+    print_line(FIRST_LINKS.format(entrance=entrance, sandbox=system.resolve_placeholder("url", "sandbox")))
     supervisor = Supervisor(system)
     supervisor.poll()
     with step(f"building the other daemons; log: {build.log}", build.progress):

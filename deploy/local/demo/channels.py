@@ -30,10 +30,10 @@ def wait_for(what, probe):
     return found
 
 
-def add_chat(system, rights, **chat):
+def add_chat(system, permissions, **chat):
     """Creates a chat whose administrator is the bot. Returns the chat's path in the control API."""
     path = f"telegram/chats/{system.control('POST', 'telegram/chats', chat)['id']}"
-    system.control("PUT", f"{path}/members/{BOT}", {"status": "administrator", "rights": rights})
+    system.control("PUT", f"{path}/members/{BOT}", {"status": "administrator", "permissions": permissions})
     return path
 
 

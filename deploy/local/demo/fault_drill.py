@@ -26,7 +26,7 @@ class FaultDrill:
         self.own_fault = 0  # the user may have injected other faults
         path = "/status" if "monitor" in system.modules else "/admin/problems"
         self.page = {
-            "is_on": False,
+            "is_enabled": False,
             "sabotages": [],
             "status_page": system.resolve_placeholder("site", "web-gateway") + path,
         }
@@ -45,7 +45,7 @@ class FaultDrill:
         ).get("is_wanted")
 
     def run(self):
-        self.page = {"is_on": True, "sabotages": [], "status_page": self.page["status_page"]}
+        self.page = {"is_enabled": True, "sabotages": [], "status_page": self.page["status_page"]}
         students = threading.Thread(target=self.simulate_students, daemon=True)
         students.start()
         for name, sabotage in COMMON_SCENARIOS.items():
@@ -59,7 +59,7 @@ class FaultDrill:
                 now["healed_after"] = round(next(steps))
             except (DemoError, subprocess.SubprocessError):
                 now["is_over"] = True
-        self.page["is_on"] = False
+        self.page["is_enabled"] = False
         students.join()
         try:
             self.page.update(zip(("passed", "lost", "twice"), recovery.count_lost_grants(self.system)))
@@ -82,7 +82,7 @@ class FaultDrill:
             for student, lesson in [
                 (s["user"], lesson) for lesson in lessons for s in students if lesson not in s["lessons"]
             ]:
-                if not self.page["is_on"]:
+                if not self.page["is_enabled"]:
                     break
                 self.system.control("POST", "pass", {"user": student, "lesson": lesson})
                 self.done.add((student, lesson))

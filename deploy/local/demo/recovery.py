@@ -18,7 +18,7 @@ STUDENTS = """select e.stepik_user_id as user, coalesce(u.first_name, '') as fir
               where e.course_id = {course} and e.left_at is null"""
 PASSES = """select stepik_user_id as user, lesson_id as lesson from learning.v_lesson_state
             where passed and steps_total > 0 and course_id = {course}"""
-WEBHOOKS = """select provider, '/billing/webhooks/' || provider || '/' || notice_token as path from billing.provider_accounts
+WEBHOOKS = """select provider, '/billing/webhooks/' || provider || '/' || webhook_token as path from billing.provider_accounts
              where provider in ('yookassa', 'stripe', 'crypto_pay')"""
 
 
@@ -62,7 +62,7 @@ def restore_sandbox(system):
         system.control(
             "PUT",
             f"payments/{shop['provider'].replace('_', '-')}",
-            {"notice_url": system.resolve_placeholder("url", "web-gateway") + shop["path"]},
+            {"webhook_url": system.resolve_placeholder("url", "web-gateway") + shop["path"]},
         )
     call(
         "POST",

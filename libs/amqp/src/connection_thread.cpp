@@ -58,8 +58,8 @@ async::task<void> worker::start_thread()
         ended_ = false;
     }
     stopping_ = false;
-    const auto tries = static_cast<int>(settings_.addresses.size()) + 1;
-    start_deadline_ = std::chrono::steady_clock::now() + tries * settings_.connect_timeout;
+    const auto attempt_count = static_cast<int>(settings_.addresses.size()) + 1;
+    start_deadline_ = std::chrono::steady_clock::now() + attempt_count * settings_.connect_timeout;
     thread_ = start_without_signals("amqp-" + role_, [this] { run_reconnect_loop(); });
 
     std::string why;
@@ -158,7 +158,7 @@ void worker::on_connection_lost(const std::string& why, const std::exception_ptr
     }
     // Log the first failure as a warning, and further attempts during the outage at debug level.
     log::write(was_connected || backoff_.failures() == 0 ? log::level::warning : log::level::debug,
-        "no connection to RabbitMQ", {{"role", role_}, {"reason", why}, {"tries", backoff_.failures() + 1}});
+        "no connection to RabbitMQ", {{"role", role_}, {"reason", why}, {"attempt_count", backoff_.failures() + 1}});
     changed_.set();
 }
 

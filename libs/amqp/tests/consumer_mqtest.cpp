@@ -207,12 +207,12 @@ TEST_CASE("while a dependency is down the same messages wait here, nothing count
 {
     fixture f(one_queue(5));
     bool down = true;
-    int tries = 0;
+    int attempt_count = 0;
     std::multiset<std::int64_t> done;
     std::set<int> attempts;
     f.set_handler(
         [&](const events::lesson_passed& e, events::message_context& context) -> async::task<verdict> {
-            ++tries;
+            ++attempt_count;
             attempts.insert(context.attempt);
             if (down)
                 throw base::dependency_down("PostgreSQL is restarting");
@@ -226,9 +226,9 @@ TEST_CASE("while a dependency is down the same messages wait here, nothing count
             return !now.ok && now.detail.find("PostgreSQL is restarting") != std::string::npos;
         });
         CHECK(paused);
-        const bool tried = co_await testkit::eventually_async(20s, [&] { return tries >= 4; });
+        const bool tried = co_await testkit::eventually_async(20s, [&] { return attempt_count >= 4; });
         CHECK(tried);
-        CHECK(tries <= 5); // one at a time, not all that wait
+        CHECK(attempt_count <= 5); // one at a time, not all that wait
         down = false;
         const bool all = co_await testkit::eventually_async(30s, [&] { return done.size() == 20; });
         CHECK(all);
@@ -244,15 +244,15 @@ TEST_CASE("while a dependency is down the same messages wait here, nothing count
 TEST_CASE("messages that wait for a dependency are requeued when the consumer stops")
 {
     fixture f(one_queue(5));
-    int tries = 0;
+    int attempt_count = 0;
     f.set_handler([&](const events::lesson_passed&, events::message_context&) -> async::task<verdict> {
-        ++tries;
+        ++attempt_count;
         throw base::dependency_down("gone for good");
         co_return verdict::ack();
     });
     f.run([&]() -> async::task<void> {
         co_await f.publish(make_messages(1, 8));
-        const bool tried = co_await testkit::eventually_async(20s, [&] { return tries > 0; });
+        const bool tried = co_await testkit::eventually_async(20s, [&] { return attempt_count > 0; });
         CHECK(tried);
         const auto began = std::chrono::steady_clock::now();
         co_await f.in->stop();

@@ -23,7 +23,7 @@ base::keyring make_keyring(const std::string& setting)
     return base::keyring{base::secret{setting}};
 }
 
-const base::encryption_context test_context{"accounts.users", "boom_code_box", "42"};
+const base::encryption_context test_context{"accounts.users", "boom_code_ciphertext", "42"};
 
 } // namespace
 
@@ -55,9 +55,9 @@ TEST_CASE("a ciphertext copied to another table, column or row does not decrypt"
 {
     const auto keys = make_keyring(generate_key());
     const auto box = keys.encrypt(test_context, base::secret{"123456789"});
-    const base::encryption_context others[] = {{"accounts.user", "sboom_code_box", "42"},
-        {"accounts.users", "boom_code_box", "43"}, {"accounts.users", "boom_code_box4", "2"},
-        {"catalog.courses", "boom_code_box", "42"}};
+    const base::encryption_context others[] = {{"accounts.user", "sboom_code_ciphertext", "42"},
+        {"accounts.users", "boom_code_ciphertext", "43"}, {"accounts.users", "boom_code_box4", "2"},
+        {"catalog.courses", "boom_code_ciphertext", "42"}};
     for (const auto& other : others) {
         const auto opened = keys.decrypt(other, box);
         REQUIRE(opened.has_error());

@@ -44,7 +44,7 @@ call_budget::impl::queue::queue(
     : wanted(l), query_lock(ex, 1), freed(ex),
       waited(metrics::get_histogram("coursegate_call_budget_wait_seconds",
           "Time external API calls waited for the shared rate limit",
-          {{"provider", provider}, {"lane", l.name}}))
+          {{"provider", provider}, {"priority", l.name}}))
 {}
 
 call_budget::impl::impl(async::executor ex, db::pool& p, settings s)

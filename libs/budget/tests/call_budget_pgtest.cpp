@@ -119,7 +119,7 @@ TEST_CASE_METHOD(fixture, "the concurrency limit holds across all instances")
     caller waiting;
     begin(loop, first, usual, waiting);
     wait_until([&] {
-        return query_value("select bool_or(waits_since is not null) from learning.call_holders") == "t";
+        return query_value("select bool_or(waiting_since is not null) from learning.call_holders") == "t";
     });
     CHECK_FALSE(waiting.is_in);
     b.release(); // on the other instance

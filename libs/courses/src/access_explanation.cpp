@@ -36,7 +36,7 @@ explanation_texts texts_for_stage(stage s, const access_trail& t)
             return {no_devices.sentence, write_to_author};
         return {say("The video for “{lesson}” is unlocked."), say("Open the lesson to watch it.")};
     case stage::revoked:
-        return {t.decision && t.decision->for_student
+        return {t.decision && t.decision->message_to_student
                     ? say("Access to the video for “{lesson}” was revoked: {reason}")
                     : say("The video for “{lesson}” is locked."),
             write_to_author};
@@ -81,7 +81,7 @@ explanation_texts texts_for_stage(stage s, const access_trail& t)
     case stage::stepik_unreadable:
         return {say("We cannot sync your progress from Stepik right now. The author can see this problem."),
             say("Your progress is safe. Lessons you have passed will unlock automatically.")};
-    case stage::to_be_bought:
+    case stage::purchase_required:
         return {say("Buy to unlock the video for “{lesson}”."), say("Buy")};
     case stage::steps_missing:
         if (!t.progress)
@@ -144,12 +144,12 @@ texts::values placeholder_values(const access_trail& t, stage s, const day_forma
     out.reserve(usual_count);
     out.emplace_back("lesson", t.lesson.name());
     out.emplace_back("course", t.course.name());
-    if (t.decision && t.decision->for_student)
-        out.emplace_back("reason", *t.decision->for_student);
+    if (t.decision && t.decision->message_to_student)
+        out.emplace_back("reason", *t.decision->message_to_student);
     if (s == stage::retrying) {
         const auto failed = std::find_if(t.grants.begin(), t.grants.end(),
-            [](const trail_grant& g) { return g.state == "failed" && g.next_try_at; });
-        out.emplace_back("minutes", minutes_until(t.now, *failed->next_try_at));
+            [](const trail_grant& g) { return g.state == "failed" && g.next_attempt_at; });
+        out.emplace_back("minutes", minutes_until(t.now, *failed->next_attempt_at));
     }
     if (const auto at = s == stage::access_ended ? t.course.access_until : unlock_date(t))
         out.emplace_back("date", day ? day(*at) : base::to_iso8601(*at).substr(0, 10));
@@ -210,7 +210,7 @@ access_explanation explain_access(const texts::localizer& tr, const access_trail
                    std::to_string(t.course.id);
     if (s == stage::not_connected)
         out.link = connect_stepik_path;
-    if (s == stage::to_be_bought)
+    if (s == stage::purchase_required)
         out.link = purchase_link(t);
     if (s == stage::steps_missing) {
         std::optional<int> step;
@@ -223,8 +223,8 @@ access_explanation explain_access(const texts::localizer& tr, const access_trail
         out.link = stepik_step_url(t.lesson.id, step);
     }
     out.sentence = tr.text(sentence, args);
-    if (s == stage::open && t.decision && t.decision->for_student)
-        out.sentence += " " + *t.decision->for_student;
+    if (s == stage::open && t.decision && t.decision->message_to_student)
+        out.sentence += " " + *t.decision->message_to_student;
     if (s == stage::open && t.is_entitlement_only())
         out.sentence += " " + entitlement_text(tr, *t.entitlement);
     if (t.current_verdict.has_lapsed)

@@ -29,7 +29,7 @@ std::optional<stage> stage_of_grants(const access_trail& t)
             t.media, [&](const media_part& part) { return playing_grant(t, part) != nullptr; }))
         return stage::open; // even while it moves to another subscription
     const auto any = [&](auto fits) { return std::any_of(t.grants.begin(), t.grants.end(), fits); };
-    if (any([](const trail_grant& g) { return g.state == "failed" && !g.next_try_at; }))
+    if (any([](const trail_grant& g) { return g.state == "failed" && !g.next_attempt_at; }))
         return stage::needs_author;
     if (any([](const trail_grant& g) { return g.state == "failed"; }))
         return stage::retrying;
@@ -58,7 +58,7 @@ stage stage_of_reason(reason why, const access_trail& t)
     if (!t.enrolment && (why == reason::not_passed || why == reason::cannot_be_passed))
         why = reason::not_enrolled; // the student must enrol first
     switch (why) {
-    case reason::closed_by_hand:
+    case reason::locked_manually:
         return stage::revoked;
     case reason::access_ended:
         return stage::access_ended;
@@ -66,8 +66,8 @@ stage stage_of_reason(reason why, const access_trail& t)
         return stage::left_course;
     case reason::teaches:
         return stage::teaches;
-    case reason::to_be_bought:
-        return stage::to_be_bought;
+    case reason::purchase_required:
+        return stage::purchase_required;
     case reason::no_video:
         return stage::no_video;
     case reason::no_subscription:
@@ -100,7 +100,7 @@ stage stage_of_reason(reason why, const access_trail& t)
     case reason::always:
     case reason::enrolled:
     case reason::days_passed:
-    case reason::granted_by_hand:
+    case reason::granted_manually:
     case reason::entitled:
     case reason::stays_open:
         break;
@@ -124,7 +124,7 @@ std::string_view to_string(stage s)
             {stage::no_stepik_account, "no_stepik_account"}, {stage::no_code, "no_code"},
             {stage::course_paused, "course_paused"}, {stage::not_enrolled, "not_enrolled"},
             {stage::not_connected, "not_connected"}, {stage::stepik_unreadable, "stepik_unreadable"},
-            {stage::to_be_bought, "to_be_bought"}, {stage::steps_missing, "steps_missing"},
+            {stage::purchase_required, "purchase_required"}, {stage::steps_missing, "steps_missing"},
             {stage::waits_for_days, "waits_for_days"}, {stage::waits_for_previous, "waits_for_previous"},
             {stage::waits_for_author, "waits_for_author"}, {stage::cannot_be_passed, "cannot_be_passed"},
             {stage::not_in_course, "not_in_course"}, {stage::wanted, "wanted"}, {stage::asked, "asked"},
@@ -184,7 +184,7 @@ stage stage_of(const access_trail& t)
 {
     // A manual close, the end of access or the lesson's removal from the course overrides everything else
     // until it is undone.
-    if (t.current_verdict.why == reason::closed_by_hand || t.current_verdict.why == reason::access_ended ||
+    if (t.current_verdict.why == reason::locked_manually || t.current_verdict.why == reason::access_ended ||
         t.current_verdict.why == reason::not_in_course)
         return stage_of_reason(t.current_verdict.why, t);
     if (t.media.empty())
@@ -204,7 +204,7 @@ stage stage_of(const access_trail& t)
         return stage::no_subscription;
     // A student who has left, teaches or has to buy is told so, whatever else is missing.
     if (t.current_verdict.why == reason::left_course || t.current_verdict.why == reason::teaches ||
-        t.current_verdict.why == reason::to_be_bought)
+        t.current_verdict.why == reason::purchase_required)
         return stage_of_reason(t.current_verdict.why, t);
     return stage_of_reason(t.current_verdict.missing.value_or(t.current_verdict.why), t);
 }

@@ -12,12 +12,12 @@ namespace {
 constexpr base::enum_names<reason, 26> reasons{
     {{{reason::passed, "passed"}, {reason::always, "always"}, {reason::enrolled, "enrolled"},
         {reason::with_previous, "with_previous"}, {reason::days_passed, "days_passed"},
-        {reason::granted_by_hand, "granted_by_hand"}, {reason::entitled, "entitled"},
-        {reason::stays_open, "stays_open"}, {reason::to_be_bought, "to_be_bought"},
+        {reason::granted_manually, "granted_manually"}, {reason::entitled, "entitled"},
+        {reason::stays_open, "stays_open"}, {reason::purchase_required, "purchase_required"},
         {reason::not_passed, "not_passed"}, {reason::cannot_be_passed, "cannot_be_passed"},
         {reason::previous_not_open, "previous_not_open"}, {reason::not_enrolled, "not_enrolled"},
         {reason::too_early, "too_early"}, {reason::waits_for_author, "waits_for_author"},
-        {reason::closed_by_hand, "closed_by_hand"}, {reason::not_in_course, "not_in_course"},
+        {reason::locked_manually, "locked_manually"}, {reason::not_in_course, "not_in_course"},
         {reason::no_stepik_account, "no_stepik_account"}, {reason::left_course, "left_course"},
         {reason::teaches, "teaches"}, {reason::access_ended, "access_ended"}, {reason::no_video, "no_video"},
         {reason::no_subscription, "no_subscription"}, {reason::no_account, "no_account"},
@@ -63,7 +63,7 @@ bool unlocks_next_lesson(const verdict& before)
         (before.allowed_by == reason::entitled || before.allowed_by == reason::stays_open))
         return false;
     return before.once_bought ||
-           (before.allowed_by && (before.open || before.allowed_by != reason::granted_by_hand));
+           (before.allowed_by && (before.open || before.allowed_by != reason::granted_manually));
 }
 
 verdict entitled_verdict(std::size_t by)
@@ -157,7 +157,7 @@ verdict evaluate_rule(const unlock_conditions& l, const student_status& who, con
 
 verdict purchase_required_verdict(const verdict& else_by_rule)
 {
-    auto out = deny_verdict(reason::to_be_bought, else_by_rule.opens_at);
+    auto out = deny_verdict(reason::purchase_required, else_by_rule.opens_at);
     out.once_bought = else_by_rule.allowed_by.has_value();
     return out;
 }
@@ -168,7 +168,7 @@ verdict evaluate_lesson(const course& c, const unlock_conditions& l, const stude
     const lesson_status& there, const verdict* before, base::time_point now)
 {
     if (there.manual == false)
-        return deny_verdict(reason::closed_by_hand);
+        return deny_verdict(reason::locked_manually);
     auto out = evaluate_rule(l, who, there, before, now);
     const auto at_once = find_entitlement(who, l, there, false, now);
     const auto with_rule = find_entitlement(who, l, there, true, now);
@@ -185,7 +185,7 @@ verdict evaluate_lesson(const course& c, const unlock_conditions& l, const stude
         out.entitlement = with_rule;
     }
     if (!out.allowed_by && there.manual == true)
-        return allow_verdict(reason::granted_by_hand);
+        return allow_verdict(reason::granted_manually);
     if (!out.allowed_by && there.granted)
         return allow_verdict(reason::stays_open);
     out.has_lapsed = !out.allowed_by && (there.lent || there.lapsed);
@@ -210,7 +210,7 @@ std::optional<reason> missing_prerequisite(
 
 void apply_expiry(verdict& v, const std::optional<base::time_point>& end, base::time_point now)
 {
-    if (end && *end <= now && v.why != reason::closed_by_hand) {
+    if (end && *end <= now && v.why != reason::locked_manually) {
         auto ended = deny_verdict(reason::access_ended);
         ended.previous = v.previous;
         ended.missing = v.missing;
@@ -316,13 +316,13 @@ std::string describe_decision(reason why, const reason_details& d)
         return "Unlocked together with " + previous + ".";
     case reason::days_passed:
         return std::to_string(d.days) + " days have passed since joining the course.";
-    case reason::granted_by_hand:
+    case reason::granted_manually:
         return "granted by " + d.by + ": " + d.because;
     case reason::entitled:
         return "unlocked by " + d.by + (d.because.empty() ? "" : ": " + d.because);
     case reason::stays_open:
         return "Unlocked earlier and remains unlocked.";
-    case reason::to_be_bought:
+    case reason::purchase_required:
         return "The course requires a purchase, and the student has not bought it.";
     case reason::not_passed:
         return "Unlocks when all tasks in the lesson are passed on Stepik.";
@@ -337,7 +337,7 @@ std::string describe_decision(reason why, const reason_details& d)
                (d.opens_at ? ", at " + base::to_iso8601(*d.opens_at) : "") + ".";
     case reason::waits_for_author:
         return "The author unlocks this lesson manually.";
-    case reason::closed_by_hand:
+    case reason::locked_manually:
         return "revoked by " + d.by + ": " + d.because;
     case reason::not_in_course:
         return "The lesson is not part of the course as of the last Stepik sync.";

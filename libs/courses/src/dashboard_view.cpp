@@ -104,7 +104,7 @@ private:
                 first.coming = next_step_card{
                     shown, first.is_about_to_unlock ? text(say("Unlocking video…")) : shown.sentence};
         }
-        else if (l.at == stage::to_be_bought) {
+        else if (l.at == stage::purchase_required) {
             if (!first.to_buy)
                 first.to_buy = next_step_card{shown, shown.brief};
         }
@@ -253,7 +253,7 @@ private:
         lapse.sentence =
             text(say("Your access expired on {date}."), {{"date", tr_.format_day(*last->revoked_at)}});
         const auto shop = slices::find_page_by_role(slices::page_role::shop);
-        const bool was_bought = !shop.path.empty() && last->lent_by == shop.service;
+        const bool was_bought = !shop.path.empty() && last->delegated_by == shop.service;
         if (c.course.reserved)
             lapse.link = c.course.reserved->path;
         else if (was_bought)
@@ -310,7 +310,7 @@ private:
         }
         if (out.to_author && t.course.contact.empty() && l.at != stage::no_code)
             out.button = text(say("Contact the author"));
-        if (l.at == stage::to_be_bought)
+        if (l.at == stage::purchase_required)
             out.brief = text(say("Buy to unlock the video."));
         return out;
     }
@@ -387,7 +387,7 @@ private:
 
 bool has_extra_message(const access_trail& t)
 {
-    return (t.decision && t.decision->for_student) ||
+    return (t.decision && t.decision->message_to_student) ||
            std::any_of(
                t.grants.begin(), t.grants.end(), [](const trail_grant& g) { return g.has_no_devices; });
 }

@@ -39,7 +39,7 @@ constexpr db::statement select_students{"student.courses", R"(
           and not exists (select from learning.v_lost_connections lost
             where lost.stepik_user_id = k.stepik_user_id and lost.connection_id = k.connection_id))) as to_connect,
       exists (select from access.v_requests where user_id = u.user_id
-        and (kind <> 'grant' or for_student is not null)) as has_words,
+        and (kind <> 'grant' or message_to_student is not null)) as has_words,
       exists (select from access.v_exhausted_activations where user_id = u.user_id) as lacks_devices, s.*
     from accounts.v_students u left join accounts.v_unverified_stepik_ids note on note.user_id = u.user_id
     left join lateral (
@@ -71,7 +71,7 @@ constexpr db::statement select_students{"student.courses", R"(
           array_agg(has_group_code::int) filter (where state = 'confirmed') as open_in_group,
           array_agg(array_to_string(videos, '/')) filter (where state = 'confirmed') as open_videos,
           json_agg(json_build_object('lesson_id', lesson_id, 'subscription_code', subscription_code, 'state', state,
-            'next_try_at', next_try_at, 'asked_at', asked_at, 'lent', lent, 'lent_by', entitled_by,
+            'next_attempt_at', next_attempt_at, 'requested_at', requested_at, 'lent', lent, 'delegated_by', entitled_by,
             'revoked_at', revoked_at)) filter (where state <> 'confirmed') as not_open
         from (select *, (entitled_by is not null)::int + has_lapsed::int as lent from access.v_grants) g
         where user_id = u.user_id and course_id = c.course_id) given
@@ -96,14 +96,14 @@ const std::string students_at_home_sql = R"(
                                          ") s order by user_id, course_id";
 const db::statement select_students_at_home{"student.home", students_at_home_sql};
 
-// for_student: what the student may read about the last request that unlocked or closed the lesson manually.
+// message_to_student: what the student may read about the last request that unlocked or closed the lesson manually.
 constexpr db::statement select_manual{"student.manual", R"(
-    select d.lesson_id, d.open, d.reason, (select r.for_student from access.v_requests r
+    select d.lesson_id, d.open, d.reason, (select r.message_to_student from access.v_requests r
         where r.user_id = d.user_id and r.course_id = d.course_id and r.lesson_id = d.lesson_id
-          and r.kind = case d.reason when 'closed_by_hand' then 'revoke' when 'granted_by_hand' then 'grant' end
-        order by r.requested_at desc, r.request_id desc limit 1) as for_student
+          and r.kind = case d.reason when 'locked_manually' then 'revoke' when 'granted_manually' then 'grant' end
+        order by r.requested_at desc, r.request_id desc limit 1) as message_to_student
     from access.v_lesson_decision d
-    where d.user_id = $1 and d.course_id = $2 and d.reason in ('closed_by_hand', 'granted_by_hand'))"};
+    where d.user_id = $1 and d.course_id = $2 and d.reason in ('locked_manually', 'granted_manually'))"};
 
 constexpr db::statement select_provider{"student.provider",
     "select ok, exists (select from accounts.v_boomstream_pause) as is_paused"
@@ -275,11 +275,11 @@ private:
         trail_grant out;
         out.subscription_code = from.at("subscription_code");
         out.state = from.at("state");
-        out.next_try_at = time("next_try_at");
-        out.asked_at = time("asked_at");
+        out.next_attempt_at = time("next_attempt_at");
+        out.requested_at = time("requested_at");
         set_entitlement_flags(out, from.at("lent"));
         if (out.has_lapsed) {
-            out.lent_by = text("lent_by").value_or("");
+            out.delegated_by = text("delegated_by").value_or("");
             out.revoked_at = time("revoked_at");
         }
         return out;
@@ -361,7 +361,7 @@ void read_manual_decisions(db::transaction& tx, const base::uuid& user_id, stude
         auto& d = c.lessons[position->second].decision.emplace();
         d.open = db::get<bool>(r, "open");
         d.reason = db::get<std::string>(r, "reason");
-        d.for_student = db::get_optional<std::string>(r, "for_student");
+        d.message_to_student = db::get_optional<std::string>(r, "message_to_student");
     }
 }
 

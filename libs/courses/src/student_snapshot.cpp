@@ -198,7 +198,7 @@ student_status student_status_of(const trail_student& who, const student_course&
             there.confirmed = there.confirmed || g.state == "confirmed";
         }
         if (l.decision)
-            there.manual = l.decision->reason == to_string(reason::granted_by_hand);
+            there.manual = l.decision->reason == to_string(reason::granted_manually);
         else if (revoked && !is_asked && !waits)
             there.manual = false;
         out.lessons.push_back(there);

@@ -222,7 +222,7 @@ TEST_CASE("a lesson is at exactly one stage")
         {"a person closed it before anything was opened",
             [](access_trail& t) {
                 t.decision.emplace();
-                t.decision->reason = "closed_by_hand";
+                t.decision->reason = "locked_manually";
                 t.decision->because = "not paid";
             },
             stage::revoked},
@@ -230,7 +230,7 @@ TEST_CASE("a lesson is at exactly one stage")
             [](access_trail& t) {
                 t.decision.emplace();
                 t.decision->open = true;
-                t.decision->reason = "granted_by_hand";
+                t.decision->reason = "granted_manually";
             },
             stage::being_decided},
         {"there is none before it",
@@ -258,7 +258,7 @@ TEST_CASE("a lesson is at exactly one stage")
         {"the grant failed and is tried again",
             [](access_trail& t) {
                 t.progress->passed = true;
-                add_grant(t, "failed").next_try_at = noon + 5min;
+                add_grant(t, "failed").next_attempt_at = noon + 5min;
             },
             stage::retrying},
         {"the grant failed for good",
@@ -307,7 +307,7 @@ TEST_CASE("a lesson is at exactly one stage")
                 t.student.has_code = false;
                 t.course.reserved = reservation{noon - 24h * 5, "/shop?course=247644"};
             },
-            stage::to_be_bought},
+            stage::purchase_required},
         {"the student joined before it was sold",
             [](access_trail& t) { t.course.reserved = reservation{noon, "/shop"}; }, stage::steps_missing},
         {"the student teaches the course", [](access_trail& t) { t.enrolment->is_teacher = true; },
@@ -400,7 +400,7 @@ TEST_CASE("a student who has to buy gets a link to the shop")
 {
     auto t = make_trail();
     t.course.reserved = reservation{noon, "/shop?course=247644"};
-    const auto explanation = explain("ru", t, stage::to_be_bought);
+    const auto explanation = explain("ru", t, stage::purchase_required);
     CHECK(explanation.sentence == "Купите, чтобы открыть видео урока «Loops».");
     CHECK(explanation.action == "Купить");
     CHECK(explanation.link == "/shop?course=247644&lesson=" + std::to_string(t.lesson.id));
@@ -440,7 +440,7 @@ TEST_CASE("the student sees the note for them, and never the internal reason")
     g.revoked_by = "user/018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e01";
     g.revoke_reason = "copied the solutions";
     t.decision.emplace();
-    t.decision->reason = "closed_by_hand";
+    t.decision->reason = "locked_manually";
     t.decision->by = "olga";
     t.decision->because = "copied the solutions";
     evaluate_trail(t);
@@ -452,7 +452,7 @@ TEST_CASE("the student sees the note for them, and never the internal reason")
     }
     CHECK(explain("en", t, stage::revoked).sentence == "The video for “Loops” is locked.");
     CHECK(describe_decision(t, *t.decision) == "revoked by olga: copied the solutions");
-    t.decision->for_student = "please write to me";
+    t.decision->message_to_student = "please write to me";
     CHECK(explain("en", t, stage::revoked).sentence ==
           "Access to the video for “Loops” was revoked: please write to me");
 }
@@ -463,11 +463,11 @@ TEST_CASE("a manual grant can include a note for the student")
     add_grant(t, "confirmed");
     t.decision.emplace();
     t.decision->open = true;
-    t.decision->reason = "granted_by_hand";
+    t.decision->reason = "granted_manually";
     t.decision->because = "was ill";
     evaluate_trail(t);
     CHECK(explain("en", t, stage::open).sentence == "The video for “Loops” is unlocked.");
-    t.decision->for_student = "Welcome back.";
+    t.decision->message_to_student = "Welcome back.";
     CHECK(explain("en", t, stage::open).sentence == "The video for “Loops” is unlocked. Welcome back.");
 }
 
@@ -513,9 +513,9 @@ TEST_CASE("a student without a linked Stepik account gets a link to link one")
 TEST_CASE("the student sees the minutes until the next retry")
 {
     auto t = make_trail();
-    add_grant(t, "failed").next_try_at = noon + 4min + 1s;
+    add_grant(t, "failed").next_attempt_at = noon + 4min + 1s;
     CHECK(explain("en", t, stage::retrying).sentence.find("in 5 min") != std::string::npos);
-    t.grants[0].next_try_at = noon - 1min;
+    t.grants[0].next_attempt_at = noon - 1min;
     CHECK(explain("en", t, stage::retrying).sentence.find("in 1 min") != std::string::npos);
 }
 

@@ -301,7 +301,7 @@ host::outcome client::impl::circuit_outcome(const std::optional<errc>& failure, 
 
 async::task<outcome> client::impl::send_with_retries(const call& c, response_buffer& into, int retries)
 {
-    const int tries = is_safe_to_retry(c.request) ? 1 + std::max(0, retries) : 1;
+    const int attempt_count = is_safe_to_retry(c.request) ? 1 + std::max(0, retries) : 1;
     const auto h = host_of(c);
     base::backoff pause;
     bool may_have_arrived = false;
@@ -314,7 +314,7 @@ async::task<outcome> client::impl::send_with_retries(const call& c, response_buf
                                ? is_retryable_status(into.status)
                                : *out.failure == errc::not_sent || *out.failure == errc::unknown_outcome ||
                                      *out.failure == errc::bad_response;
-        if (!again || n >= tries)
+        if (!again || n >= attempt_count)
             co_return out;
         std::chrono::milliseconds wait = pause.next();
         if (is_response)

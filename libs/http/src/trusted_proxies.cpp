@@ -112,13 +112,13 @@ trusted_proxies::network trusted_proxies::parse_network(std::string_view entry)
     const auto address = parse_address(entry.substr(0, slash));
     int bits = address && address->is_v4() ? 32 : 128;
     const int limit = bits;
-    bool is_right = address.has_value();
-    if (is_right && slash < entry.size()) {
+    bool is_correct = address.has_value();
+    if (is_correct && slash < entry.size()) {
         const auto* end = entry.data() + entry.size();
         const auto [stopped, ec] = std::from_chars(entry.data() + slash + 1, end, bits);
-        is_right = ec == std::errc() && stopped == end && bits >= 0 && bits <= limit;
+        is_correct = ec == std::errc() && stopped == end && bits >= 0 && bits <= limit;
     }
-    if (!is_right)
+    if (!is_correct)
         throw std::invalid_argument(
             "'" + std::string(entry) + "' is neither an IP address nor a network such as 172.18.0.0/16");
     return {to_ipv6_bytes(*address), bits + (address->is_v4() ? bits_before_ipv4 : 0)};

@@ -187,10 +187,10 @@ TEST_CASE_METHOD(fixture, "a client error is not retried")
 TEST_CASE_METHOD(fixture,
     "a lost connection is retried, and not_sent of the last try doesn't hide that an earlier one went out")
 {
-    int tries = 0;
+    int attempt_count = 0;
     std::optional<scripted_server> server;
     server.emplace(loop, [&](peer& p, int n) -> async::task<void> {
-        tries = n;
+        attempt_count = n;
         const auto request = co_await p.read_until("\r\n\r\n");
         if (n == 3)
             co_await p.send(ok_response("third time"));
@@ -199,7 +199,7 @@ TEST_CASE_METHOD(fixture,
     r.retries = 2;
     const auto a = send(r);
     REQUIRE(a.has_value());
-    CHECK(tries == 3);
+    CHECK(attempt_count == 3);
 
     server.reset();
     std::optional<wire::tcp::acceptor> acceptor;

@@ -12,7 +12,7 @@
 
 namespace coursegate::mail {
 
-BOOST_DESCRIBE_STRUCT(queued_email, (), (kind, user_id, language, subject, until, tries))
+BOOST_DESCRIBE_STRUCT(queued_email, (), (kind, user_id, language, subject, until, attempt_count))
 
 namespace {
 
@@ -21,7 +21,7 @@ constexpr const char* topic = "mail_queue";
 // A delayed email counts as written when it becomes due: its date and its twelve hours of attempts begin then.
 // An email waits for the budget for three days at most.
 constexpr db::statement insert_email{"mail.insert_email", R"(
-    insert into mail_queue (letter_id, kind, user_id, email, language, subject, body, secret_box, until, due_at, created_at,
+    insert into mail_queue (email_id, kind, user_id, email, language, subject, body, secret_ciphertext, until, due_at, created_at,
       mailbox_id, source)
     select $1, $2, $3, $4, $5, $6, $7, $8, coalesce($9, case when $12::text is not null then due + interval '3 days' end),
       due, due, $11, $12
@@ -29,27 +29,27 @@ constexpr db::statement insert_email{"mail.insert_email", R"(
 
 // An email that has expired is claimed without the budget, only to end it. The minute allows for the daemon's clock.
 constexpr db::statement take_due{"mail.take_due", R"(
-    update mail_queue set tries = tries + 1, due_at = now() + interval '2 minutes', state = 'sending',
-      unsure_at = case when state = 'sending' then coalesce(unsure_at, now()) else unsure_at end
-    where letter_id = (select letter_id from mail_queue where state in ('waiting', 'sending') and due_at <= now()
+    update mail_queue set attempt_count = attempt_count + 1, due_at = now() + interval '2 minutes', state = 'sending',
+      unconfirmed_at = case when state = 'sending' then coalesce(unconfirmed_at, now()) else unconfirmed_at end
+    where email_id = (select email_id from mail_queue where state in ('waiting', 'sending') and due_at <= now()
         and (source is null or charged_at is not null or until < now() - interval '1 minute')
       order by due_at limit 1 for update skip locked)
-    returning letter_id, kind, user_id, email, language, subject, body, coalesce(secret_box, '') as secret_box,
-      until, tries, created_at)"};
+    returning email_id, kind, user_id, email, language, subject, body, coalesce(secret_ciphertext, '') as secret_ciphertext,
+      until, attempt_count, created_at)"};
 
 constexpr db::statement mark_sent{"mail.mark_sent",
-    "update mail_queue set state = 'sent', problem = '' where letter_id = $1 and state = 'sending' returning state"};
+    "update mail_queue set state = 'sent', problem = '' where email_id = $1 and state = 'sending' returning state"};
 
 constexpr db::statement mark_failed{"mail.mark_failed", R"(
     update mail_queue set problem = $3,
       state = case when $2 = 'refused' or until <= now() or created_at < now() - interval '12 hours' then 'failed'
-        when $2 = 'unknown' and unsure_at is not null then 'unsure' else 'waiting' end,
-      unsure_at = case when $2 = 'unknown' then coalesce(unsure_at, now()) else unsure_at end,
-      due_at = now() + make_interval(secs => least(1800, 5 * power(2, least(tries, 12))))
-    where letter_id = $1 and state = 'sending' returning state)"};
+        when $2 = 'unknown' and unconfirmed_at is not null then 'unsure' else 'waiting' end,
+      unconfirmed_at = case when $2 = 'unknown' then coalesce(unconfirmed_at, now()) else unconfirmed_at end,
+      due_at = now() + make_interval(secs => least(1800, 5 * power(2, least(attempt_count, 12))))
+    where email_id = $1 and state = 'sending' returning state)"};
 
 constexpr db::statement clear_text{"mail.clear_text",
-    "update mail_queue set email = '', subject = '', body = '', secret_box = null where letter_id = $1"};
+    "update mail_queue set email = '', subject = '', body = '', secret_ciphertext = null where email_id = $1"};
 
 constexpr db::statement delete_old{"mail.delete_old", R"(
     delete from mail_queue where created_at < now() - interval '1 day'
@@ -112,7 +112,7 @@ metrics::counter& tries_counter(outcome how)
 
 void enqueue(db::transaction& tx, const queued_email& l)
 {
-    const auto box = l.secret_box.empty() ? db::param(nullptr) : db::bytea_param(l.secret_box);
+    const auto box = l.secret_ciphertext.empty() ? db::param(nullptr) : db::bytea_param(l.secret_ciphertext);
     const auto budget = decide_budget(tx, l);
     tx.exec(insert_email, l.id, l.kind, l.user_id, l.to, l.language, l.subject, l.text, box, l.until,
         l.not_before, budget.mailbox_id, budget.source, budget.is_dropped);
@@ -128,10 +128,10 @@ std::optional<queued_email> claim_due_email(db::transaction& tx, int daily_budge
         return std::nullopt;
     const auto& r = rows[0];
     auto out = db::read<queued_email>(r);
-    out.id = db::get<base::uuid>(r, "letter_id");
+    out.id = db::get<base::uuid>(r, "email_id");
     out.to = db::get<std::string>(r, "email");
     out.text = db::get<std::string>(r, "body");
-    out.secret_box = db::get_bytes(r, "secret_box");
+    out.secret_ciphertext = db::get_bytes(r, "secret_ciphertext");
     out.written_at = db::get<base::time_point>(r, "created_at");
     return out;
 }

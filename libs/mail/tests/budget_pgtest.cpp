@@ -64,7 +64,7 @@ TEST_CASE_METHOD(
     int sent = 0;
     for (int round = 0; round < 5; ++round) {
         sent += count_sendable(mail::default_daily_budget);
-        sql("insert into accounts.users (id, email, email_proved_at) select letter_id, email, now() from accounts.mail_queue"
+        sql("insert into accounts.users (id, email, email_verified_at) select email_id, email, now() from accounts.mail_queue"
             " where state = 'sending' and substring(email from '[0-9]+')::int % 6 > 0;"
             "update accounts.mail_queue set state = 'sent' where state = 'sending'");
     }

@@ -120,7 +120,7 @@ TEST_CASE_METHOD(queue_fixture,
     };
     for (const auto* seen : {"waiting true", "waiting false", "unsure false", "unsure false"}) {
         poll_queue_once(settings_for(server), hooks);
-        CHECK(column_of_all("state || ' ' || (unsure_at is null)") == seen);
+        CHECK(column_of_all("state || ' ' || (unconfirmed_at is null)") == seen);
         make_all_due();
     }
     CHECK(server.emails().size() == 2);
@@ -142,7 +142,7 @@ TEST_CASE_METHOD(queue_fixture, "an email whose sender died is sent by another, 
     make_all_due();
     poll_queue_once(settings_for(server));
     CHECK(server.emails().size() == 1);
-    CHECK(column_of_all("state || ' ' || (unsure_at is null)") == "sent false");
+    CHECK(column_of_all("state || ' ' || (unconfirmed_at is null)") == "sent false");
 }
 
 TEST_CASE_METHOD(queue_fixture, "a failed email records the reason")

@@ -11,7 +11,7 @@ namespace coursegate::runtime {
 namespace {
 
 constexpr db::statement select_ended_account{
-    "runtime.ended_account", "select joined_to from accounts.v_closed_accounts where user_id = $1"};
+    "runtime.ended_account", "select merged_into from accounts.v_closed_accounts where user_id = $1"};
 
 constexpr db::statement select_ended_since{
     "runtime.accounts_ended_since", "select user_id from accounts.v_closed_accounts where ended_at > $1"};
@@ -24,7 +24,7 @@ struct account_follower
 
     async::task<events::verdict> on_account_linked(const events::account_linked& e) const
     {
-        auto body = [&](db::transaction& tx) { apply_hooks(tx, hooks, e.user_id, e.joined_to); };
+        auto body = [&](db::transaction& tx) { apply_hooks(tx, hooks, e.user_id, e.merged_into); };
         co_await db.transact(body);
         co_return events::verdict::ack();
     }
@@ -63,7 +63,7 @@ void register_account_hooks(slice_daemon& daemon, account_hooks hooks)
 }
 
 void apply_hooks(db::transaction& tx, const account_hooks& hooks, const base::uuid& user_id,
-    std::optional<base::uuid> joined_to)
+    std::optional<base::uuid> merged_into)
 {
     const auto ended = tx.exec(select_ended_account, user_id);
     if (ended.empty()) {
@@ -71,11 +71,11 @@ void apply_hooks(db::transaction& tx, const account_hooks& hooks, const base::uu
             hooks.changed(tx, user_id);
         return;
     }
-    if (const auto noted = db::get_optional<base::uuid>(ended[0], "joined_to"))
-        joined_to = noted;
-    if (joined_to && hooks.merge) {
-        hooks.merge(tx, user_id, *joined_to);
-        apply_hooks(tx, hooks, *joined_to); // that account may have ended since
+    if (const auto noted = db::get_optional<base::uuid>(ended[0], "merged_into"))
+        merged_into = noted;
+    if (merged_into && hooks.merge) {
+        hooks.merge(tx, user_id, *merged_into);
+        apply_hooks(tx, hooks, *merged_into); // that account may have ended since
     }
     hooks.erase(tx, user_id);
 }

@@ -50,12 +50,12 @@ void html_tag::set_attribute(std::string_view attribute, std::string_view value)
         source.insert(source.size() - 1, written);
 }
 
-void html_tag::set_boolean_attribute(std::string_view attribute, bool is_on)
+void html_tag::set_boolean_attribute(std::string_view attribute, bool is_enabled)
 {
     const auto found = find_attribute(source, attribute);
-    if (is_on && found.empty())
+    if (is_enabled && found.empty())
         source.insert(source.size() - 1, " " + std::string(attribute));
-    else if (!is_on && !found.empty())
+    else if (!is_enabled && !found.empty())
         source.erase(static_cast<std::size_t>(found.data() - source.data()), found.size());
 }
 

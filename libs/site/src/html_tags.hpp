@@ -19,7 +19,7 @@ struct html_tag
     std::optional<std::string> get(std::string_view attribute) const;
     // `value` is escaped already.
     void set_attribute(std::string_view attribute, std::string_view value);
-    void set_boolean_attribute(std::string_view attribute, bool is_on);
+    void set_boolean_attribute(std::string_view attribute, bool is_enabled);
 };
 
 std::vector<html_tag> split_tags(std::string_view html);

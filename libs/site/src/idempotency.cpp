@@ -20,18 +20,18 @@ constexpr db::statement claim_key{"site.claim_idempotency_key", R"(
     on conflict (who, key) do nothing returning current_schema() as slice)"};
 
 constexpr db::statement select_response{"site.select_response", R"(
-    select route, body_hash, status, answer_box, current_schema() as slice from idempotency_keys
+    select route, body_hash, status, response_ciphertext, current_schema() as slice from idempotency_keys
     where who = $1 and key = $2)"};
 
 constexpr std::int64_t max_stored_response_bytes = 20'000'000; // of one person, in one daemon
 
 // 400 bytes stand for the row and its indexes.
 constexpr db::statement select_stored_bytes{"site.select_stored_bytes", R"(
-    select coalesce(sum(400 + coalesce(octet_length(answer_box), 0)), 0)::bigint as bytes from idempotency_keys
+    select coalesce(sum(400 + coalesce(octet_length(response_ciphertext), 0)), 0)::bigint as bytes from idempotency_keys
     where who = $1 and created_at >= now() - interval '24 hours')"};
 
 constexpr db::statement save_response{
-    "site.save_response", "update idempotency_keys set status = $3, answer_box = $4 where who = $1 and key = $2"};
+    "site.save_response", "update idempotency_keys set status = $3, response_ciphertext = $4 where who = $1 and key = $2"};
 
 constexpr db::statement delete_key{"site.delete_key", "delete from idempotency_keys where who = $1 and key = $2"};
 
@@ -45,7 +45,7 @@ std::string table_of(const pqxx::row& r)
     return db::get<std::string>(r, "slice") + ".idempotency_keys";
 }
 
-constexpr std::string_view boxes_column = "answer_box";
+constexpr std::string_view boxes_column = "response_ciphertext";
 
 stored_response load_stored_response(
     db::transaction& tx, const base::keyring& keys, const idempotent_call& call, const std::string& row)
@@ -58,7 +58,7 @@ stored_response load_stored_response(
         throw request_error(error_kind::conflict, slug::idempotency_key_reused,
             "This idempotency key was already used for a different request. Use a new key.",
             "Idempotency-Key");
-    const auto box = keys.decrypt({table_of(r), boxes_column, row}, db::get_bytes(r, "answer_box"));
+    const auto box = keys.decrypt({table_of(r), boxes_column, row}, db::get_bytes(r, "response_ciphertext"));
     stored_response out;
     out.status = db::get<int>(r, "status");
     out.body = box.value().expose();

@@ -25,7 +25,7 @@ constexpr auto labels = std::to_array<std::pair<std::string_view, std::string_vi
     {"boom_code", say("Access code (9 digits)")},
     {"locale", say("Language")},
     {"reason", say("Reason")},
-    {"for_student", say("Message to the student")},
+    {"message_to_student", say("Message to the student")},
     {"course", say("Course")},
     {"course_id", say("Course")},
     {"lesson", say("Lesson")},
@@ -68,7 +68,7 @@ actor actor_with_reason(const visitor& who, const http::request& request, form& 
 
 std::optional<std::string> note_for_student(form& f)
 {
-    auto text = validate_line(f.text_or("for_student", ""), "for_student", 500);
+    auto text = validate_line(f.text_or("message_to_student", ""), "message_to_student", 500);
     return text.empty() ? std::nullopt : std::optional(std::move(text));
 }
 

@@ -356,7 +356,7 @@ page_part pages::message_page(const std::string& heading, const std::string& sen
         out.body += before;
         append_html(out.body, label);
     };
-    add("<section class=\"narrow door\">\n<h1>", heading);
+    add("<section class=\"narrow entrance\">\n<h1>", heading);
     add("</h1>\n<p>", sentence);
     add("</p>\n<p><a class=\"button\" href=\"", next_path);
     add("\">", text(who.language, button_label_for(next_path)));

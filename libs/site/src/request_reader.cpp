@@ -262,7 +262,7 @@ std::optional<std::string> body_reader::optional_reason()
 
 std::optional<std::string> body_reader::note_for_student()
 {
-    auto text = validate_line(optional_text("for_student").value_or(""), "for_student", 500);
+    auto text = validate_line(optional_text("message_to_student").value_or(""), "message_to_student", 500);
     return text.empty() ? std::nullopt : std::optional(std::move(text));
 }
 

@@ -18,7 +18,7 @@ create table call_holders (
     holder      text        not null,
     in_flight   int         not null,
     held_until  timestamptz not null,
-    waits_since timestamptz, -- it was asked to retry, …
+    waiting_since timestamptz, -- it was asked to retry, …
     waits_until timestamptz, -- … and should have by then
     primary key (provider, holder)
 ) with (fillfactor = 10, autovacuum_vacuum_scale_factor = 0, autovacuum_vacuum_threshold = 1000);

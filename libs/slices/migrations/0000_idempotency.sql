@@ -6,7 +6,7 @@ create table idempotency_keys (
     route text not null, -- 'POST /v1/grants'
     body_hash bytea not null, -- SHA-256 of the request's target and body
     status integer, -- null only inside the transaction that writes it
-    answer_box bytea, -- encrypted: the response may hold a secret that was made by the write; bound to who and key
+    response_ciphertext bytea, -- encrypted: the response may hold a secret that was made by the write; bound to who and key
     created_at timestamptz not null default now(),
     primary key (who, key)
 );

@@ -2,6 +2,6 @@
 -- using SECRET_KEY directly would prevent its rotation.
 
 create table lookup_key (
-    only_one boolean primary key default true check (only_one),
-    key_box  bytea -- null: that key is the last one of SECRET_KEY, and the next daemon that starts keeps it here
+    is_singleton boolean primary key default true check (is_singleton),
+    key_ciphertext  bytea -- null: that key is the last one of SECRET_KEY, and the next daemon that starts keeps it here
 );

@@ -2,19 +2,19 @@
 -- (libs/mail).
 
 create table mail_queue (
-    letter_id  uuid        primary key,                  -- its Message-ID, too: the same for each try
+    email_id  uuid        primary key,                  -- its Message-ID, too: the same for each try
     kind       text        not null default '',          -- by which the slice's code knows what to write, and what follows
     user_id    uuid,                                     -- whom it is for, where that is an account
     email      text        not null default '',          -- empty: the slice's code knows when it goes out
     language   text        not null default '',
     subject    text        not null default '',
     body       text        not null default '',
-    secret_box bytea,                                    -- what must not be read here, encrypted by the slice
+    secret_ciphertext bytea,                                    -- what must not be read here, encrypted by the slice
     state      text        not null default 'waiting',
     due_at     timestamptz not null default now(),       -- the next try, or until when this one may last
     until      timestamptz,                              -- expiry: not sent after this time
-    tries      integer     not null default 0,
-    unsure_at  timestamptz,                              -- nobody knows whether a try arrived: repeated, it may be there twice
+    attempt_count      integer     not null default 0,
+    unconfirmed_at  timestamptz,                              -- nobody knows whether a try arrived: repeated, it may be there twice
     problem    text        not null default '',          -- of the last try; no addresses
     created_at timestamptz not null default now(),
     mailbox_id uuid,                                     -- as in accounts.v_mailboxes

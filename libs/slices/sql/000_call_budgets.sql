@@ -55,12 +55,12 @@ begin
     end if;
 
     if p_places > 0 then
-        select h.waits_since into since from call_holders h
+        select h.waiting_since into since from call_holders h
             where h.provider = p_provider and h.holder = p_holder and h.waits_until > t;
         since := coalesce(since, t);
         if taken > 0 then
             select p_places - p_in_flight - coalesce(sum(h.in_flight) filter (where h.held_until > t), 0)
-                    - count(*) filter (where h.waits_until > t and h.waits_since < since and not p_urgent)
+                    - count(*) filter (where h.waits_until > t and h.waiting_since < since and not p_urgent)
                 into room from call_holders h where h.provider = p_provider and h.holder <> p_holder;
             taken := greatest(0, least(taken, room));
             wait_us := case when taken = 0 then 25000 else 0 end;
@@ -78,12 +78,12 @@ begin
         if taken > 0 or quiet_us > 0 then
             since := null;
         end if;
-        update call_holders h set in_flight = p_in_flight + taken, held_until = t + p_lease, waits_since = since,
+        update call_holders h set in_flight = p_in_flight + taken, held_until = t + p_lease, waiting_since = since,
                 waits_until = t + (wait_us + 100000) * interval '1 microsecond'
             where h.provider = p_provider and h.holder = p_holder;
         if not found then
             delete from call_holders h where h.held_until < t - interval '1 hour'; -- of instances that have ended
-            insert into call_holders (provider, holder, in_flight, held_until, waits_since, waits_until)
+            insert into call_holders (provider, holder, in_flight, held_until, waiting_since, waits_until)
                 values (p_provider, p_holder, p_in_flight + taken, t + p_lease, since,
                     t + (wait_us + 100000) * interval '1 microsecond');
         end if;

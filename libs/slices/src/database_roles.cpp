@@ -254,7 +254,7 @@ void revoke_role(transaction& tx, const std::string& role)
 // One idempotent transaction: a crash before its commit changes nothing.
 void apply_roles(db::session& owner, const std::vector<role_setting>& roles)
 {
-    constexpr int tries = 100; // each commit of another run can cost one
+    constexpr int attempt_count = 100; // each commit of another run can cost one
     base::backoff backoff({std::chrono::milliseconds(20), std::chrono::milliseconds(500)});
     for (int i = 1;; ++i) {
         try {
@@ -262,7 +262,7 @@ void apply_roles(db::session& owner, const std::vector<role_setting>& roles)
             return;
         }
         catch (const std::exception& e) {
-            if (i == tries || !is_concurrent_update(e))
+            if (i == attempt_count || !is_concurrent_update(e))
                 throw;
         }
         std::this_thread::sleep_for(backoff.next());

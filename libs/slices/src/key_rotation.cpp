@@ -15,8 +15,8 @@ namespace {
 constexpr std::int64_t pages_at_once = 32;
 
 constexpr db::statement save_lookup_key{"slices.save_lookup_key", R"(
-    insert into lookup_key as k (key_box) values ($1)
-    on conflict (only_one) do update set key_box = coalesce(k.key_box, $2) returning key_box)"};
+    insert into lookup_key as k (key_ciphertext) values ($1)
+    on conflict (is_singleton) do update set key_ciphertext = coalesce(k.key_ciphertext, $2) returning key_ciphertext)"};
 
 constexpr db::statement count_pages{"slices.count_pages",
     "select pg_relation_size($1::regclass) / current_setting('block_size')::bigint as pages"};
@@ -80,12 +80,12 @@ tally reencrypt_pages(
 async::task<void> load_lookup_key(db::pool& db, const slice& s, base::keyring& keys)
 {
     const auto table = s.schemas.front() + ".lookup_key";
-    const base::encryption_context owner{table, "key_box", "t"};
+    const base::encryption_context owner{table, "key_ciphertext", "t"};
     const auto fresh = keys.encrypt(owner, base::secret(base::random_bytes(32)));
     const auto known = keys.encrypt(owner, keys.lookup_key());
     const auto keep = [&](db::transaction& tx) {
         return db::get_bytes(
-            tx.exec(save_lookup_key, db::bytea_param(fresh), db::bytea_param(known))[0], "key_box");
+            tx.exec(save_lookup_key, db::bytea_param(fresh), db::bytea_param(known))[0], "key_ciphertext");
     };
     const auto box = co_await db.transact(keep);
     auto key = keys.decrypt(owner, box);

@@ -43,7 +43,7 @@ constexpr text_format table_form{"accounts.audit_log", [](std::string_view text)
                                      const auto [schema, table] = split_once(text, ".");
                                      return is_snake_case_name(schema) && is_snake_case_name(table);
                                  }};
-constexpr text_format column_form{"access.buyers.hash_box", [](std::string_view text) {
+constexpr text_format column_form{"access.buyers.hash_ciphertext", [](std::string_view text) {
                                       const auto [schema, rest] = split_once(text, ".");
                                       const auto [table, column] = split_once(rest, ".");
                                       return is_snake_case_name(schema) && is_snake_case_name(table) &&
@@ -300,9 +300,9 @@ encrypted_column read_encrypted_column(const object_reader& m, const slice& owne
 // The encrypted columns of the tables that every slice has.
 std::vector<encrypted_column> builtin_encrypted_columns(const std::string& schema)
 {
-    return {{schema + ".idempotency_keys", "answer_box", {"who", "key"}},
-        {schema + ".mail_queue", "secret_box", {"letter_id"}},
-        {schema + ".lookup_key", "key_box", {"only_one"}}};
+    return {{schema + ".idempotency_keys", "response_ciphertext", {"who", "key"}},
+        {schema + ".mail_queue", "secret_ciphertext", {"email_id"}},
+        {schema + ".lookup_key", "key_ciphertext", {"is_singleton"}}};
 }
 
 bool subscribes_to(const slice& s, std::string_view key)

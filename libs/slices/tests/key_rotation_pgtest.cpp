@@ -158,7 +158,7 @@ TEST_CASE("HMACs stay when SECRET_KEY changes, also those from before they had a
     CHECK_THROWS_AS(hmac("n"), base::bad_configuration); // it has not been re-encrypted yet
 
     data.owner().transact(
-        [](db::transaction& tx) { tx.exec_script("update access.lookup_key set key_box = null"); });
+        [](db::transaction& tx) { tx.exec_script("update access.lookup_key set key_ciphertext = null"); });
     CHECK(hmac("no") == make_keyring("o").hmac("code", "123456789"));
     CHECK(hmac("on") == make_keyring("o").hmac("code", "123456789"));
 }

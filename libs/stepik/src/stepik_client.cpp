@@ -154,7 +154,7 @@ async::task<base::result<base::secret>> stepik_client::token_for(const applicati
 
     entry->token = {};
     entry->refusal.reset();
-    const auto asked_at = clock::now();
+    const auto requested_at = clock::now();
     const application keys = entry->keys;
     const base::secret form{"grant_type=client_credentials"};
     auto reply = co_await fetch_token(keys, form, l);
@@ -170,7 +170,7 @@ async::task<base::result<base::secret>> stepik_client::token_for(const applicati
     const clock::duration lifetime = reply->lifetime;
     entry->token = std::move(reply->access);
     log::register_secret(entry->token);
-    entry->refresh_at = asked_at + lifetime - std::min<clock::duration>(5min, lifetime / 10);
+    entry->refresh_at = requested_at + lifetime - std::min<clock::duration>(5min, lifetime / 10);
     co_return entry->token;
 }
 
@@ -326,7 +326,7 @@ async::task<base::result<stepik_client::raw_response>> stepik_client::attempt_ca
 
 template <class T>
 async::task<base::result<T>> stepik_client::call_with_retries(const application& app, std::string path,
-    const char* name, call_priority l, std::function<base::result<T>(raw_response&)> parse, int tries,
+    const char* name, call_priority l, std::function<base::result<T>(raw_response&)> parse, int attempt_count,
     const student_access* student)
 {
     attempt_state state;
@@ -353,7 +353,7 @@ async::task<base::result<T>> stepik_client::call_with_retries(const application&
         const bool is_limited =
             failure->code == stepik_errc::rate_limited || failure->code == stepik_errc::busy;
         // If the budget gave no permit, or the tries took long, leave the retry to the caller.
-        if (n >= tries || !is_transient_error(*failure) || (is_limited && !state.was_sent) ||
+        if (n >= attempt_count || !is_transient_error(*failure) || (is_limited && !state.was_sent) ||
             clock::now() - begun > slow_call_threshold)
             co_return *failure;
         if (!is_limited) // the budget's pause is the backoff
@@ -504,9 +504,9 @@ async::task<base::result<objects<T>>> stepik_client::fetch_by_ids(const applicat
             if (page > 1)
                 path += "&page=" + std::to_string(page);
             // After a batch has failed, a part that fails again is split further instead of retried.
-            const int tries = isolating == 0 ? tries_per_call : batch.size() > 1 ? 1 : 2;
+            const int attempt_count = isolating == 0 ? tries_per_call : batch.size() > 1 ? 1 : 2;
             auto reply = co_await call_with_retries<list_response<T>>(
-                app, std::move(path), name, call_priority::structure, parse_body, tries);
+                app, std::move(path), name, call_priority::structure, parse_body, attempt_count);
             if (!reply.has_value()) {
                 const auto code = reply.error().code;
                 const bool is_about_an_object =

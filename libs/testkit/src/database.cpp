@@ -183,7 +183,7 @@ struct database::impl
     explicit impl(const std::optional<test_schema>& schema) : base_url(require_env("TEST_DATABASE_URL"))
     {
         name = "test_" + base::to_hex(base::random_bytes(8));
-        for (int tries = 1;; ++tries)
+        for (int attempt_count = 1;; ++attempt_count)
             try {
                 // Copying files is a third of the work of writing each page to the log.
                 exec_on_server(
@@ -193,7 +193,7 @@ struct database::impl
             }
             catch (const pqxx::sql_error&) {
                 // A program of another build removed the template between the check and its use.
-                if (tries == 3)
+                if (attempt_count == 3)
                     throw;
             }
         if (schema) // rights on a database are not cloned with it

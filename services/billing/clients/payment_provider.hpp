@@ -53,7 +53,7 @@ struct provider_account
     std::string provider;    // "yookassa"
     nlohmann::json settings; // not secret; strings: {"shop_id": "…", "tax_system": "2", "vat_code": "1"}
     base::secret secret;
-    std::string notice_token;      // part of the URL to which the provider posts its webhooks
+    std::string webhook_token;      // part of the URL to which the provider posts its webhooks
     base::secret webhook_secret{}; // signs webhooks, if the provider has a separate secret for that
     account_mode mode{};
     base::time_point checked_at{}; // when these keys were saved
@@ -100,7 +100,7 @@ inline std::optional<base::uuid> payment_id_from_reference(std::string_view refe
 struct payment_response
 {
     bool is_known =
-        true; // false: the call's outcome is unknown, and of the fields below only `trouble` counts
+        true; // false: the call's outcome is unknown, and of the fields below only `last_error` counts
     std::optional<payment_trigger> transition{}; // nothing: no change
     std::string object_id{};
     std::string pay_url{};         // where the buyer pays, or
@@ -109,7 +109,7 @@ struct payment_response
     std::string reference{};       // compared, too
     std::optional<money> fee{};
     std::string detail{};  // the provider's reason for a failure; contains no secret
-    std::string trouble{}; // set if the provider rejects the account's keys; shown to the seller
+    std::string last_error{}; // set if the provider rejects the account's keys; shown to the seller
     std::optional<base::time_point> next_poll_at{}; // max(): don't poll, we will be notified
     bool is_test = false;                           // the provider marks this payment as a test
     bool is_mode_outdated = false; // the rejection suggests that the stored account_mode is wrong
@@ -140,7 +140,7 @@ struct refund_response
     std::optional<refund_trigger> transition{};
     std::string object_id{};
     std::string detail{}; // "by_hand": the provider can't refund automatically
-    std::string trouble{};
+    std::string last_error{};
     std::optional<base::time_point> next_poll_at{};
     receipt_status receipt = receipt_status::fine;
 };
@@ -151,7 +151,7 @@ struct receipt_response
     bool is_issued = false; // false, if known: the seller has to issue the receipt
     std::string object_id{};
     std::string detail{};
-    std::string trouble{};
+    std::string last_error{};
     std::optional<base::time_point> next_poll_at{};
 };
 

@@ -37,7 +37,7 @@ Answer unknown_outcome_response(const provider_reply& r)
     out.detail = r.problem;
     out.next_poll_at = r.retry_at;
     if (r.is_auth_error())
-        out.trouble = r.problem;
+        out.last_error = r.problem;
     return out;
 }
 

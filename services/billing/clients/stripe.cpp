@@ -143,8 +143,8 @@ async::task<account_mode> stripe::verify_account(const provider_account& a)
         throw validation_error("secret",
             say("A Stripe secret key starts with sk_. A key that starts with pk_ is a publishable key."));
     if (!a.webhook_secret.empty() &&
-        !site::validate_key(a.webhook_secret.expose(), "notice_secret").starts_with("whsec_"))
-        throw validation_error("notice_secret", say("A signing secret starts with whsec_."));
+        !site::validate_key(a.webhook_secret.expose(), "webhook_secret").starts_with("whsec_"))
+        throw validation_error("webhook_secret", say("A signing secret starts with whsec_."));
     validate_receipt_issuer(a);
     const auto got = co_await get(a, "/checkout/sessions?limit=1");
     if (got.is_auth_error())

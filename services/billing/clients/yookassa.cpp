@@ -335,7 +335,7 @@ async::task<payment_response> yookassa::create_payment(const provider_account& a
     { // a live shop needs its manager's approval for recurring payments
         out.is_renewal_rejected = true;
         out.detail = "renewal_unavailable";
-        out.trouble.clear();
+        out.last_error.clear();
     }
     co_return out;
 }

@@ -12,7 +12,7 @@ std::string normalize_promo_code(std::string_view entered)
 
 price_result apply_promo_code(const money& price, const promo_terms& c, int quantity)
 {
-    if (!c.is_for_it || (c.less && c.less->currency != price.currency))
+    if (!c.is_for_it || (c.amount_off && c.amount_off->currency != price.currency))
         return {order_error::code_not_for_this, price};
     if (!c.counts)
         return {order_error::code_over, price};
@@ -23,7 +23,7 @@ price_result apply_promo_code(const money& price, const promo_terms& c, int quan
     const money cheaper{price.parts / (discounts_one_item_only(c) ? quantity : 1), price.currency};
     const auto others = price.parts - cheaper.parts;
     return {
-        std::nullopt, {others + base::discounted_price(cheaper, c.percent, c.less).parts, price.currency}};
+        std::nullopt, {others + base::discounted_price(cheaper, c.percent, c.amount_off).parts, price.currency}};
 }
 
 } // namespace coursegate::billing

@@ -22,7 +22,7 @@ struct order_paid
     std::string currency;                   // "RUB", "XTR" for Telegram's Stars
     std::optional<std::string> code{};      // a promo code
     std::optional<std::int64_t> quantity{}; // `total` is the price of all items; nothing: one
-    std::optional<std::string> came_by{};   // the ?from= tag in the buyer's link
+    std::optional<std::string> tracking_tag{};   // the ?from= tag in the buyer's link
     std::optional<std::string> mode{};      // "live", or "test" if no real money has moved
 
     // "user/<uuid>"
@@ -39,7 +39,7 @@ struct order_paid
         m.text("currency", currency);
         m.text("code", code);
         m.id("quantity", quantity);
-        m.text("came_by", came_by);
+        m.text("tracking_tag", tracking_tag);
         m.text("mode", mode);
     }
 };

@@ -81,7 +81,7 @@ void start_timers(runtime::slice_daemon& daemon, int years)
         return run_in_batches(
             db, [](db::transaction& tx) { return expire_orders(tx, rows_per_transaction); });
     });
-    daemon.run_periodically(1min, "free-places", [&db] {
+    daemon.run_periodically(1min, "free-capacity", [&db] {
         return run_in_batches(
             db, [](db::transaction& tx) { return release_expired_seats(tx, rows_per_transaction); });
     });
@@ -105,7 +105,7 @@ void start_timers(runtime::slice_daemon& daemon, int years)
     daemon.run_periodically(10min, "tell-sellers",
         [&db]() -> async::task<void> { co_await db.transact(send_daily_sales_digests); });
     daemon.run_periodically(
-        1h, "purge-tries", [&db]() -> async::task<void> { co_await db.autocommit(purge_promo_attempts); });
+        1h, "purge-attempt_count", [&db]() -> async::task<void> { co_await db.autocommit(purge_promo_attempts); });
     daemon.run_periodically(
         1h, "purge-lookups", [&db]() -> async::task<void> { co_await db.autocommit(purge_gift_lookups); });
     daemon.run_periodically(1h, "purge-networks", [&db] {

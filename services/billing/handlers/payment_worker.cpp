@@ -325,7 +325,7 @@ async::task<void> payment_worker::verify_and_save_account(site::actor by, accoun
     if (!there)
         throw site::not_found("Unknown payment provider.", "provider");
     verified_account t;
-    t.is_on = w.is_on;
+    t.is_enabled = w.is_enabled;
     t.offers_renewal = w.offers_renewal && provider_can_renew(w.provider);
     t.payment_window = there->payment_window();
     for (const auto c : {currency::rub, currency::uah, currency::usd, currency::eur, currency::usdt,

@@ -16,7 +16,7 @@
 
 namespace coursegate::billing {
 
-BOOST_DESCRIBE_STRUCT(discrepancy, (), (difference_id, provider, object_id, order_id, found_at))
+BOOST_DESCRIBE_STRUCT(discrepancy, (), (discrepancy_id, provider, object_id, order_id, found_at))
 
 namespace {
 
@@ -28,29 +28,29 @@ constexpr base::enum_names<resolution, 3> resolution_names{
     {{{resolution::credit, "credit"}, {resolution::refund, "refund"}, {resolution::fine, "fine"}}}};
 
 constexpr db::statement insert_discrepancy{"billing.add_difference", R"(
-    insert into billing.discrepancies (difference_id, kind, account_id, object_id, payment_id, order_id,
+    insert into billing.discrepancies (discrepancy_id, kind, account_id, object_id, payment_id, order_id,
       our_amount, our_currency, their_amount, their_currency)
     values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10) on conflict (account_id, object_id, kind) do nothing)"};
 
 constexpr db::statement select_discrepancies{"billing.differences_of", R"(
     select d.*, a.seller_id, a.provider, o.number from billing.discrepancies d
     join billing.provider_accounts a using (account_id) left join billing.orders o using (order_id)
-    where a.seller_id = $1 and d.settled_at is null order by d.found_at, d.difference_id)"};
+    where a.seller_id = $1 and d.settled_at is null order by d.found_at, d.discrepancy_id)"};
 
 constexpr db::statement lock_discrepancy{"billing.lock_difference", R"(
     select d.*, a.seller_id, a.provider, o.number,
       (select p.object_id from billing.payments p where p.payment_id = d.payment_id) as payment_object_id
     from billing.discrepancies d
     join billing.provider_accounts a using (account_id) left join billing.orders o using (order_id)
-    where d.difference_id = $1 and d.settled_at is null for update of d)"};
+    where d.discrepancy_id = $1 and d.settled_at is null for update of d)"};
 
 constexpr db::statement update_settled{"billing.settle_difference",
-    "update billing.discrepancies set settled_at = now(), settled_by = $2, remedy = $3 where difference_id = $1"};
+    "update billing.discrepancies set settled_at = now(), settled_by = $2, remedy = $3 where discrepancy_id = $1"};
 
 // Marks the payment as succeeded, with the provider's amount and currency.
 constexpr db::statement update_corrected{"billing.correct_payment",
     "update billing.payments set state = $6, amount = $2, currency = $3, object_id = $4, detail = '',"
-    " succeeded_at = now(), look_at = null where payment_id = $1 and state = any ($5) returning payment_id"};
+    " succeeded_at = now(), next_check_at = null where payment_id = $1 and state = any ($5) returning payment_id"};
 
 // `can_be_booked` is false for money in another currency, because the ledger keeps each order in one
 // currency.
@@ -143,16 +143,16 @@ std::vector<discrepancy> list_discrepancies(db::transaction& tx, const base::uui
 }
 
 void resolve_discrepancy(
-    db::transaction& tx, const site::actor& by, const base::uuid& difference_id, resolution how)
+    db::transaction& tx, const site::actor& by, const base::uuid& discrepancy_id, resolution how)
 {
-    const auto found = tx.exec(lock_discrepancy, difference_id);
+    const auto found = tx.exec(lock_discrepancy, discrepancy_id);
     if (found.empty())
         throw site::not_found("Discrepancy not found or already resolved.", "id");
     const auto d = read_discrepancy(found[0]);
     if (std::find(d.resolutions.begin(), d.resolutions.end(), how) == d.resolutions.end())
         throw site::request_error(site::error_kind::conflict, site::slug::invalid_value,
             "This resolution does not apply to this discrepancy.", "remedy");
-    tx.exec(update_settled, difference_id, by.name(), to_string(how));
+    tx.exec(update_settled, discrepancy_id, by.name(), to_string(how));
     apply_resolution(tx, by, found[0], d, how);
     const auto what = d.order_number ? "order/" + std::to_string(*d.order_number) : "account/" + d.provider;
     site::write_audit(tx, service, by, "difference.settle",

@@ -38,7 +38,7 @@ std::optional<resolution> parse_resolution(std::string_view word);
 
 struct discrepancy
 {
-    base::uuid difference_id{};
+    base::uuid discrepancy_id{};
     discrepancy_kind kind = discrepancy_kind::other_amount;
     std::string provider;
     std::string object_id;                // the provider's id
@@ -54,7 +54,7 @@ std::vector<discrepancy> list_discrepancies(
 
 // Throws `request_error`: not_found (also if it is resolved already), or conflict if the resolution does not apply.
 void resolve_discrepancy(
-    db::transaction& tx, const site::actor& by, const base::uuid& difference_id, resolution how);
+    db::transaction& tx, const site::actor& by, const base::uuid& discrepancy_id, resolution how);
 
 // record_discrepancy() records a discrepancy once, however often it is found.
 struct new_discrepancy

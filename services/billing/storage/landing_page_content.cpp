@@ -11,7 +11,7 @@
 namespace coursegate::billing {
 
 BOOST_DESCRIBE_STRUCT(landing_texts, (), (trailer, teacher, teacher_about, questions))
-BOOST_DESCRIBE_STRUCT(allowance, (), (title, units_a_day, due_hours))
+BOOST_DESCRIBE_STRUCT(allowance, (), (title, submissions_per_day, due_hours))
 BOOST_DESCRIBE_STRUCT(landing_content, (),
     (cover, face, free_lesson, free_title, has_poster, students, rating_tenths, reviews, course_id))
 BOOST_DESCRIBE_STRUCT(faq_entry, (), (question, answer))
@@ -46,7 +46,7 @@ constexpr db::statement select_landing{"billing.story_of", R"(
       where not s.vanished order by s.course_id, s.module_position, s.lesson_position limit 1) f on true)"};
 
 constexpr db::statement select_allowances{"billing.allowances_of", R"(
-    select g.title, a.units_a_day::int, ceil(a.due_seconds / 3600.0)::int as due_hours
+    select g.title, a.submissions_per_day::int, ceil(a.due_seconds / 3600.0)::int as due_hours
     from billing.product_contents c join billing.v_goods g using (item_id)
     join billing.v_goods_allowances a using (item_id)
     where c.product_id = $1 order by g.title)"};
@@ -79,7 +79,7 @@ constexpr db::statement select_image{"billing.select_image",
     "select jpeg from billing.product_pictures where product_id = $1 and picture_id = $2"};
 
 constexpr db::statement update_came_from{
-    "billing.update_came_from", "update billing.orders set came_from_lesson = $2 where order_id = $1"};
+    "billing.update_came_from", "update billing.orders set source_lesson_id = $2 where order_id = $1"};
 
 constexpr db::statement update_offers_consent{
     "billing.update_offers_consent", "update billing.orders set offers_consent = $2 where order_id = $1"};
@@ -91,8 +91,8 @@ constexpr db::statement select_first_video{"billing.first_video_of", R"(
     join learning.v_structure s on s.course_id = e.course_id and s.lesson_id = coalesce(e.lesson_id, s.lesson_id)
     where o.order_id = $1 and not s.vanished
       and exists (select from catalog.v_lesson_media m where m.course_id = s.course_id and m.lesson_id = s.lesson_id)
-    order by (s.lesson_id = (select b.came_from_lesson from billing.orders b
-        where b.user_id = o.user_id and b.product_id = o.product_id and b.came_from_lesson is not null
+    order by (s.lesson_id = (select b.source_lesson_id from billing.orders b
+        where b.user_id = o.user_id and b.product_id = o.product_id and b.source_lesson_id is not null
           and b.created_at between o.created_at - interval '1 day' and o.created_at
         order by b.created_at desc limit 1)) is true desc,
       s.course_id, s.module_position, s.lesson_position, s.lesson_id limit 1)"};
@@ -115,15 +115,15 @@ void save_landing_texts(db::transaction& tx, const base::uuid& product_id, const
     if (!trailer.empty() && !is_web_url(trailer))
         throw validation_error("trailer", say("Enter the full video URL, starting with https://."));
     const auto teacher = validate_form_line(params.teacher, "teacher", 100);
-    const auto about = validate_markdown(params.teacher_about, "teacher_about", 1000);
-    if (teacher.empty() && !about.empty())
+    const auto description = validate_markdown(params.teacher_about, "teacher_about", 1000);
+    if (teacher.empty() && !description.empty())
         throw validation_error("teacher", say("Enter the instructor name."));
     const auto questions = validate_markdown(params.questions, "questions", 6000);
     const auto read = parse_faq(questions);
     if (!questions.empty() && (read.empty() || !questions.starts_with(read.front().question)))
         throw validation_error(
             "questions", say("Start with a question: a line that ends with a question mark."));
-    tx.exec(upsert_texts, product_id, trailer, teacher, about, questions);
+    tx.exec(upsert_texts, product_id, trailer, teacher, description, questions);
 }
 
 void save_product_image(

@@ -25,7 +25,7 @@ struct landing_texts
 struct allowance
 {
     std::string title;
-    int units_a_day = 0;
+    int submissions_per_day = 0;
     std::optional<int> due_hours{};
 };
 

@@ -9,13 +9,13 @@ namespace coursegate::billing {
 namespace {
 
 constexpr db::statement insert_entries{"billing.book", R"(
-    insert into billing.ledger (booking, account, seller_id, provider, currency, amount, order_id)
+    insert into billing.ledger (transaction_key, account, seller_id, provider, currency, amount, order_id)
     select $1, account, $2, case when account = 'provider' then nullif($3, '') end, $4, amount, $5
     from unnest($6::text[], $7::bigint[]) as entries(account, amount)
-    on conflict (booking, account) do nothing)"};
+    on conflict (transaction_key, account) do nothing)"};
 
 constexpr db::statement lock_check_cursor{"billing.lock_check_cursor",
-    "select seen_entry, seen_number from billing.ledger_check_cursor for update skip locked"};
+    "select last_entry_id, last_order_number from billing.ledger_check_cursor for update skip locked"};
 
 constexpr db::statement select_new_entries{"billing.new_ledger_entries", R"(
     select max(entry_id) as last, array_agg(distinct order_id)::text[] as orders
@@ -26,7 +26,7 @@ constexpr db::statement select_older{"billing.older_orders_to_check", R"(
     from (select ordinal, order_id from billing.orders where ordinal > $1 order by ordinal limit $2) o having count(*) > 0)"};
 
 constexpr db::statement update_check_cursor{"billing.update_check_cursor",
-    "update billing.ledger_check_cursor set seen_entry = $1, seen_number = $2, looked_at = now()"};
+    "update billing.ledger_check_cursor set last_entry_id = $1, last_order_number = $2, checked_at = now()"};
 
 // For each order, the ledger's sums next to the payments and refunds that they must equal.
 constexpr db::statement compare_orders{"billing.compare_with_ledger", R"(
@@ -34,15 +34,15 @@ constexpr db::statement compare_orders{"billing.compare_with_ledger", R"(
       case when o.state in ('paid', 'refunded') then o.total else 0 end as due, l.*, p.*, r.*
     from billing.orders o
     cross join lateral (select coalesce(-sum(amount) filter (where account = 'buyer'), 0)::bigint as buyers,
-        coalesce(sum(amount) filter (where account = 'buyer' and booking like 'order/%'), 0)::bigint as earned,
-        coalesce(sum(amount) filter (where account = 'provider' and booking like '%/received'), 0)::bigint as received,
-        coalesce(-sum(amount) filter (where account = 'provider' and booking like '%/returned'), 0)::bigint as returned,
+        coalesce(sum(amount) filter (where account = 'buyer' and transaction_key like 'order/%'), 0)::bigint as earned,
+        coalesce(sum(amount) filter (where account = 'provider' and transaction_key like '%/received'), 0)::bigint as received,
+        coalesce(-sum(amount) filter (where account = 'provider' and transaction_key like '%/returned'), 0)::bigint as returned,
         coalesce(sum(amount), 0)::bigint as sum, count(distinct currency) filter (where currency <> o.currency) as others
       from billing.ledger where order_id = o.order_id) l
     cross join lateral (select coalesce(sum(amount), 0)::bigint as paid from billing.payments
       where order_id = o.order_id and state = 'succeeded') p
     cross join lateral (select coalesce(sum(r.amount) filter (where r.state = 'returned'), 0)::bigint as sent_back,
-        coalesce(sum(r.amount) filter (where r.state <> 'returned'), 0)::bigint as under_way
+        coalesce(sum(r.amount) filter (where r.state <> 'returned'), 0)::bigint as in_progress
       from billing.refunds r join billing.payments using (payment_id) where order_id = o.order_id) r
     where o.order_id = any ($1) or o.order_id in (select order_id from billing.ledger_errors))"};
 
@@ -80,10 +80,10 @@ std::string describe_imbalance(const pqxx::row& r)
         return number + differ("refunds", of("returned"), of("sent_back"));
     if (of("earned") != of("due"))
         return number + differ("earned", of("earned"), of("due"));
-    const auto waiting = of("buyers") - of("under_way");
+    const auto waiting = of("buyers") - of("in_progress");
     const bool is_enough = waiting >= of("total") && waiting > 0;
     if (waiting < 0 || (db::get<bool>(r, "waits") ? is_enough : waiting > 0))
-        return number + differ("buyer balance", of("buyers"), of("under_way"));
+        return number + differ("buyer balance", of("buyers"), of("in_progress"));
     return "";
 }
 
@@ -121,7 +121,7 @@ int check_ledger_balances(db::transaction& tx)
     const auto cursor = tx.exec(lock_check_cursor);
     if (cursor.empty()) // another instance is checking
         return known_imbalance_count(tx);
-    auto entry = db::get<std::int64_t>(cursor[0], "seen_entry");
+    auto entry = db::get<std::int64_t>(cursor[0], "last_entry_id");
     std::int64_t number = 0; // if no older orders are left, start over
     std::vector<base::uuid> orders;
     for (const auto& r : tx.exec(select_new_entries, entry, new_entries_per_check)) {
@@ -129,7 +129,7 @@ int check_ledger_balances(db::transaction& tx)
         orders = read_uuid_array(r, "orders");
     }
     for (const auto& r :
-        tx.exec(select_older, db::get<std::int64_t>(cursor[0], "seen_number"), older_orders_per_check))
+        tx.exec(select_older, db::get<std::int64_t>(cursor[0], "last_order_number"), older_orders_per_check))
     {
         number = db::get<std::int64_t>(r, "last");
         const auto older = read_uuid_array(r, "orders");

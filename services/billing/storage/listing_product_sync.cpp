@@ -24,24 +24,24 @@ constexpr db::statement insert_no_seller{"billing.add_no_seller", R"(
 constexpr db::statement upsert_listed_products{"billing.follow_listings", R"(
     with listed as (select * from billing.judged_listings where missing <> 'id'
         and (course_id = $1::bigint or $1 = 0 and coalesce(sells_until > now() - interval '1 day', true))),
-      wanted as (select item_id, seller_id, title, about, term,
-          case when is_on_sale and coalesce(sells_until > now(), true) and missing in ('', 'way_to_pay')
+      wanted as (select item_id, seller_id, title, description, term,
+          case when is_on_sale and coalesce(sells_until > now(), true) and missing in ('', 'payment_method')
             then 'on_sale' else 'withdrawn' end,
-          slice, path, page_title, staff_path, happens_at, is_in_person, is_restricted, most_per_order, most_per_person,
+          slice, path, page_title, staff_path, happens_at, is_in_person, is_restricted, max_per_order, max_per_person,
           amount is null, time_zone
         from listed
-        except select product_id, seller_id, title, about, term, state, listed_by, listed_path, listed_title, staff_path,
-          happens_at, is_in_person, is_restricted, most_per_order, most_per_person, has_open_amount, time_zone
+        except select product_id, seller_id, title, description, term, state, listed_by, listed_path, listed_title, staff_path,
+          happens_at, is_in_person, is_restricted, max_per_order, max_per_person, has_open_amount, time_zone
         from billing.products where product_id in (select item_id from listed)),
-      saved as (insert into billing.products as p (product_id, seller_id, title, about, term, state, listed_by, listed_path,
-          listed_title, staff_path, happens_at, is_in_person, is_restricted, most_per_order, most_per_person,
+      saved as (insert into billing.products as p (product_id, seller_id, title, description, term, state, listed_by, listed_path,
+          listed_title, staff_path, happens_at, is_in_person, is_restricted, max_per_order, max_per_person,
           has_open_amount, time_zone)
         select * from wanted
         on conflict (product_id) do update set seller_id = excluded.seller_id, title = excluded.title,
-          about = excluded.about, term = excluded.term, state = excluded.state, listed_path = excluded.listed_path,
+          description = excluded.description, term = excluded.term, state = excluded.state, listed_path = excluded.listed_path,
           listed_title = excluded.listed_title, staff_path = excluded.staff_path, happens_at = excluded.happens_at,
           is_in_person = excluded.is_in_person, is_restricted = excluded.is_restricted,
-          most_per_order = excluded.most_per_order, most_per_person = excluded.most_per_person,
+          max_per_order = excluded.max_per_order, max_per_person = excluded.max_per_person,
           has_open_amount = excluded.has_open_amount, time_zone = excluded.time_zone
         where p.listed_by = excluded.listed_by)
     update billing.products p set state = 'withdrawn'

@@ -53,7 +53,7 @@ constexpr db::statement delete_user_entitlements{
 
 constexpr db::statement insert_retained_orders{"billing.retain_orders", R"(
     insert into billing.retained_orders (order_id, user_id) select order_id, user_id from billing.orders
-    where user_id = $1 and (holds_use or total = 0 or paid_at is null and created_at > now() - interval '1 day'))"};
+    where user_id = $1 and (holds_redemption or total = 0 or paid_at is null and created_at > now() - interval '1 day'))"};
 
 constexpr db::statement delete_retained_orders{"billing.purge_retained_orders", R"(
     delete from billing.retained_orders
@@ -62,7 +62,7 @@ constexpr db::statement delete_retained_orders{"billing.purge_retained_orders", 
 // A seat in a course becomes free. Goods keep their seats, because a friend may hold the ticket.
 constexpr db::statement update_pseudonym{"billing.update_pseudonym", R"(
     update billing.orders set user_id = $2, email = '', mailbox_id = null,
-      has_left_place = has_left_place or not contents @? '$[*].item_id'
+      has_released_seat = has_released_seat or not contents @? '$[*].item_id'
     where order_id = any ($1))"};
 
 constexpr db::statement update_orders_owner{
@@ -88,7 +88,7 @@ constexpr db::statement delete_old{"billing.purge_orders", R"(
 events::envelope renewal_reminder_notification(
     const order& o, bool is_on_sale, std::optional<std::int64_t> course_id)
 {
-    events::notification_requested n(events::sender::course_if(o.is_given, course_id), o.user_id,
+    events::notification_requested n(events::sender::course_if(o.is_complimentary, course_id), o.user_id,
         "order/" + base::to_string(o.order_id) + "/ends", say("Your access to “{title}” expires soon"),
         is_on_sale ? say("You have access until {ends}. If you renew now, you keep your remaining days.")
                    : say("You have access until {ends}."),

@@ -59,10 +59,10 @@ constexpr db::statement select_offer{"billing.product_to_order", R"(
       coalesce(until <= now(), false) or billing.is_off_sale($1, $2, $3) as has_ended,
       contents = '[]' as is_empty, has_open_amount, seller_id,
       (select min(amount) from billing.prices where product_id = $1 and (currency = $3 or amount = 0)) as price,
-      (billing.quantity_limit($1, $2)).most as most_pieces,
+      (billing.quantity_limit($1, $2)).max_count as max_quantity,
       jsonb_build_object('seller_id', seller_id, 'title', title, 'term', term, 'days', days, 'until', until,
         'contents', contents) as terms,
-      not exists (select from billing.unowned_contents($2, contents, p.until, w.by_passing_in)) as is_owned
+      not exists (select from billing.unowned_contents($2, contents, p.until, w.on_progress_courses)) as is_owned
     from billing.products p, billing.product_unlock_mode($1) w, billing.product_goods($1) g, lateral (
       select coalesce(jsonb_agg(jsonb_strip_nulls(jsonb_build_object('course_id', course_id, 'module_id', module_id,
         'lesson_id', lesson_id, 'item_id', item_id)) order by course_id, module_id, lesson_id, item_id), '[]') as contents
@@ -73,21 +73,21 @@ constexpr db::statement select_offer{"billing.product_to_order", R"(
 // buyer may take it over (end_stale_hold).
 constexpr db::statement select_code{"billing.code_to_use", R"(
     select c.code_id, coalesce(c.percent, 0) as percent, c.amount, c.currency,
-      c.is_on and coalesce(c.until > now(), true) as counts, coalesce(c.product_id = $1, true) as is_for_it,
-      c.most_uses - c.taken + uses.replaced + case when c.taken >= c.most_uses then (
+      c.is_enabled and coalesce(c.until > now(), true) as counts, coalesce(c.product_id = $1, true) as is_for_it,
+      c.max_redemptions - c.taken + uses.replaced + case when c.taken >= c.max_redemptions then (
         select count(*) from billing.stale_code_holds h where h.code_id = c.code_id and h.user_id <> $2
           and h.unpaid_orders > (select count(*) from billing.orders_of_person($2) where code_id = c.code_id and paid_at is null))
         else 0 end as left_over,
-      c.most_per_person - uses.kept as left_for_buyer
+      c.max_per_person - uses.kept as left_for_buyer
     from billing.products p join billing.promo_codes c using (seller_id), lateral (
       select count(*) filter (where is_replaced) as replaced, count(*) filter (where not is_replaced) as kept
       from (select o.state = 'open' and o.product_id = $1 and o.user_id = $2
               and not exists (select from billing.ledger l where l.order_id = o.order_id) as is_replaced
-            from billing.orders_of_person($2) o where o.code_id = c.code_id and o.holds_use) held) uses
+            from billing.orders_of_person($2) o where o.code_id = c.code_id and o.holds_redemption) held) uses
     where p.product_id = $1 and c.code = $3)"};
 
 constexpr db::statement select_is_full{
-    "billing.is_code_full", "select from billing.promo_codes where code_id = $1 and taken >= most_uses"};
+    "billing.is_code_full", "select from billing.promo_codes where code_id = $1 and taken >= max_redemptions"};
 
 // Ends the payment window of one order that has held a use for too long; expire_orders() closes that order. Only a
 // buyer with fewer unpaid orders takes a use over, so hoarders can't take it back. The code is locked already, and
@@ -95,7 +95,7 @@ constexpr db::statement select_is_full{
 constexpr db::statement end_stale_hold{"billing.end_stale_hold", R"(
     update billing.orders set expires_at = least(expires_at, now()) where order_id = (
       select o.order_id from billing.orders o join billing.stale_code_holds h using (order_id)
-      where h.code_id = $1 and h.user_id <> $2 and o.state = 'open' and o.holds_use
+      where h.code_id = $1 and h.user_id <> $2 and o.state = 'open' and o.holds_redemption
         and h.unpaid_orders > (select count(*) from billing.orders_of_person($2) where code_id = $1 and paid_at is null)
       order by h.unpaid_orders desc, h.created_at limit 1 for no key update of o skip locked)
     returning order_id)"};
@@ -105,8 +105,8 @@ constexpr db::statement count_unpaid{"billing.unpaid_orders_of_the_hour", R"(
     from billing.orders_of_person($1) where created_at > now() - interval '1 hour')"};
 
 constexpr db::statement insert_order{"billing.insert_order", R"(
-    insert into billing.orders (order_id, product_id, user_id, email, currency, full_price, total, code_id, holds_use,
-      given_by, holds_places, expires_at, quantity, came_by, seller_id, title, term, days, until, contents,
+    insert into billing.orders (order_id, product_id, user_id, email, currency, full_price, total, code_id, holds_redemption,
+      given_by, holds_seats, expires_at, quantity, tracking_tag, seller_id, title, term, days, until, contents,
       mailbox_id, network, renewal_consent)
     select $1, $2, $3, $4, $5, $6, $7, $8::uuid, $8::uuid is not null, $9, $13,
       now() + case when $13 then interval '10 minutes' else interval '30 minutes' end, $11, $12, terms.*,
@@ -134,13 +134,13 @@ struct product_offer
     bool has_open_amount = false;
     base::uuid seller_id{};
     std::optional<std::int64_t> price; // in the buyer's currency
-    int most_pieces = 1;               // by the limits of an order and of a person
+    int max_quantity = 1;               // by the limits of an order and of a person
     std::optional<int>
         seats{};       // that the buyer can order; nothing: unlimited. Not set by load_product_offer()
     std::string terms; // JSON
 };
 BOOST_DESCRIBE_STRUCT(product_offer, (),
-    (is_on_sale, has_ended, is_empty, is_owned, has_open_amount, seller_id, price, most_pieces, terms))
+    (is_on_sale, has_ended, is_empty, is_owned, has_open_amount, seller_id, price, max_quantity, terms))
 
 product_offer load_product_offer(db::transaction& tx, const order_input& w)
 {
@@ -158,7 +158,7 @@ void apply_code_to_quote(db::transaction& tx, const order_input& w, quote& price
     }
     const auto r = found[0];
     auto code = db::read<promo_terms>(r);
-    code.less = read_money(r, "amount", "currency");
+    code.amount_off = read_money(r, "amount", "currency");
     const auto [refusal, total] = apply_promo_code(price.full_price, code, w.quantity);
     price = {refusal, price.full_price, total, db::get<base::uuid>(r, "code_id"),
         w.quantity > 1 && discounts_one_item_only(code)};
@@ -176,7 +176,7 @@ quote quote_custom_amount(db::transaction& tx, const order_input& w, const produ
     else if (!normalize_promo_code(w.code).empty())
         out.refusal = order_error::code_not_for_this;
     else if (w.quantity > 1)
-        out.refusal = order_error::too_many_pieces;
+        out.refusal = order_error::quantity_too_large;
     return out;
 }
 
@@ -192,10 +192,10 @@ quote quote_price(db::transaction& tx, const order_input& w, const product_offer
     quote out{std::nullopt, full_price, full_price};
     if (!normalize_promo_code(w.code).empty() && full_price.parts > 0)
         apply_code_to_quote(tx, w, out);
-    if (offer.is_owned || offer.most_pieces == 0)
+    if (offer.is_owned || offer.max_quantity == 0)
         out.refusal = order_error::bought_already;
-    else if (w.quantity > offer.most_pieces)
-        out.refusal = order_error::too_many_pieces;
+    else if (w.quantity > offer.max_quantity)
+        out.refusal = order_error::quantity_too_large;
     else if (!out.refusal && w.expected && *w.expected != out.total)
         out.refusal = order_error::price_changed;
     return out;
@@ -258,7 +258,7 @@ bool create_order(db::transaction& tx, const order_input& w, const product_offer
 {
     const auto inserted = tx.exec(insert_order, w.order_id, w.product_id, w.user_id, w.email,
         to_string(price.total.currency), price.full_price.parts, price.total.parts, price.code_id, given_by,
-        offer.terms, w.quantity, w.came_by, offer.seats.has_value(), w.network, w.renewal_consent);
+        offer.terms, w.quantity, w.tracking_tag, offer.seats.has_value(), w.network, w.renewal_consent);
     if (inserted.affected_rows() == 0)
         return false;
     if (price.code_id)
@@ -288,7 +288,7 @@ placed_order place_order(db::transaction& tx, const order_input& w)
 
     auto offer = load_product_offer(tx, w);
     offer.seats = available_seats(tx, w.product_id, w.user_id);
-    if (offer.is_on_sale && !offer.has_ended && !offer.is_owned && offer.most_pieces > 0 &&
+    if (offer.is_on_sale && !offer.has_ended && !offer.is_owned && offer.max_quantity > 0 &&
         lacks_seats(offer, w))
         return {order_error::sold_out};
     tx.exec(lock_codes, w.product_id, normalize_promo_code(w.code), w.user_id);

@@ -38,10 +38,10 @@ constexpr db::statement select_buyer{
 // bought the time of a subscription's period again.
 constexpr db::statement select_settlement_input{"billing.order_to_settle", R"(
     select o.*, (select code from billing.promo_codes where code_id = o.code_id), at_hand,
-      code_id is not null and not holds_use as lacks_use, coalesce(coalesce(until, ends_at) <= now(), false) as has_ended,
+      code_id is not null and not holds_redemption as lacks_use, coalesce(coalesce(until, ends_at) <= now(), false) as has_ended,
       billing.is_off_sale(o.product_id, o.user_id, o.currency) as is_off_sale,
-      not exists (select from billing.unowned_contents(o.user_id, o.contents, o.until, o.by_passing_in))
-        or o.state = 'expired' and (select had > 0 and o.quantity > most from billing.quantity_limit(o.product_id, o.user_id))
+      not exists (select from billing.unowned_contents(o.user_id, o.contents, o.until, o.on_progress_courses))
+        or o.state = 'expired' and (select had > 0 and o.quantity > max_count from billing.quantity_limit(o.product_id, o.user_id))
         or o.state = 'expired' and o.begins_at is not null and exists (select from billing.orders e
           where e.user_id = o.user_id and e.state = 'paid' and e.ends_at > o.begins_at and billing.is_repeat_purchase(e, o))
         as is_owned
@@ -49,11 +49,11 @@ constexpr db::statement select_settlement_input{"billing.order_to_settle", R"(
 
 constexpr db::statement reclaim_code_use{"billing.reclaim_code_use", R"(
     with taken as (update billing.promo_codes c set taken = taken + 1 from billing.orders o
-        where o.order_id = $1 and c.code_id = o.code_id and (most_uses is null or taken < most_uses)
-          and (select count(*) from billing.orders_of_person(o.user_id) u where u.code_id = c.code_id and u.holds_use)
-            < most_per_person
+        where o.order_id = $1 and c.code_id = o.code_id and (max_redemptions is null or taken < max_redemptions)
+          and (select count(*) from billing.orders_of_person(o.user_id) u where u.code_id = c.code_id and u.holds_redemption)
+            < max_per_person
         returning o.order_id)
-    update billing.orders set holds_use = true where order_id in (select order_id from taken))"};
+    update billing.orders set holds_redemption = true where order_id in (select order_id from taken))"};
 
 // A renewal starts when the buyer's current term ends. Months count from the day on which the first of them began, in
 // the buyer's calendar. The order of a subscription's later period has its dates already.
@@ -63,7 +63,7 @@ constexpr db::statement update_paid{"billing.pay_order", R"(
       is_test = exists (select from billing.payments p where p.order_id = $1 and p.state = 'succeeded' and p.is_test),
       ends_at = coalesce(o.ends_at, case term when 'until' then until when 'days' then b.begins_at + days * interval '1 day'
         when 'forever' then null else billing.months_later(b.counted_from, b.months,
-          (select time_zone from accounts.v_notice_settings where user_id = o.user_id)) end)
+          (select time_zone from accounts.v_notification_settings where user_id = o.user_id)) end)
     from (select n.order_id, coalesce(last.ends_at, now()) as begins_at,
             coalesce(last.counted_from, last.ends_at, now()) as counted_from,
             coalesce(last.months, 0) + case n.term when 'month' then 1 when 'year' then 12 end as months
@@ -85,7 +85,7 @@ constexpr db::statement expire_redundant_orders{"billing.expire_redundant_orders
     update billing.orders o set state = $3, expires_at = now() from billing.orders p
     where p.order_id = $1 and o.user_id = p.user_id and o.order_id <> p.order_id and o.state = any ($2)
       and (o.product_id = p.product_id
-        or not exists (select from billing.unowned_contents(o.user_id, o.contents, o.until, o.by_passing_in)))
+        or not exists (select from billing.unowned_contents(o.user_id, o.contents, o.until, o.on_progress_courses)))
       and not exists (select from billing.ledger l where l.order_id = o.order_id)
     returning o.order_id)"};
 
@@ -133,13 +133,13 @@ std::string_view purchase_notification_text(const order& o)
         return o.ends_at ? say("You have free access until {ends}. {how}")
                          : say("Your order is free of charge. {how}");
     if (o.opens == unlock_mode::no_videos || o.is_renewal())
-        return o.is_given
+        return o.is_complimentary
                    ? (o.ends_at ? say("You received this as a gift. You have access until {ends}.")
                                 : say("You received this as a gift."))
                    : (o.ends_at
                              ? say("Payment successful. You have access until {ends}. Your receipt is on the purchase page.")
                              : say("Payment successful. Your receipt is on the purchase page."));
-    if (o.is_given)
+    if (o.is_complimentary)
         return o.ends_at ? say("You received this as a gift. You have access until {ends}. {how}")
                          : say("You received this as a gift. {how}");
     return o.ends_at
@@ -155,14 +155,14 @@ events::notification_requested purchase_notification(
     static const texts::catalogue all;
     const auto buyer = locale_of_user(tx, o.user_id);
     const texts::localizer tr(all, buyer);
-    auto n = order_notification(events::sender::course_if(o.is_given, course_id), o, "paid",
+    auto n = order_notification(events::sender::course_if(o.is_complimentary, course_id), o, "paid",
         o.is_renewal() ? say("“{title}” is renewed") : say("You now have access to “{title}”"),
         purchase_notification_text(o), {});
     if (!o.is_renewal())
         n.order_id = o.order_id;
     if (o.opens != unlock_mode::no_videos && !o.is_renewal())
         n.values["how"] = unlock_mode_text(tr, o.opens);
-    if (!o.is_given)
+    if (!o.is_complimentary)
         n.details = tr.text(say("Order {number}. Total: {total}"),
             {{"number", std::to_string(o.number)}, {"total", format_money(o.total, buyer.language)}});
     if (renewing)
@@ -180,7 +180,7 @@ events::notification_requested purchase_notification(
 events::notification_requested custom_amount_notification(db::transaction& tx, const order& o, std::int64_t course_id)
 {
     auto n =
-        order_notification(events::sender::course_if(o.is_given, course_id), o, "paid", say("Thank you!"),
+        order_notification(events::sender::course_if(o.is_complimentary, course_id), o, "paid", say("Thank you!"),
             say("We received your payment of {amount} for “{title}”. Your receipt is on the purchase page."),
             {{"amount", format_amount_for_buyer(tx, o, o.total.parts)}});
     n.course_id = course_id;
@@ -202,8 +202,8 @@ order_paid order_paid_event(const order& o, std::int64_t course_id)
         e.code = o.code;
     e.quantity = o.quantity;
     e.mode = o.is_test ? "test" : "live";
-    if (!o.came_by.empty())
-        e.came_by = o.came_by;
+    if (!o.tracking_tag.empty())
+        e.tracking_tag = o.tracking_tag;
     return e;
 }
 
@@ -227,10 +227,10 @@ void mark_order_paid(db::transaction& tx, const base::uuid& order_id, const even
             db::get<bool>(r, "has_open_amount") ? custom_amount_notification(tx, o, courses.at(0))
                                                 : purchase_notification(tx, o, courses.at(0), renewing),
             because));
-    if (!o.is_given)
+    if (!o.is_complimentary)
         news.push_back(events::wrap(service, order_paid_event(o, courses.at(0)), because));
     outbox::add_envelopes(tx, news);
-    if (!o.is_given) {
+    if (!o.is_complimentary) {
         notify_staff_of_order(tx, order_id, because);
         tx.after_commit([] { paid_orders.increment(); });
     }

@@ -12,7 +12,7 @@ namespace coursegate::billing {
 
 BOOST_DESCRIBE_STRUCT(order, (),
     (order_id, number, seller_id, product_id, user_id, email, title, term, created_at, expires_at, paid_at,
-        begins_at, ends_at, holds_places, quantity, returned, withheld, came_by, is_test, subscription_id))
+        begins_at, ends_at, holds_seats, quantity, returned, withheld, tracking_tag, is_test, subscription_id))
 
 namespace {
 
@@ -56,24 +56,24 @@ constexpr db::statement search_sold{"billing.search_orders", R"(
 constexpr db::statement select_balance{
     "billing.order_balance", "select at_hand from billing.order_balance($1)"};
 
-constexpr db::statement select_is_owned{"billing.is_had", R"(
-    select not exists (select from billing.unowned_contents(o.user_id, o.contents, o.until, o.by_passing_in)) as is_had
+constexpr db::statement select_is_owned{"billing.is_owned", R"(
+    select not exists (select from billing.unowned_contents(o.user_id, o.contents, o.until, o.on_progress_courses)) as is_owned
     from billing.orders o where order_id = $1)"};
 
 constexpr db::statement select_quantity_limit{
-    "billing.quantity_limit", "select most, is_free_place from billing.quantity_limit($1, $2)"};
+    "billing.quantity_limit", "select max_count, is_free_place from billing.quantity_limit($1, $2)"};
 
 constexpr db::statement update_expiry{"billing.wait_for_money",
     "update billing.orders set expires_at = greatest(expires_at, $2)"
-    " where order_id = $1 and state = 'open' and not holds_places"};
+    " where order_id = $1 and state = 'open' and not holds_seats"};
 
 constexpr db::statement free_uses{"billing.release_uses", R"(
-    with freed as (update billing.orders set holds_use = false where order_id = any ($1) and holds_use returning code_id)
+    with freed as (update billing.orders set holds_redemption = false where order_id = any ($1) and holds_redemption returning code_id)
     update billing.promo_codes c set taken = taken - f.uses
     from (select code_id, count(*) as uses from freed group by code_id) f where c.code_id = f.code_id)"};
 
 constexpr db::statement select_locale{
-    "billing.locale_of_user", "select locale, time_zone from accounts.v_notice_settings where user_id = $1"};
+    "billing.locale_of_user", "select locale, time_zone from accounts.v_notification_settings where user_id = $1"};
 
 std::vector<order> read_orders(const pqxx::result& rows)
 {
@@ -90,7 +90,7 @@ order read_order(const pqxx::row& r)
     const auto in = parse_currency(db::get<std::string>(r, "currency")).value();
     auto out = db::read<order>(r);
     out.has_renewal_consent = !r["renewal_consent"].is_null();
-    out.is_given = !r["given_by"].is_null();
+    out.is_complimentary = !r["given_by"].is_null();
     out.code = db::get_optional<std::string>(r, "code").value_or("");
     out.full_price = {db::get<std::int64_t>(r, "full_price"), in};
     out.total = {db::get<std::int64_t>(r, "total"), in};
@@ -198,13 +198,13 @@ money amount_due(db::transaction& tx, const order& o)
 
 bool is_already_owned(db::transaction& tx, const base::uuid& order_id)
 {
-    return db::get<bool>(tx.exec(select_is_owned, order_id)[0], "is_had");
+    return db::get<bool>(tx.exec(select_is_owned, order_id)[0], "is_owned");
 }
 
 quantity_limit quantity_limit_of(db::transaction& tx, const base::uuid& product_id, const base::uuid& user_id)
 {
     const auto r = tx.exec(select_quantity_limit, product_id, user_id)[0];
-    return {db::get<int>(r, "most"), db::get<bool>(r, "is_free_place")};
+    return {db::get<int>(r, "max_count"), db::get<bool>(r, "is_free_place")};
 }
 
 void extend_order_expiry(db::transaction& tx, const base::uuid& order_id, base::time_point t)

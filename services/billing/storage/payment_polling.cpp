@@ -21,38 +21,38 @@ namespace {
 constexpr std::chrono::hours checkout_grace_period{1};
 
 constexpr db::statement lease_due_payments{"billing.lease_due_payments", R"(
-    with due as (select payment_id, asked_at is not null as again from billing.payments
-        where look_at <= now() order by look_at limit $1 for update skip locked),
+    with due as (select payment_id, requested_at is not null as again from billing.payments
+        where next_check_at <= now() order by next_check_at limit $1 for update skip locked),
       taken as (update billing.payments p set state = case when p.state = any ($2) then $3 else p.state end,
-          asked_at = coalesce(p.asked_at, now()), looks = p.looks + 1, is_told_of = false,
-          look_at = now() + interval '45 seconds', taken_until = now() + interval '45 seconds'
+          requested_at = coalesce(p.requested_at, now()), poll_count = p.poll_count + 1, has_new_webhook = false,
+          next_check_at = now() + interval '45 seconds', claimed_until = now() + interval '45 seconds'
         from due where p.payment_id = due.payment_id returning p.*, due.again)
-    select t.payment_id, t.request_key, t.asked_at, t.again, coalesce(t.object_id, '') as object_id, t.amount,
-      case when t.amount = o.total then o.quantity else 1 end as pieces,
-      t.currency, t.looks, o.title, o.number, o.order_id, o.user_id, o.email, o.expires_at, n.telegram_id, a.*,
-      o.holds_places and o.state <> 'open' as is_to_close, t.is_prepayment, t.is_test as is_test_payment,
+    select t.payment_id, t.request_key, t.requested_at, t.again, coalesce(t.object_id, '') as object_id, t.amount,
+      case when t.amount = o.total then o.quantity else 1 end as unit_count,
+      t.currency, t.poll_count, o.title, o.number, o.order_id, o.user_id, o.email, o.expires_at, n.telegram_id, a.*,
+      o.holds_seats and o.state <> 'open' as is_to_close, t.is_prepayment, t.is_test as is_test_payment,
       t.saves_method, t.charged_method, (select ends_at from billing.orders
         where subscription_id = o.subscription_id and period = o.period - 1) as previous_end
     from taken t join billing.provider_accounts a using (account_id) join billing.orders o using (order_id)
-    left join accounts.v_notice_settings n on n.user_id = o.user_id)"};
+    left join accounts.v_notification_settings n on n.user_id = o.user_id)"};
 
 // The same for one payment. It runs with each purchase, so it has a plan of its own (prefer_index_scans). Change both
 // statements together. They share no SQL function: PostgreSQL would replan a data-modifying one at each call.
 constexpr db::statement lease_one_payment{"billing.lease_one_payment", R"(
-    with due as (select payment_id, asked_at is not null as again from billing.payments where payment_id = $1
-        and look_at is not null and (taken_until is null or taken_until < now()) for update skip locked),
+    with due as (select payment_id, requested_at is not null as again from billing.payments where payment_id = $1
+        and next_check_at is not null and (claimed_until is null or claimed_until < now()) for update skip locked),
       taken as (update billing.payments p set state = case when p.state = any ($2) then $3 else p.state end,
-          asked_at = coalesce(p.asked_at, now()), looks = p.looks + 1, is_told_of = false,
-          look_at = now() + interval '45 seconds', taken_until = now() + interval '45 seconds'
+          requested_at = coalesce(p.requested_at, now()), poll_count = p.poll_count + 1, has_new_webhook = false,
+          next_check_at = now() + interval '45 seconds', claimed_until = now() + interval '45 seconds'
         from due where p.payment_id = due.payment_id returning p.*, due.again)
-    select t.payment_id, t.request_key, t.asked_at, t.again, coalesce(t.object_id, '') as object_id, t.amount,
-      case when t.amount = o.total then o.quantity else 1 end as pieces,
-      t.currency, t.looks, o.title, o.number, o.order_id, o.user_id, o.email, o.expires_at, n.telegram_id, a.*,
-      o.holds_places and o.state <> 'open' as is_to_close, t.is_prepayment, t.is_test as is_test_payment,
+    select t.payment_id, t.request_key, t.requested_at, t.again, coalesce(t.object_id, '') as object_id, t.amount,
+      case when t.amount = o.total then o.quantity else 1 end as unit_count,
+      t.currency, t.poll_count, o.title, o.number, o.order_id, o.user_id, o.email, o.expires_at, n.telegram_id, a.*,
+      o.holds_seats and o.state <> 'open' as is_to_close, t.is_prepayment, t.is_test as is_test_payment,
       t.saves_method, t.charged_method, (select ends_at from billing.orders
         where subscription_id = o.subscription_id and period = o.period - 1) as previous_end
     from taken t join billing.provider_accounts a using (account_id) join billing.orders o using (order_id)
-    left join accounts.v_notice_settings n on n.user_id = o.user_id)"};
+    left join accounts.v_notification_settings n on n.user_id = o.user_id)"};
 
 constexpr db::statement lock_payment{
     "billing.lock_payment", "select state from billing.payments where payment_id = $1 for no key update"};
@@ -60,19 +60,19 @@ constexpr db::statement lock_payment{
 // Here and below: a payment whose webhook arrived during a poll is polled again, but not within a second, however many
 // webhooks arrive.
 constexpr db::statement update_unknown_outcome{"billing.update_unknown_outcome", R"(
-    update billing.payments set taken_until = now() + interval '1 second',
-      look_at = case when is_told_of then now() + interval '1 second' else $2::timestamptz end
+    update billing.payments set claimed_until = now() + interval '1 second',
+      next_check_at = case when has_new_webhook then now() + interval '1 second' else $2::timestamptz end
     where payment_id = $1)"};
 
 constexpr db::statement update_from_response{"billing.update_from_response", R"(
-    update billing.payments set taken_until = now() + interval '1 second',
-      look_at = case when is_told_of then now() + interval '1 second' else $2::timestamptz end,
+    update billing.payments set claimed_until = now() + interval '1 second',
+      next_check_at = case when has_new_webhook then now() + interval '1 second' else $2::timestamptz end,
       state = $3, object_id = coalesce(nullif($4, ''), object_id), pay_url = coalesce(nullif($5, ''), pay_url),
       pay_text = coalesce(nullif($6, ''), pay_text), detail = $7
     where payment_id = $1)"};
 
 constexpr db::statement update_succeeded{"billing.update_succeeded",
-    "update billing.payments set look_at = null, state = 'succeeded', detail = '', succeeded_at = now(),"
+    "update billing.payments set next_check_at = null, state = 'succeeded', detail = '', succeeded_at = now(),"
     " object_id = coalesce(nullif($2, ''), object_id) where payment_id = $1"};
 
 constexpr db::statement update_is_test{
@@ -86,15 +86,15 @@ constexpr db::statement schedule_mode_refresh{"billing.refresh_account_mode",
     "update billing.provider_accounts set compare_at = now() where account_id = $1"};
 
 constexpr db::statement schedule_payment{"billing.schedule_payment", R"(
-    update billing.payments set is_told_of = true, looks = 0, look_at = greatest(now(), taken_until)
+    update billing.payments set has_new_webhook = true, poll_count = 0, next_check_at = greatest(now(), claimed_until)
     where payment_id = $1 and state <> 'succeeded')"};
 
 constexpr db::statement schedule_object{"billing.schedule_object", R"(
-    update billing.payments set is_told_of = true, looks = 0, look_at = greatest(now(), taken_until)
+    update billing.payments set has_new_webhook = true, poll_count = 0, next_check_at = greatest(now(), claimed_until)
     where account_id = $1 and state <> 'succeeded' and (object_id = $2 or payment_id = $3))"};
 
 constexpr db::statement schedule_refunds{"billing.schedule_refunds", R"(
-    update billing.refunds set is_told_of = true, looks = 0, look_at = greatest(now(), taken_until)
+    update billing.refunds set has_new_webhook = true, poll_count = 0, next_check_at = greatest(now(), claimed_until)
     where state = 'sent'
       and payment_id in (select payment_id from billing.payments where account_id = $1 and object_id = $2))"};
 
@@ -113,16 +113,16 @@ due_payment read_due_payment(const pqxx::row& r, const base::keyring& keys)
 {
     due_payment out;
     out.account = read_provider_account(r, keys);
-    out.poll_count = db::get<int>(r, "looks");
+    out.poll_count = db::get<int>(r, "poll_count");
     out.is_test = db::get<bool>(r, "is_test_payment");
     auto& p = out.request;
     p.payment_id = db::get<base::uuid>(r, "payment_id");
     p.request_key = db::get<base::uuid>(r, "request_key");
-    p.first_asked_at = db::get<base::time_point>(r, "asked_at");
+    p.first_asked_at = db::get<base::time_point>(r, "requested_at");
     p.is_retry = db::get<bool>(r, "again");
     p.object_id = db::get<std::string>(r, "object_id");
     p.amount = read_money(r, "amount", "currency").value();
-    p.quantity = db::get<int>(r, "pieces");
+    p.quantity = db::get<int>(r, "unit_count");
     p.is_prepayment = db::get<bool>(r, "is_prepayment");
     p.title = db::get<std::string>(r, "title");
     p.order_number = db::get<std::int64_t>(r, "number");
@@ -191,7 +191,7 @@ bool record_and_check_test_mode(db::transaction& tx, const due_payment& p, const
 } // namespace
 
 const db::due_condition payment_is_due{
-    std::chrono::seconds(2), "(select min(look_at) from billing.payments) <= now()"};
+    std::chrono::seconds(2), "(select min(next_check_at) from billing.payments) <= now()"};
 
 std::vector<due_payment> claim_due_payments(db::transaction& tx, const base::keyring& keys, int limit)
 {
@@ -214,7 +214,7 @@ std::optional<due_payment> claim_payment(
 void record_provider_response(db::transaction& tx, const due_payment& p, const payment_response& a)
 {
     prefer_index_scans(tx);
-    record_credentials_error(tx, p.account.account_id, a.trouble);
+    record_credentials_error(tx, p.account.account_id, a.last_error);
     if (a.is_renewal_rejected)
         record_renewal_rejected(tx, p.account.account_id);
     if (a.is_mode_outdated) {

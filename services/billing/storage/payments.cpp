@@ -23,7 +23,7 @@ namespace {
 using texts::say;
 
 constexpr db::statement select_methods{"billing.select_methods",
-    "select provider from billing.provider_accounts where seller_id = $1 and is_on and $2 = any (currencies)"
+    "select provider from billing.provider_accounts where seller_id = $1 and is_enabled and $2 = any (currencies)"
     " and (not is_test or billing.may_pay_in_test_mode($3, seller_id)) order by created_at, account_id"};
 
 constexpr db::statement select_test_providers{"billing.test_providers",
@@ -33,8 +33,8 @@ constexpr db::statement mark_test_order{
     "billing.mark_test_order", "update billing.orders set is_test = $2 where order_id = $1"};
 
 constexpr db::statement select_method{"billing.select_method",
-    "select account_id, is_test, renewal = 'on' as offers_renewal, now() + waits as until from billing.provider_accounts"
-    " where seller_id = $1 and is_on and $2 = any (currencies) and provider = $3"
+    "select account_id, is_test, renewal = 'on' as offers_renewal, now() + payment_window as until from billing.provider_accounts"
+    " where seller_id = $1 and is_enabled and $2 = any (currencies) and provider = $3"
     " and (not is_test or billing.may_pay_in_test_mode($4, seller_id))"};
 
 constexpr db::statement select_waiting{"billing.payment_that_waits", R"(
@@ -50,31 +50,31 @@ constexpr db::statement reselect_payment{"billing.choose_payment_again", R"(
 // The caller calls the provider at once. If the caller crashes first, the payment worker takes the payment
 // when it is due, 3 seconds later.
 constexpr db::statement insert_payment{"billing.insert_payment",
-    "insert into billing.payments (payment_id, order_id, account_id, currency, amount, request_key, look_at, is_test,"
+    "insert into billing.payments (payment_id, order_id, account_id, currency, amount, request_key, next_check_at, is_test,"
     " saves_method) values ($1, $2, $3, $4, $5, $6, now() + interval '3 seconds', $7, $8)"};
 
 // One statement, because the buyer holds a promo code's lock that other buyers wait for.
 constexpr db::statement insert_first_payment{"billing.insert_first_payment", R"(
     with wanted as (
-      insert into billing.payments (payment_id, order_id, account_id, currency, amount, request_key, look_at, is_test,
+      insert into billing.payments (payment_id, order_id, account_id, currency, amount, request_key, next_check_at, is_test,
         saves_method)
       select $1, o.order_id, a.account_id, o.currency, o.total, gen_random_uuid(), now() + interval '3 seconds', a.is_test,
         o.renewal_consent is not null
       from billing.orders o join billing.provider_accounts a using (seller_id)
-      where o.order_id = $2 and o.state = 'open' and a.provider = $3 and a.is_on and o.currency = any (a.currencies)
-        and not (o.holds_places and a.provider = 'transfer')
+      where o.order_id = $2 and o.state = 'open' and a.provider = $3 and a.is_enabled and o.currency = any (a.currencies)
+        and not (o.holds_seats and a.provider = 'transfer')
         and (not a.is_test or billing.may_pay_in_test_mode(o.user_id, a.seller_id))
       returning account_id)
-    update billing.orders set expires_at = case when holds_places then expires_at else greatest(expires_at, now() + waits) end,
+    update billing.orders set expires_at = case when holds_seats then expires_at else greatest(expires_at, now() + payment_window) end,
       is_test = a.is_test
     from wanted join billing.provider_accounts a using (account_id) where order_id = $2)"};
 
 constexpr db::statement select_unsettled{"billing.select_unsettled", R"(
-    select (select coalesce(extract(epoch from now() - min(coalesce(p.asked_at, p.created_at))), 0)::int from billing.payments p
+    select (select coalesce(extract(epoch from now() - min(coalesce(p.requested_at, p.created_at))), 0)::int from billing.payments p
         join billing.provider_accounts a using (account_id)
-        where look_at is not null and (state in ('wanted', 'asked') or (state = 'open' and a.trouble <> ''))) as payments,
+        where next_check_at is not null and (state in ('wanted', 'asked') or (state = 'open' and a.last_error <> ''))) as payments,
       (select coalesce(extract(epoch from now() - min(decided_at)), 0)::int from billing.refunds
-        where look_at is not null and state in ('decided', 'sent')) as refunds)"};
+        where next_check_at is not null and state in ('decided', 'sent')) as refunds)"};
 
 constexpr db::statement select_payment{"billing.payment", R"(
     select p.*, a.provider from billing.payments p join billing.provider_accounts a using (account_id)
@@ -91,7 +91,7 @@ constexpr db::statement select_awaited{"billing.select_awaited", R"(
       and p.created_at > now() - interval '60 days' order by p.created_at, p.payment_id)"};
 
 constexpr db::statement update_arrived{"billing.confirm_payment",
-    "update billing.payments set state = $4, amount = $2, succeeded_at = now(), look_at = null"
+    "update billing.payments set state = $4, amount = $2, succeeded_at = now(), next_check_at = null"
     " where payment_id = $1 and state = any ($3) and pay_text <> '' returning payment_id"};
 
 payment read_payment(const pqxx::row& r)
@@ -134,16 +134,16 @@ payment find_or_create_payment(db::transaction& tx, const base::uuid& order_id, 
     const auto o = load_order_for_update(tx, order_id);
     const auto missing = amount_due(tx, o);
     if (missing.parts <= 0)
-        throw validation_error("way", say("No payment is due for this order."));
+        throw validation_error("payment_method", say("No payment is due for this order."));
     const auto found = tx.exec(select_method, o.seller_id, to_string(missing.currency), method, o.user_id);
     if (found.empty())
-        throw validation_error("way", say("The seller does not accept this payment method."));
-    if (o.holds_places && is_slow_payment_method(method))
-        throw validation_error("way",
+        throw validation_error("payment_method", say("The seller does not accept this payment method."));
+    if (o.holds_seats && is_slow_payment_method(method))
+        throw validation_error("payment_method",
             say("Your seat reservation would expire before a bank transfer arrives. Select another payment "
                 "method."));
     if (!is_within_limits(method, missing))
-        throw validation_error("way", say("This payment method cannot be used to pay {amount}."),
+        throw validation_error("payment_method", say("This payment method cannot be used to pay {amount}."),
             {{"amount", format_money_neutral(missing)}});
     const auto account_id = db::get<base::uuid>(found[0], "account_id");
     const bool is_test = db::get<bool>(found[0], "is_test");

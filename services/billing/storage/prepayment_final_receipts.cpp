@@ -20,7 +20,7 @@ constexpr db::statement lock_due_prepayments{"billing.lock_due_prepayments", R"(
 
 constexpr db::statement set_final_receipt_amounts{"billing.set_final_receipt_amounts", R"(
     update billing.final_receipts s set amount = greatest(x.amount, 0), earlier_refunds = x.refunds, due_at = now(),
-      state = case when x.amount > 0 then 'due' else 'needless' end, look_at = case when x.amount > 0 then now() end
+      state = case when x.amount > 0 then 'due' else 'needless' end, next_check_at = case when x.amount > 0 then now() end
     from (select p.payment_id, array(select refund_id from billing.refunds r where r.payment_id = p.payment_id) as refunds,
         p.amount - (select coalesce(sum(amount), 0) from billing.refunds r where r.payment_id = p.payment_id)
           - (select coalesce(sum(amount), 0) from billing.disputes d where d.payment_id = p.payment_id and d.state = 'lost') as amount
@@ -28,17 +28,17 @@ constexpr db::statement set_final_receipt_amounts{"billing.set_final_receipt_amo
     where s.payment_id = x.payment_id and s.state = 'waiting')"};
 
 constexpr db::statement lease_final_receipts{"billing.lease_final_receipts", R"(
-    with taken as (update billing.final_receipts set looks = looks + 1, look_at = now() + interval '90 seconds'
-        where payment_id = any (array(select payment_id from billing.final_receipts where look_at <= now()
-          order by look_at limit $1 for no key update skip locked))
+    with taken as (update billing.final_receipts set poll_count = poll_count + 1, next_check_at = now() + interval '90 seconds'
+        where payment_id = any (array(select payment_id from billing.final_receipts where next_check_at <= now()
+          order by next_check_at limit $1 for no key update skip locked))
         returning *)
-    select t.payment_id, t.amount, t.looks, p.currency, coalesce(p.object_id, '') as object_id, o.title, o.email, a.*,
-      case when t.amount * o.quantity = o.total * (o.quantity - o.returned) then o.quantity - o.returned else 1 end as pieces
+    select t.payment_id, t.amount, t.poll_count, p.currency, coalesce(p.object_id, '') as object_id, o.title, o.email, a.*,
+      case when t.amount * o.quantity = o.total * (o.quantity - o.returned) then o.quantity - o.returned else 1 end as unit_count
     from taken t join billing.payments p using (payment_id) join billing.provider_accounts a using (account_id)
     join billing.orders o using (order_id))"};
 
 constexpr db::statement update_final_receipt{"billing.update_final_receipt", R"(
-    update billing.final_receipts set state = $2, look_at = $3, object_id = coalesce(nullif($4, ''), object_id), detail = $5,
+    update billing.final_receipts set state = $2, next_check_at = $3, object_id = coalesce(nullif($4, ''), object_id), detail = $5,
       due_at = case when $2 = 'by_hand' then now() else due_at end
     where payment_id = $1 and state = 'due')"};
 
@@ -53,7 +53,7 @@ constexpr db::statement select_final_receipts{"billing.select_final_receipts", R
 } // namespace
 
 const db::due_condition final_receipt_is_due{std::chrono::seconds(2), R"(
-    (select min(look_at) from billing.final_receipts) <= now() or exists (select from billing.final_receipts s
+    (select min(next_check_at) from billing.final_receipts) <= now() or exists (select from billing.final_receipts s
       join billing.products p using (product_id) where s.state = 'waiting' and p.happens_at <= now()))"};
 
 std::vector<due_receipt> claim_due_receipts(db::transaction& tx, const base::keyring& keys, int limit)
@@ -64,13 +64,13 @@ std::vector<due_receipt> claim_due_receipts(db::transaction& tx, const base::key
     for (const auto& r : tx.exec(lease_final_receipts, limit)) {
         auto& one = out.emplace_back();
         one.account = read_provider_account(r, keys);
-        one.poll_count = db::get<int>(r, "looks");
+        one.poll_count = db::get<int>(r, "poll_count");
         auto& p = one.payment;
         p.payment_id = db::get<base::uuid>(r, "payment_id");
         p.is_retry = one.poll_count > 1;
         p.object_id = db::get<std::string>(r, "object_id");
         p.amount = read_money(r, "amount", "currency").value();
-        p.quantity = db::get<int>(r, "pieces");
+        p.quantity = db::get<int>(r, "unit_count");
         p.title = db::get<std::string>(r, "title");
         p.email = db::get<std::string>(r, "email");
     }
@@ -79,8 +79,8 @@ std::vector<due_receipt> claim_due_receipts(db::transaction& tx, const base::key
 
 void record_provider_response(db::transaction& tx, const due_receipt& r, const receipt_response& a)
 {
-    if (!a.trouble.empty())
-        record_credentials_error(tx, r.account.account_id, a.trouble);
+    if (!a.last_error.empty())
+        record_credentials_error(tx, r.account.account_id, a.last_error);
     std::optional<base::time_point> next;
     if (!a.is_known)
         next = a.next_poll_at.value_or(base::now() + next_poll_delay(r.poll_count, false));

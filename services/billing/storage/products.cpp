@@ -55,9 +55,9 @@ constexpr db::statement select_is_listed{"billing.is_listed", R"(
     union all select from billing.judged_listings where item_id = $1 and missing <> 'id')"};
 
 constexpr db::statement upsert_product{"billing.save_product", R"(
-    insert into billing.products (product_id, seller_id, title, about, term, days, until, state)
+    insert into billing.products (product_id, seller_id, title, description, term, days, until, state)
     values ($1, $2, $3, $4, $5, $6, $7, $8)
-    on conflict (product_id) do update set title = excluded.title, about = excluded.about, term = excluded.term,
+    on conflict (product_id) do update set title = excluded.title, description = excluded.description, term = excluded.term,
       days = excluded.days, until = excluded.until, state = excluded.state)"};
 
 constexpr db::statement delete_contents{
@@ -69,9 +69,9 @@ constexpr db::statement insert_contents{"billing.save_contents", R"(
     from unnest($2::bigint[], $3::bigint[], $4::bigint[], $5::uuid[]) as x (c, m, l, i))"};
 
 constexpr db::statement update_unlock_mode{"billing.update_unlock_mode", R"(
-    update billing.products p set by_passing = coalesce($2, by_passing) and exists (
+    update billing.products p set on_progress = coalesce($2, on_progress) and exists (
         select from billing.product_contents c join billing.seller_courses s using (course_id)
-        where c.product_id = p.product_id and c.item_id is null and s.for_buyers_since is not null)
+        where c.product_id = p.product_id and c.item_id is null and s.purchase_required_since is not null)
     where product_id = $1)"};
 
 constexpr db::statement delete_prices{
@@ -199,7 +199,7 @@ product validate_product(db::transaction& tx, product p)
     p.title = validate_form_line(p.title, "title", 120);
     if (p.title.empty())
         throw validation_error("title", say("Enter a product title."));
-    p.about = validate_markdown(p.about, "about", 4000);
+    p.description = validate_markdown(p.description, "description", 4000);
     if (p.term == term::days && (p.days < 1 || p.days > 3650))
         throw validation_error("days", say("Enter an access duration from 1 to 3650 days."));
     if (p.term == term::until && !p.until)
@@ -243,10 +243,10 @@ nlohmann::json product_audit_json(const product& p)
     out["opens"] = std::string(to_string(p.opens));
     if (p.days != 0)
         out["days"] = p.days;
-    if (p.places)
-        out["places"] = *p.places;
-    if (p.shares_places_with)
-        out["shares_places_with"] = base::to_string(*p.shares_places_with);
+    if (p.capacity)
+        out["capacity"] = *p.capacity;
+    if (p.shares_capacity_with)
+        out["shares_capacity_with"] = base::to_string(*p.shares_capacity_with);
     if (p.until)
         out["until"] = base::to_iso8601(*p.until);
     out["contents"] = nlohmann::json::array();
@@ -324,7 +324,7 @@ void save_product(db::transaction& tx, const site::actor& by, const product& par
         check_product_quota(tx, params.seller_id);
     }
     auto p = validate_product(tx, params);
-    tx.exec(upsert_product, p.product_id, p.seller_id, p.title, p.about, to_string(p.term),
+    tx.exec(upsert_product, p.product_id, p.seller_id, p.title, p.description, to_string(p.term),
         p.days == 0 ? std::nullopt : std::optional(p.days), p.until, p.state);
     const content_columns contents(p.contents);
     tx.exec(delete_contents, p.product_id);

@@ -48,7 +48,7 @@ struct product
     base::uuid product_id{};
     base::uuid seller_id{};
     std::string title;
-    std::string about; // Markdown
+    std::string description; // Markdown
     billing::term term = billing::term::forever;
     int days = 0;                            // of the term `days`
     std::optional<base::time_point> until{}; // of the term `until`
@@ -57,9 +57,9 @@ struct product
     std::vector<money> prices{};             // one for each currency, in the order of `currency`
     // To save_product(), `no_videos` means "as before"; a new product then unlocks by passing in paywalled courses.
     unlock_mode opens = unlock_mode::no_videos;
-    std::optional<int> places{};                    // nothing: unlimited
-    std::optional<base::uuid> shares_places_with{}; // a buyer also takes one of that product's seats
-    std::optional<int> places_left{}; // read only, also of other daemons' goods; nothing: unlimited
+    std::optional<int> capacity{};                    // nothing: unlimited
+    std::optional<base::uuid> shares_capacity_with{}; // a buyer also takes one of that product's seats
+    std::optional<int> seats_left{}; // read only, also of other daemons' goods; nothing: unlimited
     // Read only: see billing.product_goods().
     bool is_sold_per_unit = false;
     bool is_paused = false;
@@ -78,7 +78,7 @@ struct product
 };
 // Its columns, and members of the API's response.
 BOOST_DESCRIBE_STRUCT(
-    product, (), (product_id, seller_id, title, about, until, state, places, shares_places_with, places_left))
+    product, (), (product_id, seller_id, title, description, until, state, capacity, shares_capacity_with, seats_left))
 
 // The newest first; without those that are restricted or have a custom amount.
 std::vector<product> list_seller_products(db::transaction& tx, const base::uuid& seller_id);
@@ -90,7 +90,7 @@ std::vector<product> list_products_on_sale(db::transaction& tx, std::int64_t cou
 
 // Inserts or replaces the whole product, by its id. Contents must belong to the seller's courses, and a product on
 // sale needs contents and a price. Throws `request_error`: naming the wrong field ("title", "about", "days", "until",
-// "contents", "prices", "places", "shares_places_with"); not_found for another seller's product; conflict for a listed
+// "contents", "prices", "places", "shares_capacity_with"); not_found for another seller's product; conflict for a listed
 // product.
 void save_product(db::transaction& tx, const site::actor& by, const product& p);
 
@@ -100,24 +100,24 @@ struct promo_code
     base::uuid seller_id{};
     std::string code;            // normalized by normalize_promo_code() (domain/promo_code_pricing.hpp)
     int percent = 0;             // the discount is either a percentage,
-    std::optional<money> less{}; // or a fixed amount, valid for its currency only
+    std::optional<money> amount_off{}; // or a fixed amount, valid for its currency only
     std::optional<base::uuid> product_id{};
-    std::optional<int> most_uses{};
-    int most_per_person = 1;
+    std::optional<int> max_redemptions{};
+    int max_per_person = 1;
     std::optional<base::time_point> until{};
     int taken = 0;
-    bool is_on = true;
+    bool is_enabled = true;
 };
 // Its columns, and members of the API's response.
 BOOST_DESCRIBE_STRUCT(
-    promo_code, (), (code_id, seller_id, code, product_id, most_uses, most_per_person, until, taken, is_on))
+    promo_code, (), (code_id, seller_id, code, product_id, max_redemptions, max_per_person, until, taken, is_enabled))
 
 std::vector<promo_code> list_promo_codes(
     db::transaction& tx, const base::uuid& seller_id); // the newest first
 std::optional<promo_code> find_promo_code(
     db::transaction& tx, const base::uuid& seller_id, std::string_view entered);
 // Inserts or updates the code by its id, and leaves `taken` unchanged. Throws `request_error`: naming "code",
-// "percent", "less.amount", "product_id", "most_uses", "most_per_person" or "until"; not_found for another seller's
+// "percent", "less.amount", "product_id", "max_redemptions", "max_per_person" or "until"; not_found for another seller's
 // code.
 void save_promo_code(db::transaction& tx, const site::actor& by, const promo_code& c);
 

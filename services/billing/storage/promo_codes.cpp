@@ -34,19 +34,19 @@ constexpr db::statement lock_seller{
     "billing.lock_seller", "select from billing.sellers where seller_id = $1 for no key update"};
 
 constexpr db::statement upsert_code{"billing.save_code", R"(
-    insert into billing.promo_codes (code_id, seller_id, code, percent, amount, currency, product_id, most_uses, most_per_person,
-      until, is_on)
+    insert into billing.promo_codes (code_id, seller_id, code, percent, amount, currency, product_id, max_redemptions, max_per_person,
+      until, is_enabled)
     values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11)
     on conflict (code_id) do update set code = excluded.code, percent = excluded.percent, amount = excluded.amount,
-      currency = excluded.currency, product_id = excluded.product_id, most_uses = excluded.most_uses,
-      most_per_person = excluded.most_per_person, until = excluded.until, is_on = excluded.is_on)"};
+      currency = excluded.currency, product_id = excluded.product_id, max_redemptions = excluded.max_redemptions,
+      max_per_person = excluded.max_per_person, until = excluded.until, is_enabled = excluded.is_enabled)"};
 
 promo_code read_promo_code(const pqxx::row& r)
 {
     auto out = db::read<promo_code>(r);
     out.percent = db::get_optional<int>(r, "percent").value_or(0);
     if (const auto amount = db::get_optional<std::int64_t>(r, "amount"))
-        out.less = money{*amount, parse_currency(db::get<std::string>(r, "currency")).value()};
+        out.amount_off = money{*amount, parse_currency(db::get<std::string>(r, "currency")).value()};
     return out;
 }
 
@@ -60,16 +60,16 @@ promo_code validate_promo_code(db::transaction& tx, promo_code c)
     const auto length = site::utf8_length(c.code);
     if (length < 3 || length > 32 || !std::ranges::all_of(c.code, fits))
         throw validation_error("code", say("Use 3 to 32 letters, digits or hyphens, for example SPRING-20."));
-    if (c.less ? c.less->parts <= 0 : c.percent < 1 || c.percent > 100)
+    if (c.amount_off ? c.amount_off->parts <= 0 : c.percent < 1 || c.percent > 100)
         throw validation_error(
-            c.less ? "less.amount" : "percent", c.less ? say("Enter a discount amount greater than 0.")
+            c.amount_off ? "amount_off.amount" : "percent", c.amount_off ? say("Enter a discount amount greater than 0.")
                                                        : say("Enter a discount percentage from 1 to 100."));
-    if (c.most_uses && (*c.most_uses < 1 || *c.most_uses < c.taken))
-        throw validation_error("most_uses",
+    if (c.max_redemptions && (*c.max_redemptions < 1 || *c.max_redemptions < c.taken))
+        throw validation_error("max_redemptions",
             say("The usage limit must be at least 1 and no lower than the current number of uses ({n})."),
             {{"n", std::to_string(c.taken)}});
-    if (c.most_per_person < 1)
-        throw validation_error("most_per_person", say("The usage limit per buyer must be at least 1."));
+    if (c.max_per_person < 1)
+        throw validation_error("max_per_person", say("The usage limit per buyer must be at least 1."));
     if (c.product_id) {
         const auto p = find_product(tx, *c.product_id);
         if (!p || p->seller_id != c.seller_id)
@@ -82,15 +82,15 @@ promo_code validate_promo_code(db::transaction& tx, promo_code c)
 
 nlohmann::json promo_code_audit_json(const promo_code& c)
 {
-    nlohmann::json out{{"code", c.code}, {"is_on", c.is_on}, {"most_per_person", c.most_per_person}};
-    if (c.less)
-        out["less"] = to_decimal_string(*c.less) + " " + std::string(to_string(c.less->currency));
+    nlohmann::json out{{"code", c.code}, {"is_enabled", c.is_enabled}, {"max_per_person", c.max_per_person}};
+    if (c.amount_off)
+        out["amount_off"] = to_decimal_string(*c.amount_off) + " " + std::string(to_string(c.amount_off->currency));
     else
         out["percent"] = c.percent;
     if (c.product_id)
         out["product"] = base::to_string(*c.product_id);
-    if (c.most_uses)
-        out["most_uses"] = *c.most_uses;
+    if (c.max_redemptions)
+        out["max_redemptions"] = *c.max_redemptions;
     if (c.until)
         out["until"] = base::to_iso8601(*c.until);
     return out;
@@ -129,11 +129,11 @@ void save_promo_code(db::transaction& tx, const site::actor& by, const promo_cod
     const auto c = validate_promo_code(tx, std::move(entered));
     if (c.until && *c.until <= base::now() && !(before && before->until == c.until))
         throw validation_error("until", say("The end date of a promo code cannot be in the past."));
-    const auto amount = c.less ? std::optional(c.less->parts) : std::nullopt;
-    const auto in = c.less ? std::optional(std::string(to_string(c.less->currency))) : std::nullopt;
-    const auto percent = c.less ? std::nullopt : std::optional(c.percent);
-    tx.exec(upsert_code, c.code_id, c.seller_id, c.code, percent, amount, in, c.product_id, c.most_uses,
-        c.most_per_person, c.until, c.is_on);
+    const auto amount = c.amount_off ? std::optional(c.amount_off->parts) : std::nullopt;
+    const auto in = c.amount_off ? std::optional(std::string(to_string(c.amount_off->currency))) : std::nullopt;
+    const auto percent = c.amount_off ? std::nullopt : std::optional(c.percent);
+    tx.exec(upsert_code, c.code_id, c.seller_id, c.code, percent, amount, in, c.product_id, c.max_redemptions,
+        c.max_per_person, c.until, c.is_enabled);
     site::write_audit(tx, "billing", by, before ? "code.change" : "code.create",
         seller_audit_target(tx, c.seller_id, "code/" + c.code),
         before ? promo_code_audit_json(*before) : nlohmann::json(), promo_code_audit_json(c));
@@ -141,7 +141,7 @@ void save_promo_code(db::transaction& tx, const site::actor& by, const promo_cod
 
 money discounted_price(const money& price, const promo_code& c)
 {
-    return base::discounted_price(price, c.percent, c.less);
+    return base::discounted_price(price, c.percent, c.amount_off);
 }
 
 } // namespace coursegate::billing

@@ -13,9 +13,9 @@
 
 namespace coursegate::billing {
 
-BOOST_DESCRIBE_STRUCT(provider_account, (), (account_id, seller_id, provider, notice_token, checked_at))
+BOOST_DESCRIBE_STRUCT(provider_account, (), (account_id, seller_id, provider, webhook_token, checked_at))
 BOOST_DESCRIBE_STRUCT(account_mode, (), (is_test, issues_receipts))
-BOOST_DESCRIBE_STRUCT(seller_account, (), (account_id, provider, is_on, renewal, trouble, checked_at))
+BOOST_DESCRIBE_STRUCT(seller_account, (), (account_id, provider, is_enabled, renewal, last_error, checked_at))
 
 namespace {
 
@@ -26,16 +26,16 @@ constexpr db::statement select_account_of{
     "billing.account_of", "select * from billing.provider_accounts where seller_id = $1 and provider = $2"};
 
 constexpr db::statement select_account_by_token{"billing.account_by_token",
-    "select * from billing.provider_accounts where provider = $1 and notice_token = $2"};
+    "select * from billing.provider_accounts where provider = $1 and webhook_token = $2"};
 
 constexpr db::statement upsert_account{"billing.save_account", R"(
     insert into billing.provider_accounts
-      (account_id, seller_id, provider, is_on, settings, currencies, waits, secret_box, notice_token, notice_secret_box,
+      (account_id, seller_id, provider, is_enabled, settings, currencies, payment_window, secret_ciphertext, webhook_token, webhook_secret_ciphertext,
         is_test, issues_receipts, renewal)
     values ($1, $2, $3, $4, $5::jsonb, $6, make_interval(mins => $7), $8, $9, $10, $11, $12, $13)
-    on conflict (seller_id, provider) do update set is_on = excluded.is_on, settings = excluded.settings,
-      currencies = excluded.currencies, waits = excluded.waits, secret_box = excluded.secret_box, checked_at = now(), trouble = '',
-      notice_secret_box = excluded.notice_secret_box, is_test = excluded.is_test, issues_receipts = excluded.issues_receipts,
+    on conflict (seller_id, provider) do update set is_enabled = excluded.is_enabled, settings = excluded.settings,
+      currencies = excluded.currencies, payment_window = excluded.payment_window, secret_ciphertext = excluded.secret_ciphertext, checked_at = now(), last_error = '',
+      webhook_secret_ciphertext = excluded.webhook_secret_ciphertext, is_test = excluded.is_test, issues_receipts = excluded.issues_receipts,
       renewal = excluded.renewal)"};
 
 constexpr db::statement update_renewal_rejected{"billing.reject_renewal",
@@ -45,10 +45,10 @@ constexpr db::statement update_mode{"billing.save_account_mode",
     "update billing.provider_accounts set is_test = $3, issues_receipts = $4 where account_id = $1 and checked_at = $2"};
 
 constexpr db::statement update_is_on{"billing.switch_account",
-    "update billing.provider_accounts set is_on = $2 where account_id = $1 returning seller_id, provider"};
+    "update billing.provider_accounts set is_enabled = $2 where account_id = $1 returning seller_id, provider"};
 
 constexpr db::statement update_trouble{"billing.update_trouble",
-    "update billing.provider_accounts set trouble = $2 where account_id = $1 and trouble <> $2"};
+    "update billing.provider_accounts set last_error = $2 where account_id = $1 and last_error <> $2"};
 
 constexpr db::statement select_course_of_seller{"billing.course_of_seller",
     "select coalesce(min(course_id), 0) as course_id from billing.seller_courses where seller_id = $1"};
@@ -99,8 +99,8 @@ provider_account read_provider_account(const pqxx::row& r, const base::keyring& 
     out.mode = db::read<account_mode>(r);
     out.settings = nlohmann::json::parse(db::get<std::string>(r, "settings"));
     const auto row = secret_row_key(out.seller_id, out.provider);
-    out.secret = decrypt_secret(r, "secret_box", row, keys);
-    out.webhook_secret = decrypt_secret(r, "notice_secret_box", row, keys);
+    out.secret = decrypt_secret(r, "secret_ciphertext", row, keys);
+    out.webhook_secret = decrypt_secret(r, "webhook_secret_ciphertext", row, keys);
     return out;
 }
 
@@ -113,9 +113,9 @@ std::vector<seller_account> list_provider_accounts(db::transaction& tx, const ba
         a.settings = nlohmann::json::parse(db::get<std::string>(r, "settings"));
         for (const auto& word : db::get<std::vector<std::string>>(r, "currencies"))
             a.currencies.push_back(parse_currency(word).value());
-        a.has_secret = !r["secret_box"].is_null();
-        a.has_webhook_secret = !r["notice_secret_box"].is_null();
-        a.webhook_path = "/billing/webhooks/" + a.provider + "/" + db::get<std::string>(r, "notice_token");
+        a.has_secret = !r["secret_ciphertext"].is_null();
+        a.has_webhook_secret = !r["webhook_secret_ciphertext"].is_null();
+        a.webhook_path = "/billing/webhooks/" + a.provider + "/" + db::get<std::string>(r, "webhook_token");
         a.compared_at = db::get_optional<base::time_point>(r, "compared_until");
         out.push_back(std::move(a));
     }
@@ -140,7 +140,7 @@ provider_account build_candidate_account(
         out.account_id = base::new_uuid();
         out.seller_id = w.seller_id;
         out.provider = w.provider;
-        out.notice_token = base::to_hex(base::random_bytes(16));
+        out.webhook_token = base::to_hex(base::random_bytes(16));
     }
     out.settings = w.settings;
     if (!w.secret.empty())
@@ -162,13 +162,13 @@ void save_provider_account(
         return s.empty() ? db::param(nullptr)
                          : db::bytea_param(keys.encrypt(encryption_context(column, row), s));
     };
-    tx.exec(upsert_account, a.account_id, a.seller_id, a.provider, t.is_on, a.settings.dump(), currencies,
-        t.payment_window.count(), sealed("secret_box", a.secret), a.notice_token,
-        sealed("notice_secret_box", a.webhook_secret), a.mode.is_test, a.mode.issues_receipts,
+    tx.exec(upsert_account, a.account_id, a.seller_id, a.provider, t.is_enabled, a.settings.dump(), currencies,
+        t.payment_window.count(), sealed("secret_ciphertext", a.secret), a.webhook_token,
+        sealed("webhook_secret_ciphertext", a.webhook_secret), a.mode.is_test, a.mode.issues_receipts,
         std::string(t.offers_renewal ? "on" : "off"));
     site::write_audit(tx, service, by, "payment_account.save",
         account_audit_target(tx, a.seller_id, a.provider), nullptr,
-        {{"settings", a.settings}, {"currencies", currencies}, {"is_on", t.is_on},
+        {{"settings", a.settings}, {"currencies", currencies}, {"is_enabled", t.is_enabled},
             {"offers_renewal", t.offers_renewal}});
 }
 
@@ -179,7 +179,7 @@ void set_account_enabled(db::transaction& tx, const site::actor& by, const base:
         throw site::not_found("Payment account not found.", "id");
     const auto target = account_audit_target(
         tx, db::get<base::uuid>(found[0], "seller_id"), db::get<std::string>(found[0], "provider"));
-    site::write_audit(tx, service, by, "payment_account.switch", target, nullptr, {{"is_on", on}});
+    site::write_audit(tx, service, by, "payment_account.switch", target, nullptr, {{"is_enabled", on}});
 }
 
 std::optional<provider_account> find_account_by_webhook(
@@ -197,9 +197,9 @@ void save_account_mode(db::transaction& tx, const provider_account& a, const acc
         tx.exec(update_mode, a.account_id, a.checked_at, mode.is_test, mode.issues_receipts);
 }
 
-void record_credentials_error(db::transaction& tx, const base::uuid& account_id, const std::string& trouble)
+void record_credentials_error(db::transaction& tx, const base::uuid& account_id, const std::string& last_error)
 {
-    tx.exec(update_trouble, account_id, trouble);
+    tx.exec(update_trouble, account_id, last_error);
 }
 
 void record_renewal_rejected(db::transaction& tx, const base::uuid& account_id)

@@ -19,7 +19,7 @@ namespace coursegate::billing {
 // Each provider's settings, as forms and the API name them; all values are strings.
 //
 //   yookassa    shop_id, tax_system (1 to 6, or "self_employed"), vat_code (1 to 12); secret: the shop's secret key
-//   stripe      receipts; secret: "sk_…"; notice_secret: "whsec_…", without which webhooks are rejected
+//   stripe      receipts; secret: "sk_…"; webhook_secret: "whsec_…", without which webhooks are rejected
 //   crypto_pay  receipts; secret: the app's token, "12345:AAbb…"
 //   stars       receipts; no secret: the seller's own bot takes them
 //   transfer    details: what buyers read, in lines; receipts; no secret
@@ -34,7 +34,7 @@ struct account_input
     base::secret secret{};              // empty: keep the stored secret
     base::secret webhook_secret{};      // the same
     std::vector<currency> currencies{}; // to accept; empty: all that the provider takes
-    bool is_on = true;
+    bool is_enabled = true;
     bool offers_renewal = false;
 };
 
@@ -46,10 +46,10 @@ struct seller_account
     std::vector<currency> currencies;
     bool has_secret = false;
     bool has_webhook_secret = false;
-    bool is_on = true;
+    bool is_enabled = true;
     std::string renewal;      // "on", "off", or "rejected" by the provider
     std::string webhook_path; // relative to the site's URL; the seller enters it at the provider
-    std::string trouble;      // the provider's error; empty: none
+    std::string last_error;      // the provider's error; empty: none
     std::optional<base::time_point> checked_at{};  // when the account last passed the test
     std::optional<base::time_point> compared_at{}; // with the provider's own list; nothing: not yet
     account_mode mode{};
@@ -68,7 +68,7 @@ struct verified_account
     provider_account account;
     std::vector<currency> currencies;
     std::chrono::minutes payment_window{}; // how long an order stays open for the buyer's money
-    bool is_on = true;
+    bool is_enabled = true;
     bool offers_renewal = false;
 };
 void save_provider_account(
@@ -85,8 +85,8 @@ std::optional<provider_account> find_account_by_webhook(db::transaction& tx, con
 // Stores what the provider now reports about `a`, unless the seller has saved other keys since `a` was read.
 void save_account_mode(db::transaction& tx, const provider_account& a, const account_mode& mode);
 
-// Records that the provider rejects the account's keys; an empty `trouble` records that they work again.
-void record_credentials_error(db::transaction& tx, const base::uuid& account_id, const std::string& trouble);
+// Records that the provider rejects the account's keys; an empty `last_error` records that they work again.
+void record_credentials_error(db::transaction& tx, const base::uuid& account_id, const std::string& last_error);
 
 // Stops offering automatic renewal with this account, until the seller enables it again.
 void record_renewal_rejected(db::transaction& tx, const base::uuid& account_id);

@@ -15,31 +15,31 @@ namespace {
 
 // Changes a running lease, so the worker that holds it leaves the payment due.
 constexpr db::statement schedule_reversals{"billing.schedule_reversals", R"(
-    update billing.payments set reversal_looks = 0,
-      reversals_at = case when reversals_at is null then now() else least(reversals_at, now() + interval '1 second') end
+    update billing.payments set reversal_poll_count = 0,
+      next_reversal_check_at = case when next_reversal_check_at is null then now() else least(next_reversal_check_at, now() + interval '1 second') end
     where account_id = $1 and object_id = $2)"};
 
 constexpr db::statement lease_reversals{"billing.lease_reversals", R"(
-    with due as (select payment_id from billing.payments where reversals_at <= now() and state = 'succeeded'
-        order by reversals_at limit $1 for no key update skip locked),
-      taken as (update billing.payments p set reversals_at = now() + interval '45 seconds', reversal_looks = reversal_looks + 1
+    with due as (select payment_id from billing.payments where next_reversal_check_at <= now() and state = 'succeeded'
+        order by next_reversal_check_at limit $1 for no key update skip locked),
+      taken as (update billing.payments p set next_reversal_check_at = now() + interval '45 seconds', reversal_poll_count = reversal_poll_count + 1
         from due where p.payment_id = due.payment_id returning p.*)
-    select t.payment_id, t.object_id, t.reversals_at, t.reversal_looks, a.*
+    select t.payment_id, t.object_id, t.next_reversal_check_at, t.reversal_poll_count, a.*
     from taken t join billing.provider_accounts a using (account_id))"};
 
 constexpr db::statement select_next_reversals{"billing.next_due_reversals",
-    "select min(reversals_at) as at from billing.payments where reversals_at is not null and state = 'succeeded'"};
+    "select min(next_reversal_check_at) as at from billing.payments where next_reversal_check_at is not null and state = 'succeeded'"};
 
 constexpr db::statement release_reversals{"billing.release_reversals",
-    "update billing.payments set reversals_at = $3 where payment_id = $1 and reversals_at = $2"};
+    "update billing.payments set next_reversal_check_at = $3 where payment_id = $1 and next_reversal_check_at = $2"};
 
 constexpr db::statement select_refunded{"billing.refunded_payment", R"(
-    select p.payment_id, p.order_id, p.state, a.provider, r.is_known, r.is_ours, r.is_under_way,
+    select p.payment_id, p.order_id, p.state, a.provider, r.is_known, r.is_ours, r.is_in_progress,
       p.amount - r.amount as left_of_it
     from billing.payments p join billing.provider_accounts a using (account_id), lateral (
       select coalesce(sum(amount), 0)::bigint as amount, count(*) filter (where object_id = $3) > 0 as is_known,
         count(*) filter (where state in ('decided', 'sent') and refund_id = $4) > 0 as is_ours,
-        count(*) filter (where state in ('decided', 'sent')) > 0 as is_under_way
+        count(*) filter (where state in ('decided', 'sent')) > 0 as is_in_progress
       from billing.refunds where payment_id = p.payment_id) r
     where p.account_id = $1 and p.object_id = $2)"};
 
@@ -51,7 +51,7 @@ constexpr db::statement lock_manual_refunds{"billing.lock_manual_refunds", R"(
 
 constexpr db::statement link_manual_refund{"billing.link_manual_refund",
     "update billing.refunds set object_id = $2, state = 'returned', returned_at = coalesce(returned_at, now()),"
-    " look_at = null where refund_id = $1"};
+    " next_check_at = null where refund_id = $1"};
 
 constexpr db::statement reduce_stuck{
     "billing.reduce_stuck_refund", "update billing.refunds set amount = amount - $2 where refund_id = $1"};
@@ -141,8 +141,8 @@ std::vector<due_reversals> claim_due_reversals(db::transaction& tx, const base::
         one.account = read_provider_account(r, keys);
         one.payment.payment_id = db::get<base::uuid>(r, "payment_id");
         one.payment.object_id = db::get<std::string>(r, "object_id");
-        one.lease = db::get<base::time_point>(r, "reversals_at");
-        one.poll_count = db::get<int>(r, "reversal_looks");
+        one.lease = db::get<base::time_point>(r, "next_reversal_check_at");
+        one.poll_count = db::get<int>(r, "reversal_poll_count");
     }
     return out;
 }
@@ -196,7 +196,7 @@ bool record_external_refund(
     found.object_id = f.object_id;
     found.parts = f.amount->parts;
     found.left = db::get<std::int64_t>(r, "left_of_it");
-    if (db::get<bool>(r, "is_ours") || (found.parts > found.left && db::get<bool>(r, "is_under_way")))
+    if (db::get<bool>(r, "is_ours") || (found.parts > found.left && db::get<bool>(r, "is_in_progress")))
         return false;
     post_external_refund_to_ledger(tx, found, because);
     return true;

@@ -11,43 +11,43 @@ namespace coursegate::billing {
 namespace {
 
 constexpr db::statement lease_refunds{"billing.lease_refunds", R"(
-    with due as (select refund_id, asked_at is not null as again from billing.refunds
-        where look_at <= now() order by look_at limit $1 for update skip locked),
+    with due as (select refund_id, requested_at is not null as again from billing.refunds
+        where next_check_at <= now() order by next_check_at limit $1 for update skip locked),
       taken as (update billing.refunds r set state = case when r.state = any ($2) then $3 else r.state end,
-          asked_at = coalesce(r.asked_at, now()), looks = r.looks + 1, is_told_of = false,
-          look_at = now() + interval '45 seconds', taken_until = now() + interval '45 seconds'
+          requested_at = coalesce(r.requested_at, now()), poll_count = r.poll_count + 1, has_new_webhook = false,
+          next_check_at = now() + interval '45 seconds', claimed_until = now() + interval '45 seconds'
         from due where r.refund_id = due.refund_id returning r.*, due.again)
-    select t.refund_id, t.request_key, t.asked_at, t.again, coalesce(t.object_id, '') as object_id, t.looks,
-      t.amount, coalesce(t.pieces, 1) as pieces, t.reason, p.payment_id, p.currency, p.amount as payment_amount,
+    select t.refund_id, t.request_key, t.requested_at, t.again, coalesce(t.object_id, '') as object_id, t.poll_count,
+      t.amount, coalesce(t.unit_count, 1) as unit_count, t.reason, p.payment_id, p.currency, p.amount as payment_amount,
       coalesce(p.object_id, '') as payment_object_id, o.title, o.number, o.order_id, o.user_id, o.email,
       p.is_prepayment, exists (select from billing.final_receipts s where s.payment_id = p.payment_id
         and s.state <> 'waiting' and t.refund_id <> all (s.earlier_refunds)) as is_after_second_receipt,
       n.telegram_id, a.*
     from taken t join billing.payments p using (payment_id) join billing.provider_accounts a using (account_id)
-    join billing.orders o using (order_id) left join accounts.v_notice_settings n on n.user_id = o.user_id)"};
+    join billing.orders o using (order_id) left join accounts.v_notification_settings n on n.user_id = o.user_id)"};
 
 constexpr db::statement lock_state{
     "billing.lock_refund_state", "select state from billing.refunds where refund_id = $1 for update"};
 
 constexpr db::statement update_refund{"billing.update_refund", R"(
     update billing.refunds set state = $3, object_id = coalesce(nullif($4, ''), object_id), detail = $5,
-      look_at = case when $2::timestamptz is null then null when is_told_of then now() + interval '1 second' else $2 end,
-      taken_until = now() + interval '1 second', returned_at = case when $3 = 'returned' then now() end
+      next_check_at = case when $2::timestamptz is null then null when has_new_webhook then now() + interval '1 second' else $2 end,
+      claimed_until = now() + interval '1 second', returned_at = case when $3 = 'returned' then now() end
     where refund_id = $1)"};
 
 due_refund read_due_refund(const pqxx::row& r, const base::keyring& keys)
 {
     due_refund out;
     out.account = read_provider_account(r, keys);
-    out.poll_count = db::get<int>(r, "looks");
+    out.poll_count = db::get<int>(r, "poll_count");
     auto& one = out.request;
     one.refund_id = db::get<base::uuid>(r, "refund_id");
     one.request_key = db::get<base::uuid>(r, "request_key");
-    one.first_asked_at = db::get<base::time_point>(r, "asked_at");
+    one.first_asked_at = db::get<base::time_point>(r, "requested_at");
     one.is_retry = db::get<bool>(r, "again");
     one.object_id = db::get<std::string>(r, "object_id");
     one.amount = read_money(r, "amount", "currency").value();
-    one.quantity = db::get<int>(r, "pieces");
+    one.quantity = db::get<int>(r, "unit_count");
     one.reason = db::get<std::string>(r, "reason");
     auto& p = one.payment;
     p.payment_id = db::get<base::uuid>(r, "payment_id");
@@ -67,7 +67,7 @@ due_refund read_due_refund(const pqxx::row& r, const base::keyring& keys)
 } // namespace
 
 const db::due_condition refund_is_due{
-    std::chrono::seconds(2), "(select min(look_at) from billing.refunds) <= now()"};
+    std::chrono::seconds(2), "(select min(next_check_at) from billing.refunds) <= now()"};
 
 std::vector<due_refund> claim_due_refunds(db::transaction& tx, const base::keyring& keys, int limit)
 {
@@ -81,7 +81,7 @@ std::vector<due_refund> claim_due_refunds(db::transaction& tx, const base::keyri
 void record_provider_response(db::transaction& tx, const due_refund& r, const refund_response& a)
 {
     const auto& id = r.request.refund_id;
-    record_credentials_error(tx, r.account.account_id, a.trouble);
+    record_credentials_error(tx, r.account.account_id, a.last_error);
     const auto before = parse_refund_state(db::get<std::string>(tx.exec(lock_state, id)[0], "state"));
     const auto now = a.is_known && a.transition ? next_state(before, *a.transition).value_or(before) : before;
     if (before == refund_state::returned || before == refund_state::stuck)

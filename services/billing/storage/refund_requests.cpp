@@ -27,7 +27,7 @@ namespace {
 using texts::say;
 
 constexpr db::statement select_request{"billing.refund_request",
-    "select state, reason, answer, asked_at from billing.refund_requests where order_id = $1"};
+    "select state, reason, answer, requested_at from billing.refund_requests where order_id = $1"};
 
 // An order that also unlocks lessons is not used up by an attempt.
 constexpr db::statement select_is_used{"billing.has_used_try", R"(
@@ -62,7 +62,7 @@ constexpr db::statement select_request_recipients{"billing.select_request_recipi
 
 constexpr db::statement select_waiting_requests{"billing.waiting_requests", R"(
     select order_id, o.number, r.reason from billing.refund_requests r join billing.orders o using (order_id)
-    where o.seller_id = $1 and r.state = 'asked' and o.state = 'paid' order by r.asked_at)"};
+    where o.seller_id = $1 and r.state = 'asked' and o.state = 'paid' order by r.requested_at)"};
 
 constexpr db::statement blank_requests{"billing.blank_requests",
     "update billing.refund_requests set reason = '', answer = '' where order_id = any ($1)"};
@@ -77,19 +77,19 @@ refund_request_status load_refund_request(db::transaction& tx, const order& o)
         return out;
     out.left = o.total;
     out.left.parts -= o.withheld;
-    const auto asked_at = found.empty() ? base::now() : db::get<base::time_point>(found[0], "asked_at");
+    const auto requested_at = found.empty() ? base::now() : db::get<base::time_point>(found[0], "requested_at");
     bool has_refund_since = false;
     for (const auto& r : list_order_refunds(tx, o.order_id))
         if (!r.is_automatic && r.amount.currency == o.total.currency) {
             out.left.parts -= r.amount.parts;
-            has_refund_since = has_refund_since || r.decided_at >= asked_at;
+            has_refund_since = has_refund_since || r.decided_at >= requested_at;
         }
     out.is_used = !tx.exec(select_is_used, o.order_id).empty();
     out.consequences = db::column<std::string>(tx.exec(select_consequences, o.order_id), "on_refund");
     const bool is_used_up = (o.ends_at && *o.ends_at <= base::now()) || out.is_used;
-    out.can_request = found.empty() && !o.is_given && out.left.parts > 0 && !is_used_up;
+    out.can_request = found.empty() && !o.is_complimentary && out.left.parts > 0 && !is_used_up;
     const auto terms = find_seller_terms(tx, o.seller_id, o.created_at);
-    if (auto percent = terms ? terms->refund_percent(asked_at - *o.paid_at) : std::nullopt) {
+    if (auto percent = terms ? terms->refund_percent(requested_at - *o.paid_at) : std::nullopt) {
         if (*percent > 0 && o.total.currency == currency::stars) // Telegram returns all Stars or none
             percent = 100;
         // The refund schedule is for a buyer who changes their mind, and does not cut the price of what the seller has

@@ -33,14 +33,14 @@ constexpr db::statement select_left{"billing.left_of_payments", R"(
     order by p.succeeded_at desc, p.payment_id desc)"};
 
 constexpr db::statement insert_refund{"billing.decide_refund",
-    "insert into billing.refunds (refund_id, payment_id, amount, decided_by, reason, request_key, look_at)"
+    "insert into billing.refunds (refund_id, payment_id, amount, decided_by, reason, request_key, next_check_at)"
     " values ($1, $2, $3, $4, $5, $6, now())"};
 
 constexpr db::statement update_withheld{
     "billing.withhold", "update billing.orders set withheld = withheld + $2 where order_id = $1"};
 
 constexpr db::statement update_items{
-    "billing.update_items", "update billing.refunds set pieces = $2 where refund_id = $1"};
+    "billing.update_items", "update billing.refunds set unit_count = $2 where refund_id = $1"};
 
 constexpr db::statement select_refunds{"billing.refunds_of", R"(
     select r.*, a.provider, p.currency, o.order_id, o.seller_id, o.number, o.email
@@ -61,12 +61,12 @@ constexpr db::statement lock_refund{"billing.lock_refund", R"(
     where r.refund_id = $1 for update of r)"};
 
 constexpr db::statement update_sent_manually{"billing.update_sent_manually",
-    "update billing.refunds set state = $3, returned_at = now(), detail = $2, look_at = null, object_id = null"
+    "update billing.refunds set state = $3, returned_at = now(), detail = $2, next_check_at = null, object_id = null"
     " where refund_id = $1"};
 
 constexpr db::statement update_for_retry{"billing.refund_again",
-    "update billing.refunds set state = $3, request_key = $2, asked_at = null, object_id = null,"
-    " detail = '', looks = 0, look_at = now() where refund_id = $1"};
+    "update billing.refunds set state = $3, request_key = $2, requested_at = null, object_id = null,"
+    " detail = '', poll_count = 0, next_check_at = now() where refund_id = $1"};
 
 refund read_refund(const pqxx::row& r)
 {

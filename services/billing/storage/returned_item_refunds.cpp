@@ -24,13 +24,13 @@ constexpr db::statement select_due_orders{
     "billing.orders_with_due_returns", "select order_id from billing.due_returns order by order_id"};
 
 constexpr db::statement select_due_return{"billing.due_return", R"(
-    select pieces, asked_by, case when pieces = 0 then
+    select unit_count, requested_by, case when unit_count = 0 then
         (select left(string_agg(title, ', '), 500) from billing.v_goods where item_id = any (items)) end as titles
     from billing.due_returns where order_id = $1)"};
 
 // The items $2 to $3, as one row for each percentage.
 constexpr db::statement select_due_percents{"billing.due_percents", R"(
-    select count(*) as pieces, percent from generate_series($2::int, $3::int) n cross join lateral (
+    select count(*) as unit_count, percent from generate_series($2::int, $3::int) n cross join lateral (
       select greatest(0, least(100, min(percents[n]))) as percent from billing.v_returned_goods where order_id = $1) r
     group by percent order by min(n))"};
 
@@ -43,7 +43,7 @@ void refund_items(db::transaction& tx, const site::actor& by, const base::uuid& 
     const int left = o.state == order_state::paid ? o.quantity - o.returned : 0;
     if (quantity < 1 || quantity > left)
         throw validation_error(
-            "pieces", texts::say("Items that can still be refunded: {n}."), {{"n", std::to_string(left)}});
+            "unit_count", texts::say("Items that can still be refunded: {n}."), {{"n", std::to_string(left)}});
     const auto because = site::cause_of(by);
     const auto amount = refund_prorated_share(tx, by, o, quantity, percent, reason);
     const auto counted = tx.exec(count_returned, order_id, quantity);
@@ -57,7 +57,7 @@ void refund_items(db::transaction& tx, const site::actor& by, const base::uuid& 
     }
     site::write_audit(tx, service, by, "order.return",
         seller_audit_target(tx, o.seller_id, "order/" + std::to_string(o.number)), nullptr,
-        {{"pieces", quantity}, {"amount", to_decimal_string(amount)},
+        {{"unit_count", quantity}, {"amount", to_decimal_string(amount)},
             {"currency", to_string(amount.currency)}, {"reason", reason}});
 }
 
@@ -71,11 +71,11 @@ void refund_returned_items(db::transaction& tx, const base::uuid& order_id)
     const auto o = load_order_for_update(tx, order_id);
     for (const auto& r : tx.exec(select_due_return, order_id)) {
         site::actor by;
-        by.who = db::get<std::string>(r, "asked_by");
-        if (const auto quantity = db::get<int>(r, "pieces"); quantity > 0)
+        by.who = db::get<std::string>(r, "requested_by");
+        if (const auto quantity = db::get<int>(r, "unit_count"); quantity > 0)
             for (const auto& some : tx.exec(select_due_percents, order_id, o.returned + 1, quantity))
                 refund_items(
-                    tx, by, order_id, db::get<int>(some, "pieces"), "", db::get<int>(some, "percent"));
+                    tx, by, order_id, db::get<int>(some, "unit_count"), "", db::get<int>(some, "percent"));
         else
             add_refund_request(tx, o, db::get_optional<std::string>(r, "titles").value_or(o.title));
     }

@@ -20,7 +20,7 @@ constexpr db::statement select_frequency{
 
 constexpr db::statement upsert_frequency{"billing.upsert_frequency", R"(
     insert into billing.sale_notification_settings (seller_id, user_id, how) values ($1, $2, $3)
-    on conflict (seller_id, user_id) do update set how = excluded.how, told_until = now()
+    on conflict (seller_id, user_id) do update set how = excluded.how, notified_until = now()
     where sale_notification_settings.how <> excluded.how)"};
 
 constexpr db::statement delete_frequency{
@@ -30,29 +30,29 @@ constexpr db::statement delete_frequency{
 constexpr db::statement select_order_recipients{"billing.select_order_recipients", R"(
     select n.user_id, s.locale, o.number, o.title, o.quantity, o.total, o.currency, o.full_price = 0 as is_free, o.is_test
     from billing.orders o join billing.sale_notification_settings n using (seller_id)
-    join accounts.v_notice_settings s on s.user_id = n.user_id
+    join accounts.v_notification_settings s on s.user_id = n.user_id
     where o.order_id = $1 and n.how = 'each'
       and billing.can_manage_shop(n.user_id, n.seller_id, '{sales}'))"};
 
 // A day begins at seven in the evening. What was earned in each currency is a row.
 constexpr db::statement claim_due_digests{"billing.claim_due_digests", R"(
     with before as (
-        select n.seller_id, n.user_id, s.locale, n.told_until
-        from billing.sale_notification_settings n join accounts.v_notice_settings s using (user_id)
+        select n.seller_id, n.user_id, s.locale, n.notified_until
+        from billing.sale_notification_settings n join accounts.v_notification_settings s using (user_id)
         where n.how = 'daily' and date_trunc('day', (now() at time zone s.time_zone) - interval '19 hours')
-            > date_trunc('day', (n.told_until at time zone s.time_zone) - interval '19 hours')
+            > date_trunc('day', (n.notified_until at time zone s.time_zone) - interval '19 hours')
           and billing.can_manage_shop(n.user_id, n.seller_id, '{sales}')
         for update of n skip locked),
-      due as (update billing.sale_notification_settings n set told_until = now() from before
+      due as (update billing.sale_notification_settings n set notified_until = now() from before
         where n.seller_id = before.seller_id and n.user_id = before.user_id returning before.*)
     select d.user_id, d.locale, d.seller_id, now() as at, o.currency, count(*)::int as orders, sum(o.total)::bigint as total
     from due d join billing.orders o using (seller_id)
-    where o.given_by is null and o.paid_at > d.told_until and o.paid_at <= now()
+    where o.given_by is null and o.paid_at > d.notified_until and o.paid_at <= now()
     group by 1, 2, 3, 5 order by 1, 3, 5)"};
 
 constexpr db::statement delete_former_subscribers{"billing.delete_former_subscribers", R"(
     delete from billing.sale_notification_settings n
-    where not exists (select from accounts.v_notice_settings s where s.user_id = n.user_id))"};
+    where not exists (select from accounts.v_notification_settings s where s.user_id = n.user_id))"};
 
 std::string format_total(const pqxx::row& r)
 {
@@ -77,7 +77,7 @@ void set_notification_frequency(
     else if (how == "each" || how == "daily")
         tx.exec(upsert_frequency, seller_id, user_id, how);
     else
-        throw site::invalid("notices", "The notification frequency must be one of each, daily, none.");
+        throw site::invalid("notifications", "The notification frequency must be one of each, daily, none.");
 }
 
 void notify_staff_of_order(db::transaction& tx, const base::uuid& order_id, const events::cause& because)

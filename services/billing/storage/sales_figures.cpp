@@ -12,11 +12,11 @@ namespace {
 
 constexpr db::statement select_order_source{"billing.order_source", R"(
     select title, note, path, happens_at from billing.v_sources join billing.seller_courses using (course_id)
-    where seller_id = $1 and came_by = $2)"};
+    where seller_id = $1 and tracking_tag = $2)"};
 
 // One pass over the orders serves all lists. The links of a post have one path, and so become one source.
 constexpr db::statement select_sales_figures{"billing.sales_figures", R"(
-    with named as materialized (select came_by, title, note, path, happens_at
+    with named as materialized (select tracking_tag, title, note, path, happens_at
         from billing.v_sources join billing.seller_courses using (course_id) where seller_id = $1),
     sums as (select case when grouping(nth) = 0 then 'bar' when grouping(product_id) = 0 then 'product'
           when grouping(source) = 0 then 'source' else 'all' end as list, nth, product_id, source,
@@ -24,9 +24,9 @@ constexpr db::statement select_sales_figures{"billing.sales_figures", R"(
         (count(*) filter (where is_sale))::int as orders,
         (count(*) filter (where total > 0 and not is_sale))::int as refunded_orders,
         (count(*) filter (where is_free))::int as free_registrations, coalesce(sum(revenue), 0)::bigint as revenue
-      from (select width_bucket(paid_at, $5::timestamptz[]) as nth, product_id, coalesce(n.path, came_by) as source,
-          coalesce(n.title, came_by) as source_title, n.note, n.path, n.happens_at, total, revenue, is_sale, is_free
-        from billing.v_paid_orders left join named n using (came_by)
+      from (select width_bucket(paid_at, $5::timestamptz[]) as nth, product_id, coalesce(n.path, tracking_tag) as source,
+          coalesce(n.title, tracking_tag) as source_title, n.note, n.path, n.happens_at, total, revenue, is_sale, is_free
+        from billing.v_paid_orders left join named n using (tracking_tag)
         where seller_id = $1 and (currency = $2 and total > 0 or is_free) and paid_at >= $3 and paid_at < $4) o
       group by grouping sets ((), (nth), (product_id), (source)))
     select list, nth, product_id, coalesce(p.title, source_title, '') as title, coalesce(note, '') as note,
@@ -62,12 +62,12 @@ constexpr db::statement select_recent_sales{"billing.recent_sales", R"(
 
 } // namespace
 
-order_source find_order_source(db::transaction& tx, const base::uuid& seller_id, const std::string& came_by)
+order_source find_order_source(db::transaction& tx, const base::uuid& seller_id, const std::string& tracking_tag)
 {
-    if (came_by.empty())
+    if (tracking_tag.empty())
         return {};
-    const auto rows = tx.exec(select_order_source, seller_id, came_by);
-    return rows.empty() ? order_source{came_by, "", ""} : db::read<order_source>(rows[0]);
+    const auto rows = tx.exec(select_order_source, seller_id, tracking_tag);
+    return rows.empty() ? order_source{tracking_tag, "", ""} : db::read<order_source>(rows[0]);
 }
 
 sales_figures load_sales_figures(

@@ -7,15 +7,15 @@
 namespace coursegate::billing {
 
 BOOST_DESCRIBE_STRUCT(ledger_entry_view, (),
-    (entry_id, booking, account, provider, order_id, title, email, at, quantity, came_by, is_test))
+    (entry_id, transaction_key, account, provider, order_id, title, email, at, quantity, tracking_tag, is_test))
 
 namespace {
 
 constexpr db::statement select_entries{"billing.entries", R"(
-    select l.entry_id, l.booking, l.account, coalesce(l.provider, '') as provider, l.currency, l.amount,
-      l.order_id, o.number, o.title, o.email, l.at, o.came_by, o.is_test,
-      case when l.booking not like 'refund/%' or abs(l.amount) = o.total then o.quantity
-        else (select r.pieces from billing.refunds r where r.refund_id = split_part(l.booking, '/', 2)::uuid) end as quantity
+    select l.entry_id, l.transaction_key, l.account, coalesce(l.provider, '') as provider, l.currency, l.amount,
+      l.order_id, o.number, o.title, o.email, l.at, o.tracking_tag, o.is_test,
+      case when l.transaction_key not like 'refund/%' or abs(l.amount) = o.total then o.quantity
+        else (select r.unit_count from billing.refunds r where r.refund_id = split_part(l.transaction_key, '/', 2)::uuid) end as quantity
     from billing.ledger l join billing.orders o using (order_id)
     where l.seller_id = $1 and l.at >= $2 and (l.at < $3 or $11) and (not $11 or o.paid_at >= $2 and o.paid_at < $3)
       and ($4 = '' or l.account = $4)

@@ -30,7 +30,7 @@ struct entry_filter
 struct ledger_entry_view
 {
     std::int64_t entry_id = 0;
-    std::string booking; // "payment/<id>/received"
+    std::string transaction_key; // "payment/<id>/received"
     std::string account;
     std::string provider; // empty except for the account "provider"
     money amount;         // with the ledger's sign: below 0, money leaves the account
@@ -40,7 +40,7 @@ struct ledger_entry_view
     std::string email;
     base::time_point at{};
     std::optional<int> quantity{}; // items bought or refunded; none for a partial refund of an amount
-    std::string came_by{};         // of the order
+    std::string tracking_tag{};         // of the order
     bool is_test = false;          // the order
 };
 // The newest first; `below`: only entries with a smaller entry_id.

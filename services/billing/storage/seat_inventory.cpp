@@ -9,12 +9,12 @@
 
 namespace coursegate::billing {
 
-BOOST_DESCRIBE_STRUCT(stock_level, (), (most, taken, held))
+BOOST_DESCRIBE_STRUCT(stock_level, (), (max_count, taken, held))
 
 namespace {
 
 constexpr db::statement select_available_seats{
-    "billing.available_seats", "select billing.available_seats($1, $2) as places"};
+    "billing.available_seats", "select billing.available_seats($1, $2) as capacity"};
 
 constexpr db::statement select_sold_out_title{"billing.title_if_sold_out", R"(
     select title from billing.products
@@ -23,7 +23,7 @@ constexpr db::statement select_sold_out_title{"billing.title_if_sold_out", R"(
         select from billing.orders where user_id = $2 and product_id = $1 and state in ('open', 'paid')))"};
 
 constexpr db::statement select_locked_seats{
-    "billing.lock_available_seats", "select billing.lock_available_seats($1, $2) as places"};
+    "billing.lock_available_seats", "select billing.lock_available_seats($1, $2) as capacity"};
 
 constexpr db::statement select_is_hoarding{
     "billing.is_hoarding", "select where billing.is_hoarding($1, $2, $3)"};
@@ -34,7 +34,7 @@ constexpr db::statement clear_old_networks{"billing.clear_old_networks", R"(
 
 constexpr db::statement select_holding_order{"billing.holding_order", R"(
     select o.*, (select code from billing.promo_codes where code_id = o.code_id) from billing.orders o
-    where product_id = $1 and user_id = $2 and state = 'open' and holds_places order by expires_at desc limit 1)"};
+    where product_id = $1 and user_id = $2 and state = 'open' and holds_seats order by expires_at desc limit 1)"};
 
 // Paying an order frees the codes of the buyer's other open orders.
 constexpr db::statement lock_codes_of_late_buyer{"billing.lock_codes_of_late_buyer", R"(
@@ -53,8 +53,8 @@ constexpr db::statement lock_sellers_of_orders{"billing.lock_stocks_of_orders", 
 
 // A subscriber keeps the seat until the renewal is paid or cancelled, however long billing was down.
 constexpr db::statement leave_ended_seats{"billing.leave_ended_seats", R"(
-    update billing.orders set has_left_place = true where order_id = any (array(
-        select order_id from billing.orders o where state = 'paid' and ends_at <= now() and not has_left_place
+    update billing.orders set has_released_seat = true where order_id = any (array(
+        select order_id from billing.orders o where state = 'paid' and ends_at <= now() and not has_released_seat
           and not exists (select from billing.subscriptions s
             where s.subscription_id = o.subscription_id and s.period = o.period and s.state <> 'cancelled')
         order by ends_at limit $1 for no key update skip locked))
@@ -62,31 +62,31 @@ constexpr db::statement leave_ended_seats{"billing.leave_ended_seats", R"(
 
 // Skips a locked payment, because its worker may be waiting for the order. That payment is read within a minute.
 constexpr db::statement schedule_payments_to_close{"billing.schedule_payments_to_close", R"(
-    update billing.payments set is_told_of = true, looks = 0, look_at = greatest(now(), taken_until)
+    update billing.payments set has_new_webhook = true, poll_count = 0, next_check_at = greatest(now(), claimed_until)
     where payment_id = any (array(
       select p.payment_id from billing.payments p join billing.orders o using (order_id)
-      where o.order_id = any ($1) and o.holds_places and p.state = 'open' and p.look_at is not null
+      where o.order_id = any ($1) and o.holds_seats and p.state = 'open' and p.next_check_at is not null
       for no key update of p skip locked)))"};
 
 constexpr db::statement update_seats{"billing.update_seats", R"(
-    update billing.products p set places = $2, shares_places_with = $3
-    where product_id = $1 and ($3::uuid is null or $3 = shares_places_with
+    update billing.products p set capacity = $2, shares_capacity_with = $3
+    where product_id = $1 and ($3::uuid is null or $3 = shares_capacity_with
       or exists (select from billing.products o where o.product_id = $3 and o.product_id <> $1
-          and o.seller_id = p.seller_id and o.places is not null and o.shares_places_with is null)
-        and not exists (select from billing.products where shares_places_with = $1)))"};
+          and o.seller_id = p.seller_id and o.capacity is not null and o.shares_capacity_with is null)
+        and not exists (select from billing.products where shares_capacity_with = $1)))"};
 
 constexpr db::statement select_stock_level{"billing.stock_level", R"(
-    select s.most, s.taken, (billing.count_seats(s.of_product, s.sources)).held from billing.product_stocks($1) s
-    order by s.most - s.taken, s.most limit 1)"};
+    select s.max_count, s.taken, (billing.count_seats(s.of_product, s.sources)).held from billing.product_stocks($1) s
+    order by s.max_count - s.taken, s.max_count limit 1)"};
 
 // One statement, so that counters and orders are those of one moment.
 constexpr db::statement compare_stocks{"billing.compare_stocks", R"(
     with next as (select stock_id from billing.stocks
-        where stock_id > all (select seen_stock from billing.ledger_check_cursor where seen_stock is not null)
+        where stock_id > all (select last_stock_id from billing.ledger_check_cursor where last_stock_id is not null)
         order by stock_id limit 100),
       noted as (update billing.ledger_check_cursor
-        set seen_stock = (select stock_id from next order by stock_id offset 99))
-    select s.stock_id, format('stock %s, taken places: %s counted, %s in orders', s.stock_id, s.taken, c.taken) as what
+        set last_stock_id = (select stock_id from next order by stock_id offset 99))
+    select s.stock_id, format('stock %s, taken capacity: %s counted, %s in orders', s.stock_id, s.taken, c.taken) as what
     from billing.stocks s, billing.count_seats(s.of_product, s.sources) c
     where s.stock_id = any (array(select stock_id from next union select order_id from billing.ledger_errors))
       and s.taken <> c.taken)"};
@@ -96,7 +96,7 @@ constexpr db::statement compare_stocks{"billing.compare_stocks", R"(
 std::optional<int> available_seats(
     db::transaction& tx, const base::uuid& product_id, const base::uuid& user_id)
 {
-    return db::get_optional<int>(tx.exec(select_available_seats, product_id, user_id)[0], "places");
+    return db::get_optional<int>(tx.exec(select_available_seats, product_id, user_id)[0], "capacity");
 }
 
 std::optional<std::string> title_if_sold_out(
@@ -110,7 +110,7 @@ std::optional<std::string> title_if_sold_out(
 std::optional<int> lock_available_seats(
     db::transaction& tx, const base::uuid& product_id, const base::uuid& user_id)
 {
-    return db::get_optional<int>(tx.exec(select_locked_seats, product_id, user_id)[0], "places");
+    return db::get_optional<int>(tx.exec(select_locked_seats, product_id, user_id)[0], "capacity");
 }
 
 bool is_hoarding_seats(
@@ -158,11 +158,11 @@ void schedule_closing_payments(db::transaction& tx, const std::vector<base::uuid
 
 void save_capacity(db::transaction& tx, const product& p)
 {
-    if (p.places && (*p.places < 0 || *p.places > max_product_capacity))
+    if (p.capacity && (*p.capacity < 0 || *p.capacity > max_product_capacity))
         throw validation_error(
-            "places", texts::say("Enter a number of seats from 0 to 10000, or leave it blank."));
-    if (tx.exec(update_seats, p.product_id, p.places, p.shares_places_with).affected_rows() == 0)
-        throw validation_error("shares_places_with",
+            "capacity", texts::say("Enter a number of seats from 0 to 10000, or leave it blank."));
+    if (tx.exec(update_seats, p.product_id, p.capacity, p.shares_capacity_with).affected_rows() == 0)
+        throw validation_error("shares_capacity_with",
             texts::say(
                 "You can share capacity only with another of your products that has its own seat limit and "
                 "does not use the capacity of a third product."));

@@ -62,14 +62,14 @@ inline bool is_slow_payment_method(std::string_view provider)
     return provider == "transfer";
 }
 
-// Saves `places` and `shares_places_with` of a stored product. Throws `request_error` naming either.
+// Saves `capacity` and `shares_capacity_with` of a stored product. Throws `request_error` naming either.
 void save_capacity(db::transaction& tx, const product& p);
 
 // A product's stock as its seller reads it.
 struct stock_level
 {
-    int most = 0;
-    int taken = 0; // more than `most` after the limit was lowered
+    int max_count = 0;
+    int taken = 0; // more than `max_count` after the limit was lowered
     int held = 0;  // the unpaid part of `taken`
 };
 // Of the product's stock with the fewest free seats; nothing: the product is unlimited.

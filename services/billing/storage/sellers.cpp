@@ -22,7 +22,7 @@ using texts::say;
 
 // A row for each course.
 constexpr db::statement select_sellers{"billing.sellers", R"(
-    select s.seller_id, s.name, s.contact, c.course_id, c.for_buyers_since, c.free_lessons,
+    select s.seller_id, s.name, s.contact, c.course_id, c.purchase_required_since, c.free_lessons,
       coalesce(nullif(h.title, ''), c.course_id::text) as title
     from billing.sellers s join billing.seller_courses c using (seller_id)
     left join catalog.v_course_titles h using (course_id)
@@ -45,10 +45,10 @@ constexpr db::statement insert_sold_courses{"billing.sell_courses", R"(
 
 constexpr db::statement update_for_buyers{"billing.set_for_buyers", R"(
     update billing.seller_courses
-    set for_buyers_since = case when $2::boolean then coalesce(for_buyers_since, now()) end, free_lessons = free
+    set purchase_required_since = case when $2::boolean then coalesce(purchase_required_since, now()) end, free_lessons = free
     from (select array(select distinct lesson_id from learning.v_structure
         where course_id = $1 and lesson_id = any ($3) and $2 order by 1) as free) f
-    where course_id = $1 and ((for_buyers_since is not null) <> $2 or free_lessons <> free)
+    where course_id = $1 and ((purchase_required_since is not null) <> $2 or free_lessons <> free)
     returning free_lessons)"};
 
 constexpr db::statement select_seller_of_course{
@@ -65,7 +65,7 @@ std::vector<seller> read_sellers(const pqxx::result& rows)
         if (out.empty() || out.back().seller_id != id)
             out.push_back({id, db::get<std::string>(r, "name"), db::get<std::string>(r, "contact"), {}});
         out.back().courses.push_back({db::get<std::int64_t>(r, "course_id"), db::get<std::string>(r, "title"),
-            db::get_optional<base::time_point>(r, "for_buyers_since"),
+            db::get_optional<base::time_point>(r, "purchase_required_since"),
             db::get<std::vector<std::int64_t>>(r, "free_lessons")});
     }
     return out;
@@ -185,7 +185,7 @@ void set_course_paywall(db::transaction& tx, const site::actor& by, const site::
         return;
     const auto& was = *std::ranges::find(before.courses, course_id, &sold_course::course_id);
     site::write_audit(tx, "billing", by, "course.for_buyers", "course/" + std::to_string(course_id),
-        {{"for_buyers", was.for_buyers_since.has_value()}, {"free_lessons", was.free_lessons}},
+        {{"for_buyers", was.purchase_required_since.has_value()}, {"free_lessons", was.free_lessons}},
         {{"for_buyers", yes},
             {"free_lessons", db::get<std::vector<std::int64_t>>(changed[0], "free_lessons")}});
     events::access_rule_changed e;

@@ -19,7 +19,7 @@ struct sold_course
 {
     std::int64_t course_id = 0;
     std::string title;
-    std::optional<base::time_point> for_buyers_since{}; // nothing: the course needs no purchase
+    std::optional<base::time_point> purchase_required_since{}; // nothing: the course needs no purchase
     std::vector<std::int64_t> free_lessons{};           // need no purchase; their rules still apply
 };
 

@@ -58,7 +58,7 @@ void check_gift_quota(db::transaction& tx, const base::uuid& product_id)
 
 void check_payment_quota(db::transaction& tx, const base::uuid& order_id)
 {
-    require_below_quota(max_payments, tx.exec(count_payments, order_id), "way",
+    require_below_quota(max_payments, tx.exec(count_payments, order_id), "payment_method",
         say("This order has reached the limit of {most} payment attempts. Place a new order."));
 }
 

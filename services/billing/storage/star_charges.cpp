@@ -22,11 +22,11 @@ constexpr db::statement select_own_bot{"billing.find_own_bot", R"(
       cross join lateral (select bool_or(c.seller_id = $1) as is_ours, bool_or(c.seller_id <> $1) as is_others
         from billing.seller_courses c where b.courses = '{}' or c.course_id = any (b.courses)) s
     where s.is_ours and not s.is_others -- last those that no settings have any more
-    order by b.named_at < now() - interval '25 minutes', b.courses = '{}', b.name limit 1)"};
+    order by b.last_configured_at < now() - interval '25 minutes', b.courses = '{}', b.name limit 1)"};
 
 constexpr db::statement select_gift_stars{"billing.stars_spent_on_gifts", R"(
     select coalesce(sum(stars), 0)::bigint as stars from telegram.v_gift_calls
-    where bot = $1 and asked_at >= $2 and state = 'done')"};
+    where bot = $1 and requested_at >= $2 and state = 'done')"};
 
 constexpr db::statement select_star_invoice{
     "billing.find_star_invoice", "select link, refusal from telegram.v_star_invoices where payment_id = $1"};
@@ -69,7 +69,7 @@ constexpr db::statement select_star_refunds{"billing.star_refunds_of_invoice", R
 star_charge read_star_charge(const pqxx::row& r)
 {
     auto out = db::read<star_charge>(r);
-    out.refused_request = db::get_optional<base::uuid>(r, "asked_by");
+    out.refused_request = db::get_optional<base::uuid>(r, "requested_by");
     return out;
 }
 
@@ -158,10 +158,10 @@ void schedule_stars_poll(db::transaction& tx, const base::uuid& payment_id)
 {
     schedule_payment_poll(tx, payment_id);
     for (const auto& r : tx.exec(select_star_refunds, payment_id)) {
-        webhook_event about;
-        about.object_id = db::get<std::string>(r, "object_id");
-        about.refund_id = about.object_id;
-        schedule_payment_poll(tx, db::get<base::uuid>(r, "account_id"), about);
+        webhook_event description;
+        description.object_id = db::get<std::string>(r, "object_id");
+        description.refund_id = description.object_id;
+        schedule_payment_poll(tx, db::get<base::uuid>(r, "account_id"), description);
     }
     for (const auto& r : tx.exec(select_cancelled_in_telegram, payment_id))
         cancel_subscription(tx, db::get<base::uuid>(r, "subscription_id"), cancel_reason::buyer);

@@ -7,7 +7,7 @@ namespace coursegate::billing {
 BOOST_DESCRIBE_STRUCT(content_view, (),
     (product_id, course_id, course, lessons, videos, seconds, path, action_label, confirmation_path))
 BOOST_DESCRIBE_STRUCT(product_gain, (), (videos, new_videos, has_new_goods, adds_nothing))
-BOOST_DESCRIBE_STRUCT(item_description, (), (about, note))
+BOOST_DESCRIBE_STRUCT(item_description, (), (description, note))
 
 namespace {
 
@@ -37,7 +37,7 @@ constexpr db::statement select_content_views{"billing.shown_parts", R"(
 constexpr db::statement select_module_views{"billing.shown_modules", R"(
     select s.module_title as title, array_agg(s.lesson_title order by s.lesson_position, s.lesson_id) as lessons,
       array_agg(case when f.lesson_id is not null then '/free/' || s.course_id || '/' || s.lesson_id
-        when b.for_buyers_since is not null and s.lesson_id = any (b.free_lessons)
+        when b.purchase_required_since is not null and s.lesson_id = any (b.free_lessons)
         then '/lessons/' || s.lesson_id || '?course=' || s.course_id else '' end
         order by s.lesson_position, s.lesson_id) as free_paths
     from billing.product_contents c join learning.v_structure s on s.course_id = c.course_id and not s.vanished
@@ -66,8 +66,8 @@ constexpr db::statement select_product_gain{
     "billing.product_gain", "select * from billing.product_gains($1, array[$2::uuid])"};
 
 constexpr db::statement select_item_descriptions{"billing.select_item_descriptions", R"(
-    select t.about, coalesce((select s.note from billing.v_goods_ownership s
-      where s.item_id = c.item_id and s.user_id = $2 order by s.is_had desc, s.note limit 1), '') as note
+    select t.description, coalesce((select s.note from billing.v_goods_ownership s
+      where s.item_id = c.item_id and s.user_id = $2 order by s.is_owned desc, s.note limit 1), '') as note
     from billing.product_contents c join billing.v_goods_terms t using (item_id)
     where c.product_id = $1 order by t.is_once desc, c.item_id)"};
 
@@ -83,7 +83,7 @@ constexpr db::statement select_end{"billing.renewable_until",
 
 constexpr db::statement select_new_term_end{"billing.end_of_new_term", R"(
     select billing.months_later(now(), case term when 'month' then 1 when 'year' then 12 end,
-      (select time_zone from accounts.v_notice_settings where user_id = $1)) as ends_at
+      (select time_zone from accounts.v_notification_settings where user_id = $1)) as ends_at
     from billing.products where product_id = $2)"};
 
 // Counts as billing.pay_order does.
@@ -91,7 +91,7 @@ constexpr db::statement select_next_end{"billing.end_after_renewal", R"(
     select case when p.term = 'days' then o.ends_at + p.days * interval '1 day'
       else billing.months_later(case when o.term in ('month', 'year') then coalesce(o.counted_from, o.begins_at) else o.ends_at end,
         coalesce(o.months, case o.term when 'month' then 1 when 'year' then 12 end, 0) + case p.term when 'month' then 1 else 12 end,
-        (select time_zone from accounts.v_notice_settings where user_id = $1)) end as ends_at
+        (select time_zone from accounts.v_notification_settings where user_id = $1)) end as ends_at
     from billing.orders o join billing.products p using (product_id)
     where o.user_id = $1 and product_id = $2 and o.state = 'paid' and o.ends_at > now() and p.term in ('days', 'month', 'year')
     order by o.ends_at desc limit 1)"};

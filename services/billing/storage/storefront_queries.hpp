@@ -35,7 +35,7 @@ std::vector<content_view> load_product_contents(db::transaction& tx, const std::
 // What another daemon says of an item that is sold per unit. Both members are catalogue texts.
 struct item_description
 {
-    std::string about; // what a buyer gets, and what else is required
+    std::string description; // what a buyer gets, and what else is required
     std::string note;  // a note for this person; empty: none
 };
 std::vector<item_description> load_item_descriptions(

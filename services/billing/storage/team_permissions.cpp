@@ -51,7 +51,7 @@ std::vector<money> prices_under_code(const promo_code& c, const std::vector<prod
 
 bool is_large_discount(const promo_code& c, const std::vector<product>& products)
 {
-    return site::is_large_discount(c.percent, c.less, prices_under_code(c, products));
+    return site::is_large_discount(c.percent, c.amount_off, prices_under_code(c, products));
 }
 
 bool makes_almost_free(const promo_code& c, const product& p, const money& price)
@@ -61,7 +61,7 @@ bool makes_almost_free(const promo_code& c, const product& p, const money& price
 
 bool is_free_code(const promo_code& c, const std::vector<product>& products)
 {
-    return site::is_free_discount(c.percent, c.less, prices_under_code(c, products));
+    return site::is_free_discount(c.percent, c.amount_off, prices_under_code(c, products));
 }
 
 void authorize_giveaway(const site::visitor& who, const product& p, const std::string& field)
@@ -73,7 +73,7 @@ void authorize_giveaway(const site::visitor& who, const product& p, const std::s
 void authorize_free_code(
     db::transaction& tx, const site::visitor& who, const seller& shop, const promo_code& c)
 {
-    if (!c.is_on || has_shop_permission(who, shop, right::free_access))
+    if (!c.is_enabled || has_shop_permission(who, shop, right::free_access))
         return;
     if (c.percent == 100) // it also applies to later products
         for (const auto& course : shop.courses)
@@ -81,7 +81,7 @@ void authorize_free_code(
     tx.exec(lock_discounts, c.seller_id);
     for (const auto& p : list_seller_products(tx, c.seller_id))
         if (std::ranges::any_of(p.prices, [&](const money& m) { return makes_almost_free(c, p, m); }))
-            authorize_giveaway(who, p, c.less ? "less.amount" : "percent");
+            authorize_giveaway(who, p, c.amount_off ? "amount_off.amount" : "percent");
 }
 
 // Staff may hand out units that no product sells, such as exam attempts. So a member could take the item out of its
@@ -104,8 +104,8 @@ bool expands_access(const product& now, const product& before)
 
 bool increases_capacity(const product& now, const product& before)
 {
-    return (before.places && (!now.places || *now.places > *before.places)) ||
-           (before.shares_places_with && now.shares_places_with != before.shares_places_with);
+    return (before.capacity && (!now.capacity || *now.capacity > *before.capacity)) ||
+           (before.shares_capacity_with && now.shares_capacity_with != before.shares_capacity_with);
 }
 
 bool is_price_lowered(const money& price, const product& before)
@@ -196,7 +196,7 @@ void authorize_and_save_code(
         };
         if (is_large_discount(c, products) ||
             std::ranges::any_of(list_promo_codes(tx, c.seller_id), was_large))
-            throw validation_error(c.less ? "less.amount" : "percent",
+            throw validation_error(c.amount_off ? "amount_off.amount" : "percent",
                 say("You can offer discounts of up to 50%. The shop owner can raise this limit."));
     }
     save_promo_code(tx, by, c); // validates the code first
@@ -227,8 +227,8 @@ void authorize_and_save_product(
                 say("This price makes the product free or nearly free. Ask the shop owner for permission."));
         // A percentage for all products takes the same share of any price, as its maker meant.
         const auto gives_away = [&](const promo_code& c) {
-            return c.is_on && (!c.until || *c.until > base::now()) && discounts_over_half(c, now, price) &&
-                   (c.less ? is_cheaper : c.product_id && is_more);
+            return c.is_enabled && (!c.until || *c.until > base::now()) && discounts_over_half(c, now, price) &&
+                   (c.amount_off ? is_cheaper : c.product_id && is_more);
         };
         if (!may_discount && std::ranges::any_of(codes, gives_away))
             throw validation_error("prices",

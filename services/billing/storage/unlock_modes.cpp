@@ -9,20 +9,20 @@
 namespace coursegate::billing {
 
 BOOST_DESCRIBE_STRUCT(missing_enrolment, (), (course_id, has_stepik))
-BOOST_DESCRIBE_STRUCT(product_of_course, (), (product_id, title, by_passing, buyers))
+BOOST_DESCRIBE_STRUCT(product_of_course, (), (product_id, title, on_progress, buyers))
 
 namespace {
 
 constexpr db::statement select_missing_enrolment{"billing.missing_enrolment", R"(
     select c.course_id, s.stepik_user_id is not null as has_stepik
-    from billing.orders o join accounts.v_students s using (user_id), unnest(o.by_passing_in) as c(course_id)
+    from billing.orders o join accounts.v_students s using (user_id), unnest(o.on_progress_courses) as c(course_id)
     where o.order_id = $1 and o.state = 'paid' and coalesce(o.ends_at > now(), true)
       and not exists (select from accounts.v_user_enrolments e where e.course_id = c.course_id
         and e.user_id = s.user_id and e.left_at is null)
     order by 1 limit 1)"};
 
 constexpr db::statement select_products_of_course{"billing.products_of_course", R"(
-    select p.product_id, p.title, w.by_passing_in <> '{}' as by_passing,
+    select p.product_id, p.title, w.on_progress_courses <> '{}' as on_progress,
       (select count(distinct user_id) from billing.orders o where o.seller_id = p.seller_id
         and o.product_id = p.product_id and o.state = 'paid' and coalesce(o.ends_at > now(), true)) as buyers
     from billing.products p, billing.product_unlock_mode(p.product_id) w
@@ -30,16 +30,16 @@ constexpr db::statement select_products_of_course{"billing.products_of_course", 
       where c.product_id = p.product_id and c.course_id = $1 and c.item_id is null)
     order by p.created_at, p.product_id)"};
 
-// A product keeps `by_passing` only while one of its courses is paywalled, so that no later switch changes it unasked.
+// A product keeps `on_progress` only while one of its courses is paywalled, so that no later switch changes it unasked.
 constexpr db::statement update_unlock_modes{"billing.update_unlock_modes", R"(
-    update billing.products p set by_passing = not p.by_passing
-    from (select for_buyers_since is not null as is_for_buyers from billing.seller_courses where course_id = $1) course
+    update billing.products p set on_progress = not p.on_progress
+    from (select purchase_required_since is not null as is_for_buyers from billing.seller_courses where course_id = $1) course
     where exists (select from billing.product_contents c
         where c.product_id = p.product_id and c.course_id = $1 and c.item_id is null)
-      and p.by_passing <> case when not is_for_buyers
-          then (select by_passing_in <> '{}' from billing.product_unlock_mode(p.product_id))
-        when p.state = 'on_sale' then p.product_id = any ($2) else p.by_passing end
-    returning p.product_id, p.by_passing)"};
+      and p.on_progress <> case when not is_for_buyers
+          then (select on_progress_courses <> '{}' from billing.product_unlock_mode(p.product_id))
+        when p.state = 'on_sale' then p.product_id = any ($2) else p.on_progress end
+    returning p.product_id, p.on_progress)"};
 
 } // namespace
 
@@ -54,14 +54,14 @@ std::vector<product_of_course> products_of_course(db::transaction& tx, std::int6
 }
 
 void set_unlock_modes(db::transaction& tx, const site::actor& by, std::int64_t course_id,
-    const std::vector<base::uuid>& by_passing)
+    const std::vector<base::uuid>& on_progress)
 {
-    for (const auto& r : tx.exec(update_unlock_modes, course_id, by_passing)) {
-        const bool now = db::get<bool>(r, "by_passing");
+    for (const auto& r : tx.exec(update_unlock_modes, course_id, on_progress)) {
+        const bool now = db::get<bool>(r, "on_progress");
         site::write_audit(tx, "billing", by, "product.change",
             "course/" + std::to_string(course_id) + "/product/" +
                 base::to_string(db::get<base::uuid>(r, "product_id")),
-            {{"opens", now ? "at_once" : "by_passing"}}, {{"opens", now ? "by_passing" : "at_once"}});
+            {{"opens", now ? "at_once" : "on_progress"}}, {{"opens", now ? "on_progress" : "at_once"}});
     }
 }
 

@@ -25,15 +25,15 @@ struct product_of_course
 {
     base::uuid product_id{};
     std::string title;
-    bool by_passing = false; // in another paywalled course
+    bool on_progress = false; // in another paywalled course
     std::int64_t buyers = 0; // people with an active purchase
 };
 // The products on sale that unlock lessons of the course, the oldest first.
 std::vector<product_of_course> products_of_course(db::transaction& tx, std::int64_t course_id);
 
-// Call after a course's paywall is enabled or disabled. Of its products on sale, those in `by_passing` now unlock by
+// Call after a course's paywall is enabled or disabled. Of its products on sale, those in `on_progress` now unlock by
 // passing, and the others immediately. No order changes. Checks no permissions.
 void set_unlock_modes(db::transaction& tx, const site::actor& by, std::int64_t course_id,
-    const std::vector<base::uuid>& by_passing);
+    const std::vector<base::uuid>& on_progress);
 
 } // namespace coursegate::billing

@@ -11,7 +11,7 @@
 
 namespace coursegate::billing {
 
-BOOST_DESCRIBE_STRUCT(waitlist_status, (), (people, most_pieces, free_pieces, open_order_id))
+BOOST_DESCRIBE_STRUCT(waitlist_status, (), (people, max_quantity, free_pieces, open_order_id))
 
 namespace {
 
@@ -21,15 +21,15 @@ constexpr int max_waitlist_size = 1000;
 constexpr int max_waitlists_per_user = 20;
 
 constexpr db::statement select_user_entries{"billing.select_user_entries", R"(
-    select w.*, p.title, billing.available_seats(w.product_id, null) as places_left,
-      (select place_in_line from billing.v_waiting v where v.product_id = w.product_id and v.user_id = $1)
+    select w.*, p.title, billing.available_seats(w.product_id, null) as seats_left,
+      (select waitlist_position from billing.v_waiting v where v.product_id = w.product_id and v.user_id = $1)
     from billing.waitlist_entries w join billing.products p using (product_id)
     where w.user_id = $1 and ($2::uuid is null or w.product_id = $2) order by w.joined_at)"};
 
 constexpr db::statement select_waitlist_status{"billing.select_waitlist_status", R"(
     select (select count(*)::int from billing.waitlist_entries where product_id = $1 and order_id is null) as people,
-      l.most as most_pieces,
-      greatest(0, least(l.most, billing.available_seats($1, $2) - billing.seats_reserved_for_waitlist($1))) as free_pieces,
+      l.max_count as max_quantity,
+      greatest(0, least(l.max_count, billing.available_seats($1, $2) - billing.seats_reserved_for_waitlist($1))) as free_pieces,
       (select order_id from billing.orders where user_id = $2 and product_id = $1 and state = 'open'
         order by created_at desc limit 1) as open_order_id
     from billing.quantity_limit($1, $2) l)"};
@@ -45,7 +45,7 @@ constexpr db::statement count_other_entries{"billing.count_other_entries", R"(
     from billing.waitlist_entries where user_id = $2 or mailbox_id = (select mailbox_id from accounts.v_mailboxes where user_id = $2))"};
 
 constexpr db::statement upsert_entry{"billing.upsert_entry", R"(
-    insert into billing.waitlist_entries (product_id, user_id, quantity, currency, came_by, network, mailbox_id)
+    insert into billing.waitlist_entries (product_id, user_id, quantity, currency, tracking_tag, network, mailbox_id)
     values ($1, $2, $3, $4, $5, $6, (select mailbox_id from accounts.v_mailboxes where user_id = $2))
     on conflict (product_id, user_id) do update set quantity = excluded.quantity where waitlist_entries.order_id is null)"};
 
@@ -53,15 +53,15 @@ constexpr db::statement delete_entry{"billing.delete_entry",
     "delete from billing.waitlist_entries where product_id = $1 and user_id = $2 returning order_id"};
 
 constexpr db::statement select_waitlist{"billing.select_waitlist", R"(
-    with product as materialized (select billing.available_seats($1, null) as places, is_paused from billing.product_goods($1))
-    select coalesce(e.email, '') as email, w.*, v.place_in_line,
-      case when w.order_id is not null then null when p.is_paused then 'paused' when p.places = 0 then 'no_place'
-        when p.places < w.quantity then 'too_few_places'
+    with product as materialized (select billing.available_seats($1, null) as capacity, is_paused from billing.product_goods($1))
+    select coalesce(e.email, '') as email, w.*, v.waitlist_position,
+      case when w.order_id is not null then null when p.is_paused then 'paused' when p.capacity = 0 then 'no_place'
+        when p.capacity < w.quantity then 'too_few_seats'
         when exists (select from billing.orders o where o.user_id = w.user_id and o.product_id = $1 and o.state = 'open')
         then 'is_ordering' else 'due' end as reason
     from product p, billing.waitlist_entries w join billing.v_waiting v using (product_id, user_id)
       left join accounts.v_emails e using (user_id)
-    where w.product_id = $1 order by v.place_in_line nulls first, w.since)"};
+    where w.product_id = $1 order by v.waitlist_position nulls first, w.since)"};
 
 constexpr db::statement select_awaited{"billing.awaited_products",
     "select distinct product_id from billing.waitlist_entries join billing.products using (product_id) where seller_id = $1"};
@@ -95,7 +95,7 @@ void require_orderable(db::transaction& tx, const waitlist_input& params)
     const auto refusal = quote_order(tx, w).refusal;
     if (!refusal || refusal == order_error::sold_out)
         return;
-    if (refusal == order_error::too_many_pieces)
+    if (refusal == order_error::quantity_too_large)
         throw validation_error(
             "quantity", say("This exceeds the seat limit per person. Select fewer seats."));
     if (refusal == order_error::bought_already)
@@ -111,13 +111,13 @@ void require_within_waitlist_limits(db::transaction& tx, const waitlist_input& p
     tx.exec(lock_waitlist, params.product_id);
     const auto others = tx.exec(count_other_entries, params.product_id, params.user_id);
     if (db::get<int>(others[0], "of_product") >= max_waitlist_size)
-        throw waitlist_error("line_full", say("The waitlist is full. Try again later."));
+        throw waitlist_error("waitlist_full", say("The waitlist is full. Try again later."));
     if (db::get<bool>(others[0], "has_alias"))
-        throw waitlist_error("too_many_lines",
+        throw waitlist_error("too_many_waitlists",
             say("You are already on this waitlist with another form of your email address."));
     if (db::get<int>(others[0], "of_person") >= max_waitlists_per_user)
         throw waitlist_error(
-            "too_many_lines", say("You are on 20 waitlists. Leave one of them under “Purchases” first."));
+            "too_many_waitlists", say("You are on 20 waitlists. Leave one of them under “Purchases” first."));
 }
 
 } // namespace
@@ -150,7 +150,7 @@ void join_waitlist(db::transaction& tx, const waitlist_input& params)
         throw waitlist_error("not_sold_out", say("Enough seats are available. You can order them now."));
     require_within_waitlist_limits(tx, params);
     tx.exec(upsert_entry, params.product_id, params.user_id, params.quantity, to_string(params.currency),
-        params.came_by, params.network);
+        params.tracking_tag, params.network);
 }
 
 void leave_waitlist(db::transaction& tx, const base::uuid& product_id, const base::uuid& user_id)

@@ -25,14 +25,14 @@ struct waitlist_entry
     std::string title;
     int quantity = 1;
     base::time_point joined_at{};
-    int lapses = 0;                     // offers that were not taken in time
-    std::optional<int> place_in_line{}; // from 1
-    std::optional<int> places_left{};   // of the product; nothing: its limit is gone
+    int expired_offers = 0;                     // offers that were not taken in time
+    std::optional<int> waitlist_position{}; // from 1
+    std::optional<int> seats_left{};   // of the product; nothing: its limit is gone
     std::optional<base::uuid> order_id{};
     std::optional<base::time_point> offered_until{};
 };
 BOOST_DESCRIBE_STRUCT(waitlist_entry, (),
-    (product_id, title, quantity, joined_at, lapses, place_in_line, places_left, order_id, offered_until))
+    (product_id, title, quantity, joined_at, expired_offers, waitlist_position, seats_left, order_id, offered_until))
 
 // The oldest first; with `product_id`, at most one.
 std::vector<waitlist_entry> list_waitlist_entries(
@@ -42,8 +42,8 @@ std::vector<waitlist_entry> list_waitlist_entries(
 struct waitlist_status
 {
     int people = 0;                            // on the waitlist
-    int most_pieces = 0;                       // that the person may request
-    int free_pieces = 0;                       // that the person can order at once, at most `most_pieces`
+    int max_quantity = 0;                       // that the person may request
+    int free_pieces = 0;                       // that the person can order at once, at most `max_quantity`
     std::optional<base::uuid> open_order_id{}; // the person's unpaid order of the product
     std::optional<waitlist_entry> entry{};
 };
@@ -56,12 +56,12 @@ struct waitlist_input
     base::uuid user_id{};
     int quantity = 1;
     billing::currency currency = billing::currency::rub;
-    std::string came_by{};                // as site::normalize_source_tag() returns it
+    std::string tracking_tag{};                // as site::normalize_source_tag() returns it
     std::optional<std::string> network{}; // as buyer_network() returns it
 };
 // Puts the person at the end of the waitlist; a person on the waitlist keeps the position and changes the quantity.
 // Throws `request_error`: invalid naming "quantity"; conflict with the slug not_on_sale, bought_already, not_sold_out,
-// has_order (an unpaid one), held_too_long, line_full or too_many_lines.
+// has_order (an unpaid one), held_too_long, waitlist_full or too_many_waitlists.
 void join_waitlist(db::transaction& tx, const waitlist_input& params);
 
 // Also declines an offer: its order is cancelled, and its seats are free. Does nothing if there is no entry.
@@ -72,16 +72,16 @@ struct waitlist_member
     std::string email; // empty: the account has none
     int quantity = 1;
     base::time_point joined_at{};
-    int lapses = 0;
-    std::optional<int> place_in_line{};
+    int expired_offers = 0;
+    std::optional<int> waitlist_position{};
     std::optional<base::uuid> order_id{};
     std::optional<base::time_point> offered_until{};
-    // Why there is no offer yet: paused, no_place, too_few_places, is_ordering, or due (an offer is being made).
+    // Why there is no offer yet: paused, no_place, too_few_seats, is_ordering, or due (an offer is being made).
     std::optional<std::string> reason{};
     base::uuid user_id{}; // not in the API
 };
 BOOST_DESCRIBE_STRUCT(
-    waitlist_member, (), (email, quantity, joined_at, lapses, place_in_line, order_id, offered_until, reason))
+    waitlist_member, (), (email, quantity, joined_at, expired_offers, waitlist_position, order_id, offered_until, reason))
 
 // For the seller: the offers, then the waitlist.
 std::vector<waitlist_member> list_waitlist_members(db::transaction& tx, const base::uuid& product_id);

@@ -22,7 +22,7 @@ constexpr db::statement select_has_entries{
 
 // Here and below, statements over many people skip locked rows and lock nothing else, so they can't deadlock.
 constexpr db::statement requeue_lapsed{"billing.requeue_lapsed_offers", R"(
-    update billing.waitlist_entries w set order_id = null, offered_until = null, since = clock_timestamp(), lapses = lapses + 1
+    update billing.waitlist_entries w set order_id = null, offered_until = null, since = clock_timestamp(), expired_offers = expired_offers + 1
     where order_id = any (array(
       select l.order_id from billing.waitlist_entries l join billing.orders o using (order_id)
         join billing.products p on p.product_id = l.product_id
@@ -72,7 +72,7 @@ constexpr db::statement select_offer_zone{
     "billing.select_offer_zone", "select billing.product_time_zone($1) as zone"};
 
 constexpr db::statement select_items_due{
-    "billing.seats_reserved_for_waitlist", "select billing.seats_reserved_for_waitlist($1) as pieces"};
+    "billing.seats_reserved_for_waitlist", "select billing.seats_reserved_for_waitlist($1) as unit_count"};
 
 // `r` has the columns of billing.waitlist_entries, `title` and `course_id`. `what` happens once for each waitlist position.
 events::notification_requested waitlist_notification(
@@ -101,7 +101,7 @@ bool requeue_lapsed_offers(db::transaction& tx)
 {
     const auto lapsed = tx.exec(requeue_lapsed);
     for (const auto& r : lapsed) {
-        if (db::get<int>(r, "lapses") >= max_missed_offers) {
+        if (db::get<int>(r, "expired_offers") >= max_missed_offers) {
             remove_from_waitlist(
                 tx, r, say("We offered you a seat for “{title}” twice, and both offers expired."));
             continue;
@@ -156,7 +156,7 @@ bool offer_next_seat(db::transaction& tx)
     w.email = site::display_email(db::get<std::string>(r, "email"));
     w.currency = parse_currency(db::get<std::string>(r, "priced_in")).value();
     w.quantity = db::get<int>(r, "quantity");
-    w.came_by = db::get<std::string>(r, "came_by");
+    w.tracking_tag = db::get<std::string>(r, "tracking_tag");
     w.network = db::get_optional<std::string>(r, "network");
     w.is_offer = true;
     const auto placed = place_order(tx, w);
@@ -210,7 +210,7 @@ bool process_waitlists(db::transaction& tx)
 
 int seats_reserved_for_waitlist(db::transaction& tx, const base::uuid& product_id)
 {
-    return db::get<int>(tx.exec(select_items_due, product_id)[0], "pieces");
+    return db::get<int>(tx.exec(select_items_due, product_id)[0], "unit_count");
 }
 
 } // namespace coursegate::billing

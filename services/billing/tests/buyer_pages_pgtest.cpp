@@ -49,7 +49,7 @@ public:
     std::string submit_checkout(const std::string& page, const std::string& code = "")
     {
         const auto response = gateway.post(anna, "/shop/" + base::to_string(product) + "/order",
-            {{"once", form_field_value(page, "once")}, {"way", form_field_value(page, "way")},
+            {{"once", form_field_value(page, "once")}, {"payment_method", form_field_value(page, "payment_method")},
                 {"email", "anna@example.org"}, {"code", code}, {"opens", form_field_value(page, "opens")}});
         CHECK(response.status == 303);
         return response.headers.get("Location").value_or("");
@@ -62,7 +62,7 @@ public:
     // Clears the lease first, because a payment that was just polled is not polled again.
     std::string get_page_after_poll(const std::string& path)
     {
-        sql("update billing.payments set taken_until = null");
+        sql("update billing.payments set claimed_until = null");
         return get_page(path);
     }
     std::string get_page(const std::string& path) { return gateway.get(anna, path).text; }
@@ -110,7 +110,7 @@ TEST_CASE(
     s.sql(
         "insert into accounts.user_roles (user_id, role, course_id) values ('" + bob +
         "', 'author', 6);"
-        "insert into accounts.sessions (session_id, token_hash, user_id, signed_in_by, expires_at, lent_by) values ('" +
+        "insert into accounts.sessions (session_id, token_hash, user_id, signed_in_by, expires_at, delegated_by) values ('" +
         base::to_string(s.anna.session_id) + "', sha256('x'), '" + base::to_string(s.anna.user_id) +
         "', 'code', now() + interval '1 hour', 'user/" + bob + "')");
     const auto page = s.get_page("/shop?course=5&lesson=501");
@@ -126,12 +126,12 @@ TEST_CASE(
     const auto setup_path =
         "/profile/sign-in-methods?needed=1&next=%2Fpurchases%2F" + purchase.substr(purchase.rfind('/') + 1);
     for (const std::string method : {"yookassa", "transfer", "crypto_pay USDT 20"})
-        CHECK(s.gateway.post(s.anna, purchase + "/pay", {{"way", method}}).headers.get("Location") ==
+        CHECK(s.gateway.post(s.anna, purchase + "/pay", {{"payment_method", method}}).headers.get("Location") ==
               setup_path);
     for (const auto& path : {to, purchase, purchase + "?again=1"})
         CHECK(s.gateway.get(s.anna, path).headers.get("Location") == setup_path);
     CHECK(s.query_value("select count(*) from billing.payments") == "1");
-    s.sql("update accounts.sessions set lent_by = null"); // the buyer has chosen a sign-in method
+    s.sql("update accounts.sessions set delegated_by = null"); // the buyer has chosen a sign-in method
     CHECK(page_contains(s.get_page(to), "https://pay.test/" + s.last_provider_payment_id()));
 }
 
@@ -170,9 +170,9 @@ TEST_CASE(
     const auto path = "/shop/" + base::to_string(s.product);
     const auto before = s.get_page(path);
     CHECK(page_contains(before, "All videos unlock immediately."));
-    s.sql("update billing.seller_courses set for_buyers_since = now()");
+    s.sql("update billing.seller_courses set purchase_required_since = now()");
     const auto asked = s.gateway.post(s.anna, path + "/order",
-        {{"once", s.form_field_value(before, "once")}, {"way", s.form_field_value(before, "way")},
+        {{"once", s.form_field_value(before, "once")}, {"payment_method", s.form_field_value(before, "payment_method")},
             {"email", "anna@example.org"}, {"opens", s.form_field_value(before, "opens")}});
     const std::string sentence = "Videos unlock one by one as lessons are passed on Stepik.";
     CHECK(asked.status == 422);
@@ -181,7 +181,7 @@ TEST_CASE(
     CHECK(s.query_value("select count(*) from billing.orders") == "0");
 
     const auto to = s.submit_checkout(asked.text);
-    s.sql("update billing.products set by_passing = false"); // the order keeps its unlock mode
+    s.sql("update billing.products set on_progress = false"); // the order keeps its unlock mode
     s.fake_api.simulate_payment(s.last_provider_payment_id());
     s.poll_payments();
     const auto notification = s.query_value("select body from billing.outbox where type = 'notification_requested'"
@@ -198,14 +198,14 @@ TEST_CASE("a promo code shows the discounted price before payment, and an invali
     s.sql("insert into billing.promo_codes (code_id, seller_id, code, percent) values (gen_random_uuid(), '" +
           base::to_string(s.seller) + "', 'SPRING', 20)");
     const auto path = "/shop/" + base::to_string(s.product);
-    const auto tries = [&](const std::string& code) {
+    const auto attempt_count = [&](const std::string& code) {
         const auto sent =
             s.gateway.post(s.anna, path + "/order", {{"once", "x"}, {"email", ""}, {"code", code}});
         CHECK(sent.headers.get("Location") == path + "?code=" + code); // so the back button finds a page
         return s.follow_redirect(sent);
     };
-    CHECK(page_contains(tries("SUMMER").text, "This promo code is invalid."));
-    const auto page = tries("spring").text;
+    CHECK(page_contains(attempt_count("SUMMER").text, "This promo code is invalid."));
+    const auto page = attempt_count("spring").text;
     CHECK(page_contains(page, "Buy for 1,200"));
     CHECK(s.query_value("select count(*) from billing.orders") == "0");
     s.submit_checkout(page, "spring");
@@ -213,7 +213,7 @@ TEST_CASE("a promo code shows the discounted price before payment, and an invali
 
     // Entered and not applied: nobody pays a price that they have not seen.
     const auto unseen = s.gateway.post(s.anna, path + "/order",
-        {{"once", "y"}, {"way", "yookassa RUB 150000"}, {"email", "anna@example.org"}, {"code", "spring"}});
+        {{"once", "y"}, {"payment_method", "yookassa RUB 150000"}, {"email", "anna@example.org"}, {"code", "spring"}});
     CHECK(unseen.status == 303);
     CHECK(page_contains(s.follow_redirect(unseen).text, "Buy for 1,200"));
 }
@@ -224,24 +224,24 @@ TEST_CASE("promo codes can't be guessed: after ten invalid ones even a valid one
     s.sql("insert into billing.promo_codes (code_id, seller_id, code, percent) values (gen_random_uuid(), '" +
           base::to_string(s.seller) + "', 'SPRING', 20)");
     const auto path = "/shop/" + base::to_string(s.product);
-    const auto tries = [&](const std::string& code, const std::string& method = "") {
+    const auto attempt_count = [&](const std::string& code, const std::string& method = "") {
         testkit::fake_gateway::fields sent{{"once", "x"}, {"email", "anna@example.org"}, {"code", code}};
         if (!method.empty())
-            sent.emplace_back("way", method);
+            sent.emplace_back("payment_method", method);
         return s.follow_redirect(s.gateway.post(s.anna, path + "/order", sent));
     };
     for (int i = 0; i < 20; ++i)
-        CHECK(tries("SPRING").status == 200);
+        CHECK(attempt_count("SPRING").status == 200);
     for (int i = 0; i < 4; ++i) {
-        CHECK(tries("SUMMER").status == 422);
-        CHECK(tries("SUMMER", "yookassa RUB 120000").status == 422);
+        CHECK(attempt_count("SUMMER").status == 422);
+        CHECK(attempt_count("SUMMER", "yookassa RUB 120000").status == 422);
     }
     CHECK(s.gateway.get(s.anna, path + "?code=SUMMER").status == 422);
     CHECK(s.gateway.get(s.anna, path + "?code=SUMMER").status == 422);
-    const auto refused = tries("SPRING");
+    const auto refused = attempt_count("SPRING");
     CHECK(refused.status == 429);
     CHECK(page_contains(refused.text, "Too many invalid promo codes. Try again in an hour."));
-    CHECK(tries("SPRING", "yookassa RUB 120000").status == 429);
+    CHECK(attempt_count("SPRING", "yookassa RUB 120000").status == 429);
     CHECK(s.gateway.get(s.anna, path + "?code=SPRING").status == 429);
     CHECK(s.query_value("select count(*) from billing.orders") == "0");
     CHECK(s.gateway.get(s.anna, path).status == 200);
@@ -252,7 +252,7 @@ TEST_CASE("promo codes can't be guessed: after ten invalid ones even a valid one
     CHECK(page_contains(page, "Buy for 1,500"));
     CHECK(page_contains(page, "Your promo code will be applied after you sign in."));
     s.sql("update billing.promo_code_attempts set since = now() - interval '1 hour'");
-    CHECK(tries("SPRING").status == 200);
+    CHECK(attempt_count("SPRING").status == 200);
 }
 
 TEST_CASE("no URL places an order, and a buyer's choice survives sign-in and a second tab", "[buyer]")
@@ -267,17 +267,17 @@ TEST_CASE("no URL places an order, and a buyer's choice survives sign-in and a s
     const auto path = "/shop/" + base::to_string(s.product);
     site::visitor outsider;
     outsider.language = "en";
-    const auto next = path + "?lesson=502&way=" + base::percent_encode("crypto_pay USDT 20000000");
+    const auto next = path + "?lesson=502&payment_method=" + base::percent_encode("crypto_pay USDT 20000000");
     CHECK(page_contains(s.gateway.get(outsider, "/shop?course=5&lesson=502").text,
         "/login?next=" + base::percent_encode(next)));
     const auto page = s.get_page(next);
     CHECK(page_contains(page, "data-may-go-on"));
-    CHECK(s.form_field_value(page, "way") == "crypto_pay USDT 20000000");
+    CHECK(s.form_field_value(page, "payment_method") == "crypto_pay USDT 20000000");
     CHECK(s.get_page(next + "&code=WRONG").find("data-may-go-on") == std::string::npos);
     CHECK(s.query_value("select count(*) from billing.orders") == "0");
 
     s.gateway.post(s.anna, path + "/order",
-        {{"once", "x"}, {"way", "crypto_pay USDT 20000000"}, {"lesson", s.form_field_value(page, "lesson")},
+        {{"once", "x"}, {"payment_method", "crypto_pay USDT 20000000"}, {"lesson", s.form_field_value(page, "lesson")},
             {"wants_offers", "on"}});
     const auto to = s.submit_checkout(s.get_page(path)); // in a tab that knows no lesson
     s.fake_api.simulate_payment(s.last_provider_payment_id());
@@ -295,11 +295,11 @@ TEST_CASE("an API order reports its unlock mode, and is rejected if the mode has
     const auto orders = [&](const std::string& opens) {
         return s.gateway
             .call(s.anna, "POST", "/v1/me/purchases",
-                R"({"way": "yookassa", "currency": "RUB", "amount": "1500", "product_id": ")" +
+                R"({"payment_method": "yookassa", "currency": "RUB", "amount": "1500", "product_id": ")" +
                     base::to_string(s.product) + R"(", "opens": ")" + opens + "\"}")
             .text;
     };
-    CHECK(page_contains(orders("by_passing"), "opening_changed"));
+    CHECK(page_contains(orders("on_progress"), "unlock_mode_changed"));
     CHECK(s.query_value("select count(*) from billing.orders") == "0");
     CHECK(page_contains(orders("at_once"), "All videos unlock immediately."));
 }
@@ -363,7 +363,7 @@ TEST_CASE("a used attempt has no refund button, and a declined request notifies 
         return s.gateway.post(s.anna, purchase + "/refund-request", {{"reason", "Too hard"}}).status;
     };
     s.sql(R"(
-    insert into fulfilment.packages (package_id, course_id, title, units_a_day, lease_seconds, most_tries, retry_seconds)
+    insert into fulfilment.packages (package_id, course_id, title, submissions_per_day, lease_seconds, max_attempts, retry_seconds)
       values (gen_random_uuid(), 5, 'Homework', 1, 60, 1, 0);
     insert into fulfilment.tasks (task_id, package_id, order_id, user_id, day)
       select gen_random_uuid(), package_id, order_id, user_id, current_date from fulfilment.packages, billing.orders;
@@ -463,9 +463,9 @@ TEST_CASE(
     storefront_fixture s;
     s.enable_stripe();
     CHECK(
-        s.form_field_value(s.get_page("/shop?course=5"), "way").ends_with(" USD 2000")); // she reads English
+        s.form_field_value(s.get_page("/shop?course=5"), "payment_method").ends_with(" USD 2000")); // she reads English
     const auto to =
-        s.submit_checkout(s.get_page("/shop/" + base::to_string(s.product) + "?way=yookassa%20RUB%20150000"));
+        s.submit_checkout(s.get_page("/shop/" + base::to_string(s.product) + "?payment_method=yookassa%20RUB%20150000"));
     const auto purchase = to.substr(0, to.find('?'));
     const auto card = s.last_provider_payment_id();
     CHECK(page_contains(s.get_page_after_poll(purchase), "Not paid yet"));
@@ -475,7 +475,7 @@ TEST_CASE(
         CHECK(page_contains(page, text));
 
     const auto pays = [&](const std::string& method) {
-        return s.gateway.post(s.anna, purchase + "/pay", {{"way", method}})
+        return s.gateway.post(s.anna, purchase + "/pay", {{"payment_method", method}})
             .headers.get("Location")
             .value_or("");
     };
@@ -501,26 +501,26 @@ TEST_CASE("a payment method is not offered outside its limits or when it is disa
     const auto path = "/shop/" + base::to_string(s.product);
     for (const std::string method : {"yookassa", "stripe", "crypto_pay", "transfer"}) {
         CHECK(page_contains(s.get_page(path), "value=\"" + method + " "));
-        s.sql("update billing.provider_accounts set is_on = provider <> '" + method + "'");
+        s.sql("update billing.provider_accounts set is_enabled = provider <> '" + method + "'");
         const auto page = s.get_page(path);
         CHECK(page.find("value=\"" + method + " ") == page.npos);
-        CHECK(page_contains(page, "name=\"way\""));
+        CHECK(page_contains(page, "name=\"payment_method\""));
     }
     s.sql(
         "update billing.prices set amount = 5000 where currency = 'RUB';" // transfers stay off
         "insert into billing.promo_codes (code_id, seller_id, code, percent) select gen_random_uuid(), seller_id, 'ALMOST', 99 from billing.sellers");
     s.sql("insert into billing.promo_codes (code_id, seller_id, code, amount, currency)"
           " select gen_random_uuid(), seller_id, 'TEN', 1000, 'RUB' from billing.sellers");
-    CHECK(s.form_field_value(s.get_page(path + "?code=TEN"), "way") ==
+    CHECK(s.form_field_value(s.get_page(path + "?code=TEN"), "payment_method") ==
           "yookassa RUB 4000");                             // the other currencies have no discount
     const auto reduced = s.get_page(path + "?code=ALMOST"); // 0.50 rubles, 20 cents, 0.2 USDT
     CHECK(page_contains(reduced, "value=\"crypto_pay USDT 200000\""));
     for (const auto* method : {"value=\"yookassa", "value=\"stripe"})
         CHECK(reduced.find(method) == reduced.npos);
-    s.sql("update billing.provider_accounts set is_on = provider = 'yookassa'");
+    s.sql("update billing.provider_accounts set is_enabled = provider = 'yookassa'");
     CHECK(page_contains(s.get_page(path + "?code=ALMOST"), "below the minimum for every payment method"));
     const auto forged = s.gateway.post(s.anna, path + "/order",
-        {{"once", "x"}, {"way", "yookassa RUB 50"}, {"email", "anna@example.org"}, {"code", "ALMOST"}});
+        {{"once", "x"}, {"payment_method", "yookassa RUB 50"}, {"email", "anna@example.org"}, {"code", "ALMOST"}});
     CHECK(forged.status >= 400);
     CHECK(s.query_value("select count(*) from billing.payments") == "0");
 }
@@ -555,7 +555,7 @@ TEST_CASE("a failed payment shows why and can be retried; a partial payment asks
     const auto refused = s.get_page_after_poll(purchase);
     CHECK(page_contains(refused, "The card has insufficient funds."));
     const auto again =
-        s.gateway.post(s.anna, purchase + "/pay", {{"way", s.form_field_value(refused, "way")}});
+        s.gateway.post(s.anna, purchase + "/pay", {{"payment_method", s.form_field_value(refused, "payment_method")}});
     CHECK(again.headers.get("Location") == to);
     CHECK(s.fake_api.payments.size() == 2);
 
@@ -582,13 +582,13 @@ TEST_CASE(
     const auto unlock = [&](const std::string& lesson) {
         s.sql(
             "insert into access.grants (grant_id, user_id, course_id, lesson_id, subscription_code, boom_media, state,"
-            " cause, lane) values (gen_random_uuid(), '" +
+            " cause, priority) values (gen_random_uuid(), '" +
             base::to_string(s.anna.user_id) + "', 5, " + lesson +
             ", 'x', 'x', 'confirmed', 'passed', 'fresh')");
     };
     const auto box_has = [&](std::string_view text) {
         return page_contains(
-            s.get_page("/shop/" + base::to_string(s.product) + "?way=yookassa%20RUB%20150000"), text);
+            s.get_page("/shop/" + base::to_string(s.product) + "?payment_method=yookassa%20RUB%20150000"), text);
     };
     const auto is_promoted = [&] { return page_contains(s.get_page("/shop"), "1,500"); };
     CHECK_FALSE(box_has("You already have"));
@@ -605,9 +605,9 @@ TEST_CASE(
     CHECK_FALSE(is_promoted());
     CHECK(page_contains(s.gateway.get(s.add_visitor("eve@example.org"), "/shop").text, "1,500"));
 
-    s.sql("update billing.seller_courses set for_buyers_since = now()"); // lesson 503 will get a video
+    s.sql("update billing.seller_courses set purchase_required_since = now()"); // lesson 503 will get a video
     CHECK(is_promoted());
-    s.sql("update billing.seller_courses set for_buyers_since = null;"
+    s.sql("update billing.seller_courses set purchase_required_since = null;"
           "insert into accounts.student_expiries select id, 5, now() + interval '1 day' from accounts.users");
     CHECK(box_has("This purchase covers future access."));
     CHECK(is_promoted());

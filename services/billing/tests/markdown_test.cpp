@@ -25,8 +25,8 @@ TEST_CASE("a seller's text has lists, bold and links, and nothing that runs or l
 
 TEST_CASE("a stored text keeps its paragraphs and nested lists, and questions their answers", "[markdown]")
 {
-    CHECK(validate_markdown("\r\n a \r\n\r\n\r\n- b\r\n  - c\r\n", "about", 20) == "a\n\n- b\n  - c");
-    CHECK_THROWS(validate_markdown("abc\nabc", "about", 6));
+    CHECK(validate_markdown("\r\n a \r\n\r\n\r\n- b\r\n  - c\r\n", "description", 20) == "a\n\n- b\n  - c");
+    CHECK_THROWS(validate_markdown("abc\nabc", "description", 6));
     const auto all = parse_faq("Why?\nWhy not?\n\nSo.\n\nHow?\nThus.");
     REQUIRE(all.size() == 2);
     CHECK(all[0].answer == "Why not?\n\nSo.\n\n");

@@ -18,7 +18,7 @@ using namespace coursegate::billing;
 
 namespace {
 
-// Sells the product "seat" for 1,000 ₽. The table billing.given_back simulates a slice's `v_returned_goods`.
+// Sells the product "seat" for 1,000 ₽. The table billing.extra_time simulates a slice's `v_returned_goods`.
 struct seat_shop : tests::shop_fixture
 {
     const std::string item = "uuid '01890a5d-ac96-774b-bcce-b302099a8057'";
@@ -28,9 +28,9 @@ struct seat_shop : tests::shop_fixture
         sql("create or replace view billing.v_goods as select text 'hall' as slice, " + item +
             " as item_id, 5::bigint as course_id, text 'Seat' as title, text '/seats' as path;"
             "create or replace view billing.v_goods_terms as select slice, item_id, false as is_once,"
-            " false as is_paused, text '' as about, text '' as on_refund from billing.v_goods;"
-            "create table billing.given_back as select * from billing.v_returned_goods;"
-            "create or replace view billing.v_returned_goods as select * from billing.given_back");
+            " false as is_paused, text '' as description, text '' as on_refund from billing.v_goods;"
+            "create table billing.extra_time as select * from billing.v_returned_goods;"
+            "create or replace view billing.v_returned_goods as select * from billing.extra_time");
         add_product("seat", "'forever', null", 100000, "5, null, null, " + item);
     }
     placed_order order_seats(
@@ -42,7 +42,7 @@ struct seat_shop : tests::shop_fixture
     }
     void return_seats(const order& o, int quantity, const std::string& slice = "hall")
     {
-        sql("delete from billing.given_back; insert into billing.given_back values ('" + slice + "', '" +
+        sql("delete from billing.extra_time; insert into billing.extra_time values ('" + slice + "', '" +
             uuid_text(o.order_id) + "', " + item + ", " + std::to_string(quantity) + ", 'user/anna')");
         const auto follow = [&](db::transaction& tx) {
             for (const auto& order_id : orders_with_due_returns(tx))
@@ -66,7 +66,7 @@ private:
 
 } // namespace
 
-TEST_CASE("an order has one confirmation with its amount, unless its slice confirms it", "[pieces]")
+TEST_CASE("an order has one confirmation with its amount, unless its slice confirms it", "[unit_count]")
 {
     seat_shop s;
     const auto confirmations = [&] {
@@ -83,11 +83,11 @@ TEST_CASE("an order has one confirmation with its amount, unless its slice confi
     CHECK(confirmations().empty());
 }
 
-TEST_CASE("each item is refunded once, and the prorated shares add up", "[pieces]")
+TEST_CASE("each item is refunded once, and the prorated shares add up", "[unit_count]")
 {
     seat_shop s;
-    s.sql("update billing.products set places = 5 where title = 'seat'");
-    const std::string seats_left = "select places_left from billing.v_places_left";
+    s.sql("update billing.products set capacity = 5 where title = 'seat'");
+    const std::string seats_left = "select seats_left from billing.v_seats_left";
     const auto three = s.order_seats(s.add_buyer(), 3, "LESS").order;
     CHECK(three.total.parts == 297500);
     s.return_seats(three, 1);
@@ -97,7 +97,7 @@ TEST_CASE("each item is refunded once, and the prorated shares add up", "[pieces
     CHECK(s.sales_summary(three) == "paid 0 0");
     s.return_seats(three, 1);
     s.return_seats(three, 1);
-    CHECK(s.sales_summary(three) == "paid 1 99166 under_way");
+    CHECK(s.sales_summary(three) == "paid 1 99166 in_progress");
     CHECK(s.query_value(seats_left) == "3");
     CHECK(s.query_value("select quantity - returned from billing.v_bought_goods") == "2");
     CHECK(
@@ -109,7 +109,7 @@ TEST_CASE("each item is refunded once, and the prorated shares add up", "[pieces
     s.return_seats(three, 7);
     CHECK(s.query_value("select string_agg(amount::text, ' ' order by decided_at) from billing.refunds") ==
           "99166 33 99150 99151");
-    CHECK(s.sales_summary(three) == "refunded 3 297500 under_way");
+    CHECK(s.sales_summary(three) == "refunded 3 297500 in_progress");
     const auto entries = s.transact([&](db::transaction& tx) {
         return list_ledger_entries(
             tx, {.seller_id = three.seller_id, .account = "sales", .order_id = three.order_id}, {}, 10);
@@ -136,13 +136,13 @@ TEST_CASE("each item is refunded once, and the prorated shares add up", "[pieces
         close_dispute(tx, tests::staff_actor(), claim.dispute_id, dispute_outcome::won);
     });
     s.return_seats(disputed, 1);
-    CHECK(s.sales_summary(disputed) == "refunded 1 100000 under_way");
+    CHECK(s.sales_summary(disputed) == "refunded 1 100000 in_progress");
 
     // A seat that was sold with the course has no price of its own.
     s.add_product("both", "'forever', null", 150000, "5, null, null");
     s.sql("insert into billing.product_contents select product_id, 5, null, null, " + s.item +
           " from billing.products where title = 'both'");
-    CHECK(s.order_seats(s.add_buyer(), 2, "", "both").refusal == order_error::too_many_pieces);
+    CHECK(s.order_seats(s.add_buyer(), 2, "", "both").refusal == order_error::quantity_too_large);
     const auto both = s.place_order_or_throw(s.add_buyer(), "both");
     s.pay_in_full(both);
     s.return_seats(both, 1);
@@ -152,20 +152,20 @@ TEST_CASE("each item is refunded once, and the prorated shares add up", "[pieces
     CHECK(s.transact(check_ledger_balances) == 0);
 }
 
-TEST_CASE("limits of an order and of a person, codes, and a price of 0", "[pieces]")
+TEST_CASE("limits of an order and of a person, codes, and a price of 0", "[unit_count]")
 {
     seat_shop s;
     const auto anna = s.add_buyer();
-    CHECK(s.order_seats(anna, 2, "", "course").refusal == order_error::too_many_pieces);
+    CHECK(s.order_seats(anna, 2, "", "course").refusal == order_error::quantity_too_large);
     CHECK(s.order_seats(anna, 10, "TEN").order.total.parts == 900000);
     const auto late = s.order_seats(anna, 3, "FREE").order;
     CHECK(late.total.parts == 200000); // the code is for one guest
 
-    s.sql("update billing.products set most_per_order = 3, most_per_person = 4 where title = 'seat'");
-    CHECK(s.order_seats(anna, 4).refusal == order_error::too_many_pieces);
+    s.sql("update billing.products set max_per_order = 3, max_per_person = 4 where title = 'seat'");
+    CHECK(s.order_seats(anna, 4).refusal == order_error::quantity_too_large);
     const auto three = s.order_seats(anna, 3).order;
     s.pay_in_full(three);
-    CHECK(s.order_seats(anna, 2).refusal == order_error::too_many_pieces);
+    CHECK(s.order_seats(anna, 2).refusal == order_error::quantity_too_large);
     s.pay_in_full(late);
     CHECK(s.current_order_state(late) == order_state::expired);
     CHECK(s.query_value("select amount || ' ' || decided_by from billing.refunds") == "200000 billing");
@@ -173,7 +173,7 @@ TEST_CASE("limits of an order and of a person, codes, and a price of 0", "[piece
     s.pay_in_full(s.order_seats(anna, 2).order);
     CHECK(s.order_seats(anna, 1).refusal == order_error::bought_already);
 
-    s.sql("update billing.prices set amount = 0; update billing.provider_accounts set is_on = false");
+    s.sql("update billing.prices set amount = 0; update billing.provider_accounts set is_enabled = false");
     s.sql("update billing.sellers set needs_terms = true");
     const auto save_course = [&](std::int64_t price) {
         s.transact([&](db::transaction& tx) {
@@ -191,9 +191,9 @@ TEST_CASE("limits of an order and of a person, codes, and a price of 0", "[piece
     s.return_seats(two, 1);
     CHECK(s.sales_summary(two) == "paid 1 0");
     CHECK(s.query_value("select stars from billing.v_star_products where title = 'course'") == "0");
-    s.sql("update billing.products set places = 50 where title = 'seat'");
+    s.sql("update billing.products set capacity = 50 where title = 'seat'");
     const auto boris = s.add_buyer();
-    CHECK(s.order_seats(boris, 2).refusal == order_error::too_many_pieces);
+    CHECK(s.order_seats(boris, 2).refusal == order_error::quantity_too_large);
     auto in_stars = s.make_order_input(boris, "seat");
     in_stars.currency = currency::stars;
     const auto seat_order = s.try_place_order(in_stars).order;

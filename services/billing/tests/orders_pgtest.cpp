@@ -205,10 +205,10 @@ TEST_CASE("an order keeps its unlock mode, whatever changes afterwards")
     shop_fixture s;
     const auto anna = s.add_buyer();
     const auto early = s.place_order_or_throw(s.add_buyer(), "course");
-    s.sql("update billing.seller_courses set for_buyers_since = now()");
+    s.sql("update billing.seller_courses set purchase_required_since = now()");
     s.pay_in_full(early);
     const auto late = s.place_order_or_throw(anna, "course");
-    s.sql("update billing.products set by_passing = false");
+    s.sql("update billing.products set on_progress = false");
     s.pay_in_full(late);
     const auto by_rule = [&](const order& o) {
         return s.query_value("select by_rule::text from billing.v_entitlements where source = '" +
@@ -221,7 +221,7 @@ TEST_CASE("an order keeps its unlock mode, whatever changes afterwards")
     CHECK(s.reload_order(early).opens == unlock_mode::at_once);
     CHECK(by_rule(early) == "false");
     CHECK(!has_to_enrol(early));
-    CHECK(s.reload_order(late).opens == unlock_mode::by_passing);
+    CHECK(s.reload_order(late).opens == unlock_mode::on_progress);
     CHECK(by_rule(late) == "true");
     CHECK(has_to_enrol(late));
     CHECK(s.place_order_or_throw(anna, "lesson").opens == unlock_mode::at_once); // more than she has
@@ -311,7 +311,7 @@ TEST_CASE("deleting an account anonymizes its orders, and merging accounts moves
     const auto other = s.add_buyer();
     const auto o = s.place_order_or_throw(anna, "lesson");
     s.pay_in_full(o);
-    s.sql("update accounts.users set deleted_at = now(), joined_to = '" + shop_fixture::uuid_text(other) +
+    s.sql("update accounts.users set deleted_at = now(), merged_into = '" + shop_fixture::uuid_text(other) +
           "' where id = '" + shop_fixture::uuid_text(anna) + "'");
     const runtime::account_hooks hooks{.merge = reassign_orders, .erase = anonymize_buyer};
     s.transact(
@@ -325,13 +325,13 @@ TEST_CASE("deleting an account anonymizes its orders, and merging accounts moves
         s.transact([&](db::transaction& tx) { runtime::apply_hooks(tx, hooks, other); });
     };
     s.transact([&](db::transaction& tx) { record_promo_attempt(tx, other); });
-    const std::string tries = "select count(*) from billing.promo_code_attempts";
+    const std::string attempt_count = "select count(*) from billing.promo_code_attempts";
     leave(); // another email, or so
     CHECK(s.reload_order(o).user_id == other);
-    CHECK(s.query_value(tries) == "1");
+    CHECK(s.query_value(attempt_count) == "1");
     s.sql("update accounts.users set deleted_at = now()");
     leave();
-    CHECK(s.query_value(tries) == "0");
+    CHECK(s.query_value(attempt_count) == "0");
     s.transact([](db::transaction& tx) {
         sync_module_entitlements(tx, 5);
     }); // the deleted buyer gets no new lessons
@@ -419,7 +419,7 @@ std::map<std::optional<order_error>, int> place_orders_concurrently(
 }
 
 const std::string uses_taken_and_held =
-    "select sum(taken) || ' ' || (select count(*) from billing.orders where holds_use) from billing.promo_codes";
+    "select sum(taken) || ' ' || (select count(*) from billing.orders where holds_redemption) from billing.promo_codes";
 
 } // namespace
 

@@ -38,7 +38,7 @@ public:
         product = base::new_uuid();
         const auto s = base::to_string(seller);
         const auto p = base::to_string(product);
-        sql("insert into catalog.courses (course_id, title, source, stepik_client_id, stepik_client_secret_box)"
+        sql("insert into catalog.courses (course_id, title, source, stepik_client_id, stepik_client_secret_ciphertext)"
             " values (5, 'Course 5', 'admin', 'x', 'x');"
             "insert into billing.sellers (seller_id, name) values ('" +
             s +
@@ -142,12 +142,12 @@ public:
     // Polls all pending payments once, whether or not they are due.
     void poll_payments()
     {
-        sql("update billing.payments set look_at = now(), taken_until = null where look_at is not null;"
-            "update billing.refunds set look_at = now(), taken_until = null where look_at is not null");
+        sql("update billing.payments set next_check_at = now(), claimed_until = null where next_check_at is not null;"
+            "update billing.refunds set next_check_at = now(), claimed_until = null where next_check_at is not null");
         run_worker_until([&] {
             return query_value(
-                       "select count(*) from (select look_at from billing.payments union all select look_at from"
-                       " billing.refunds) d where look_at <= now()") == "0";
+                       "select count(*) from (select next_check_at from billing.payments union all select next_check_at from"
+                       " billing.refunds) d where next_check_at <= now()") == "0";
         });
     }
     // The hourly reconciliation, and the payments that it has read again.
@@ -159,7 +159,7 @@ public:
             return query_value(
                        "select count(*) from billing.provider_accounts where compared_until is null or compared_until < '" +
                        began + "'") == "0" &&
-                   query_value("select count(*) from billing.payments where look_at is not null") == "0";
+                   query_value("select count(*) from billing.payments where next_check_at is not null") == "0";
         });
         CHECK(
             query_value(
@@ -199,7 +199,7 @@ public:
         auto& path = webhook_paths_[provider];
         if (path.empty())
             path = "/billing/webhooks/" + provider + "/" +
-                   query_value("select notice_token from billing.provider_accounts where provider = '" +
+                   query_value("select webhook_token from billing.provider_accounts where provider = '" +
                                provider + "'");
         return gateway.call({}, "POST", path, n.body, n.headers).status;
     }

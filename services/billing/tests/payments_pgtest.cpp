@@ -49,7 +49,7 @@ TEST_CASE("YooKassa gets a receipt only while it reports a cash register", "[pay
 {
     payments_fixture t;
     const auto sends_receipt = [&] {
-        t.sql("update billing.payments set look_at = null");
+        t.sql("update billing.payments set next_check_at = null");
         t.reconcile_payments();
         return t.fake_api.payments.at(t.begin_payment(t.add_order(), "yookassa"))["receipt_was"].is_object();
     };
@@ -97,7 +97,7 @@ TEST_CASE("Stripe: a call that always returns 500 creates one session and one re
     const auto intent = t.stripe_api.simulate_payment("cs_0");
     CHECK(t.post_webhook("stripe",
               t.stripe_api.webhook_for("checkout.session.completed", "cs_0", "whsec_other")) == 403);
-    t.sql("update billing.payments set look_at = null"); // no polling
+    t.sql("update billing.payments set next_check_at = null"); // no polling
     SECTION("by its webhook")
     {
         CHECK(
@@ -136,7 +136,7 @@ TEST_CASE("web-gateway can check whether a webhook URL is ours", "[payments]")
 {
     payments_fixture t;
     const auto secret =
-        t.query_value("select notice_token from billing.provider_accounts where provider = 'yookassa'");
+        t.query_value("select webhook_token from billing.provider_accounts where provider = 'yookassa'");
     const auto status_of = [&](const std::string& rest) {
         return t.gateway.call({}, "OPTIONS", "/billing/webhooks/" + rest).status;
     };
@@ -165,7 +165,7 @@ TEST_CASE("a lost response creates no second payment", "[payments]")
     t.fake_api.silent_calls = 1;
     const auto late = t.add_order();
     t.begin_payment(late, "yookassa");
-    t.sql("update billing.payments set asked_at = now() - interval '25 hours' where state = 'asked'");
+    t.sql("update billing.payments set requested_at = now() - interval '25 hours' where state = 'asked'");
     CHECK(t.transact(oldest_unsettled_ages).payments >= std::chrono::hours(25));
     t.poll_payments();
     CHECK(t.transact(oldest_unsettled_ages).payments.count() == 0); // what is open waits for its buyer
@@ -187,7 +187,7 @@ TEST_CASE("a payment with a different amount is not credited until staff resolve
     REQUIRE(found.size() == 1);
     CHECK(found[0].theirs == money{160000, currency::rub});
     t.transact([&](db::transaction& tx) {
-        resolve_discrepancy(tx, t.clara, found[0].difference_id, resolution::credit);
+        resolve_discrepancy(tx, t.clara, found[0].discrepancy_id, resolution::credit);
     });
     CHECK(t.query_order_state(id) == "paid");
     CHECK(t.ledger_balance("buyer") == "-10000"); // the overpayment is being refunded
@@ -285,7 +285,7 @@ TEST_CASE("a refund made in the provider's dashboard is recorded once", "[paymen
         d.amount = money{part, currency::rub};
         t.transact([&](db::transaction& tx) { return issue_refund(tx, t.clara, d); });
     }
-    t.sql("update billing.refunds set state = 'stuck', look_at = null");
+    t.sql("update billing.refunds set state = 'stuck', next_check_at = null");
     const auto first =
         t.transact([&](db::transaction& tx) { return list_stuck_refunds(tx, t.seller); }).at(0).refund;
     t.transact(
@@ -308,7 +308,7 @@ TEST_CASE("a key that can't be decrypted does not block other payments", "[payme
     t.begin_payment(shut, "crypto_pay");
     const auto id = t.add_order();
     t.fake_api.simulate_payment(t.begin_payment(id, "yookassa"));
-    t.sql("update billing.provider_accounts set secret_box = '\\x0102' where provider = 'crypto_pay'");
+    t.sql("update billing.provider_accounts set secret_ciphertext = '\\x0102' where provider = 'crypto_pay'");
     t.poll_payments();
     CHECK(t.query_order_state(id) == "paid");
     CHECK(t.query_order_state(shut) == "open");
@@ -321,7 +321,7 @@ TEST_CASE(
     const auto id = t.add_order();
     const auto object = t.begin_payment(id, "yookassa");
     t.fake_api.simulate_payment(object);
-    t.sql("update billing.payments set look_at = null"); // no polling
+    t.sql("update billing.payments set next_check_at = null"); // no polling
     t.reconcile_payments();
     CHECK(t.query_order_state(id) == "paid");
 
@@ -336,7 +336,7 @@ TEST_CASE(
     CHECK(t.query_order_state(id) == "refunded");
     for (const auto& d : found)
         t.transact([&](db::transaction& tx) {
-            resolve_discrepancy(tx, t.clara, d.difference_id, resolution::credit);
+            resolve_discrepancy(tx, t.clara, d.discrepancy_id, resolution::credit);
         });
     t.poll_payments();
     CHECK(t.query_order_state(id) == "refunded");

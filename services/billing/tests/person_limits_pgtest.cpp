@@ -28,7 +28,7 @@ struct hall_with_aliases : shop_fixture
         sql("create or replace view billing.v_goods as select text 'hall' as slice, " + item +
             " as item_id, 5::bigint as course_id, text 'Seat' as title, text '/seats' as path;"
             "create or replace view billing.v_goods_terms as select slice, item_id, false as is_once,"
-            " false as is_paused, text '' as about, text '' as on_refund from billing.v_goods");
+            " false as is_paused, text '' as description, text '' as on_refund from billing.v_goods");
         add_product("seat", "'forever', null", 100000, "5, null, null, " + item);
         set_seats(20);
         for (int i = 0; i < 20; ++i) {
@@ -40,7 +40,7 @@ struct hall_with_aliases : shop_fixture
 
     void set_seats(int n)
     {
-        sql(fmt::format("update billing.products set places = {} where title = 'seat'", n));
+        sql(fmt::format("update billing.products set capacity = {} where title = 'seat'", n));
     }
     void give_eve_many_mailboxes() { sql("update accounts.users set email = replace(email, '+', '')"); }
 

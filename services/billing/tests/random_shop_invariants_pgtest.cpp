@@ -79,11 +79,11 @@ public:
               arrived_ - returned_ - lost_);
         CHECK(query_number("select sum(amount) from billing.ledger") == 0);
         CHECK(has_no_rows(
-            "select from billing.promo_codes c where taken > most_uses or taken <>"
-            " (select count(*) from billing.orders o where o.code_id = c.code_id and holds_use)"));
-        CHECK(has_no_rows("select from billing.orders o join billing.promo_codes c using (code_id) where holds_use"
-                          " group by c.code_id, user_id having count(*) > max(most_per_person)"));
-        CHECK(has_no_rows("select from billing.orders where holds_use and state not in ('open', 'paid')"));
+            "select from billing.promo_codes c where taken > max_redemptions or taken <>"
+            " (select count(*) from billing.orders o where o.code_id = c.code_id and holds_redemption)"));
+        CHECK(has_no_rows("select from billing.orders o join billing.promo_codes c using (code_id) where holds_redemption"
+                          " group by c.code_id, user_id having count(*) > max(max_per_person)"));
+        CHECK(has_no_rows("select from billing.orders where holds_redemption and state not in ('open', 'paid')"));
         // Entitlements match paid orders exactly.
         const std::string due =
             "select o.order_id, o.user_id, s.lesson_id, o.ends_at from billing.orders o"
@@ -109,10 +109,10 @@ public:
     void set_up_limited_seats()
     {
         s_.sql(R"(
-            create table hall as select gen_random_uuid() as item_id, title, 5 as most from unnest('{seat,box,hall}'::text[]) title;
+            create table hall as select gen_random_uuid() as item_id, title, 5 as max_count from unnest('{seat,box,hall}'::text[]) title;
             create or replace view billing.v_goods as select 'hall'::text as slice, item_id, 5::bigint as course_id, title,
               '/hall'::text as path from hall where title <> 'hall';
-            create or replace view billing.v_goods_stocks as select 'hall'::text as slice, i.item_id, s.item_id as stock_id, s.most
+            create or replace view billing.v_goods_stocks as select 'hall'::text as slice, i.item_id, s.item_id as stock_id, s.max_count
               from hall i join hall s on s.title in (i.title, 'hall') where i.title <> 'hall';
             create table taken_before (stock_id uuid, taken int))");
         for (const std::string kind : {"seat", "box"}) {
@@ -145,7 +145,7 @@ public:
                 run_random_action();
             if (what != 3)
                 CHECK(has_no_rows("select from billing.stock_levels l join taken_before b using (stock_id)"
-                                  " where l.taken > greatest(l.most, b.taken)"));
+                                  " where l.taken > greatest(l.max_count, b.taken)"));
             s_.sql(
                 "delete from taken_before; insert into taken_before select stock_id, taken from billing.stock_levels");
         }
@@ -161,23 +161,23 @@ private:
         s_.transact(check_ledger_balances);
         CHECK(s_.query_value("select string_agg(what, '; ') from billing.ledger_errors") == "(none)");
         CHECK(has_no_rows(R"(
-            with live as (select * from billing.orders where state in ('open', 'paid') and not has_left_place)
+            with live as (select * from billing.orders where state in ('open', 'paid') and not has_released_seat)
             select from billing.v_stocks s where taken is distinct from coalesce(
               (select (select coalesce(sum(quantity - returned), 0) from live o
                   where o.title = h.title or h.title = 'hall' and o.title in ('seat', 'box'))
                 from hall h where h.item_id = s.stock_id),
               (select count(distinct user_id) from live join billing.products q using (product_id)
-                join billing.products p on p.product_id in (q.product_id, q.shares_places_with) where p.stock_id = s.stock_id)))"));
+                join billing.products p on p.product_id in (q.product_id, q.shares_capacity_with) where p.stock_id = s.stock_id)))"));
     }
 
     void randomize_seat_limits()
     {
         const auto some = [&](const std::string& value) { return random_below(4) == 0 ? "null" : value; };
-        s_.sql("update hall set most = " + some(std::to_string(random_below(12))) + " where title = '" +
+        s_.sql("update hall set max_count = " + some(std::to_string(random_below(12))) + " where title = '" +
                (random_below(2) == 0 ? "hall" : "seat") +
-               "'; update billing.products set places = " + some(std::to_string(random_below(8))) +
+               "'; update billing.products set capacity = " + some(std::to_string(random_below(8))) +
                " where title in ('course', 'week');"
-               " update billing.products set shares_places_with = " +
+               " update billing.products set shares_capacity_with = " +
                some("'" + s_.uuid_text(s_.products.at("course")) + "'") +
                " where title in ('month', 'module')");
     }

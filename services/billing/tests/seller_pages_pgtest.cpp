@@ -21,7 +21,7 @@ public:
 
     seller_fixture()
     {
-        sql("insert into catalog.courses (course_id, title, source, stepik_client_id, stepik_client_secret_box)"
+        sql("insert into catalog.courses (course_id, title, source, stepik_client_id, stepik_client_secret_ciphertext)"
             " values (6, 'Course 6', 'admin', 'x', 'x')");
         author = add_author("clara@example.org", 5);
         egor = add_author("egor@example.org", 6);
@@ -63,7 +63,7 @@ public:
     // Posts Clara's product form; `other` overrides the default fields.
     int post_product(const std::string& id, const fields& other = {})
     {
-        fields all{{"seller", base::to_string(seller)}, {"title", "All of it"}, {"about", ""},
+        fields all{{"seller", base::to_string(seller)}, {"title", "All of it"}, {"description", ""},
             {"term", "forever"}, {"price-RUB", "1 500,50"}, {"opens-5.0.0", "on"}};
         for (const auto& [name, value] : other) {
             std::erase_if(all, [&, field = name](const auto& f) { return f.first == field; });
@@ -114,7 +114,7 @@ TEST_CASE("the Stars total shows what the seller's bot has spent on gifts", "[se
     o.sql(
         "insert into telegram.bots (name, bot_id, username) values ('main', 1, 'school_bot');"
         "insert into billing.prices (product_id, currency, amount) select product_id, 'XTR', 250 from billing.products;"
-        "insert into telegram.gift_calls (purchase_id, bot, gift_id, stars, message, state, asked_at)"
+        "insert into telegram.gift_calls (purchase_id, bot, gift_id, stars, message, state, requested_at)"
         " select gen_random_uuid(), bot, '7', 37, '', state, now()"
         " from (values ('main', 'done'), ('main', 'done'), ('main', 'refused'), ('other', 'done')) c (bot, state)");
     o.connect_provider("stars", {{"receipts", "nobody"}}, "");
@@ -147,7 +147,7 @@ TEST_CASE(
     const auto second = buys();
     CHECK(o.get_page(o.author, "").find("Duplicate purchase") == std::string::npos);
     const auto stays = o.query_value("select user_id from billing.orders order by number limit 1");
-    o.sql("update accounts.users set deleted_at = now(), joined_to = '" + stays + "' where id <> '" + stays +
+    o.sql("update accounts.users set deleted_at = now(), merged_into = '" + stays + "' where id <> '" + stays +
           "' and id in (select user_id from billing.orders); update billing.orders set user_id = '" + stays +
           "'; update billing.entitlements set user_id = '" + stays + "'");
     CHECK(page_has(o.get_page(o.author, ""), "Duplicate purchase: orders"));
@@ -192,7 +192,7 @@ TEST_CASE("gift lookups of unrelated people are limited and audited, and skip ad
                   {"once", seller_fixture::new_id()}}) == 422);
     CHECK(o.query_value("select count(*) from billing.outbox where body like '%order.look_up%'") == "10");
     CHECK(gives("own@example.org") == 201);
-    o.sql("update billing.gift_lookups set asked_at = asked_at - interval '1 day'");
+    o.sql("update billing.gift_lookups set requested_at = requested_at - interval '1 day'");
     CHECK(gives("egor@example.org") == 201);
 }
 
@@ -216,7 +216,7 @@ TEST_CASE("an author sets up a shop, and each setup step is checked off automati
 
     const auto seller = o.query_value("select seller_id from billing.seller_courses where course_id = 6");
     const auto path = "/products/" + seller_fixture::new_id();
-    seller_fixture::fields product{{"seller", seller}, {"title", "All of it"}, {"about", ""},
+    seller_fixture::fields product{{"seller", seller}, {"title", "All of it"}, {"description", ""},
         {"term", "forever"}, {"price-RUB", ""}, {"opens-6.0.0", "on"}};
     CHECK(o.post_sales_form(o.egor, path, product) == 303);
     CHECK(o.post_sales_form(o.egor, path + "/state", {{"state", "on_sale"}}) == 422); // no price
@@ -252,7 +252,7 @@ TEST_CASE("an author sets up a shop, and each setup step is checked off automati
     CHECK(o.post_sales_form(o.egor, "/courses/6",
               {{"seller", seller}, {"for_buyers", "yes"}, {"answered", "yes"},
                   {"passing-" + path.substr(path.rfind('/') + 1), "on"}}) == 303);
-    CHECK(page_has(o.get_page(o.egor, path), "value=\"by_passing\" checked"));
+    CHECK(page_has(o.get_page(o.egor, path), "value=\"on_progress\" checked"));
     CHECK(o.query_value("select course_id from access.v_reserved_courses") == "6");
     o.sql(
         "insert into learning.stepik_modules (course_id, module_id, position, title) values (6, 61, 1, 'One');"
@@ -289,7 +289,7 @@ TEST_CASE("validation errors of a product or promo code appear in the form, and 
         {{{"title", ""}}, "Enter a product title"},
         {{{"price-RUB", "cheap"}}, "“cheap” is not a valid amount"},
         {{{"price-RUB", "0"}, {"price-USD", "5"}}, "A price of 0 makes the product free"},
-        {{{"opening", "by_passing"}}, "only if the course is restricted to buyers"},
+        {{{"opening", "on_progress"}}, "only if the course is restricted to buyers"},
         {{{"term", "days"}}, "Enter an access duration"},
         {{{"term", "until"}}, "Enter the last day of access"},
         {{{"opens-6.0.0", "on"}}, "not in your courses"},
@@ -300,11 +300,11 @@ TEST_CASE("validation errors of a product or promo code appear in the form, and 
     }
     CHECK(o.query_value("select count(*) from billing.products") == "1"); // the fixture's own
 
-    const auto saves_code = [&](const std::string& code, const std::string& less, const std::string& in,
+    const auto saves_code = [&](const std::string& code, const std::string& amount_off, const std::string& in,
                                 const std::string& until = "") {
         return o.post_sales_form(o.author, "/codes/" + seller_fixture::new_id(),
-            {{"seller", base::to_string(o.seller)}, {"code", code}, {"less", less}, {"in", in},
-                {"product", ""}, {"most_uses", ""}, {"most_per_person", "1"}, {"until", until}});
+            {{"seller", base::to_string(o.seller)}, {"code", code}, {"amount_off", amount_off}, {"in", in},
+                {"product", ""}, {"max_redemptions", ""}, {"max_per_person", "1"}, {"until", until}});
     };
     CHECK(saves_code("весна 20", "20", "percent") == 303);
     CHECK(saves_code("ВЕСНА20", "10", "percent") == 422); // the same one
@@ -391,18 +391,18 @@ TEST_CASE("a seller must choose each tax setting, and enables Crypto Pay below i
 
     const seller_fixture::fields token{
         {"seller", seller}, {"secret", tests::fake_providers::crypto_token}, {"receipts", "nobody"}};
-    const auto is_on = [&] {
+    const auto is_enabled = [&] {
         return o.query_value(
-            "select is_on::text from billing.provider_accounts where provider = 'crypto_pay'");
+            "select is_enabled::text from billing.provider_accounts where provider = 'crypto_pay'");
     };
     for (int saves = 0; saves < 2; ++saves)
         CHECK(o.post_sales_form(o.author, "/money/crypto_pay", token) == 303);
-    CHECK(is_on() == "false");
+    CHECK(is_enabled() == "false");
     CHECK(page_has(o.get_page(o.author, "/money/crypto_pay"), "Russian law prohibits"));
     CHECK(
         o.post_sales_form(o.author, "/money/crypto_pay/state", {{"seller", seller}, {"state", "on"}}) == 303);
     CHECK(o.post_sales_form(o.author, "/money/crypto_pay", token) == 303);
-    CHECK(is_on() == "true");
+    CHECK(is_enabled() == "true");
 }
 
 TEST_CASE("a seller is warned about a price or code outside a payment method's limits", "[seller]")
@@ -457,7 +457,7 @@ TEST_CASE("shop staff are notified of each paid order, or get an evening digest"
     };
     const auto wants = [&](const std::string& how) {
         CHECK(o.post_sales_form(
-                  o.author, "/notifications", {{"seller", base::to_string(o.seller)}, {"notices", how}}) == 303);
+                  o.author, "/notifications", {{"seller", base::to_string(o.seller)}, {"notifications", how}}) == 303);
     };
     const auto pays = [&] {
         const auto order = o.add_order();
@@ -475,12 +475,12 @@ TEST_CASE("shop staff are notified of each paid order, or get an evening digest"
     wants("daily");
     pays();
     CHECK(notified() == "1");
-    o.sql("update billing.sale_notification_settings set told_until = now() - interval '1 day'");
+    o.sql("update billing.sale_notification_settings set notified_until = now() - interval '1 day'");
     o.transact(send_daily_sales_digests);
     o.transact(send_daily_sales_digests); // the evening is over
     CHECK(notified() == "2");
     o.sql("delete from accounts.user_roles"); // they are no author any more
-    o.sql("update billing.sale_notification_settings set told_until = now() - interval '1 day'");
+    o.sql("update billing.sale_notification_settings set notified_until = now() - interval '1 day'");
     o.transact(send_daily_sales_digests);
     CHECK(notified() == "2");
 }
@@ -511,7 +511,7 @@ TEST_CASE("the seller API's responses match openapi.yaml", "[seller]")
         {{"code", "spring"}, {"percent", 20}});
     CHECK(call("PUT", "/v1/promo-codes/{code_id}", "/v1/promo-codes/" + seller_fixture::new_id(), 400,
               {{"code", "autumn"}, {"percent", 20},
-                  {"less", {{"currency", "RUB"}, {"amount", "5"}}}})["field"] == "less");
+                  {"amount_off", {{"currency", "RUB"}, {"amount", "5"}}}})["field"] == "amount_off");
     call("GET", "/v1/promo-codes", "/v1/promo-codes", 200);
 
     const auto given = call("POST", "/v1/orders", "/v1/orders", 201,
@@ -597,14 +597,14 @@ TEST_CASE("a team member sells in the owner's shop, and gives away only what the
         Catch::Contains("?seller=" + shop) && !Catch::Contains("team member of the shop"));
 
     const auto code_id = o.new_id();
-    const auto code = [&](const site::visitor& who, const std::string& less, const std::string& in) {
+    const auto code = [&](const site::visitor& who, const std::string& amount_off, const std::string& in) {
         return o.post_sales_form(who, "/codes/" + code_id,
-            {{"seller", shop}, {"code", "SECRET"}, {"less", less}, {"in", in}, {"product", ""},
-                {"most_uses", ""}, {"most_per_person", "1"}, {"until", ""}});
+            {{"seller", shop}, {"code", "SECRET"}, {"amount_off", amount_off}, {"in", in}, {"product", ""},
+                {"max_redemptions", ""}, {"max_per_person", "1"}, {"until", ""}});
     };
     const auto price = [&](const site::visitor& who, const std::string& roubles) {
         return o.post_sales_form(who, "/products/" + sold,
-            {{"seller", shop}, {"title", "Algebra"}, {"about", ""}, {"term", "forever"},
+            {{"seller", shop}, {"title", "Algebra"}, {"description", ""}, {"term", "forever"},
                 {"price-RUB", roubles}, {"opens-5.0.0", "on"}});
     };
     CHECK(code(member, "50", "percent") == 303);
@@ -652,7 +652,7 @@ TEST_CASE("a team member sells in the owner's shop, and gives away only what the
     lacks("/orders", {"Grant a product"});
     CHECK(api(member, "POST", "/v1/orders", gift) == 403);
     CHECK(api(with("free_access"), "POST", "/v1/orders", gift) == 201);
-    o.sql("update billing.seller_courses set for_buyers_since = now()");
+    o.sql("update billing.seller_courses set purchase_required_since = now()");
     lacks("/products", {"for_buyers"});
     CHECK(o.post_sales_form(member, "/courses/5", {{"seller", shop}, {"for_buyers", "no"}}) == 403);
     CHECK(o.post_sales_form(with("free_access"), "/courses/5", {{"seller", shop}, {"for_buyers", "no"}}) ==
@@ -662,7 +662,7 @@ TEST_CASE("a team member sells in the owner's shop, and gives away only what the
         CHECK(api(with("exports"), "GET", table) == 200);
     }
 
-    CHECK(o.post_sales_form(member, "/notifications", {{"seller", shop}, {"notices", "each"}}) == 303);
+    CHECK(o.post_sales_form(member, "/notifications", {{"seller", shop}, {"notifications", "each"}}) == 303);
     const auto notified = [&] {
         o.transact([&](db::transaction& tx) { notify_staff_of_order(tx, order_id, {}); });
         return o.query_value("select count(*) from billing.outbox where body like '%" +

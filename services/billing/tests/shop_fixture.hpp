@@ -39,7 +39,7 @@ public:
             "insert into billing.seller_courses (course_id, seller_id) values (5, '" +
             uuid_text(seller) +
             "');"
-            "insert into billing.provider_accounts (account_id, seller_id, provider, settings, currencies, waits, notice_token)"
+            "insert into billing.provider_accounts (account_id, seller_id, provider, settings, currencies, payment_window, webhook_token)"
             " values ('" +
             uuid_text(account) + "', '" + uuid_text(seller) +
             "', 'transfer', '{}', '{RUB}', '3 days', 'x');"
@@ -81,7 +81,7 @@ public:
     void add_promo_code(const std::string& code, const std::string& percent_amount_currency,
         const std::string& max_uses, int max_per_person)
     {
-        sql("insert into billing.promo_codes (code_id, seller_id, code, percent, amount, currency, most_uses, most_per_person)"
+        sql("insert into billing.promo_codes (code_id, seller_id, code, percent, amount, currency, max_redemptions, max_per_person)"
             " values (gen_random_uuid(), '" +
             uuid_text(seller) + "', '" + code + "', " + percent_amount_currency + ", " + max_uses + ", " +
             std::to_string(max_per_person) + ")");
@@ -153,8 +153,8 @@ public:
         const std::map<std::string, std::string> times{
             {"orders", "created_at,expires_at,paid_at,begins_at,counted_from,ends_at,until"},
             {"entitlements", "since,until"}, {"codes", "until"}, {"products", "until"},
-            {"payments", "look_at,taken_until,asked_at,succeeded_at"},
-            {"refunds", "look_at,taken_until,asked_at,decided_at,returned_at"}};
+            {"payments", "next_check_at,claimed_until,requested_at,succeeded_at"},
+            {"refunds", "next_check_at,claimed_until,requested_at,decided_at,returned_at"}};
         for (const auto& [table, columns] : times) {
             std::string set;
             for (std::size_t from = 0; from < columns.size();) {

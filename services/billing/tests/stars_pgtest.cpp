@@ -124,11 +124,11 @@ TEST_CASE("Stars require a bot that serves only one seller's courses")
     CHECK_THROWS_WITH(t.connect_provider("stars", settings, ""), Catch::Contains("your own bot"));
     t.sql("update telegram.bots set courses = '{5}'");
     t.connect_provider("stars", settings, "");
-    CHECK(t.query_value("select is_on::text from billing.provider_accounts where provider = 'stars'") ==
+    CHECK(t.query_value("select is_enabled::text from billing.provider_accounts where provider = 'stars'") ==
           "true");
 }
 
-TEST_CASE("Stars: one credit for each charge, and none for others", "[notices]")
+TEST_CASE("Stars: one credit for each charge, and none for others", "[notifications]")
 {
     deliver_random_star_events(200);
 }

@@ -20,8 +20,8 @@ struct sold_out_course : shop_fixture
     sold_out_course()
     {
         add_author_at_noon();
-        sql("update billing.products set places = 1 where title = 'course';"
-            "update billing.products set shares_places_with = '" +
+        sql("update billing.products set capacity = 1 where title = 'course';"
+            "update billing.products set shares_capacity_with = '" +
             uuid_text(products.at("course")) + "' where title = 'month'");
     }
 
@@ -82,7 +82,7 @@ TEST_CASE_METHOD(
 
     advance_time("25 hours");
     process_offers();
-    CHECK(waitlist_entries_of(ann).at(0).lapses == 1);
+    CHECK(waitlist_entries_of(ann).at(0).expired_offers == 1);
     const auto declined = offered_order(bob);
     transact([&](db::transaction& tx) { leave_waitlist(tx, declined.product_id, bob); });
     CHECK(current_order_state(declined) == order_state::cancelled);
@@ -103,11 +103,11 @@ TEST_CASE_METHOD(sold_out_course,
     for (const auto& person : {ann, bobs_other, eve, bob})
         CHECK(try_join_waitlist(person, "course") == "");
     transact([&](db::transaction& tx) { reassign_orders(tx, bobs_other, bob); });
-    CHECK(waitlist_entries_of(bob).at(0).place_in_line == 2);
+    CHECK(waitlist_entries_of(bob).at(0).waitlist_position == 2);
     transact([&](db::transaction& tx) { anonymize_buyer(tx, eve); });
     CHECK(waitlist_entries_of(eve).empty());
 
-    sql("update billing.products set places = 2 where title = 'course'");
+    sql("update billing.products set capacity = 2 where title = 'course'");
     process_offers();
     const auto unanswered = offered_order(ann);
     CHECK(unanswered.state == order_state::open);

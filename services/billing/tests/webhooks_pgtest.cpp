@@ -68,7 +68,7 @@ void deliver_random_webhooks(const std::string& provider, currency c, int webhoo
     CHECK(t.query_value("select count(*) from billing.orders where state = 'paid'") == expected);
     CHECK(
         t.query_value(
-            "select count(*) from billing.ledger where booking like 'payment/%/received' and account = 'buyer'") ==
+            "select count(*) from billing.ledger where transaction_key like 'payment/%/received' and account = 'buyer'") ==
         expected);
     for (const auto& id : paid)
         CHECK(t.query_value("select state from billing.payments where object_id = '" + id + "'") ==
@@ -79,12 +79,12 @@ void deliver_random_webhooks(const std::string& provider, currency c, int webhoo
 
 } // namespace
 
-TEST_CASE("YooKassa's webhooks: one credit for each paid object, and none for others", "[notices]")
+TEST_CASE("YooKassa's webhooks: one credit for each paid object, and none for others", "[notifications]")
 {
     deliver_random_webhooks("yookassa", currency::rub, 500);
 }
 
-TEST_CASE("Crypto Pay's webhooks: the same, and an invalid signature is always rejected", "[notices]")
+TEST_CASE("Crypto Pay's webhooks: the same, and an invalid signature is always rejected", "[notifications]")
 {
     deliver_random_webhooks("crypto_pay", currency::usdt, 500);
 }

@@ -177,7 +177,7 @@ private:
             const auto day = courses::add_days(e.joined_at, l.days);
             return {cause::after_days, std::max(day, e.seen_at), e.first_sweep && day <= e.seen_at, {}};
         }
-        case reason::granted_by_hand:
+        case reason::granted_manually:
             return {cause::manual, manual_.at(l.lesson_id).at, false, {}};
         case reason::entitled:
             return {cause::entitled, done_.entitlements[*v.entitlement].since, false, {}};

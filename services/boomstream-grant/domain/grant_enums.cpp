@@ -61,7 +61,7 @@ grant_state parse_grant_state(std::string_view word)
 
 call_priority parse_priority(std::string_view word)
 {
-    return parse_enum(priority_names, word, "lane");
+    return parse_enum(priority_names, word, "priority");
 }
 
 buyer_state parse_buyer_state(std::string_view word)

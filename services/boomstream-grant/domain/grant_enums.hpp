@@ -23,7 +23,7 @@ enum class grant_state
     wanted,    // planned, not sent to Boomstream yet
     asked,     // committed before the call; the outcome is unknown until the response is read
     confirmed, // Boomstream's response was read and checked
-    failed,    // Boomstream rejected; retried at next_try_at, or waits for manual action without one
+    failed,    // Boomstream rejected; retried at next_attempt_at, or waits for manual action without one
     revoked,   // closed manually; only a new manual grant reopens it
 };
 

@@ -16,7 +16,7 @@ namespace coursegate::boomstream_grant {
 //   asked     → confirmed  Boomstream has confirmed the last buyer that the grant needs
 //             → failed     Boomstream rejected
 //             → wanted     the call is to be retried, or another video's call is still to be made
-//   failed    → wanted     it may be retried: next_try_at has come, or staff fixed the cause
+//   failed    → wanted     it may be retried: next_attempt_at has come, or staff fixed the cause
 //             → asked      the same, with the call at once
 //             → confirmed  another lesson's grant made the student a buyer of the subscription
 //             → revoked    a person closed the lesson

@@ -22,7 +22,7 @@ planned_grant to_planned_grant(const grant& g)
     w.actor = g.revoked_by;
     w.why = g.revoke_reason;
     w.provider_reason = g.provider_reason;
-    w.needs_manual_retry = g.state == grant_state::failed && !g.next_try_at;
+    w.needs_manual_retry = g.state == grant_state::failed && !g.next_attempt_at;
     return w;
 }
 
@@ -94,7 +94,7 @@ void planner::plan_course(const course_settings& course)
             continue;
         if (g.has_lapsed()) {
             auto& closed =
-                held.try_emplace(g.lesson_id, existing_access{false, g.wanted_at, false}).first->second;
+                held.try_emplace(g.lesson_id, existing_access{false, g.queued_at, false}).first->second;
             closed.has_lapsed = true;
             continue;
         }
@@ -115,14 +115,14 @@ void planner::plan_course(const course_settings& course)
             h.reason = g.revoke_reason;
             continue;
         }
-        auto [it, first] = held.try_emplace(g.lesson_id, existing_access{false, g.wanted_at, false});
+        auto [it, first] = held.try_emplace(g.lesson_id, existing_access{false, g.queued_at, false});
         it->second.confirmed = it->second.confirmed || g.state == grant_state::confirmed;
         // A grant whose revoke was undone counts as unlocked: it is unlocked, or is being reopened.
         if ((undone && !undone->grant) || g.state == grant_state::confirmed || g.state == grant_state::asked)
             (g.entitled_by.empty() ? it->second.is_asked : it->second.is_entitlement_only) = true;
         if (g.state == grant_state::confirmed || g.state == grant_state::asked)
             it->second.grants.emplace(g.subscription, g.covers);
-        it->second.since = std::min(it->second.since, g.wanted_at);
+        it->second.since = std::min(it->second.since, g.queued_at);
     }
     for (const auto& [key, r] : last_)
         if (key.first == course.id)
@@ -138,7 +138,7 @@ void planner::plan_course(const course_settings& course)
         record_decision(course.id, d);
         schedule_recheck(d.opens_at.value_or(now_));
         const auto h = manual.find(d.lesson_id);
-        if (d.why == reason::closed_by_hand)
+        if (d.why == reason::locked_manually)
             lock_lesson(course.id, h->second, d);
         else if (d.has_lapsed)
             revoke_lapsed_grants(course.id, d);
@@ -152,8 +152,8 @@ void planner::plan_course(const course_settings& course)
 
 void planner::schedule_recheck(base::time_point at)
 {
-    if (at > now_ && (!plan_.look_again_at || at < *plan_.look_again_at))
-        plan_.look_again_at = at;
+    if (at > now_ && (!plan_.recheck_at || at < *plan_.recheck_at))
+        plan_.recheck_at = at;
 }
 
 const grant_request* planner::undone_request(const lesson_key& key) const
@@ -364,7 +364,7 @@ void planner::update_grant(
     case grant_state::asked:
         return;
     case grant_state::revoked:
-        // Reached only if a person's last request unlocks the lesson; otherwise the verdict is closed_by_hand.
+        // Reached only if a person's last request unlocks the lesson; otherwise the verdict is locked_manually.
         g.state = grant_state::wanted;
         g.priority = call_priority::fresh;
         g.boom_media = w.boom_media;

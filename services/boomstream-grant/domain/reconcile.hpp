@@ -31,9 +31,9 @@ struct grant
     bool is_entitled = false; // unlocked by a slice's entitlement
     std::string entitled_by;  // the entitling slice; empty: no slice can end the grant
     call_priority priority = call_priority::fresh;
-    std::optional<base::time_point> next_try_at;
+    std::optional<base::time_point> next_attempt_at;
     std::optional<base::time_point> failed_at;
-    base::time_point wanted_at{};
+    base::time_point queued_at{};
     std::string provider_reason;
     std::string revoked_by; // set if revoked or closing
     std::string revoke_reason;
@@ -94,7 +94,7 @@ struct student
     std::vector<buyer> buyers; // without gone buyers
     std::vector<grant_request> requests;
     std::map<std::pair<std::int64_t, std::int64_t>, published_verdict> decisions; // by (course, lesson)
-    std::optional<base::time_point> look_again_at;                                // as stored by the last run
+    std::optional<base::time_point> recheck_at;                                // as stored by the last run
 };
 
 // --- Planned changes ---
@@ -216,7 +216,7 @@ struct plan
     std::vector<expiry_change> expiry_changes; // the course's end changed: Boomstream must be updated
 
     std::vector<response> responses;
-    std::optional<base::time_point> look_again_at; // next after_days date, or start or end of an entitlement
+    std::optional<base::time_point> recheck_at; // next after_days date, or start or end of an entitlement
 };
 
 // `courses` has every course that concerns the student. `new_id` makes ids for rows.

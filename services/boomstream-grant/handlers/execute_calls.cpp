@@ -24,7 +24,7 @@ void workers::start_calls(call_priority priority, std::vector<call> calls)
 }
 
 // After a crash before the request is sent, while it is in flight, or before its response is stored,
-// buyers.asked_until passes and some instance repeats the call (storage/unconfirmed_calls.hpp).
+// buyers.request_deadline passes and some instance repeats the call (storage/unconfirmed_calls.hpp).
 async::task<void> workers::execute_call(call c)
 {
     // The call stays awaited until its outcome is stored. Its claim may expire while the database is slow.
@@ -131,7 +131,7 @@ async::task<void> workers::finish_call(call_outcome r)
 async::task<void> workers::save_results(std::vector<call_outcome> results)
 {
     base::backoff pause({std::chrono::milliseconds(100), std::chrono::seconds(5)});
-    for (int tries = 1;; ++tries) {
+    for (int attempt_count = 1;; ++attempt_count) {
         try {
             std::set<std::int64_t> lately;
             for (const auto& [course, at] : health_recorded_at_)
@@ -145,11 +145,11 @@ async::task<void> workers::save_results(std::vector<call_outcome> results)
         }
         catch (const base::dependency_down& e) {
             // The commit is in doubt or failed; the write is idempotent, so retry it. If the daemon stops first,
-            // asked_until passes and the call is retried.
-            if (tries == 1)
+            // request_deadline passes and the call is retried.
+            if (attempt_count == 1)
                 log::warning("could not save Boomstream responses, waiting for the database",
                     {{"answers", results.size()}, {"error", e.what()}});
-            if (stopping_ && tries > 3)
+            if (stopping_ && attempt_count > 3)
                 throw;
         }
         co_await async::sleep_for(pause.next());

@@ -67,7 +67,7 @@ struct on_manual_request
             if (!is_request_recorded(tx, written))
                 return false;
             if (outbox::is_first_delivery(tx, context.handler, message))
-                add_grant_request(tx, e.user_id, r, e.for_student);
+                add_grant_request(tx, e.user_id, r, e.message_to_student);
             return true;
         };
         const bool is_known = co_await db.transact(body);
@@ -193,7 +193,7 @@ struct on_buyer_import_requested
             co_return events::verdict::dead_letter("takeover request lacks a buyer or a student");
         if (user.has_value())
             r.user_id = *user;
-        std::string why_not;
+        std::string skip_reason;
         const recorded_request written{e.request_id, "takeover", e.course_id, std::nullopt, r.user_id};
         auto body = [&](db::transaction& tx) {
             if (!is_request_recorded(tx, written))
@@ -206,24 +206,24 @@ struct on_buyer_import_requested
                 return true;
             }
             buyer_import t;
-            t.foreign_id = *buyer;
+            t.external_buyer_id = *buyer;
             t.user_id = *user;
             t.keep = e.wish == "keep";
             t.actor = e.actor;
             t.reason = e.reason;
-            why_not = "This course is not connected to this site.";
+            skip_reason = "This course is not connected to this site.";
             for (const auto& c : read_courses(tx))
                 if (c.course_id == e.course_id)
-                    why_not = import_external_buyer(tx, keys, c, t);
+                    skip_reason = import_external_buyer(tx, keys, c, t);
             finish_buyer_request(
-                tx, e.request_id, why_not.empty(), why_not.empty() ? "Buyer imported." : why_not);
+                tx, e.request_id, skip_reason.empty(), skip_reason.empty() ? "Buyer imported." : skip_reason);
             return true;
         };
         const bool is_known = co_await db.transact(body);
         if (!is_known)
             co_return reject_unrecorded_request();
         context.log.info("external buyer resolved", {{"request_id", e.request_id}, {"course_id", e.course_id},
-                                                        {"wish", e.wish}, {"refused", why_not}});
+                                                        {"wish", e.wish}, {"refused", skip_reason}});
         co_return events::verdict::ack();
     }
 };

@@ -76,7 +76,7 @@ round_result reconcile_round(db::transaction& tx, settings_cache& known, const b
                 auto code = codes.choose_code(b.codes[s.who.user_id], n.id, n.course_id, s.who.code_version,
                     code_sharing_key(n.subscription, n.scope));
                 auto& first = first_codes[n.id];
-                first.hash_box = std::move(code.box);
+                first.hash_ciphertext = std::move(code.box);
                 first.hash_hmac = std::move(code.hmac);
                 if (!n.free || n.follows || older == due_calls::yes ||
                     static_cast<int>(out.calls.size()) >= permits)

@@ -2,7 +2,7 @@
 // go out at once.
 //
 // Crash before the commit: the students are still dirty, and nothing is claimed. Crash after the commit: the
-// claimed calls are rows with an asked_until, see storage/provider_call_queue.hpp.
+// claimed calls are rows with an request_deadline, see storage/provider_call_queue.hpp.
 #pragma once
 
 #include "coursegate/base/keyring.hpp"

@@ -41,7 +41,7 @@ async::task<void> workers::refresh_buyer_list(std::int64_t course_id, std::strin
     {
         std::optional<course_row> course;
         base::secret api_key;
-        base::time_point asked_at{};
+        base::time_point requested_at{};
     };
     auto permit = co_await acquire_permit(call_priority::fresh);
     if (!permit)
@@ -54,7 +54,7 @@ async::task<void> workers::refresh_buyer_list(std::int64_t course_id, std::strin
         std::string problem;
         if (out.course)
             out.api_key = decrypt_api_key(keys_, *out.course, problem);
-        out.asked_at = read_database_time(tx);
+        out.requested_at = read_database_time(tx);
         return out;
     };
     auto k = co_await db_.transact(read);
@@ -69,7 +69,7 @@ async::task<void> workers::refresh_buyer_list(std::int64_t course_id, std::strin
         co_return;
     }
     auto work = [&](db::transaction& tx) {
-        compare_buyer_list(tx, keys_, *k.course, subscription, *listed, k.asked_at);
+        compare_buyer_list(tx, keys_, *k.course, subscription, *listed, k.requested_at);
         record_list_read(tx, subscription, std::ssize(*listed));
     };
     co_await db_.transact(work);

@@ -135,7 +135,7 @@ async::task<void> workers::run_audit(audit_start a)
     std::string problem;
     const auto key = decrypt_api_key(keys_, a.course, problem);
     for (const auto& subscription : a.subscriptions) {
-        const auto asked_at = co_await db_.transact(read_database_time);
+        const auto requested_at = co_await db_.transact(read_database_time);
         auto request = a.request;
         auto again = key;
         auto code = subscription;
@@ -162,7 +162,7 @@ async::task<void> workers::run_audit(audit_start a)
         auto work = [&](db::transaction& tx) {
             comparison c;
             record_subscription_problem(tx, a.request.course_id, subscription, "");
-            c.findings = compare_buyer_list(tx, keys_, a.course, subscription, *listed, asked_at);
+            c.findings = compare_buyer_list(tx, keys_, a.course, subscription, *listed, requested_at);
             repair_within_budget(tx, a, budget, c);
             return c;
         };
@@ -174,7 +174,7 @@ async::task<void> workers::run_audit(audit_start a)
             end.missing += f.kind == finding_kind::missing;
             end.still_missing += f.kind == finding_kind::missing && !c.repaired[i];
             end.extra += f.kind == finding_kind::extra;
-            end.wrong_end += f.kind == finding_kind::wrong_end;
+            end.wrong_expiry += f.kind == finding_kind::wrong_expiry;
             if (kept.size() >= max_findings) {
                 ++left_out;
                 continue;
@@ -195,7 +195,7 @@ async::task<void> workers::run_audit(audit_start a)
     co_await db_.transact(finish);
     log::info(
         "audit finished", {{"course_id", a.request.course_id}, {"dry_run", a.request.dry_run},
-                              {"missing", end.missing}, {"extra", end.extra}, {"wrong_end", end.wrong_end},
+                              {"missing", end.missing}, {"extra", end.extra}, {"wrong_expiry", end.wrong_expiry},
                               {"repaired", end.repaired}, {"failed", end.failed.value_or("")}});
 }
 

@@ -167,7 +167,7 @@ async::task<bool> workers::run_round(work_queue& s)
         r = co_await db_.transact(body);
     }
     catch (...) {
-        // The commit is in doubt. If the claim was committed, its asked_until passes and the call is retried.
+        // The commit is in doubt. If the claim was committed, its request_deadline passes and the call is retried.
         budget_.return_unused(s.priority, permit.calls);
         s.calls_may_wait = true;
         throw;
@@ -269,15 +269,15 @@ async::task<void> workers::report_health()
     };
     const auto n = co_await db_.transact(body);
     static auto& fresh = metrics::get_gauge(
-        "coursegate_grants_waiting", "Unconfirmed grants, by priority", {{"lane", "fresh"}});
+        "coursegate_grants_waiting", "Unconfirmed grants, by priority", {{"priority", "fresh"}});
     static auto& backfill = metrics::get_gauge(
-        "coursegate_grants_waiting", "Unconfirmed grants, by priority", {{"lane", "backfill"}});
+        "coursegate_grants_waiting", "Unconfirmed grants, by priority", {{"priority", "backfill"}});
     static auto& oldest = metrics::get_gauge("coursegate_grants_oldest_seconds",
         "Age of the oldest high-priority grant, in unpaused courses with a valid API key");
     static auto& fresh_students = metrics::get_gauge("coursegate_students_waiting",
-        "Students queued for reconciliation, by priority", {{"lane", "fresh"}});
+        "Students queued for reconciliation, by priority", {{"priority", "fresh"}});
     static auto& backfill_students = metrics::get_gauge("coursegate_students_waiting",
-        "Students queued for reconciliation, by priority", {{"lane", "backfill"}});
+        "Students queued for reconciliation, by priority", {{"priority", "backfill"}});
     static auto& bad = metrics::get_gauge(
         "coursegate_courses_without_boomstream", "Courses with an invalid Boomstream API key");
     static auto& paused =

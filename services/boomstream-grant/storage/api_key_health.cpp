@@ -18,7 +18,7 @@ constexpr db::statement mark_healthy{"access.mark_healthy", R"(
     insert into provider_health as h (course_id, last_ok_at) select id, now() from unnest($1::bigint[]) as id
     order by id
     on conflict (course_id) do update set ok = true, problem = null, last_ok_at = now(),
-      changed_at = case when h.ok then h.changed_at else now() end)"};
+      updated_at = case when h.ok then h.updated_at else now() end)"};
 
 constexpr db::statement mark_unhealthy{"access.mark_unhealthy", R"(
     insert into provider_health as h (course_id, ok, problem, reasons, next_probe_at)
@@ -27,7 +27,7 @@ constexpr db::statement mark_unhealthy{"access.mark_unhealthy", R"(
     on conflict (course_id) do update set ok = false, problem = excluded.problem, reasons = excluded.reasons,
       next_probe_at = case when h.ok then excluded.next_probe_at else h.next_probe_at end,
       probes = case when h.ok then 0 else h.probes end,
-      changed_at = case when h.ok then now() else h.changed_at end
+      updated_at = case when h.ok then now() else h.updated_at end
     where (h.ok, h.reasons) is distinct from (false, excluded.reasons))"};
 
 constexpr db::statement make_rows{"access.make_health_rows",
@@ -51,12 +51,12 @@ constexpr db::statement claim_due_probes{"access.claim_due_probes", R"(
         where m.course_id = h.course_id and subscription_code is not null limit 1)) as subscription_code)"};
 
 constexpr db::statement count_unfinished{"access.count_unfinished", R"(
-    select count(*) filter (where lane = 'fresh') as fresh,
-      count(*) filter (where lane = 'backfill') as backfill,
+    select count(*) filter (where priority = 'fresh') as fresh,
+      count(*) filter (where priority = 'backfill') as backfill,
       (select count(*) from provider_health where not ok) as bad,
-      (select coalesce(extract(epoch from now() - min(o.wanted_at)), 0)::int from grants o
+      (select coalesce(extract(epoch from now() - min(o.queued_at)), 0)::int from grants o
         join catalog.v_courses c using (course_id) left join provider_health h using (course_id)
-        where o.state in ('wanted', 'asked') and o.lane = 'fresh' and c.state = 'connected' and coalesce(h.ok, true)
+        where o.state in ('wanted', 'asked') and o.priority = 'fresh' and c.state = 'connected' and coalesce(h.ok, true)
           and not exists (select from accounts.v_boomstream_pause)) as oldest
     from grants where state in ('wanted', 'asked', 'failed'))"};
 

@@ -16,7 +16,7 @@
 namespace coursegate::boomstream_grant {
 
 BOOST_DESCRIBE_STRUCT(
-    local_buyer, (), (buyer_id, user_id, settled, ends_at, activations_left, activations_most))
+    local_buyer, (), (buyer_id, user_id, settled, ends_at, activations_left, max_activations))
 
 using db::get;
 using db::get_optional;
@@ -30,18 +30,18 @@ constexpr db::statement insert_audit{"access.insert_audit",
 constexpr db::statement insert_daily{"access.insert_daily_audits", R"(
     insert into audits (request_id, course_id, dry_run, budget, actor, daily_on)
     select gen_random_uuid(), c.course_id, true, 0, 'daily audit', current_date from catalog.v_courses c
-    where c.state = 'connected' and c.boomstream_api_key_box is not null
+    where c.state = 'connected' and c.boomstream_api_key_ciphertext is not null
       and c.connected_at < now() - interval '1 day'
       and not exists (select from audits a where a.course_id = c.course_id and a.daily_on is not null
         and a.dry_run
-        and case when a.state = 'failed' then a.asked_at > now() - interval '1 hour'
-        else a.asked_at > now() - interval '23 hours' or a.daily_on = current_date end)
+        and case when a.state = 'failed' then a.requested_at > now() - interval '1 hour'
+        else a.requested_at > now() - interval '23 hours' or a.daily_on = current_date end)
     on conflict do nothing)"};
 
 constexpr db::statement claim_audit{"access.claim_audit", R"(
     with next as (select request_id from audits where state = 'waiting'
         or (state = 'running' and claimed_until < now())
-      order by asked_at limit 1 for update skip locked)
+      order by requested_at limit 1 for update skip locked)
     update audits a set state = 'running', started_at = coalesce(a.started_at, now()),
       claimed_until = now() + $1::bigint * interval '1 second', claims = a.claims + 1
     from next where a.request_id = next.request_id
@@ -68,38 +68,38 @@ constexpr db::statement select_subscriptions{"access.select_audit_subscriptions"
 constexpr db::statement read_clock{"access.audit_clock", "select clock_timestamp() as at"};
 
 constexpr db::statement select_local_buyers{"access.select_our_buyers", R"(
-    select buyer_id, user_id, state, hash_box, asked_until is null and settled_at < $2 as settled,
-      activations_left, activations_most,
+    select buyer_id, user_id, state, hash_ciphertext, request_deadline is null and settled_at < $2 as settled,
+      activations_left, max_activations,
       -- Another course may use the same subscription; its own audit checks its buyers' expiry.
       -- An expiry that has not been sent to Boomstream is also skipped: it has its own call.
       case when course_id <> $3 or extend then '-infinity' when own.access_until is null then $4::timestamptz
         else least($4, ends_at) end as ends_at -- with an own end, the end that reconcile() has given the buyer
-    from buyers left join accounts.v_student_expiries own using (user_id, course_id) where subscription_code = $1 and hash_box is not null)"};
+    from buyers left join accounts.v_student_expiries own using (user_id, course_id) where subscription_code = $1 and hash_ciphertext is not null)"};
 
 // Marks missing buyers as gone, so that each is added again with the student's current code. The grants stay
 // confirmed and move to the new buyer.
 constexpr db::statement mark_missing_gone{"access.mark_missing_gone",
     "update buyers set state = 'gone', extend = false, due_at = null, settled_at = now(), reason = 'not in Boomstream''s list'"
-    " where buyer_id = any($1::uuid[]) and state = 'live' and asked_until is null returning user_id"};
+    " where buyer_id = any($1::uuid[]) and state = 'live' and request_deadline is null returning user_id"};
 
 constexpr db::statement extend_buyers{"access.extend_buyers",
     R"(
-    update buyers b set extend = true, due_at = now(), lane = 'backfill', settled_at = now(),
+    update buyers b set extend = true, due_at = now(), priority = 'backfill', settled_at = now(),
       ends_at = least($2, (select b.ends_at from accounts.v_student_expiries own
         where own.user_id = b.user_id and own.course_id = b.course_id))
-    where buyer_id = any($1::uuid[]) and state = 'live' and asked_until is null)"};
+    where buyer_id = any($1::uuid[]) and state = 'live' and request_deadline is null)"};
 
 // Deletes again a buyer that we deleted and Boomstream still lists, unless the same student has become a
 // buyer with that code again.
 constexpr db::statement close_again{"access.close_buyers_again", R"(
-    update buyers b set state = 'closing', due_at = now(), lane = 'backfill', settled_at = now()
-    where buyer_id = any($1::uuid[]) and state = 'gone' and hash_box is not null and not exists
+    update buyers b set state = 'closing', due_at = now(), priority = 'backfill', settled_at = now()
+    where buyer_id = any($1::uuid[]) and state = 'gone' and hash_ciphertext is not null and not exists
       (select from buyers o where o.user_id = b.user_id and o.subscription_code = b.subscription_code
         and o.state <> 'gone' and coalesce(o.hash_hmac = b.hash_hmac, true)))"};
 
 constexpr db::statement finish{"access.finish_audit", R"(
     update audits set state = case when $7::text is null then 'done' else 'failed' end, missing = $2,
-      extra = $3, wrong_end = $4,
+      extra = $3, wrong_expiry = $4,
       repaired = $5, findings = $6::jsonb, detail = $7, claimed_until = null, finished_at = now()
     where request_id = $1 and state = 'running' and claims = $8 returning finished_at)"};
 
@@ -211,16 +211,16 @@ base::time_point read_database_time(db::transaction& tx)
 }
 
 std::vector<local_buyer> load_local_buyers(db::transaction& tx, const base::keyring& keys,
-    const std::string& subscription, const course_row& course, base::time_point asked_at)
+    const std::string& subscription, const course_row& course, base::time_point requested_at)
 {
     std::vector<local_buyer> out;
     int unreadable = 0;
     for (const auto& row :
-        tx.exec(select_local_buyers, subscription, asked_at, course.course_id, course.ends_at))
+        tx.exec(select_local_buyers, subscription, requested_at, course.course_id, course.ends_at))
     {
         auto b = db::read<local_buyer>(row);
         b.state = parse_buyer_state(get<std::string>(row, "state"));
-        auto hash = decrypt_access_code(keys, b.buyer_id, db::get_bytes(row, "hash_box"));
+        auto hash = decrypt_access_code(keys, b.buyer_id, db::get_bytes(row, "hash_ciphertext"));
         if (!hash.has_value()) {
             ++unreadable;
             continue;
@@ -236,9 +236,9 @@ std::vector<local_buyer> load_local_buyers(db::transaction& tx, const base::keyr
 
 std::vector<finding> compare_buyer_list(db::transaction& tx, const base::keyring& keys,
     const course_row& course, const std::string& subscription, const std::vector<listed_buyer>& listed,
-    base::time_point asked_at)
+    base::time_point requested_at)
 {
-    const auto ours = load_local_buyers(tx, keys, subscription, course, asked_at);
+    const auto ours = load_local_buyers(tx, keys, subscription, course, requested_at);
     auto out = compare_buyers(ours, listed);
     record_activations(tx, ours, listed);
     save_external_buyers(tx, keys, course.course_id, subscription, out);
@@ -276,7 +276,7 @@ int repair_findings(db::transaction& tx, const std::vector<finding>& findings, c
             without_buyer.push_back(get<base::uuid>(row, "user_id"));
         mark_users_dirty(tx, without_buyer, call_priority::backfill); // finds open grants without a buyer
     }
-    if (const auto ids = buyer_ids_of_kind(findings, finding_kind::wrong_end); !ids.empty())
+    if (const auto ids = buyer_ids_of_kind(findings, finding_kind::wrong_expiry); !ids.empty())
         done += static_cast<int>(tx.exec(extend_buyers, ids, course.ends_at).affected_rows());
     if (const auto ids = buyer_ids_of_kind(findings, finding_kind::extra); !ids.empty())
         done += static_cast<int>(tx.exec(close_again, ids).affected_rows());
@@ -288,7 +288,7 @@ int repair_findings(db::transaction& tx, const std::vector<finding>& findings, c
 void finish_audit(db::transaction& tx, const audit_request& a, const audit_result& e, int daily_budget)
 {
     const auto rows = tx.exec(
-        finish, a.request_id, e.missing, e.extra, e.wrong_end, e.repaired, e.findings, e.failed, a.claim);
+        finish, a.request_id, e.missing, e.extra, e.wrong_expiry, e.repaired, e.findings, e.failed, a.claim);
     if (rows.empty())
         return; // the claim expired and another instance took the audit
     events::audit_completed done;
@@ -297,7 +297,7 @@ void finish_audit(db::transaction& tx, const audit_request& a, const audit_resul
     done.dry_run = a.dry_run;
     done.missing = e.missing;
     done.extra = e.extra;
-    done.wrong_end = e.wrong_end;
+    done.wrong_expiry = e.wrong_expiry;
     done.repaired = e.repaired;
     done.finished_at = get<base::time_point>(rows[0], "finished_at");
     outbox::add(tx, service_name, done);
@@ -308,7 +308,7 @@ void finish_audit(db::transaction& tx, const audit_request& a, const audit_resul
         else if (!a.dry_run)
             tx.exec(record_missing, a.course_id, e.still_missing);
     }
-    if (a.daily && a.dry_run && !e.failed && daily_budget > 0 && e.missing + e.extra + e.wrong_end > 0) {
+    if (a.daily && a.dry_run && !e.failed && daily_budget > 0 && e.missing + e.extra + e.wrong_expiry > 0) {
         tx.exec(insert_daily_repair, base::new_uuid(), a.request_id, daily_budget);
         tx.wake_after_commit(audits_topic);
     }

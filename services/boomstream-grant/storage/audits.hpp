@@ -51,15 +51,15 @@ bool renew_audit_claim(db::transaction& tx, const audit_request& a, std::chrono:
 // compared.
 base::time_point read_database_time(db::transaction& tx);
 
-// Our buyers of a subscription, with their codes; `asked_at` is read_database_time() from before the list.
+// Our buyers of a subscription, with their codes; `requested_at` is read_database_time() from before the list.
 std::vector<local_buyer> load_local_buyers(db::transaction& tx, const base::keyring& keys,
-    const std::string& subscription, const course_row& course, base::time_point asked_at);
+    const std::string& subscription, const course_row& course, base::time_point requested_at);
 
 // Compares one subscription's list with our rows. Stores activations and external buyers, and repairs nothing. The
 // findings point into `listed`.
 std::vector<finding> compare_buyer_list(db::transaction& tx, const base::keyring& keys,
     const course_row& course, const std::string& subscription, const std::vector<listed_buyer>& listed,
-    base::time_point asked_at);
+    base::time_point requested_at);
 
 // Records, for a person to fix, that Boomstream does not know a subscription that the course uses. An empty
 // `problem` clears the finding.
@@ -79,7 +79,7 @@ bool record_repairs(db::transaction& tx, const audit_request& a, int repairs);
 
 struct audit_result
 {
-    int missing = 0, extra = 0, wrong_end = 0, repaired = 0;
+    int missing = 0, extra = 0, wrong_expiry = 0, repaired = 0;
     int still_missing = 0;             // those that were not repaired
     std::string findings;              // JSON array
     std::optional<std::string> failed; // human-readable reason

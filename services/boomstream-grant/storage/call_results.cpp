@@ -14,19 +14,19 @@ using db::get;
 
 namespace {
 
-// The claim stays until asked_until. Only a move that Boomstream has accepted ($4) is looked for in the list.
+// The claim stays until request_deadline. Only a move that Boomstream has accepted ($4) is looked for in the list.
 constexpr db::statement mark_unknown{"access.mark_unknown", R"(
     update buyers b set read_from = case when t.reason = $4 then clock_timestamp() end, reason = t.reason
     from unnest($1::uuid[], $2::bigint[], $3::text[]) as t (buyer_id, flight, reason)
-    where b.buyer_id = t.buyer_id and b.flight = t.flight and b.asked_until is not null)"};
+    where b.buyer_id = t.buyer_id and b.flight = t.flight and b.request_deadline is not null)"};
 
 constexpr db::statement select_attempts{"access.select_attempts",
     "select buyer_id, failures, misses, now() as at from buyers where buyer_id = any($1::uuid[])"};
 
 constexpr db::statement requeue_grants{"access.requeue_grants", R"(
-    update grants g set state = 'wanted', next_try_at = t.due_at, provider_reason = nullif(t.reason, ''),
-      asked_until = null,
-      changed_at = now() from unnest($1::uuid[], $2::text[], $3::timestamptz[]) as t (buyer_id, reason,
+    update grants g set state = 'wanted', next_attempt_at = t.due_at, provider_reason = nullif(t.reason, ''),
+      request_deadline = null,
+      updated_at = now() from unnest($1::uuid[], $2::text[], $3::timestamptz[]) as t (buyer_id, reason,
         due_at)
     join buyers b on b.buyer_id = t.buyer_id
     where g.user_id = b.user_id and g.subscription_code = b.subscription_code and b.scope = any (g.scopes) and g.state = 'asked')"};

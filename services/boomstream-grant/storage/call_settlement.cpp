@@ -37,7 +37,7 @@ constexpr db::statement lock_students{"access.lock_students_of_answers", R"(
 // A rotation: closes the buyer with the old code as soon as the buyer with the new code is live. In a move, the old
 // code stays valid for students who type it manually: see shared_code_migration.hpp.
 constexpr db::statement retire_replaced{"access.retire_replaced_buyers", R"(
-    update buyers o set state = 'closing', lane = case when b.moved_from is null then 'fresh' else 'backfill' end,
+    update buyers o set state = 'closing', priority = case when b.moved_from is null then 'fresh' else 'backfill' end,
       due_at = now() + case when b.moved_from = o.buyer_id then interval '30 days' else interval '0' end,
       extend = false, failures = 0, misses = 0, settled_at = now()
     from unnest($1::uuid[], $2::bigint[]) as t (buyer_id, flight) join buyers b on b.buyer_id = t.buyer_id
@@ -46,16 +46,16 @@ constexpr db::statement retire_replaced{"access.retire_replaced_buyers", R"(
       and (o.state = 'live' or (o.state = 'closing' and o.due_at > now() and o.code_version < b.code_version)))"};
 
 constexpr db::statement confirm_buyers{"access.confirm_buyers", R"(
-    update buyers b set state = 'live', end_date = coalesce(t.ends_at, b.ends_at), asked_until = null,
+    update buyers b set state = 'live', end_date = coalesce(t.ends_at, b.ends_at), request_deadline = null,
       due_at = case when b.extend then now() end, failures = 0, misses = 0, reason = null, is_uncertain = false,
-      settled_at = now(), activations_left = nullif(t.devices, -1), activations_most = nullif(t.devices, -1)
+      settled_at = now(), activations_left = nullif(t.devices, -1), max_activations = nullif(t.devices, -1)
     from unnest($1::uuid[], $2::bigint[], $3::timestamptz[], $4::bigint[]) as t (buyer_id, flight, ends_at, devices)
     where b.buyer_id = t.buyer_id and b.flight = t.flight and (b.state = 'asked') is true)"};
 
 constexpr db::statement confirm_complete{"access.confirm_complete_grants", R"(
     update grants g set state = 'confirmed', confirmed_at = clock_timestamp(), buyer_id = b.buyer_id, end_date = b.end_date,
-      open_scopes = g.scopes, attempts = g.attempts + case when g.state = 'asked' then 1 else 0 end, next_try_at = null,
-      provider_reason = null, asked_until = null, changed_at = now()
+      open_scopes = g.scopes, attempts = g.attempts + case when g.state = 'asked' then 1 else 0 end, next_attempt_at = null,
+      provider_reason = null, request_deadline = null, updated_at = now()
     from unnest($1::uuid[]) as t (buyer_id) join buyers b using (buyer_id)
     where g.user_id = b.user_id and g.subscription_code = b.subscription_code and b.scope = any (g.scopes)
       and (b.state = 'live' and g.state in ('wanted', 'asked', 'failed')) is true
@@ -66,7 +66,7 @@ constexpr db::statement confirm_complete{"access.confirm_complete_grants", R"(
 // A grant that still lacks buyers, and has no call in flight, takes the state of the buyer that waits longest.
 constexpr db::statement release_incomplete{"access.release_incomplete_grants", R"(
     update grants x set state = case when w.failures > 0 then 'failed' else 'wanted' end, provider_reason = w.reason,
-      next_try_at = case when w.failures > 0 then w.due_at end, asked_until = null, changed_at = now(),
+      next_attempt_at = case when w.failures > 0 then w.due_at end, request_deadline = null, updated_at = now(),
       failed_at = case when w.failures > 0 then w.settled_at else x.failed_at end
     from unnest($1::uuid[]) as t (buyer_id) join buyers b using (buyer_id)
     join grants g on g.user_id = b.user_id and g.subscription_code = b.subscription_code and b.scope = any (g.scopes)
@@ -77,7 +77,7 @@ constexpr db::statement release_incomplete{"access.release_incomplete_grants", R
 
 // Grants confirmed earlier (a rotation, a repair, an added video) get the new buyer.
 constexpr db::statement reassign_grants{"access.reassign_grants", R"(
-    update grants g set buyer_id = b.buyer_id, end_date = b.end_date, changed_at = now(),
+    update grants g set buyer_id = b.buyer_id, end_date = b.end_date, updated_at = now(),
       open_scopes = array(select o.scope from buyers o where o.user_id = g.user_id and o.subscription_code = g.subscription_code
         and o.scope = any (g.scopes) and o.state = 'live' and not g.closing order by array_position(g.scopes, o.scope))
     from unnest($1::uuid[]) as t (buyer_id) join buyers b using (buyer_id)
@@ -87,17 +87,17 @@ constexpr db::statement reassign_grants{"access.reassign_grants", R"(
 // If the end has moved again since the call went out, or the buyer was closed meanwhile, another call follows.
 constexpr db::statement end_extensions{"access.end_extensions", R"(
     update buyers b set end_date = coalesce(t.ends_at, t.asked), extend = b.ends_at <> t.asked,
-      asked_until = null, due_at = case when b.state = 'closing' then b.due_at when b.ends_at <> t.asked then now() end,
+      request_deadline = null, due_at = case when b.state = 'closing' then b.due_at when b.ends_at <> t.asked then now() end,
       failures = 0, misses = 0, reason = null, settled_at = now()
     from unnest($1::uuid[], $2::bigint[], $3::timestamptz[], $4::timestamptz[])
       as t (buyer_id, flight, asked, ends_at)
-    where b.buyer_id = t.buyer_id and b.flight = t.flight and b.state in ('live', 'closing') and b.asked_until is not null)"};
+    where b.buyer_id = t.buyer_id and b.flight = t.flight and b.state in ('live', 'closing') and b.request_deadline is not null)"};
 
 // If new devices were requested while another call was in flight, the next call adds them.
 constexpr db::statement record_devices{"access.record_devices", R"(
     update buyers b set renew = b.renew and t.devices < 0,
       activations_left = case when t.devices > 0 then t.devices else b.activations_left end,
-      activations_most = greatest(b.activations_most, nullif(t.devices, -1)),
+      max_activations = greatest(b.max_activations, nullif(t.devices, -1)),
       used_up_at = case when t.devices > 0 then null else b.used_up_at end,
       due_at = case when b.renew and t.devices < 0 then now() else b.due_at end,
       extend = b.extend or (b.renew and t.devices < 0)
@@ -105,27 +105,27 @@ constexpr db::statement record_devices{"access.record_devices", R"(
     where b.buyer_id = t.buyer_id and b.flight = t.flight and b.state = 'live' and b.renew)"};
 
 constexpr db::statement mark_buyers_missing{"access.lose_buyers", R"(
-    update buyers b set state = 'gone', extend = false, asked_until = null, due_at = null, reason = t.reason,
+    update buyers b set state = 'gone', extend = false, request_deadline = null, due_at = null, reason = t.reason,
       settled_at = now()
     from unnest($1::uuid[], $2::bigint[], $3::text[]) as t (buyer_id, flight, reason)
-    where b.buyer_id = t.buyer_id and b.flight = t.flight and b.state = 'live' and b.asked_until is not null
+    where b.buyer_id = t.buyer_id and b.flight = t.flight and b.state = 'live' and b.request_deadline is not null
     returning b.user_id)"};
 
 constexpr db::statement mark_buyers_deleted{"access.mark_buyers_deleted", R"(
-    with b as (update buyers x set state = 'gone', extend = false, asked_until = null, due_at = null,
+    with b as (update buyers x set state = 'gone', extend = false, request_deadline = null, due_at = null,
         reason = null, is_uncertain = false, settled_at = now()
       from unnest($1::uuid[], $2::bigint[]) as t (buyer_id, flight)
       where x.buyer_id = t.buyer_id and x.flight = t.flight and x.state = 'closing'
-        and x.asked_until is not null
+        and x.request_deadline is not null
       returning x.buyer_id, x.user_id, x.subscription_code, x.scope)
     update grants g set state = 'revoked', closing = false, revoked_at = clock_timestamp(), buyer_id = null,
-      changed_at = now()
+      updated_at = now()
     from b where g.user_id = b.user_id and g.subscription_code = b.subscription_code and b.scope = any (g.scopes) and g.closing
       -- Another video or a rotation has another buyer, and the student may be about to lose that one too.
       and not exists (select from buyers o where o.user_id = b.user_id
         and o.subscription_code = b.subscription_code and o.scope = any (g.scopes)
         and o.state in ('live', 'asked', 'closing') and o.buyer_id not in (select buyer_id from b))
-    returning g.*, (select for_student from requests r where r.user_id = g.user_id and r.course_id = g.course_id
+    returning g.*, (select message_to_student from requests r where r.user_id = g.user_id and r.course_id = g.course_id
       and r.lesson_id = g.lesson_id and r.kind = 'revoke' order by r.requested_at desc, r.request_id desc limit 1))"};
 
 // A returning student gets the code of their last buyer, so keep only that gone row.
@@ -137,19 +137,19 @@ constexpr db::statement delete_former{"access.delete_former", R"(
 // The call is over and had no effect. A null due_at means that the call waits for manual action.
 constexpr db::statement release_calls{"access.release_calls", R"(
     update buyers b set state = case when b.state = 'asked' then 'wanted' else b.state end,
-      extend = b.extend and (b.state <> 'asked' or b.is_uncertain), asked_until = null, due_at = t.due_at,
+      extend = b.extend and (b.state <> 'asked' or b.is_uncertain), request_deadline = null, due_at = t.due_at,
       failures = b.failures + t.failed::int, misses = case when t.failed then 0
       else b.misses + t.missed::int end,
       reason = nullif(t.reason, ''), settled_at = now()
     from unnest($1::uuid[], $2::bigint[], $3::timestamptz[], $4::boolean[], $5::boolean[], $6::text[])
       as t (buyer_id, flight, due_at, failed, missed, reason)
-    where b.buyer_id = t.buyer_id and b.flight = t.flight and b.asked_until is not null
+    where b.buyer_id = t.buyer_id and b.flight = t.flight and b.request_deadline is not null
     returning b.buyer_id, b.state)"};
 
 constexpr db::statement fail_grants{"access.fail_grants", R"(
     update grants g set state = 'failed', attempts = g.attempts + 1, provider_reason = t.reason,
-      next_try_at = t.due_at,
-      failed_at = clock_timestamp(), asked_until = null, changed_at = now()
+      next_attempt_at = t.due_at,
+      failed_at = clock_timestamp(), request_deadline = null, updated_at = now()
     from unnest($1::uuid[], $2::text[], $3::timestamptz[]) as t (buyer_id, reason, due_at)
     join buyers b on b.buyer_id = t.buyer_id
     where g.user_id = b.user_id and g.subscription_code = b.subscription_code and b.scope = any (g.scopes)

@@ -23,13 +23,13 @@ constexpr db::statement select_due{"access.select_due_calls", R"(
     select d.* from unnest($1::bigint[], $2::boolean[]) as c (course_id, connected) cross join lateral (
       select b.buyer_id, b.user_id, b.course_id, b.subscription_code, b.boom_media, b.scope, b.state,
         b.flight, b.due_at, b.follows
-      from buyers b where b.course_id = c.course_id and b.lane = $3 and b.due_at <= now()
-        and (c.connected or b.state in ('closing', 'live')) and b.asked_until is null
+      from buyers b where b.course_id = c.course_id and b.priority = $3 and b.due_at <= now()
+        and (c.connected or b.state in ('closing', 'live')) and b.request_deadline is null
         -- The refusal of the key that made this call due may be newer than the list of courses.
         and not exists (select from provider_health h where h.course_id = c.course_id and not h.ok)
         and not exists (select from buyers o where o.user_id = b.user_id
           and o.subscription_code = b.subscription_code and o.scope = b.scope
-          and o.asked_until is not null)
+          and o.request_deadline is not null)
         -- A buyer about to be deleted may have the code that this one is to be added with: first the one, then
         -- the other.
         and not (b.state = 'wanted' and exists (select from buyers o where o.user_id = b.user_id
@@ -38,36 +38,36 @@ constexpr db::statement select_due{"access.select_due_calls", R"(
         and (b.scope = '*' or b.state <> 'wanted' or b.subscription_code = any (array(
           select subscription_code from duplicate_email_probes a where a.course_id = c.course_id and a.admits_buyers)))
         -- Moves from a group wait for the course's first move, and for a person once one has failed.
-        and (b.lane = 'fresh' or not exists (select from moving_buyers m where m.buyer_id = b.buyer_id
+        and (b.priority = 'fresh' or not exists (select from moving_buyers m where m.buyer_id = b.buyer_id
           and (m.is_stopped or m.is_untried and exists (select from moving_buyers o where o.course_id = c.course_id
             and o.is_untried and o.buyer_id < b.buyer_id))))
       order by b.follows, b.due_at limit $4 for update of b skip locked) d)",
     db::plan_each_call};
 
 constexpr db::statement select_pending_work{"access.select_pending_work", R"(
-    select exists (select from reconcile_queue where lane = $1) or exists (select from catalog.v_courses c
+    select exists (select from reconcile_queue where priority = $1) or exists (select from catalog.v_courses c
       left join provider_health h using (course_id) where coalesce(h.ok, true)
         and not exists (select from accounts.v_boomstream_pause)
-        and c.boomstream_api_key_box is not null
-        and exists (select from buyers b where b.course_id = c.course_id and b.lane = $1 and b.due_at <= now()
+        and c.boomstream_api_key_ciphertext is not null
+        and exists (select from buyers b where b.course_id = c.course_id and b.priority = $1 and b.due_at <= now()
           and (c.state = 'connected' or b.state in ('closing', 'live')))) as any)"};
 
 constexpr db::statement retry_waiting_calls{"access.retry_waiting_calls",
     "update buyers set due_at = now(), failures = 0"
-    " where course_id = $1 and state = 'wanted' and due_at is null and asked_until is null"};
+    " where course_id = $1 and state = 'wanted' and due_at is null and request_deadline is null"};
 
 constexpr db::statement lock_free_students{"access.lock_free_students",
     "select user_id from students where user_id = any($1::uuid[]) order by user_id for update skip locked"};
 
 // OFFSET keeps the planner from hashing all live buyers instead of looking one up.
 constexpr db::statement select_call_parts{"access.select_call_parts", R"(
-    select b.buyer_id, b.hash_box, b.ends_at, b.moved_from is not null as moves, u.email,
-      case when b.renew then coalesce(nullif(l.activations, 0), nullif(b.activations_most, 0), 0) end as activations,
+    select b.buyer_id, b.hash_ciphertext, b.ends_at, b.moved_from is not null as is_migration, u.email,
+      case when b.renew then coalesce(nullif(l.activations, 0), nullif(b.max_activations, 0), 0) end as activations,
       exists (select from grants g where g.user_id = b.user_id and g.subscription_code = b.subscription_code
         and b.scope = any (g.scopes) and g.state = 'confirmed') or exists (select from buyers o where o.user_id = b.user_id
         and o.subscription_code = b.subscription_code and o.scope = b.scope and o.state = 'live'
         offset 0) as replaces,
-      case when b.lane = 'backfill' then (select bool_or(is_untried) from moving_buyers m where m.buyer_id = b.buyer_id)
+      case when b.priority = 'backfill' then (select bool_or(is_untried) from moving_buyers m where m.buyer_id = b.buyer_id)
         end as is_first_move -- null: no move from a group
     from buyers b left join accounts.v_users u using (user_id) left join subscription_lists l using (subscription_code)
     where b.buyer_id = any($1::uuid[]))"};
@@ -76,16 +76,16 @@ constexpr db::statement select_call_parts{"access.select_call_parts", R"(
 // row was locked. The first call decides the buyer's address permanently.
 constexpr db::statement mark_in_flight{"access.mark_in_flight", R"(
     update buyers b set state = case when b.state = 'wanted' then 'asked' else b.state end,
-      due_at = null, follows = false, flight = b.flight + 1, asked_at = clock_timestamp(),
-      asked_until = now() + $3::bigint * interval '1 millisecond', read_from = null,
-      failing_since = case when b.failures + b.misses > 0 then coalesce(b.failing_since, b.asked_at) end,
+      due_at = null, follows = false, flight = b.flight + 1, requested_at = clock_timestamp(),
+      request_deadline = now() + $3::bigint * interval '1 millisecond', read_from = null,
+      failing_since = case when b.failures + b.misses > 0 then coalesce(b.failing_since, b.requested_at) end,
       alias = b.alias or (b.scope <> '*' and b.flight = 0 and b.state = 'wanted' and not exists (select from duplicate_email_probes a
         where a.course_id = b.course_id and a.subscription_code = b.subscription_code and a.shares_address))
     from unnest($1::uuid[], $2::bigint[]) as t (buyer_id, flight)
-    where b.buyer_id = t.buyer_id and b.flight = t.flight and b.asked_until is null
+    where b.buyer_id = t.buyer_id and b.flight = t.flight and b.request_deadline is null
       and not exists (select from buyers o where o.user_id = b.user_id
         and o.subscription_code = b.subscription_code and o.scope = b.scope
-        and o.asked_until is not null)
+        and o.request_deadline is not null)
       and not (b.state = 'wanted' and exists (select from buyers o where o.user_id = b.user_id
           and o.subscription_code = b.subscription_code and o.scope = b.scope and o.state = 'closing'
           and coalesce(o.hash_hmac = b.hash_hmac, true)))
@@ -94,19 +94,19 @@ constexpr db::statement mark_in_flight{"access.mark_in_flight", R"(
 // Drops buyers whose code can't be decrypted, or that never had one (rows from before this daemon made
 // codes). Boomstream does not know them, so the student is reconciled again and gets a new buyer.
 constexpr db::statement drop_codeless{"access.drop_buyers_without_code",
-    "delete from buyers where buyer_id = any($1::uuid[]) and state = 'wanted' and asked_until is null"
+    "delete from buyers where buyer_id = any($1::uuid[]) and state = 'wanted' and request_deadline is null"
     " returning user_id"};
 
 // Postpones calls that can't be made with the stored data.
 constexpr db::statement postpone_calls{"access.postpone_calls", R"(
     update buyers set due_at = now() + interval '10 minutes', reason = $2, misses = misses + 1
-    where buyer_id = any($1::uuid[]) and asked_until is null)"};
+    where buyer_id = any($1::uuid[]) and request_deadline is null)"};
 
 } // namespace
 
 constexpr db::statement mark_grants_asked{"access.mark_grants_asked", R"(
-    update grants g set state = 'asked', asked_at = clock_timestamp(), asked_until = b.asked_until, next_try_at = null,
-      changed_at = now()
+    update grants g set state = 'asked', requested_at = clock_timestamp(), request_deadline = b.request_deadline, next_attempt_at = null,
+      updated_at = now()
     from unnest($1::uuid[]) as t (buyer_id) join buyers b using (buyer_id)
     where g.user_id = b.user_id and g.subscription_code = b.subscription_code and b.scope = any (g.scopes)
       and g.state in ('wanted', 'failed'))"};
@@ -167,7 +167,7 @@ std::vector<call> in_fair_order(const due_order& all, const fair_scheduler& shar
 void read_call_columns(const pqxx::row& row, call& c)
 {
     c.replaces = get<bool>(row, "replaces");
-    c.moves = c.kind == call_kind::grant && get<bool>(row, "moves");
+    c.moves = c.kind == call_kind::grant && get<bool>(row, "is_migration");
     const auto is_first_move = get_optional<bool>(row, "is_first_move");
     c.leaves_group = is_first_move.has_value();
     c.is_first_move = is_first_move.value_or(false);
@@ -255,8 +255,8 @@ claimed_calls claim_calls(db::transaction& tx, const base::keyring& keys,
         read_call_columns(row, c);
         c.what.api_key = key_of.at(c.course_id);
         base::result<base::secret> hash = base::secret();
-        if (!row["hash_box"].is_null())
-            hash = decrypt_access_code(keys, c.buyer_id, db::get_bytes(row, "hash_box"));
+        if (!row["hash_ciphertext"].is_null())
+            hash = decrypt_access_code(keys, c.buyer_id, db::get_bytes(row, "hash_ciphertext"));
         if (!hash.has_value() || hash->empty()) {
             if (!hash.has_value())
                 log::error("could not decrypt access code of student",

@@ -90,7 +90,7 @@ std::shared_ptr<const course_settings> load_course_settings(db::transaction& tx,
 constexpr db::statement select_courses{"access.select_courses", R"(
     select c.course_id, c.state = 'connected' as connected, c.default_subscription, c.access_until,
       coalesce(c.access_until <= now(), false) as has_ended,
-      c.boomstream_api_key_box, coalesce(h.ok, true) as key_works, coalesce(v.version, 0) as version,
+      c.boomstream_api_key_ciphertext, coalesce(h.ok, true) as key_works, coalesce(v.version, 0) as version,
       exists (select from accounts.v_boomstream_pause) as writes_paused,
       exists (select from catalog.v_access_rules r where r.course_id = c.course_id and r.rule = 'always') as
       opens_to_all, reserved_since, reserved_path, reserved_not
@@ -111,8 +111,8 @@ std::vector<course_row> parse_course_rows(const pqxx::result& rows)
     for (const auto& row : rows) {
         auto c = db::read<course_row>(row);
         c.ends_at = get_optional<base::time_point>(row, "access_until").value_or(no_expiry_date());
-        if (!row["boomstream_api_key_box"].is_null())
-            c.api_key_box = db::get_bytes(row, "boomstream_api_key_box");
+        if (!row["boomstream_api_key_ciphertext"].is_null())
+            c.api_key_box = db::get_bytes(row, "boomstream_api_key_ciphertext");
         c.reserved = courses::read_reservation(row);
         out.push_back(std::move(c));
     }

@@ -18,40 +18,40 @@ constexpr db::statement lock_owners{"access.lock_owners_of_buyers",
     "select user_id from students where user_id = any($1::uuid[]) order by user_id for update"};
 
 constexpr db::statement update_activations{"access.update_activations", R"(
-    update buyers b set activations_left = t.n, activations_most = greatest(b.activations_most, t.n),
-      used_up_at = case when t.n = 0 and b.activations_most > 0 then coalesce(b.used_up_at, now()) end
+    update buyers b set activations_left = t.n, max_activations = greatest(b.max_activations, t.n),
+      used_up_at = case when t.n = 0 and b.max_activations > 0 then coalesce(b.used_up_at, now()) end
     from unnest($1::uuid[], $2::bigint[]) as t (buyer_id, n)
-    where b.buyer_id = t.buyer_id and b.state = 'live' and b.asked_until is null)"};
+    where b.buyer_id = t.buyer_id and b.state = 'live' and b.request_deadline is null)"};
 
 // Renews buyers whose subscription's device limit is cached, without calling Boomstream.
 constexpr db::statement renew_with_known_limit{"access.set_known_activations", R"(
-    update buyers b set renew = true, extend = true, due_at = now(), lane = 'fresh' from subscription_lists l
-    where b.state = 'live' and b.activations_most = 0 and not b.renew and b.asked_until is null
+    update buyers b set renew = true, extend = true, due_at = now(), priority = 'fresh' from subscription_lists l
+    where b.state = 'live' and b.max_activations = 0 and not b.renew and b.request_deadline is null
       and l.subscription_code = b.subscription_code and l.activations > 0)"};
 
 constexpr db::statement select_without_limit{"access.select_subscriptions_without_number", R"(
     select distinct on (b.subscription_code) b.subscription_code, b.course_id, b.buyer_id, b.boom_media,
-      b.hash_box, b.alias, coalesce(u.email, '') as email
+      b.hash_ciphertext, b.alias, coalesce(u.email, '') as email
     from buyers b left join subscription_lists l using (subscription_code) left join accounts.v_users u using (user_id)
-    where b.state = 'live' and b.activations_most = 0 and not b.renew and b.course_id = any($1::bigint[])
-      and coalesce(l.ask_number_at, '-infinity') <= now() order by b.subscription_code, b.course_id)"};
+    where b.state = 'live' and b.max_activations = 0 and not b.renew and b.course_id = any($1::bigint[])
+      and coalesce(l.fetch_activations_at, '-infinity') <= now() order by b.subscription_code, b.course_id)"};
 
 constexpr db::statement postpone_limit_fetch{"access.postpone_limit_fetch", R"(
-    insert into subscription_lists as l (subscription_code, next_at, ask_number_at)
+    insert into subscription_lists as l (subscription_code, next_at, fetch_activations_at)
     values ($1, '-infinity', now() + interval '10 minutes')
-    on conflict (subscription_code) do update set ask_number_at = excluded.ask_number_at
-    where l.ask_number_at <= now())"};
+    on conflict (subscription_code) do update set fetch_activations_at = excluded.fetch_activations_at
+    where l.fetch_activations_at <= now())"};
 
 constexpr db::statement update_device_limit{"access.update_device_limit",
-    "update subscription_lists set activations = $2, ask_number_at = now() + interval '1 day'"
+    "update subscription_lists set activations = $2, fetch_activations_at = now() + interval '1 day'"
     " where subscription_code = $1"};
 
 constexpr db::statement renew_buyers{"access.renew_buyers", R"(
     with open as (select b.buyer_id, b.used_up_at is not null as used_up from buyers b
       where b.user_id = $1 and b.state = 'live' and exists (select from grants g where g.user_id = b.user_id
         and g.subscription_code = b.subscription_code and b.scope = any (g.scopes) and g.course_id = $2 and g.state = 'confirmed'))
-    update buyers b set renew = true, extend = true, lane = 'fresh',
-      due_at = case when b.asked_until is null then now() else b.due_at end
+    update buyers b set renew = true, extend = true, priority = 'fresh',
+      due_at = case when b.request_deadline is null then now() else b.due_at end
     from open o where o.buyer_id = b.buyer_id and (o.used_up or not exists (select from open where used_up)))"};
 
 } // namespace
@@ -99,7 +99,7 @@ std::vector<unknown_device_limit> claim_unknown_device_limits(db::transaction& t
         buyer.subscription = get<std::string>(row, "subscription_code");
         buyer.media = get<std::string>(row, "boom_media");
         buyer.email = get<bool>(row, "alias") ? alias_email(id) : get<std::string>(row, "email");
-        if (auto hash = decrypt_access_code(keys, id, db::get_bytes(row, "hash_box")); hash.has_value())
+        if (auto hash = decrypt_access_code(keys, id, db::get_bytes(row, "hash_ciphertext")); hash.has_value())
             buyer.hash = std::move(*hash);
         const auto course = std::find_if(courses.begin(), courses.end(),
             [&](const course_row& c) { return c.course_id == one.course_id; });

@@ -12,11 +12,11 @@ namespace {
 // Does not wait for the disk; flush_dirty_marks() does. OFFSET keeps the look-up from becoming a scan of all
 // accounts, and the SELECTs around the lists let PostgreSQL keep its plan.
 constexpr db::statement insert_dirty_by_stepik_id{"access.name_by_stepik_id", R"(
-    insert into reconcile_queue as d (user_id, lane)
-    select u.user_id, max(t.lane) from unnest((select $1::bigint[]), (select $2::text[])) as t (stepik_user_id, lane),
+    insert into reconcile_queue as d (user_id, priority)
+    select u.user_id, max(t.priority) from unnest((select $1::bigint[]), (select $2::text[])) as t (stepik_user_id, priority),
       lateral (select user_id from accounts.v_users where stepik_user_id = t.stepik_user_id offset 0) u
     where (select set_config('synchronous_commit', 'off', true)) = 'off' group by u.user_id order by 1
-    on conflict (user_id) do update set lane = 'fresh' where d.lane = 'backfill' and excluded.lane = 'fresh'
+    on conflict (user_id) do update set priority = 'fresh' where d.priority = 'backfill' and excluded.priority = 'fresh'
     returning pg_backend_pid() || '/' || extract(epoch from pg_postmaster_start_time()) as written_by)"};
 
 // Writes only a WAL record, so that its commit waits until all earlier commits are on disk. It checks that
@@ -28,22 +28,22 @@ constexpr db::statement wait_for_disk{"access.wait_for_disk", R"(
       and split_part($1, '/', 2)::numeric = extract(epoch from pg_postmaster_start_time()))"};
 
 constexpr db::statement insert_dirty_users{"access.name_users", R"(
-    insert into reconcile_queue as d (user_id, lane) select distinct id, $2::text from unnest($1::uuid[]) as id order by 1
-    on conflict (user_id) do update set lane = 'fresh' where d.lane = 'backfill' and excluded.lane = 'fresh')"};
+    insert into reconcile_queue as d (user_id, priority) select distinct id, $2::text from unnest($1::uuid[]) as id order by 1
+    on conflict (user_id) do update set priority = 'fresh' where d.priority = 'backfill' and excluded.priority = 'fresh')"};
 
 // One statement for accounts and enrolments, so that all rows are locked in id order.
 constexpr db::statement insert_dirty_students{"access.name_students", R"(
-    insert into reconcile_queue as d (user_id, lane) select user_id, max(lane) from (
-      select user_id, lane from unnest($1::uuid[], $2::text[]) as t (user_id, lane)
+    insert into reconcile_queue as d (user_id, priority) select user_id, max(priority) from (
+      select user_id, priority from unnest($1::uuid[], $2::text[]) as t (user_id, priority)
       union all select u.user_id, case when e.in_first_sweep then 'backfill' else 'fresh' end
       from unnest($3::bigint[], $4::bigint[]) as t (course_id, stepik_user_id)
       join accounts.v_users u on u.stepik_user_id = t.stepik_user_id
       join learning.v_enrolments e on e.course_id = t.course_id and e.stepik_user_id = t.stepik_user_id
     ) named group by user_id order by 1
-    on conflict (user_id) do update set lane = 'fresh' where d.lane = 'backfill' and excluded.lane = 'fresh')"};
+    on conflict (user_id) do update set priority = 'fresh' where d.priority = 'backfill' and excluded.priority = 'fresh')"};
 
 constexpr db::statement insert_dirty_course{"access.name_course", R"(
-    insert into reconcile_queue as d (user_id, lane)
+    insert into reconcile_queue as d (user_id, priority)
     select user_id, 'backfill' from (
       select u.user_id from accounts.v_users u join learning.v_enrolments e using (stepik_user_id)
       where e.course_id = $1
@@ -53,7 +53,7 @@ constexpr db::statement insert_dirty_course{"access.name_course", R"(
       union select u.user_id from accounts.v_users u where exists
         (select from catalog.v_access_rules a where a.course_id = $1 and a.rule = 'always')
     ) concerned order by 1
-    on conflict (user_id) do update set lane = 'fresh' where d.lane = 'backfill' and excluded.lane = 'fresh')",
+    on conflict (user_id) do update set priority = 'fresh' where d.priority = 'backfill' and excluded.priority = 'fresh')",
     db::plan_each_call};
 
 constexpr db::statement bump_version{"access.raise_course_version",
@@ -61,32 +61,32 @@ constexpr db::statement bump_version{"access.raise_course_version",
     "(course_id) do update set version = v.version + 1"};
 
 constexpr db::statement insert_dirty_unfinished{"access.name_unfinished", R"(
-    insert into reconcile_queue as d (user_id, lane)
-    select user_id, max(lane) from (
+    insert into reconcile_queue as d (user_id, priority)
+    select user_id, max(priority) from (
       -- A request that waits for a missing prerequisite may wait for weeks.
-      select user_id, case when at > now() - interval '1 minute' then 'fresh' else 'backfill' end as lane
+      select user_id, case when at > now() - interval '1 minute' then 'fresh' else 'backfill' end as priority
       from requests where state = 'pending' and at < now() - interval '10 seconds'
     ) unfinished group by user_id order by 1
-    on conflict (user_id) do update set lane = 'fresh' where d.lane = 'backfill' and excluded.lane = 'fresh')",
+    on conflict (user_id) do update set priority = 'fresh' where d.priority = 'backfill' and excluded.priority = 'fresh')",
     db::plan_each_call};
 
 constexpr db::statement insert_dirty_due{"access.name_due", R"(
-    insert into reconcile_queue as d (user_id, lane) select user_id, 'fresh' from students where look_again_at <= now() order by 1
-    on conflict (user_id) do update set lane = 'fresh' where d.lane = 'backfill' and excluded.lane = 'fresh')"};
+    insert into reconcile_queue as d (user_id, priority) select user_id, 'fresh' from students where recheck_at <= now() order by 1
+    on conflict (user_id) do update set priority = 'fresh' where d.priority = 'backfill' and excluded.priority = 'fresh')"};
 
 constexpr db::statement insert_dirty_stale{"access.name_stale", R"(
-    insert into reconcile_queue as d (user_id, lane)
+    insert into reconcile_queue as d (user_id, priority)
     select user_id, 'backfill' from (select u.user_id from accounts.v_users u left join students s
         using (user_id)
       where s.user_id is null or s.reconciled_at < now() - $1::bigint * interval '1 second'
       order by s.reconciled_at nulls first limit $2) stale order by 1
-    on conflict (user_id) do update set lane = 'fresh' where d.lane = 'backfill' and excluded.lane = 'fresh')",
+    on conflict (user_id) do update set priority = 'fresh' where d.priority = 'backfill' and excluded.priority = 'fresh')",
     db::plan_each_call};
 
 constexpr db::statement count_by_priority{"access.count_dirty", R"(
-    select count(*) filter (where lane = 'fresh') as fresh,
-      count(*) filter (where lane = 'backfill') as backfill
-    from (select lane from reconcile_queue limit 100000) d)"};
+    select count(*) filter (where priority = 'fresh') as fresh,
+      count(*) filter (where priority = 'backfill') as backfill
+    from (select priority from reconcile_queue limit 100000) d)"};
 
 int wake_workers_if_marked(db::transaction& tx, const pqxx::result& r, bool fresh, bool backfill)
 {
@@ -102,7 +102,7 @@ int wake_workers_if_marked(db::transaction& tx, const pqxx::result& r, bool fres
 } // namespace
 
 const db::due_condition student_is_due{
-    std::chrono::seconds(2), "(select min(look_again_at) from students) <= now()"};
+    std::chrono::seconds(2), "(select min(recheck_at) from students) <= now()"};
 
 std::string mark_passes_dirty(db::transaction& tx, const std::vector<dirty_pass>& passes)
 {

@@ -17,10 +17,10 @@ using db::get_optional;
 namespace {
 
 constexpr db::statement select_known{"access.select_external_buyers",
-    "select foreign_id, hash_hmac from external_buyers where subscription_code = $1"};
+    "select external_buyer_id, hash_hmac from external_buyers where subscription_code = $1"};
 
 constexpr db::statement insert_found{"access.insert_external_buyers", R"(
-    insert into external_buyers as f (foreign_id, course_id, subscription_code, hash_hmac, hash_box, email,
+    insert into external_buyers as f (external_buyer_id, course_id, subscription_code, hash_hmac, hash_ciphertext, email,
         ends_at, activations_left)
     select t.id, $1, $2, t.hmac, t.box, t.email, t.ends_at, nullif(t.n, -1)
     from unnest($3::uuid[], $4::bytea[], $5::bytea[], $6::text[], $7::timestamptz[], $8::bigint[])
@@ -31,10 +31,10 @@ constexpr db::statement insert_found{"access.insert_external_buyers", R"(
       is distinct from (excluded.email, excluded.ends_at, excluded.activations_left))"};
 
 constexpr db::statement delete_external{
-    "access.delete_external", "delete from external_buyers where foreign_id = any($1::uuid[])"};
+    "access.delete_external", "delete from external_buyers where external_buyer_id = any($1::uuid[])"};
 
 constexpr db::statement mark_ignored{"access.leave_external_buyers",
-    "update external_buyers set left_alone = true where course_id = $1 and not left_alone"};
+    "update external_buyers set is_ignored = true where course_id = $1 and not is_ignored"};
 
 // Creates the student's row if it is missing, as a worker would.
 constexpr db::statement insert_student{"access.insert_student_of_takeover", R"(
@@ -46,7 +46,7 @@ constexpr db::statement lock_student{"access.lock_student_of_takeover",
     " for update of s"};
 
 constexpr db::statement select_one{"access.select_foreign_buyer", R"(
-    select f.subscription_code, f.hash_box, f.ends_at, f.activations_left,
+    select f.subscription_code, f.hash_ciphertext, f.ends_at, f.activations_left,
       exists (select from buyers b where b.user_id = $3 and b.subscription_code = f.subscription_code
         and b.state = 'live') as has_own,
       exists (select from buyers b where b.user_id = $3 and b.subscription_code = f.subscription_code
@@ -55,7 +55,7 @@ constexpr db::statement select_one{"access.select_foreign_buyer", R"(
         join catalog.v_subscriptions s using (course_id) where course_id = $2 and s.kind = 'single'
           and s.subscription_code = f.subscription_code
           and s.subscription_code = coalesce(m.subscription_code, c.default_subscription)) as single_videos
-    from external_buyers f where f.foreign_id = $1 and f.course_id = $2 for update)"};
+    from external_buyers f where f.external_buyer_id = $1 and f.course_id = $2 for update)"};
 
 // The external buyer may be the student's own buyer, which we lost track of for a while.
 constexpr db::statement is_students_own{"access.is_own_buyer", R"(
@@ -73,13 +73,13 @@ constexpr db::statement select_lessons{"access.select_lessons_of_subscription", 
 
 // No student has code version 0, so the planner sees that the student needs a code of their own.
 constexpr db::statement insert_imported{"access.insert_imported", R"(
-    insert into buyers (buyer_id, user_id, course_id, subscription_code, boom_media, state, lane, code_version,
-        hash_box, hash_hmac, ends_at, end_date, due_at, activations_left, activations_most, scope)
+    insert into buyers (buyer_id, user_id, course_id, subscription_code, boom_media, state, priority, code_version,
+        hash_ciphertext, hash_hmac, ends_at, end_date, due_at, activations_left, max_activations, scope)
     values ($1, $2, $3, $4, $5, $6, 'backfill', 0, $7, $8, $9, $10, case when $6 = 'closing' then now() end, $11, $11, $12))"};
 
-base::encryption_context encryption_context(const std::string& foreign_id)
+base::encryption_context encryption_context(const std::string& external_buyer_id)
 {
-    return {"access.external_buyers", "hash_box", foreign_id};
+    return {"access.external_buyers", "hash_ciphertext", external_buyer_id};
 }
 
 } // namespace
@@ -108,7 +108,7 @@ void save_external_buyers(db::transaction& tx, const base::keyring& keys, std::i
     std::vector<base::uuid> gone;
     for (const auto& row : tx.exec(select_known, subscription))
         if (!there.contains(db::get_bytes(row, "hash_hmac")))
-            gone.push_back(get<base::uuid>(row, "foreign_id"));
+            gone.push_back(get<base::uuid>(row, "external_buyer_id"));
     if (!gone.empty())
         tx.exec(delete_external, gone);
     if (!ids.empty())
@@ -128,12 +128,12 @@ std::string import_external_buyer(
     const auto student = tx.exec(lock_student, t.user_id);
     if (student.empty())
         return "The student was not found.";
-    const auto found = tx.exec(select_one, t.foreign_id, course.course_id, t.user_id);
+    const auto found = tx.exec(select_one, t.external_buyer_id, course.course_id, t.user_id);
     if (found.empty())
         return "This buyer is no longer listed in Boomstream or has already been imported.";
     const auto subscription = get<std::string>(found[0], "subscription_code");
-    const auto row = base::to_string(t.foreign_id);
-    const auto hash = keys.decrypt(encryption_context(row), db::get_bytes(found[0], "hash_box"));
+    const auto row = base::to_string(t.external_buyer_id);
+    const auto hash = keys.decrypt(encryption_context(row), db::get_bytes(found[0], "hash_ciphertext"));
     if (!hash.has_value())
         return "The access code of this buyer cannot be decrypted (it was encrypted with a different "
                "SECRET_KEY). Compare with Boomstream again.";
@@ -171,7 +171,7 @@ std::string import_external_buyer(
             db::bytea_param(hmac), course.ends_at, until, get_optional<int>(found[0], "activations_left"),
             scope);
     }
-    tx.exec(delete_external, std::vector<base::uuid>{t.foreign_id});
+    tx.exec(delete_external, std::vector<base::uuid>{t.external_buyer_id});
 
     if (t.keep && !is_open)
         for (const auto lesson : lessons) {

@@ -23,7 +23,7 @@ int ignore_external_buyers(db::transaction& tx, std::int64_t course_id);
 
 struct buyer_import
 {
-    base::uuid foreign_id{};
+    base::uuid external_buyer_id{};
     base::uuid user_id{};
     // True: lessons that the student could watch and no rule unlocks get a manual grant. False: the rules decide.
     bool keep = true;

@@ -18,7 +18,7 @@ constexpr db::statement lock_free_videos{
 
 constexpr db::statement sync_with_catalog{"access.follow_free_lessons", R"(
     with wanted as (
-      select course_id, m.boom_media, w.subscription_code, w.asked_at, lesson_id, m.part, row_number() over
+      select course_id, m.boom_media, w.subscription_code, w.requested_at, lesson_id, m.part, row_number() over
         (partition by course_id order by s.module_position, s.lesson_position, lesson_id, m.part)::int as position
       from catalog.v_free_lesson_requests w join catalog.v_lesson_media m using (course_id, lesson_id)
       join learning.v_structure s using (course_id, lesson_id) join catalog.v_courses c using (course_id)
@@ -27,10 +27,10 @@ constexpr db::statement sync_with_catalog{"access.follow_free_lessons", R"(
     unwanted as (
       update free_videos set is_wanted = false, due_at = now() where is_wanted
         and (course_id, boom_media, subscription_code) not in (select course_id, boom_media, subscription_code from wanted))
-    insert into free_videos (course_id, boom_media, subscription_code, asked_at, lesson_id, part, position)
+    insert into free_videos (course_id, boom_media, subscription_code, requested_at, lesson_id, part, position)
     table wanted
-    except select course_id, boom_media, subscription_code, asked_at, lesson_id, part, position from free_videos where is_wanted
-    on conflict (course_id, boom_media, subscription_code) do update set is_wanted = true, asked_at = excluded.asked_at,
+    except select course_id, boom_media, subscription_code, requested_at, lesson_id, part, position from free_videos where is_wanted
+    on conflict (course_id, boom_media, subscription_code) do update set is_wanted = true, requested_at = excluded.requested_at,
       lesson_id = excluded.lesson_id, part = excluded.part, position = excluded.position, problem = null, due_at = now())"};
 
 constexpr db::statement claim_free_video{"access.claim_free_video", R"(

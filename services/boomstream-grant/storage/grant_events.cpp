@@ -38,28 +38,28 @@ void add_event_unless_canary(event_list& to, const pqxx::row& row, const E& e)
 
 void add_grant_issued_event(event_list& to, const pqxx::row& row)
 {
-    if (get<bool>(row, "moves"))
+    if (get<bool>(row, "is_migration"))
         return;
     auto e = make_grant_event<events::grant_issued>(row);
     e.cause = get<std::string>(row, "cause");
-    e.lane = get<std::string>(row, "lane");
+    e.priority = get<std::string>(row, "priority");
     e.passed_after = get_optional<base::time_point>(row, "passed_after");
     e.passed_before = get_optional<base::time_point>(row, "passed_before");
     e.seen_at = get_optional<base::time_point>(row, "seen_at");
-    e.wanted_at = get<base::time_point>(row, "wanted_at");
-    e.asked_at = get_optional<base::time_point>(row, "asked_at");
+    e.queued_at = get<base::time_point>(row, "queued_at");
+    e.requested_at = get_optional<base::time_point>(row, "requested_at");
     e.confirmed_at = get<base::time_point>(row, "confirmed_at");
     add_event_unless_canary(to, row, e);
 }
 
 void add_grant_failed_event(event_list& to, const pqxx::row& row)
 {
-    if (get<bool>(row, "moves"))
+    if (get<bool>(row, "is_migration"))
         return;
     auto e = make_grant_event<events::grant_failed>(row);
     e.reason = get<std::string>(row, "provider_reason");
     e.attempts = get<int>(row, "attempts");
-    e.next_try_at = get_optional<base::time_point>(row, "next_try_at");
+    e.next_attempt_at = get_optional<base::time_point>(row, "next_attempt_at");
     e.failed_at = get<base::time_point>(row, "failed_at");
     add_event_unless_canary(to, row, e);
 }
@@ -69,7 +69,7 @@ void add_grant_revoked_event(event_list& to, const pqxx::row& row)
     auto e = make_grant_event<events::grant_revoked>(row);
     e.actor = get<std::string>(row, "revoked_by");
     e.reason = get<std::string>(row, "revoke_reason");
-    e.for_student = get_optional<std::string>(row, "for_student");
+    e.message_to_student = get_optional<std::string>(row, "message_to_student");
     e.revoked_at = get<base::time_point>(row, "revoked_at");
     add_event_unless_canary(to, row, e);
 }
@@ -77,7 +77,7 @@ void add_grant_revoked_event(event_list& to, const pqxx::row& row)
 confirmation read_confirmation_row(const pqxx::row& row)
 {
     confirmation out;
-    out.priority = parse_priority(get<std::string>(row, "lane"));
+    out.priority = parse_priority(get<std::string>(row, "priority"));
     if (const auto seen = get_optional<base::time_point>(row, "seen_at"))
         out.latency = get<base::time_point>(row, "confirmed_at") - *seen;
     return out;
@@ -86,9 +86,9 @@ confirmation read_confirmation_row(const pqxx::row& row)
 void record_confirmation_metrics(const std::vector<confirmation>& confirmed)
 {
     static auto& fresh = metrics::get_counter(
-        "coursegate_grants_confirmed_total", "Confirmed grants, by priority", {{"lane", "fresh"}});
+        "coursegate_grants_confirmed_total", "Confirmed grants, by priority", {{"priority", "fresh"}});
     static auto& backfill = metrics::get_counter(
-        "coursegate_grants_confirmed_total", "Confirmed grants, by priority", {{"lane", "backfill"}});
+        "coursegate_grants_confirmed_total", "Confirmed grants, by priority", {{"priority", "backfill"}});
     static auto& seconds = metrics::get_histogram("coursegate_grant_seconds",
         "Time from detecting a passed lesson on Stepik to confirmation by Boomstream, excluding backfill");
     for (const auto& c : confirmed) {

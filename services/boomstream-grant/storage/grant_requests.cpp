@@ -9,7 +9,7 @@ namespace {
 
 constexpr db::statement insert_request{"access.insert_order",
     "insert into requests (request_id, kind, user_id, course_id, lesson_id, actor, reason, requested_at,"
-    " for_student) values ($1, $2, $3, $4, $5, $6, $7, $8, $9) on conflict do nothing"};
+    " message_to_student) values ($1, $2, $3, $4, $5, $6, $7, $8, $9) on conflict do nothing"};
 
 // The request may arrive after its undo; it then finds this row and changes nothing.
 constexpr db::statement undo_request{"access.undo_request", R"(
@@ -18,8 +18,8 @@ constexpr db::statement undo_request{"access.undo_request", R"(
       set kind = excluded.kind, state = 'pending', at = now() where r.kind <> excluded.kind)"};
 
 constexpr db::statement insert_lost{"access.insert_lost_requests", R"(
-    insert into requests (request_id, kind, user_id, course_id, lesson_id, actor, reason, requested_at, for_student)
-    select request_id, kind, user_id, course_id, lesson_id, actor, reason, requested_at, for_student
+    insert into requests (request_id, kind, user_id, course_id, lesson_id, actor, reason, requested_at, message_to_student)
+    select request_id, kind, user_id, course_id, lesson_id, actor, reason, requested_at, message_to_student
     from accounts.v_manual_requests h
     where requested_at between now() - interval '1 day' and now() - interval '1 minute'
       and not exists (select from requests r where r.request_id = h.request_id)
@@ -35,16 +35,16 @@ constexpr db::statement redact_reasons{"access.redact_reasons", R"(
     with gone as (select user_id from accounts.v_users where user_id = any($1::uuid[]) and not has_code),
       closed as (update grants g set revoke_reason = '' from gone
         where g.user_id = gone.user_id and g.revoke_reason <> '')
-    update requests r set reason = '', for_student = null from gone
-    where r.user_id = gone.user_id and (r.reason <> '' or r.for_student is not null))"};
+    update requests r set reason = '', message_to_student = null from gone
+    where r.user_id = gone.user_id and (r.reason <> '' or r.message_to_student is not null))"};
 
 } // namespace
 
 void add_grant_request(db::transaction& tx, const base::uuid& user_id, const grant_request& r,
-    const std::optional<std::string>& for_student)
+    const std::optional<std::string>& message_to_student)
 {
     tx.exec(insert_request, r.request_id, r.grant ? "grant" : "revoke", user_id, r.course_id, r.lesson_id,
-        r.actor, r.reason, r.at, for_student);
+        r.actor, r.reason, r.at, message_to_student);
     mark_user_dirty(tx, user_id, call_priority::fresh);
 }
 

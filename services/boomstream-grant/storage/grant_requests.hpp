@@ -9,10 +9,10 @@
 
 namespace coursegate::boomstream_grant {
 
-// Stores the request and marks the student dirty. Idempotent by request id. `for_student`: the explanation
+// Stores the request and marks the student dirty. Idempotent by request id. `message_to_student`: the explanation
 // that the student may read.
 void add_grant_request(db::transaction& tx, const base::uuid& user_id, const grant_request& r,
-    const std::optional<std::string>& for_student);
+    const std::optional<std::string>& message_to_student);
 
 // Cancels the request with the id of `r`, even if that request has not arrived yet.
 void undo_grant_request(db::transaction& tx, const base::uuid& user_id, const grant_request& r);

@@ -31,72 +31,72 @@ constexpr db::statement upsert_decisions{"access.upsert_decisions", R"(
 constexpr db::statement insert_grants{"access.insert_grants", R"(
     with i as (insert into grants as g (grant_id, user_id, course_id, lesson_id, subscription_code,
           boom_media,
-          stepik_user_id, state, cause, lane, passed_after, passed_before, seen_at, wanted_at, asked_at,
-          asked_until,
-          confirmed_at, buyer_id, end_date, entitled_by, moves, videos, scopes, open_scopes)
+          stepik_user_id, state, cause, priority, passed_after, passed_before, seen_at, queued_at, requested_at,
+          request_deadline,
+          confirmed_at, buyer_id, end_date, entitled_by, is_migration, videos, scopes, open_scopes)
       select t.grant_id, t.user_id, t.course_id, t.lesson_id, t.code, t.media, nullif(t.stepik_user_id, 0),
         t.state, t.cause,
-        t.lane, t.passed_after, t.passed_before, t.seen_at, clock_timestamp(),
+        t.priority, t.passed_after, t.passed_before, t.seen_at, clock_timestamp(),
         case when t.state = 'asked' then clock_timestamp() end,
         case when t.state = 'asked' then now() + $15::bigint * interval '1 millisecond' end,
         case when t.state = 'confirmed' then clock_timestamp() end, b.buyer_id, b.end_date, nullif(t.entitled_by, ''),
-        t.moves, string_to_array(t.videos, ','), string_to_array(t.scopes, ','), string_to_array(t.open_scopes, ',')
+        t.is_migration, string_to_array(t.videos, ','), string_to_array(t.scopes, ','), string_to_array(t.open_scopes, ',')
       from unnest((select $1::uuid[]), $2::uuid[], $3::bigint[], $4::bigint[], $5::text[], $6::text[], $7::bigint[],
           $8::text[],
           $9::text[], $10::text[], $11::timestamptz[], $12::timestamptz[], $13::timestamptz[], $14::uuid[],
           $16::text[], $17::boolean[], $18::text[], $19::text[], $20::text[]) as t (grant_id, user_id,
-          course_id, lesson_id, code, media, stepik_user_id, state, cause, lane, passed_after, passed_before,
-          seen_at, buyer_id, entitled_by, moves, videos, scopes, open_scopes)
+          course_id, lesson_id, code, media, stepik_user_id, state, cause, priority, passed_after, passed_before,
+          seen_at, buyer_id, entitled_by, is_migration, videos, scopes, open_scopes)
       left join lateral (select buyer_id, end_date from buyers where buyer_id = t.buyer_id limit 1) b on true
       returning g.*) select * from i where state = 'confirmed')"};
 
 constexpr db::statement confirm_grants{"access.confirm_grants_without_call", R"(
     update grants g set state = 'confirmed', confirmed_at = clock_timestamp(), buyer_id = b.buyer_id,
       end_date = b.end_date,
-      next_try_at = null, provider_reason = null, asked_until = null, changed_at = now()
+      next_attempt_at = null, provider_reason = null, request_deadline = null, updated_at = now()
     from unnest($1::uuid[], $2::uuid[]) as t (grant_id, buyer_id) join buyers b on b.buyer_id = t.buyer_id
     where g.grant_id = t.grant_id and g.state in ('wanted', 'failed') returning g.*)"};
 
 constexpr db::statement retry_grants{"access.try_grants_again",
-    "update grants set state = 'wanted', next_try_at = null, changed_at = now()"
+    "update grants set state = 'wanted', next_attempt_at = null, updated_at = now()"
     " where grant_id = any($1::uuid[]) and state = 'failed'"};
 
 constexpr db::statement prioritize_grants{"access.raise_grants",
-    "update grants set lane = 'fresh', changed_at = now()"
-    " where grant_id = any($1::uuid[]) and lane = 'backfill' and state in ('wanted', 'failed')"};
+    "update grants set priority = 'fresh', updated_at = now()"
+    " where grant_id = any($1::uuid[]) and priority = 'backfill' and state in ('wanted', 'failed')"};
 
 // This statement and the next clear the pass's timestamps: the latency was reported when the pass first unlocked the
 // lesson.
 constexpr db::statement grant_again{"access.grant_again", R"(
-    update grants set state = 'wanted', cause = 'manual', entitled_by = null, lane = 'fresh', wanted_at = clock_timestamp(),
-      moves = false, attempts = 0, passed_after = null, passed_before = null, seen_at = null,
-      provider_reason = null, next_try_at = null, asked_at = null, asked_until = null, confirmed_at = null,
+    update grants set state = 'wanted', cause = 'manual', entitled_by = null, priority = 'fresh', queued_at = clock_timestamp(),
+      is_migration = false, attempts = 0, passed_after = null, passed_before = null, seen_at = null,
+      provider_reason = null, next_attempt_at = null, requested_at = null, request_deadline = null, confirmed_at = null,
       failed_at = null,
       revoked_at = null, revoked_by = null, revoke_reason = null, buyer_id = null, end_date = null,
-      changed_at = now()
+      updated_at = now()
     where grant_id = any($1::uuid[]) and state = 'revoked')"};
 
 // Restores grants whose revoke request was undone.
 constexpr db::statement restore_grants{"access.restore_grants", R"(
-    update grants set state = 'wanted', lane = 'fresh', wanted_at = clock_timestamp(), attempts = 0, moves = false,
+    update grants set state = 'wanted', priority = 'fresh', queued_at = clock_timestamp(), attempts = 0, is_migration = false,
       passed_after = null, passed_before = null, seen_at = null,
-      provider_reason = null, next_try_at = null, asked_at = null, asked_until = null, confirmed_at = null,
+      provider_reason = null, next_attempt_at = null, requested_at = null, request_deadline = null, confirmed_at = null,
       failed_at = null, revoked_at = null, revoked_by = null, revoke_reason = null, buyer_id = null,
-      end_date = null, changed_at = now()
+      end_date = null, updated_at = now()
     where grant_id = any($1::uuid[]) and state = 'revoked')"};
 
 constexpr db::statement update_causes{"access.adopt_grants", R"(
-    update grants g set cause = t.cause, entitled_by = nullif(t.entitled_by, ''), changed_at = now()
+    update grants g set cause = t.cause, entitled_by = nullif(t.entitled_by, ''), updated_at = now()
     from unnest($1::uuid[], $2::text[], $3::text[]) as t (grant_id, cause, entitled_by) where g.grant_id = t.grant_id)"};
 
 constexpr db::statement change_media{"access.change_grant_media", R"(
-    update grants g set boom_media = t.media, changed_at = now()
+    update grants g set boom_media = t.media, updated_at = now()
     from unnest($1::uuid[], $2::text[]) as t (grant_id, media)
     where g.grant_id = t.grant_id)"};
 
 constexpr db::statement change_coverage{"access.change_grant_coverage", R"(
     update grants g set videos = string_to_array(t.videos, ','), scopes = string_to_array(t.scopes, ','),
-      open_scopes = string_to_array(t.open_scopes, ','), changed_at = now()
+      open_scopes = string_to_array(t.open_scopes, ','), updated_at = now()
     from unnest($1::uuid[], $2::text[], $3::text[], $4::text[]) as t (grant_id, videos, scopes, open_scopes)
     where g.grant_id = t.grant_id)"};
 
@@ -106,37 +106,37 @@ constexpr db::statement delete_grants{
 constexpr db::statement revoke_grants{"access.revoke_grants", R"(
     update grants g set state = 'revoked', closing = false, revoked_at = clock_timestamp(),
       revoked_by = t.actor,
-      revoke_reason = t.reason, next_try_at = null, buyer_id = null, changed_at = now()
+      revoke_reason = t.reason, next_attempt_at = null, buyer_id = null, updated_at = now()
     from unnest($1::uuid[], $2::text[], $3::text[]) as t (grant_id, actor, reason)
     where g.grant_id = t.grant_id and g.state in ('wanted', 'failed', 'confirmed')
-    returning g.*, (select for_student from requests r where r.user_id = g.user_id and r.course_id = g.course_id
+    returning g.*, (select message_to_student from requests r where r.user_id = g.user_id and r.course_id = g.course_id
       and r.lesson_id = g.lesson_id and r.kind = 'revoke' order by r.requested_at desc, r.request_id desc limit 1))"};
 
 constexpr db::statement close_grants{"access.close_grants", R"(
-    update grants g set closing = true, revoked_by = t.actor, revoke_reason = t.reason, changed_at = now()
+    update grants g set closing = true, revoked_by = t.actor, revoke_reason = t.reason, updated_at = now()
     from unnest($1::uuid[], $2::text[], $3::text[]) as t (grant_id, actor, reason)
     where g.grant_id = t.grant_id and g.state = 'confirmed')"};
 
 constexpr db::statement reopen_grants{"access.reopen_grants",
-    "update grants set closing = false, revoked_by = null, revoke_reason = null, changed_at = now()"
+    "update grants set closing = false, revoked_by = null, revoke_reason = null, updated_at = now()"
     " where grant_id = any($1::uuid[]) and closing"};
 
 // The buyers are due a microsecond apart, so that their calls keep the order of the plan.
 constexpr db::statement insert_buyers{"access.insert_buyers", R"(
-    insert into buyers (buyer_id, user_id, course_id, subscription_code, boom_media, state, lane,
-        code_version, hash_box, hash_hmac, ends_at,
-        due_at, flight, asked_at, asked_until, follows, scope)
+    insert into buyers (buyer_id, user_id, course_id, subscription_code, boom_media, state, priority,
+        code_version, hash_ciphertext, hash_hmac, ends_at,
+        due_at, flight, requested_at, request_deadline, follows, scope)
     select t.buyer_id, t.user_id, t.course_id, t.code, t.media, case when t.asked then 'asked'
-      else 'wanted' end, t.lane,
-      t.code_version, t.hash_box, t.hash_hmac, t.ends_at,
+      else 'wanted' end, t.priority,
+      t.code_version, t.hash_ciphertext, t.hash_hmac, t.ends_at,
       case when not t.asked then now() - (cardinality($1::uuid[]) - t.nth) * interval '1 microsecond' end,
       case when t.asked then 1 else 0 end, case when t.asked then clock_timestamp() end,
       case when t.asked then now() + $12::bigint * interval '1 millisecond' end, t.follows, t.scope
     from unnest($1::uuid[], $2::uuid[], $3::bigint[], $4::text[], $5::text[], $6::text[], $7::bigint[],
         $8::bytea[], $9::bytea[],
         $10::timestamptz[], $11::boolean[], $13::boolean[], $14::text[])
-      with ordinality as t (buyer_id, user_id, course_id, code, media, lane,
-        code_version, hash_box, hash_hmac, ends_at, asked, follows, scope, nth))"};
+      with ordinality as t (buyer_id, user_id, course_id, code, media, priority,
+        code_version, hash_ciphertext, hash_hmac, ends_at, asked, follows, scope, nth))"};
 
 constexpr db::statement change_moves{"access.change_moves", R"(
     update buyers b set must_move = t.must_move, may_move = false
@@ -144,14 +144,14 @@ constexpr db::statement change_moves{"access.change_moves", R"(
 
 // The buyer of a group that the student has left stays for a while: see group_subscription_migration.hpp.
 constexpr db::statement close_buyers{"access.close_buyers", R"(
-    update buyers set state = 'closing', lane = $2, failures = 0, misses = 0,
+    update buyers set state = 'closing', priority = $2, failures = 0, misses = 0,
       due_at = now() + case when may_move and $2 = 'backfill' then interval '30 days' else interval '0' end,
       settled_at = now()
     where buyer_id = any($1::uuid[]) and (state in ('live', 'wanted') or (state = 'closing' and due_at > now())))"};
 
 // Such a buyer unlocks every video of its group, so it goes as soon as one lesson closes.
 constexpr db::statement close_former_buyers{"access.close_former_buyers", R"(
-    update buyers b set due_at = now(), lane = 'fresh' from grants g
+    update buyers b set due_at = now(), priority = 'fresh' from grants g
     where g.grant_id = any($1::uuid[]) and b.user_id = g.user_id and b.course_id = g.course_id and b.may_move
       and b.state = 'closing' and b.due_at > now() + interval '1 hour')"};
 
@@ -159,25 +159,25 @@ constexpr db::statement close_former_buyers{"access.close_former_buyers", R"(
 constexpr db::statement reopen_buyers{"access.reopen_buyers",
     "update buyers set state = 'live', due_at = case when extend then now() end, failures = 0, misses = 0,"
     " settled_at = now()"
-    " where buyer_id = any($1::uuid[]) and state = 'closing' and asked_until is null"};
+    " where buyer_id = any($1::uuid[]) and state = 'closing' and request_deadline is null"};
 
 // Drops buyers that were never asked for, or whose calls are known to have had no effect.
 constexpr db::statement drop_buyers{"access.drop_buyers",
-    "delete from buyers where buyer_id = any($1::uuid[]) and state = 'wanted' and asked_until is null"};
+    "delete from buyers where buyer_id = any($1::uuid[]) and state = 'wanted' and request_deadline is null"};
 
 constexpr db::statement reschedule_buyers{"access.reschedule_buyers", R"(
-    update buyers b set lane = t.lane, boom_media = t.media, due_at = case when t.now then now()
+    update buyers b set priority = t.priority, boom_media = t.media, due_at = case when t.now then now()
       else b.due_at end,
       failures = case when t.now then 0 else b.failures end, misses = case when t.now then 0 else b.misses end
-    from unnest($1::uuid[], $2::text[], $3::text[], $4::boolean[]) as t (buyer_id, lane, media, now)
+    from unnest($1::uuid[], $2::text[], $3::text[], $4::boolean[]) as t (buyer_id, priority, media, now)
     where b.buyer_id = t.buyer_id and b.state = 'wanted')"};
 
 // Buyers with the nearest end go first: the update is due 30 days before the end, so from that date it goes
 // before passes queued later. Earlier it is not urgent. If a call is in flight, another call follows it.
 constexpr db::statement update_expiries{"access.move_ends", R"(
     update buyers b set ends_at = t.ends_at, extend = b.state <> 'wanted' or b.is_uncertain,
-      lane = case when b.state = 'live' and not b.extend then 'backfill' else b.lane end,
-      due_at = case when b.state = 'live' and b.asked_until is null
+      priority = case when b.state = 'live' and not b.extend then 'backfill' else b.priority end,
+      due_at = case when b.state = 'live' and b.request_deadline is null
         then least(now(), least(b.ends_at, t.ends_at) - interval '30 days') else b.due_at end
     from unnest($1::uuid[], $2::timestamptz[]) as t (buyer_id, ends_at)
     where b.buyer_id = t.buyer_id and b.state in ('wanted', 'asked', 'live'))"};
@@ -326,8 +326,8 @@ public:
             responses_.states.push_back(r.state);
             responses_.details.push_back(r.detail);
         }
-        if (p.look_again_at != s.look_again_at)
-            reconciled_.add(s, p.look_again_at);
+        if (p.recheck_at != s.recheck_at)
+            reconciled_.add(s, p.recheck_at);
     }
 
     write_result write_changes(db::transaction& tx)
@@ -373,7 +373,7 @@ private:
             coming_.scopes.push_back(n.scope);
             coming_.priorities.emplace_back(to_string(n.priority));
             coming_.versions.push_back(s.who.code_version);
-            coming_.boxes.push_back(code.hash_box);
+            coming_.boxes.push_back(code.hash_ciphertext);
             coming_.hmacs.push_back(code.hash_hmac);
             coming_.ends.emplace_back(n.ends_at);
             coming_.asked.push_back(code.is_asked);

@@ -14,7 +14,7 @@ namespace coursegate::boomstream_grant {
 // The code that a new buyer's row is written with.
 struct new_buyer_code
 {
-    std::string hash_box;
+    std::string hash_ciphertext;
     std::string hash_hmac;
     bool is_asked = false; // the call goes out right after the commit
 };

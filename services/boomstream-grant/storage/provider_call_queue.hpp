@@ -1,12 +1,12 @@
 // Calls to Boomstream as rows: claimed before they go out, settled when their outcome is known.
 //
-//   claim    buyers.asked_until = now() + deadline + 10 s, committed before the call. Until then nobody else
+//   claim    buyers.request_deadline = now() + deadline + 10 s, committed before the call. Until then nobody else
 //            touches the (student, subscription, scope); an index allows one call in flight for it.
 //   settle   one transaction: what the buyer is now, what becomes of the grants that wait for it, their events.
 //   unknown  a crash, a lost response: see unconfirmed_calls.hpp.
 //
 // Crash before the claim's commit: nothing happened. Crash after that commit, or between the call and the settling
-// commit: asked_until passes, and the call is retried. Settling is idempotent, because it matches the call's flight
+// commit: request_deadline passes, and the call is retried. Settling is idempotent, because it matches the call's flight
 // number.
 #pragma once
 

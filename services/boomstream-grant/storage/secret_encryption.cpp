@@ -12,7 +12,7 @@ namespace {
 
 base::encryption_context code_encryption_context(const std::string& buyer_id)
 {
-    return {"access.buyers", "hash_box", buyer_id};
+    return {"access.buyers", "hash_ciphertext", buyer_id};
 }
 
 // Registers each key only once, because registering copies the list of registered secrets.
@@ -34,7 +34,7 @@ base::secret decrypt_api_key(const base::keyring& keys, const course_row& course
         return {};
     }
     const auto row = std::to_string(course.course_id);
-    auto key = keys.decrypt({"catalog.courses", "boomstream_api_key_box", row}, course.api_key_box);
+    auto key = keys.decrypt({"catalog.courses", "boomstream_api_key_ciphertext", row}, course.api_key_box);
     if (key.has_value() && !key->empty()) {
         redact_in_logs(course.api_key_box, *key);
         return std::move(*key);

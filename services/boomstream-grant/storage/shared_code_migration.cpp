@@ -31,8 +31,8 @@ constexpr db::statement mark_shared{"access.mark_shared_codes", R"(
 // `watched` is per lesson: if a lesson's videos are in several subscriptions, watching one counts for all.
 constexpr db::statement end_spare{"access.end_spare_buyers", R"(
     update buyers o set due_at = now() from buyers n
-    where o.state = 'closing' and o.move_at is not null and o.due_at > now() and o.asked_until is null
-      and n.moved_from = o.buyer_id and n.state = 'live' and (n.activations_left < n.activations_most
+    where o.state = 'closing' and o.move_at is not null and o.due_at > now() and o.request_deadline is null
+      and n.moved_from = o.buyer_id and n.state = 'live' and (n.activations_left < n.max_activations
         or n.ends_at < o.ends_at -- the old code must not outlast the end of access
         or exists (select from grants g join accounts.v_lesson_views w using (user_id, course_id, lesson_id)
           where g.user_id = o.user_id and g.subscription_code = o.subscription_code and g.state = 'confirmed'
@@ -52,18 +52,18 @@ constexpr db::statement count_moving{"access.count_moving_codes",
 // Ordered by subscription, so that one list verifies many buyers.
 constexpr db::statement select_to_move{"access.select_codes_to_move", R"(
     select b.buyer_id, b.user_id from buyers b
-    where b.move_at <= now() and b.state = 'live' and b.course_id = any($1::bigint[]) and b.asked_until is null
+    where b.move_at <= now() and b.state = 'live' and b.course_id = any($1::bigint[]) and b.request_deadline is null
       and not exists (select from buyers o where o.user_id = b.user_id
         and o.subscription_code = b.subscription_code and o.state in ('wanted', 'asked'))
     order by b.subscription_code, b.user_id limit $2)"};
 
 constexpr db::statement select_codes{"access.select_codes_of_students", R"(
-    select buyer_id, user_id, course_id, code_version, hash_box, move_at is not null as is_shared from buyers
-    where user_id = any($1::uuid[]) and state <> 'gone' and hash_box is not null and scope = '*')"};
+    select buyer_id, user_id, course_id, code_version, hash_ciphertext, move_at is not null as is_shared from buyers
+    where user_id = any($1::uuid[]) and state <> 'gone' and hash_ciphertext is not null and scope = '*')"};
 
 constexpr db::statement insert_moves{"access.insert_moved_buyers", R"(
-    insert into buyers (buyer_id, user_id, course_id, subscription_code, boom_media, state, lane, code_version,
-        hash_box, hash_hmac, ends_at, due_at, alias, moved_from)
+    insert into buyers (buyer_id, user_id, course_id, subscription_code, boom_media, state, priority, code_version,
+        hash_ciphertext, hash_hmac, ends_at, due_at, alias, moved_from)
     select t.buyer_id, o.user_id, o.course_id, o.subscription_code, o.boom_media, 'wanted', 'backfill', o.code_version,
       t.box, t.hmac, o.ends_at, now(), o.alias, o.buyer_id
     from unnest($1::uuid[], $2::uuid[], $3::bytea[], $4::bytea[]) as t (buyer_id, old_id, box, hmac)
@@ -175,7 +175,7 @@ void advance_code_migration(db::transaction& tx, const base::keyring& keys, int 
         k.course_id = get<std::int64_t>(row, "course_id");
         k.code_version = get<int>(row, "code_version");
         k.is_shared = get<bool>(row, "is_shared");
-        k.box = db::get_bytes(row, "hash_box");
+        k.box = db::get_bytes(row, "hash_ciphertext");
         old.emplace(k.buyer_id, k);
         known[get<base::uuid>(row, "user_id")].push_back(std::move(k));
     }

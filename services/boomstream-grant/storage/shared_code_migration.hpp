@@ -12,7 +12,7 @@
 //   gone
 //
 // Crash before a commit: nothing has happened, and the next step finds the same buyers. Crash after a call, before its
-// response is stored: asked_until passes and the call is retried, like all calls. Crash after the switch: the old
+// response is stored: request_deadline passes and the call is retried, like all calls. Crash after the switch: the old
 // buyer's row holds the due time of its deletion.
 #pragma once
 

@@ -20,20 +20,20 @@ namespace {
 // than the generic plan, and replanning each time takes longer than the query.
 constexpr db::statement claim_dirty{"access.claim_dirty", R"(
     with taken as (delete from reconcile_queue where ctid = any (array (
-        select ctid from reconcile_queue where lane = $1 order by since limit $2 for update skip locked))
+        select ctid from reconcile_queue where priority = $1 order by since limit $2 for update skip locked))
       returning user_id, since)
     select user_id, since from taken
     where (select set_config('coursegate.named', array_agg(user_id)::text, true) from taken) <> '')"};
 
 constexpr db::statement requeue_dirty{"access.leave_named",
-    "insert into reconcile_queue (user_id, lane, since)"
+    "insert into reconcile_queue (user_id, priority, since)"
     " select user_id, $3, since from unnest($1::uuid[], $2::timestamptz[]) as t (user_id, since)"};
 
 // Joins the current account; its columns are NULL if there is none. `at` is not now(): the transaction may be
 // older than the purchase that marked the student, and the purchase would then seem not to have begun.
 constexpr db::statement lock_students{"access.lock_students", R"(
-    select s.user_id, s.stepik_user_id as known_stepik_user_id, s.linked_at, s.look_again_at,
-      s.reconciled_at < now() - interval '5 minutes' as looked_at_long_ago, clock_timestamp() as at,
+    select s.user_id, s.stepik_user_id as known_stepik_user_id, s.linked_at, s.recheck_at,
+      s.reconciled_at < now() - interval '5 minutes' as previewed_long_ago, clock_timestamp() as at,
       u.email, u.stepik_user_id, coalesce(u.has_code, false) as has_code, u.code_version
     from students s left join accounts.v_users u using (user_id)
     where s.user_id = any (array(table named_students)) order by s.user_id for update of s skip locked)"};
@@ -66,17 +66,17 @@ constexpr db::statement select_student_expiries{"access.select_own_ends",
     "select user_id, course_id, access_until from accounts.v_student_expiries where user_id = any (array(table named_students))"};
 
 constexpr db::statement select_grants{"access.select_grants", R"(
-    select grant_id, user_id, course_id, lesson_id, subscription_code, boom_media, state, closing, lane,
-      next_try_at, cause = 'manual' as by_hand,
+    select grant_id, user_id, course_id, lesson_id, subscription_code, boom_media, state, closing, priority,
+      next_attempt_at, cause = 'manual' as by_hand,
       cause = 'entitled' as is_entitled, coalesce(entitled_by, '') as entitled_by,
-      failed_at, wanted_at, coalesce(provider_reason, '') as provider_reason,
+      failed_at, queued_at, coalesce(provider_reason, '') as provider_reason,
       coalesce(revoked_by, '') as revoked_by,
       coalesce(revoke_reason, '') as revoke_reason, revoked_at, videos, scopes, open_scopes
     from grants where user_id = any (array(table named_students)))"};
 
 constexpr db::statement select_buyers{"access.select_buyers", R"(
-    select buyer_id, user_id, course_id, subscription_code, boom_media, state, lane, code_version, hash_box,
-      asked_until is not null as in_flight, state = 'wanted' and due_at is null as waits, ends_at,
+    select buyer_id, user_id, course_id, subscription_code, boom_media, state, priority, code_version, hash_ciphertext,
+      request_deadline is not null as in_flight, state = 'wanted' and due_at is null as waits, ends_at,
       move_at is not null as is_shared, may_move and state = 'live' as may_move, must_move, scope, is_uncertain,
       state = 'closing' and move_at is not null and due_at > now() + interval '1 day' as is_spare
     from buyers where user_id = any (array(table named_students))
@@ -100,10 +100,10 @@ constexpr db::statement insert_students{"access.insert_students", R"(
 
 constexpr db::statement update_students{"access.update_students", R"(
     update students s set stepik_user_id = nullif(t.stepik_user_id, 0), linked_at = t.linked_at,
-      look_again_at = t.look_again_at,
+      recheck_at = t.recheck_at,
       reconciled_at = now()
     from unnest($1::uuid[], $2::bigint[], $3::timestamptz[], $4::timestamptz[])
-      as t (user_id, stepik_user_id, linked_at, look_again_at) where s.user_id = t.user_id)"};
+      as t (user_id, stepik_user_id, linked_at, recheck_at) where s.user_id = t.user_id)"};
 
 std::optional<base::time_point> optional_time(const pqxx::row& row, const char* column)
 {
@@ -205,9 +205,9 @@ private:
             const bool relinked =
                 get_optional<std::int64_t>(row, "known_stepik_user_id") != s.who.stepik_user_id;
             s.who.since = relinked ? out_.now : get<base::time_point>(row, "linked_at");
-            s.look_again_at = optional_time(row, "look_again_at");
-            if (relinked || get<bool>(row, "looked_at_long_ago"))
-                moved.add(s, s.look_again_at);
+            s.recheck_at = optional_time(row, "recheck_at");
+            if (relinked || get<bool>(row, "previewed_long_ago"))
+                moved.add(s, s.recheck_at);
             indexes_.emplace(s.who.user_id, out_.students.size() - 1);
         }
         save_reconciled_students(tx_, moved);
@@ -284,10 +284,10 @@ private:
             g.is_manual = get<bool>(row, "by_hand");
             g.is_entitled = get<bool>(row, "is_entitled");
             g.entitled_by = get<std::string>(row, "entitled_by");
-            g.priority = parse_priority(get<std::string>(row, "lane"));
-            g.next_try_at = optional_time(row, "next_try_at");
+            g.priority = parse_priority(get<std::string>(row, "priority"));
+            g.next_attempt_at = optional_time(row, "next_attempt_at");
             g.failed_at = optional_time(row, "failed_at");
-            g.wanted_at = get<base::time_point>(row, "wanted_at");
+            g.queued_at = get<base::time_point>(row, "queued_at");
             g.provider_reason = get<std::string>(row, "provider_reason");
             g.revoked_by = get<std::string>(row, "revoked_by");
             g.revoke_reason = get<std::string>(row, "revoke_reason");
@@ -309,7 +309,7 @@ private:
             b.boom_media = get<std::string>(row, "boom_media");
             b.scope = get<std::string>(row, "scope");
             b.state = parse_buyer_state(get<std::string>(row, "state"));
-            b.priority = parse_priority(get<std::string>(row, "lane"));
+            b.priority = parse_priority(get<std::string>(row, "priority"));
             b.code_version = get<int>(row, "code_version");
             b.in_flight = get<bool>(row, "in_flight");
             b.needs_manual_retry = get<bool>(row, "waits");
@@ -320,9 +320,9 @@ private:
             b.must_move = get<bool>(row, "must_move");
             if (get<bool>(row, "may_move"))
                 s->who.may_leave.insert(b.subscription);
-            if (!row["hash_box"].is_null())
+            if (!row["hash_ciphertext"].is_null())
                 out_.codes[s->who.user_id].push_back({b.id, b.course_id, b.code_version, b.is_shared,
-                    db::get_bytes(row, "hash_box"), code_sharing_key(b.subscription, b.scope)});
+                    db::get_bytes(row, "hash_ciphertext"), code_sharing_key(b.subscription, b.scope)});
             if (b.state != buyer_state::gone)
                 s->buyers.push_back(std::move(b));
         }
@@ -379,14 +379,14 @@ void reconciled_students::add(const student& s, std::optional<base::time_point> 
     ids.push_back(s.who.user_id);
     stepik_ids.push_back(s.who.stepik_user_id.value_or(0));
     since.emplace_back(s.who.since);
-    look_again_at.push_back(at);
+    recheck_at.push_back(at);
 }
 
 void save_reconciled_students(db::transaction& tx, const reconciled_students& all)
 {
     if (!all.ids.empty())
         tx.exec(update_students, all.ids, all.stepik_ids, db::timestamp_array(all.since),
-            db::timestamp_array(all.look_again_at));
+            db::timestamp_array(all.recheck_at));
 }
 
 batch claim_dirty_students(db::transaction& tx, settings_cache& known, call_priority priority, int limit)

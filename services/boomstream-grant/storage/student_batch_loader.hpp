@@ -37,7 +37,7 @@ struct reconciled_students
 {
     std::vector<base::uuid> ids;
     std::vector<std::int64_t> stepik_ids;
-    std::vector<std::optional<base::time_point>> since, look_again_at;
+    std::vector<std::optional<base::time_point>> since, recheck_at;
 
     void add(const student& s, std::optional<base::time_point> at);
 };

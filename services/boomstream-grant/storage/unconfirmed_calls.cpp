@@ -19,20 +19,20 @@ namespace {
 
 // `courses`: claim_due_probes (api_key_health.cpp) would take a row.
 constexpr db::statement select_unresolved{"access.select_unresolved", R"(
-    select exists (select from buyers where asked_until <= now()) or
-      exists (select from buyers where read_from <= now() and asked_until is not null) as calls,
+    select exists (select from buyers where request_deadline <= now()) or
+      exists (select from buyers where read_from <= now() and request_deadline is not null) as calls,
       exists (select from provider_health where next_probe_at <= now() and (not ok or course_id = (
         select q.course_id from provider_health q join catalog.v_courses c using (course_id)
         where q.ok and c.state = 'connected' and (select max(last_ok_at) from provider_health) < now() - interval '1 minute'
         order by q.last_ok_at limit 1))) as courses,
       exists (select from buyer_requests where kind = 'look' and state = 'pending') or exists (select from buyers b
         left join subscription_lists l using (subscription_code) where b.state = 'live'
-          and b.activations_most = 0 and not b.renew
-          and (l.activations > 0 or coalesce(l.ask_number_at, '-infinity') <= now())) as buyers)"};
+          and b.max_activations = 0 and not b.renew
+          and (l.activations > 0 or coalesce(l.fetch_activations_at, '-infinity') <= now())) as buyers)"};
 
 constexpr db::statement select_unverified_lists{"access.select_unverified_lists", R"(
     select distinct course_id, subscription_code from buyers b
-    where asked_until is not null and least(asked_until, read_from) <= now() and reason = $2
+    where request_deadline is not null and least(request_deadline, read_from) <= now() and reason = $2
       and course_id = any($1::bigint[]) and not exists (select from subscription_lists l
         where l.subscription_code = b.subscription_code and l.next_at > now()))"};
 
@@ -41,29 +41,29 @@ constexpr db::statement take_slot{"access.take_list_slot", R"(
     on conflict (subscription_code) do update set next_at = excluded.next_at where l.next_at <= now())"};
 
 constexpr db::statement select_unverified_moves{"access.select_unverified_moves", R"(
-    select buyer_id, flight, user_id, hash_box, asked_until <= now() as certain, moved_from is null as leaves_group
+    select buyer_id, flight, user_id, hash_ciphertext, request_deadline <= now() as certain, moved_from is null as leaves_group
     from buyers where subscription_code = $1 and course_id = $2 and reason = $3
-      and asked_until is not null and least(asked_until, read_from) <= now())"};
+      and request_deadline is not null and least(request_deadline, read_from) <= now())"};
 
-// Absence from an early list proves nothing, so read the list again when asked_until has passed.
+// Absence from an early list proves nothing, so read the list again when request_deadline has passed.
 constexpr db::statement read_later{"access.read_later",
     "update buyers b set read_from = null from unnest($1::uuid[], $2::bigint[]) as t (buyer_id, flight)"
     " where b.buyer_id = t.buyer_id and b.flight = t.flight and b.state = 'asked'"};
 
 constexpr db::statement select_expired{"access.select_expired_calls", R"(
-    select buyer_id, flight, user_id, hash_box from buyers
-    where asked_until <= now() and reason is distinct from $1 and buyer_id <> all($2::uuid[]))"};
+    select buyer_id, flight, user_id, hash_ciphertext from buyers
+    where request_deadline <= now() and reason is distinct from $1 and buyer_id <> all($2::uuid[]))"};
 
 // After two minutes of failures the pauses grow, so that unreadable responses do not use up the budget.
 constexpr db::statement repeat_calls{"access.repeat_calls", R"(
     with b as (update buyers x set state = case when x.state = 'asked' then 'wanted' else x.state end,
-        is_uncertain = x.state <> 'live', asked_until = null, misses = x.misses + 1, settled_at = now(),
+        is_uncertain = x.state <> 'live', request_deadline = null, misses = x.misses + 1, settled_at = now(),
         due_at = now() + least(interval '30 minutes', greatest(interval '0', now() - x.failing_since - interval '2 minutes') / 2)
       from unnest($1::uuid[], $2::bigint[]) as t (buyer_id, flight)
-      where x.buyer_id = t.buyer_id and x.flight = t.flight and x.asked_until is not null and x.reason is distinct from $3
+      where x.buyer_id = t.buyer_id and x.flight = t.flight and x.request_deadline is not null and x.reason is distinct from $3
       returning x.user_id, x.subscription_code, x.scope, x.state, x.reason)
-    update grants g set state = 'wanted', attempts = g.attempts + 1, provider_reason = b.reason, asked_until = null,
-      changed_at = now()
+    update grants g set state = 'wanted', attempts = g.attempts + 1, provider_reason = b.reason, request_deadline = null,
+      updated_at = now()
     from b where g.user_id = b.user_id and g.subscription_code = b.subscription_code and b.scope = any (g.scopes)
       and b.state = 'wanted' and g.state = 'asked')"};
 
@@ -71,7 +71,7 @@ constexpr db::statement repeat_calls{"access.repeat_calls", R"(
 base::secret decrypt_row_code(const pqxx::row& row, const base::keyring& keys)
 {
     const auto id = get<base::uuid>(row, "buyer_id");
-    auto hash = decrypt_access_code(keys, id, db::get_bytes(row, "hash_box"));
+    auto hash = decrypt_access_code(keys, id, db::get_bytes(row, "hash_ciphertext"));
     if (hash.has_value())
         return std::move(*hash);
     log::error(

@@ -1,12 +1,12 @@
 // Calls without a trusted outcome.
 //
-// After a crash or a lost response we do not know what Boomstream did, and until asked_until the request may still be
+// After a crash or a lost response we do not know what Boomstream did, and until request_deadline the request may still be
 // running there. Then the call is retried with the same code, as Boomstream's own plugin does. The list of buyers
 // plays no part in this, because it may have 50,000 entries. Until a call succeeds the buyer is uncertain: it is
 // deleted at Boomstream if no longer needed, and added again if needed again.
 //
 // A move (shared_code_migration.hpp, group_subscription_migration.hpp) that Boomstream has accepted is verified in the
-// list. An early list (read_from) can only confirm it. After asked_until, a buyer that is not listed stops the moves.
+// list. An early list (read_from) can only confirm it. After request_deadline, a buyer that is not listed stops the moves.
 #pragma once
 
 #include "coursegate/db/pool.hpp"
@@ -24,7 +24,7 @@ struct unverified_move
     int flight = 0;
     base::uuid user_id{};
     base::secret hash;         // empty: it cannot be decrypted
-    bool certain = false;      // asked_until has passed
+    bool certain = false;      // request_deadline has passed
     bool leaves_group = false; // otherwise it replaces a shared code
 };
 
@@ -42,9 +42,9 @@ struct requeued_calls
     int count = 0;
     settlement_result settled;
 };
-// Makes the calls of unknown outcome due whose asked_until has passed. A crash before the commit changes nothing.
+// Makes the calls of unknown outcome due whose request_deadline has passed. A crash before the commit changes nothing.
 // `awaited`: buyers whose responses this process has yet to receive or store. They are left out, because their
-// asked_until can pass while the database is slow, or when its clock is set forward.
+// request_deadline can pass while the database is slow, or when its clock is set forward.
 requeued_calls requeue_unknown_outcome_calls(
     db::transaction& tx, const base::keyring& keys, const std::vector<base::uuid>& awaited);
 

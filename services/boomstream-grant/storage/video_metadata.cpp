@@ -21,27 +21,27 @@ constexpr db::statement delete_detached{"access.delete_detached", R"(
       where v.course_id = m.course_id and v.boom_media = m.boom_media))"};
 
 constexpr db::statement select_due{"access.courses_with_due_media",
-    "select course_id from media where ask_at <= now() and course_id = any($1::bigint[]) order by ask_at limit 1"};
+    "select course_id from media where next_fetch_at <= now() and course_id = any($1::bigint[]) order by next_fetch_at limit 1"};
 
 constexpr db::statement claim_due{"access.claim_due", R"(
-    update media set ask_at = now() + interval '10 minutes'
+    update media set next_fetch_at = now() + interval '10 minutes'
     where (course_id, boom_media) in (select course_id, boom_media from media
-      where course_id = $1 and ask_at <= now() order by ask_at, boom_media limit $2 for update skip locked)
+      where course_id = $1 and next_fetch_at <= now() order by next_fetch_at, boom_media limit $2 for update skip locked)
     returning boom_media, poster_url)"};
 
 // A video whose poster changed stays claimed until the new poster is stored.
 constexpr db::statement record_known{"access.record_known", R"(
-    update media m set seconds = nullif(t.seconds, 0), ask_at = case when t.poster_url <> m.poster_url then m.ask_at
+    update media m set seconds = nullif(t.seconds, 0), next_fetch_at = case when t.poster_url <> m.poster_url then m.next_fetch_at
         else now() + case when t.seconds = 0 then interval '1 hour' else interval '7 days' end end
     from unnest($2::text[], $3::bigint[], $4::text[]) as t (boom_media, seconds, poster_url)
     where m.course_id = $1 and m.boom_media = t.boom_media)"};
 
 constexpr db::statement postpone_unknown{"access.postpone_unknown",
-    "update media set ask_at = now() + interval '1 hour' where course_id = $1 and boom_media = any($2::text[])"};
+    "update media set next_fetch_at = now() + interval '1 hour' where course_id = $1 and boom_media = any($2::text[])"};
 
 constexpr db::statement update_poster{"access.update_poster", R"(
     update media set poster_url = $3, poster = $4, poster_id = case when $4::bytea is not null then gen_random_uuid() end,
-      ask_at = now() + interval '7 days' where course_id = $1 and boom_media = $2)"};
+      next_fetch_at = now() + interval '7 days' where course_id = $1 and boom_media = $2)"};
 
 constexpr db::statement bump_version{"access.raise_media_version",
     "insert into media_versions as v (course_id) values ($1) on conflict (course_id) do update set version = v.version + 1"};
@@ -49,7 +49,7 @@ constexpr db::statement bump_version{"access.raise_media_version",
 } // namespace
 
 const db::due_condition video_metadata_is_due{std::chrono::seconds(4), R"(
-    (select min(ask_at) from media) <= now() or exists (select from media m
+    (select min(next_fetch_at) from media) <= now() or exists (select from media m
       full join catalog.v_lesson_media v using (course_id, boom_media) where m.course_id is null or v.course_id is null))"};
 
 std::optional<videos_due> claim_due_videos(db::transaction& tx, const base::keyring& keys)

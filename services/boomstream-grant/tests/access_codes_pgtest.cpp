@@ -56,7 +56,7 @@ struct two_authors : world
         static constexpr db::statement all{"test.live_buyers",
             "select buyer_id, subscription_code from access.buyers where user_id = $1 and state = 'live'"};
         static constexpr db::statement set{
-            "test.share_code", "update access.buyers set hash_box = $2, hash_hmac = $3 where buyer_id = $1"};
+            "test.share_code", "update access.buyers set hash_ciphertext = $2, hash_hmac = $3 where buyer_id = $1"};
         const auto email = base::to_string(user) + "@example.org";
         stub.labels.erase(email);
         owner().transact([&](db::transaction& tx) {

@@ -266,13 +266,13 @@ TEST_CASE("an unsent grant is withdrawn when nothing unlocks its lesson any more
 {
     world w;
     set_up_course(w, {11, 12});
-    w.sql("update catalog.courses set boomstream_api_key_box = null"); // everything waits
+    w.sql("update catalog.courses set boomstream_api_key_ciphertext = null"); // everything waits
     const auto anna = w.add_user(101);
     w.run_scenario([&]() -> async::task<void> {
         co_await w.record_and_deliver_pass(101, 11);
         co_await w.wait_for_grant_state(anna, 11, "wanted");
         w.sql("update learning.enrolments set left_at = now();"
-              "insert into access.reconcile_queue (user_id, lane) select id, 'fresh' from accounts.users");
+              "insert into access.reconcile_queue (user_id, priority) select id, 'fresh' from accounts.users");
         co_await w.until(
             "taken back", [&] { return w.grant_states_of(anna, 11) == "(none)" && w.is_idle(); });
         CHECK(w.decision_reason(anna, 11) == "left_course");
@@ -331,7 +331,7 @@ public:
         }
         case 6: {
             w_.sql(
-                "update learning.stepik_lessons set vanished_at = case when vanished_at is null then now() end"
+                "update learning.stepik_lessons set removed_at = case when removed_at is null then now() end"
                 " where lesson_id = " +
                 std::to_string(lesson) +
                 "; insert into learning.courses (course_id, structure_read_at) values (" +

@@ -123,19 +123,19 @@ const std::vector<table_row> table{
         },
         12, false, reason::waits_for_author},
     {"a person opens what the rule would not", [](world& w) { w.manual[12] = make_manual_decision(true); },
-        12, true, reason::granted_by_hand},
+        12, true, reason::granted_manually},
     {"a closed lesson stays closed though it is passed",
         [](world& w) {
             pass_lesson(w, 12);
             w.manual[12] = make_manual_decision(false);
         },
-        12, false, reason::closed_by_hand},
+        12, false, reason::locked_manually},
     {"a person opens a lesson the course does not have",
         [](world& w) {
             w.manual[99] = make_manual_decision(true);
             w.course.add_part(99, "MEDIA099");
         },
-        99, true, reason::granted_by_hand},
+        99, true, reason::granted_manually},
 
     // which rule counts
     {"lesson beats module",
@@ -245,13 +245,13 @@ const std::vector<table_row> table{
             w.held[12] = {true, t0 - 1h, false, true};
             w.manual[12] = make_manual_decision(true);
         },
-        12, true, reason::granted_by_hand},
+        12, true, reason::granted_manually},
     {"a person closes what was bought",
         [](world& w) {
             w.done.entitlements = {gift_entitlement(12)};
             w.manual[12] = make_manual_decision(false);
         },
-        12, false, reason::closed_by_hand},
+        12, false, reason::locked_manually},
     {"the end of access closes what was bought",
         [](world& w) {
             w.done.entitlements = {gift_entitlement(0)};
@@ -264,7 +264,7 @@ const std::vector<table_row> table{
             require_purchase_since(w);
             pass_lesson(w, 12);
         },
-        12, false, reason::to_be_bought},
+        12, false, reason::purchase_required},
     {"a free lesson opens without a purchase, by its rule",
         [](world& w) {
             require_purchase_since(w);
@@ -310,7 +310,7 @@ const std::vector<table_row> table{
             pass_lesson(w, 13);
             w.done.entitlements = {purchase_entitlement(13)};
         },
-        21, false, reason::to_be_bought},
+        21, false, reason::purchase_required},
     {"what was open before the sale stays open",
         [](world& w) {
             require_purchase_since(w);
@@ -330,7 +330,7 @@ const std::vector<table_row> table{
             require_purchase_since(w);
             w.manual[12] = make_manual_decision(true);
         },
-        12, true, reason::granted_by_hand},
+        12, true, reason::granted_manually},
     {"who teaches has nothing to buy",
         [](world& w) {
             require_purchase_since(w);
@@ -396,7 +396,7 @@ const std::vector<table_row> table{
             w.manual[12] = make_manual_decision(true);
             w.done.enrolled->has_left = true;
         },
-        12, true, reason::granted_by_hand},
+        12, true, reason::granted_manually},
     {"who teaches has no progress, and is not enrolled as a student",
         [](world& w) { w.done.enrolled->teaches = true; }, 11, false, reason::teaches},
     {"what is open to everybody is open to who teaches",

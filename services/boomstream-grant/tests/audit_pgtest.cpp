@@ -24,7 +24,7 @@ std::vector<base::uuid> set_up_course(world& w)
         users.push_back(w.add_user(101 + i, "11111111" + std::to_string(i)));
         w.write_pass(101 + i, 11);
     }
-    w.sql("insert into access.reconcile_queue (user_id, lane) select id, 'fresh' from accounts.users");
+    w.sql("insert into access.reconcile_queue (user_id, priority) select id, 'fresh' from accounts.users");
     return users;
 }
 
@@ -56,7 +56,7 @@ TEST_CASE("a dry run reports every difference and changes nothing")
         co_await w.until("done", [&] { return audit_column_value(w, id, "state") == "done"; });
         CHECK(audit_column_value(w, id, "missing") == "1");
         CHECK(audit_column_value(w, id, "extra") == "1");
-        CHECK(audit_column_value(w, id, "wrong_end") == "1");
+        CHECK(audit_column_value(w, id, "wrong_expiry") == "1");
         CHECK(audit_column_value(w, id, "repaired") == "0");
         CHECK(audit_column_value(w, id, "jsonb_array_length(findings)") == "4");
         const auto findings = audit_column_value(w, id, "findings");
@@ -96,7 +96,7 @@ TEST_CASE("an audit repairs our buyers, ignores external ones, and issues nothin
         w.sql("update access.subscription_lists set next_at = now()");
         const auto again = co_await w.request_audit(false, 100);
         co_await w.until("done again", [&] { return audit_column_value(w, again, "state") == "done"; });
-        CHECK(audit_column_value(w, again, "missing || '/' || wrong_end || '/' || repaired") == "0/0/0");
+        CHECK(audit_column_value(w, again, "missing || '/' || wrong_expiry || '/' || repaired") == "0/0/0");
     });
     CHECK(w.stub.calls["updatebuyer"] == 1);
     CHECK(w.stub.calls["addbuyer"] == 4);
@@ -149,7 +149,7 @@ TEST_CASE("a shorter access than the course's is extended by the audit")
             base::to_string(users[0]) + "' limit 1");
         const auto id = co_await w.request_audit(false, 10);
         co_await w.until("done", [&] { return audit_column_value(w, id, "state") == "done"; });
-        CHECK(audit_column_value(w, id, "wrong_end || '/' || repaired") == "2/2");
+        CHECK(audit_column_value(w, id, "wrong_expiry || '/' || repaired") == "2/2");
         co_await w.until("extended",
             [&] { return w.stub.buyers["SUB11"]["111111112"].end == "2100-12-12 23:59:59" && w.is_idle(); });
     });
@@ -223,7 +223,7 @@ TEST_CASE("a daily audit that failed is retried after an hour")
 {
     world w;
     set_up_course(w);
-    w.sql("update catalog.courses set connected_at = now() - interval '2 days', boomstream_api_key_box = "
+    w.sql("update catalog.courses set connected_at = now() - interval '2 days', boomstream_api_key_ciphertext = "
           "'\\x00'");
     w.run_scenario([&]() -> async::task<void> {
         co_await w.daemons[0]->grants.request_daily_audits();
@@ -235,7 +235,7 @@ TEST_CASE("a daily audit that failed is retried after an hour")
         co_await w.daemons[0]->grants.request_daily_audits();
         CHECK(w.query_number("select count(*) from access.audits") == 1);
         w.set_api_key("stub-key");
-        w.sql("update access.audits set asked_at = now() - interval '61 minutes'");
+        w.sql("update access.audits set requested_at = now() - interval '61 minutes'");
         co_await w.daemons[0]->grants.request_daily_audits();
         CHECK(w.query_number("select count(*) from access.audits") == 2);
     });
@@ -253,7 +253,7 @@ TEST_CASE("a deleted buyer that is to be added again is not deleted by the audit
             "2100-12-12 23:59:59"; // still listed despite the confirmed deletion
         // Granted again, and the call has not gone out yet.
         w.sql(R"(
-    insert into access.buyers (buyer_id, user_id, course_id, subscription_code, boom_media, state, lane,
+    insert into access.buyers (buyer_id, user_id, course_id, subscription_code, boom_media, state, priority,
         ends_at, due_at) select gen_random_uuid(), user_id, course_id, subscription_code, boom_media,
       'wanted', 'fresh', ends_at, now() + interval '1 hour' from access.buyers where state
       = 'gone')");

@@ -18,7 +18,7 @@ local_buyer make_local_buyer(const char* hash, buyer_state state = buyer_state::
     b.state = state;
     b.settled = settled;
     b.ends_at = no_expiry_date();
-    b.activations_most = 20;
+    b.max_activations = 20;
     return b;
 }
 
@@ -95,7 +95,7 @@ TEST_CASE("an earlier expiry is wrong, a later one is not")
 {
     const auto early = compare_buyers({make_local_buyer("111111111")},
         {make_listed_buyer("111111111", parse_moscow_time("2026-01-01").value())});
-    CHECK(finding_kinds(early) == strings{"wrong_end!"});
+    CHECK(finding_kinds(early) == strings{"wrong_expiry!"});
     CHECK(early[0].detail.find("2026-01-01 23:59:59") != std::string::npos);
     CHECK(compare_buyers({make_local_buyer("111111111")},
         {make_listed_buyer("111111111", no_expiry_date() + std::chrono::hours(10))})
@@ -110,7 +110,7 @@ TEST_CASE("no activations left is reported, not repaired")
     CHECK(finding_kinds(compare_buyers({make_local_buyer("111111111")},
               {make_listed_buyer("111111111", no_expiry_date(), 0)})) == strings{"used_up"});
     auto fresh = make_local_buyer("111111111");
-    fresh.activations_most = 0; // it started with 0
+    fresh.max_activations = 0; // it started with 0
     CHECK(compare_buyers({fresh}, {make_listed_buyer("111111111", no_expiry_date(), 0)}).empty());
 }
 

@@ -26,7 +26,7 @@ struct school : world
 
     void mark_all_dirty()
     {
-        sql("insert into access.reconcile_queue (user_id, lane) select id, 'fresh' from accounts.users");
+        sql("insert into access.reconcile_queue (user_id, priority) select id, 'fresh' from accounts.users");
     }
 
     async::task<void> unlock_lesson()
@@ -65,7 +65,7 @@ struct school : world
         e.course_id = course_id;
         e.wish = std::move(action);
         if (e.wish != "leave") {
-            e.buyer_id = query_value("select foreign_id from access.v_external_buyers order by email limit 1");
+            e.buyer_id = query_value("select external_buyer_id from access.v_external_buyers order by email limit 1");
             e.user_id = base::to_string(ann);
         }
         e.actor = "anna";
@@ -210,7 +210,7 @@ TEST_CASE("an external buyer is listed and left unchanged until it is imported")
         co_await s.wait_for_grant_state(s.ann, 11, "confirmed");
         co_await s.until("replaced", [&] { return !s.stub.has_buyer("SUB11", "777777777") && s.is_idle(); });
         CHECK(s.stub.has_buyer("SUB11", "111111111"));
-        CHECK(s.decision_reason(s.ann, 11) == "granted_by_hand");
+        CHECK(s.decision_reason(s.ann, 11) == "granted_manually");
 
         const auto left = co_await s.request_import("leave");
         CHECK(left == "done");

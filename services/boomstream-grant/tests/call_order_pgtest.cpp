@@ -25,7 +25,7 @@ struct backlog_world : world
 
     void mark_all_dirty()
     {
-        sql("insert into access.reconcile_queue (user_id, lane) select id, 'fresh' from accounts.users on conflict do nothing");
+        sql("insert into access.reconcile_queue (user_id, priority) select id, 'fresh' from accounts.users on conflict do nothing");
         db::session worker(instance::pool_settings(*this));
         settings_cache known;
         worker.transact([&](db::transaction& tx) {
@@ -42,7 +42,7 @@ struct backlog_world : world
     std::string call_positions(const std::string& condition)
     {
         return query_value(
-            "select string_agg(n::text, ' ' order by n) from (select *, row_number() over (order by asked_at) as n"
+            "select string_agg(n::text, ' ' order by n) from (select *, row_number() over (order by requested_at) as n"
             " from access.buyers) b where " +
             condition);
     }
@@ -64,7 +64,7 @@ TEST_CASE("a course gets every second call while another course has an older bac
     w.sql("with e as (update learning.enrolments set course_id = 7 where stepik_user_id > 200)"
           " update learning.lesson_progress set course_id = 7 where stepik_user_id > 200");
     w.mark_all_dirty();
-    REQUIRE(w.query_value("select string_agg(distinct lane, ' ') from access.buyers") ==
+    REQUIRE(w.query_value("select string_agg(distinct priority, ' ') from access.buyers") ==
             (is_backfill ? "backfill" : "fresh"));
     w.run_scenario([&] { return w.wait_for_empty_queue(); });
     CHECK(w.call_positions("course_id = 7") == "2 4 6");
@@ -95,7 +95,7 @@ TEST_CASE("a student who waits at a lesson goes before the backlog, even with an
               "Boomstream requests for this lesson were prioritized.");
     });
     CHECK(w.call_positions("subscription_code = 'SUB12'") == "1");
-    CHECK(w.query_value("select lane from access.buyers where subscription_code = 'SBXGROUP'") == "backfill");
+    CHECK(w.query_value("select priority from access.buyers where subscription_code = 'SBXGROUP'") == "backfill");
 }
 
 TEST_CASE("an idle fresh queue leaves its permits to the backfill with one database connection", "[queue]")

@@ -69,7 +69,7 @@ TEST_CASE("in a paid course a pass keeps its timestamps, and its grant ends with
     w.done.entitlements.clear();
     w.held[12] = {true, t0 - 1h, false, true};
     CHECK(w.decision_for(12).has_lapsed);
-    CHECK(w.decision_for(12).why == reason::to_be_bought);
+    CHECK(w.decision_for(12).why == reason::purchase_required);
 }
 
 TEST_CASE("a lesson has one desired grant per subscription, however many parts it has")

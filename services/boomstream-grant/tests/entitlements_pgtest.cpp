@@ -87,7 +87,7 @@ TEST_CASE(
         co_await w.buy("11");
         co_await w.wait_for_grant_state(w.anna, 11, "confirmed");
         CHECK(
-            w.query_value("select cause || lane || entitled_by from access.v_grants") == "entitledfreshshop");
+            w.query_value("select cause || priority || entitled_by from access.v_grants") == "entitledfreshshop");
         CHECK(w.decision_reason(w.anna, 11) == "entitled");
         CHECK(w.grant_states_of(w.anna, 12) == "(none)");
 
@@ -160,7 +160,7 @@ TEST_CASE("in a paid course a pass unlocks a purchased lesson while the purchase
         co_await w.require_purchase(3, "{12}");
         co_await w.record_and_deliver_pass(101, 11);
         co_await w.until(
-            "it is to be bought", [&] { return w.decision_reason(w.anna, 11) == "to_be_bought"; });
+            "it is to be bought", [&] { return w.decision_reason(w.anna, 11) == "purchase_required"; });
         CHECK(w.decision_reason(w.anna, 12) == "not_passed"); // it is free
         CHECK(w.grant_states_of(w.anna, 11) == "(none)");
 
@@ -168,14 +168,14 @@ TEST_CASE("in a paid course a pass unlocks a purchased lesson while the purchase
         co_await w.wait_for_grant_state(w.anna, 11, "confirmed");
         CHECK(w.decision_reason(w.anna, 11) == "passed");
         CHECK(
-            w.query_value("select cause || lane || entitled_by from access.v_grants") == "on_passfreshshop");
+            w.query_value("select cause || priority || entitled_by from access.v_grants") == "on_passfreshshop");
         CHECK(w.decision_reason(w.anna, 12) == "not_passed");
         co_await w.request_manual_change(w.anna, 12, true);
         co_await w.wait_for_grant_state(w.anna, 12, "confirmed");
 
         co_await w.revoke_purchase();
         co_await w.wait_for_grant_state(w.anna, 11, "revoked");
-        CHECK(w.decision_reason(w.anna, 11) == "to_be_bought");
+        CHECK(w.decision_reason(w.anna, 11) == "purchase_required");
         CHECK(w.grant_states_of(w.anna, 12) == "confirmed"); // a manual grant
 
         co_await w.require_purchase(0);
@@ -199,10 +199,10 @@ TEST_CASE("an expired purchase locks its lesson without an event")
         w.sql("update shop.v_entitlements set until = now() + interval '1 hour'");
         co_await w.publish_change();
         co_await w.until("its end is noted", [&] {
-            return w.query_number("select count(*) from access.students where look_again_at > now()") == 1;
+            return w.query_number("select count(*) from access.students where recheck_at > now()") == 1;
         });
         w.sql(
-            "update shop.v_entitlements set until = now(); update access.students set look_again_at = now()");
+            "update shop.v_entitlements set until = now(); update access.students set recheck_at = now()");
         co_await w.daemons[0]->grants.enqueue_due_students();
         co_await w.wait_for_grant_state(w.anna, 11, "revoked");
     });

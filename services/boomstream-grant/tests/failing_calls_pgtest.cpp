@@ -67,7 +67,7 @@ TEST_CASE_METHOD(failing_world, "which four-minute-old calls are reported as a p
     const auto fault_with = [&](const std::string& columns) {
         sql(R"(
     delete from access.buyers;
-    insert into access.buyers (buyer_id, user_id, course_id, subscription_code, boom_media, state, lane, hash_box,
+    insert into access.buyers (buyer_id, user_id, course_id, subscription_code, boom_media, state, priority, hash_ciphertext,
         ends_at, created_at, due_at)
       select id, id, 247644, 'SUB11', 'MEDIA011', 'wanted', 'backfill', 'x', '2100-01-01', t, t
       from accounts.users, (values (now() - interval '4 minutes')) as since (t);
@@ -76,20 +76,20 @@ TEST_CASE_METHOD(failing_world, "which four-minute-old calls are reported as a p
         return fault_kinds();
     };
     sql("insert into access.provider_health (course_id, ok, last_ok_at) values (247644, true, now())");
-    CHECK(fault_with("lane = 'backfill'").empty());
-    CHECK(fault_with("lane = 'fresh'") == "calls_late");
-    CHECK(fault_with("lane = 'fresh', due_at = 'epoch'").empty());
-    CHECK(fault_with("lane = 'fresh', ends_at = created_at").empty());
+    CHECK(fault_with("priority = 'backfill'").empty());
+    CHECK(fault_with("priority = 'fresh'") == "calls_late");
+    CHECK(fault_with("priority = 'fresh', due_at = 'epoch'").empty());
+    CHECK(fault_with("priority = 'fresh', ends_at = created_at").empty());
     CHECK(fault_with("misses = 1").empty());
     CHECK(fault_with("misses = 3") == "grants_failing");
     CHECK(
-        fault_with("lane = 'fresh', misses = 1, due_at = now() + interval '6 minutes'") == "grants_failing");
-    CHECK(fault_with("state = 'asked', due_at = null, asked_until = created_at") == "grants_failing");
+        fault_with("priority = 'fresh', misses = 1, due_at = now() + interval '6 minutes'") == "grants_failing");
+    CHECK(fault_with("state = 'asked', due_at = null, request_deadline = created_at") == "grants_failing");
     CHECK(fault_with("failures = 1, due_at = null") == "grants_failing");
     CHECK(fault_with("state = 'live', extend = true, failures = 3") == "revocations_failing");
 
     sql("update access.provider_health set last_ok_at = now() - interval '4 minutes'");
-    CHECK(fault_with("lane = 'backfill'") == "calls_late");
+    CHECK(fault_with("priority = 'backfill'") == "calls_late");
     sql("update access.provider_health set ok = false");
     CHECK(fault_with("misses = 3") == "boomstream");
 }

@@ -144,11 +144,11 @@ public:
         const std::string& key = "stub-key")
     {
         static constexpr db::statement insert{"test.add_course", R"(
-    insert into catalog.courses (course_id, title, source, stepik_client_id, stepik_client_secret_box,
-        boomstream_api_key_box, default_subscription)
+    insert into catalog.courses (course_id, title, source, stepik_client_id, stepik_client_secret_ciphertext,
+        boomstream_api_key_ciphertext, default_subscription)
     values ($1, 'a course', 'admin', 'x', 'x', $2, nullif($3, '')))"};
         const auto row = std::to_string(id);
-        const auto box = keys.encrypt({"catalog.courses", "boomstream_api_key_box", row}, base::secret(key));
+        const auto box = keys.encrypt({"catalog.courses", "boomstream_api_key_ciphertext", row}, base::secret(key));
         owner().transact(
             [&](db::transaction& tx) { tx.exec(insert, id, db::bytea_param(box), default_subscription); });
         sql("insert into learning.stepik_modules (course_id, module_id, position, title) values (" + row +
@@ -158,10 +158,10 @@ public:
     void set_api_key(const std::string& key, std::int64_t id = course_id)
     {
         static constexpr db::statement update{"test.set_key",
-            "update catalog.courses set boomstream_api_key_box = $2, changed_at = now() "
+            "update catalog.courses set boomstream_api_key_ciphertext = $2, updated_at = now() "
             "where course_id = $1"};
         const auto row = std::to_string(id);
-        const auto box = keys.encrypt({"catalog.courses", "boomstream_api_key_box", row}, base::secret(key));
+        const auto box = keys.encrypt({"catalog.courses", "boomstream_api_key_ciphertext", row}, base::secret(key));
         owner().transact([&](db::transaction& tx) { tx.exec(update, id, db::bytea_param(box)); });
     }
 
@@ -441,7 +441,7 @@ public:
     // read again.
     void expire_call_claims()
     {
-        sql("update access.buyers set asked_until = now() where asked_until is not null;"
+        sql("update access.buyers set request_deadline = now() where request_deadline is not null;"
             "update access.subscription_lists set next_at = now()");
     }
     // A call has ended without a trusted outcome, and waits for expire_call_claims().
@@ -450,7 +450,7 @@ public:
         co_await until("an unknown outcome", [this] {
             return query_number(
                        "select count(*) from access.buyers"
-                       " where asked_until is not null and reason is not null and read_from is null") == 1;
+                       " where request_deadline is not null and reason is not null and read_from is null") == 1;
         });
     }
 
@@ -460,7 +460,7 @@ public:
     {
         return query_number(R"(
     select (select count(*) from access.reconcile_queue)
-      + (select count(*) from access.buyers where due_at is not null or asked_until is not null))") == 0;
+      + (select count(*) from access.buyers where due_at is not null or request_deadline is not null))") == 0;
     }
 
     boost::asio::io_context loop;

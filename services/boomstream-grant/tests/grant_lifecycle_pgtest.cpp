@@ -22,10 +22,10 @@ TEST_CASE("a pass becomes one confirmed grant, with its timestamps and one event
     CHECK(w.stub.buyers["SUB11"]["123456789"].end == "2100-12-12 23:59:59");
     CHECK(w.count_events("grant_issued") == 1);
     CHECK(w.query_number(R"(
-    select count(*) from access.v_grants where lane = 'fresh' and cause = 'on_pass' and attempts = 1
-      and seen_at <= wanted_at and wanted_at <= asked_at and asked_at <= confirmed_at
+    select count(*) from access.v_grants where priority = 'fresh' and cause = 'on_pass' and attempts = 1
+      and seen_at <= queued_at and queued_at <= requested_at and requested_at <= confirmed_at
       and buyer_ref is not null
-      and asked_until is null and end_date = '2100-12-12 20:59:59+00')") == 1);
+      and request_deadline is null and end_date = '2100-12-12 20:59:59+00')") == 1);
     CHECK(w.decision_reason(anna, 11) == "passed");
     CHECK(w.decision_reason(anna, 12) == "not_passed");
     CHECK(w.query_value("select open from access.v_lesson_decision where lesson_id = 11") == "t");
@@ -47,7 +47,7 @@ TEST_CASE("lessons that share a subscription share one buyer and one call")
     CHECK(w.stub.calls["addbuyer"] == 1);
     CHECK(w.count_events("grant_issued") == 2);
     CHECK(w.query_number("select count(distinct buyer_ref) from access.v_grants") == 1);
-    CHECK(w.query_value("select asked_at from access.v_grants where lesson_id = 14") ==
+    CHECK(w.query_value("select requested_at from access.v_grants where lesson_id = 14") ==
           "(none)"); // no call of its own
 }
 
@@ -80,7 +80,7 @@ TEST_CASE("a student without an account is granted as soon as there is one")
         e.user_id = anna;
         co_await w.deliver(e);
         co_await w.wait_for_grant_state(anna, 11, "confirmed");
-        CHECK(w.query_value("select cause || lane from access.v_grants") ==
+        CHECK(w.query_value("select cause || priority from access.v_grants") ==
               "backfillbackfill"); // the pass is older than the account
     });
 }
@@ -101,10 +101,10 @@ TEST_CASE("an account that is linked later is granted what was passed before")
         e.stepik_user_id = 101;
         co_await w.deliver(e);
         co_await w.wait_for_grant_state(anna, 11, "confirmed");
-        CHECK(w.query_value("select lane from access.v_grants") == "backfill");
+        CHECK(w.query_value("select priority from access.v_grants") == "backfill");
         co_await w.record_and_deliver_pass(101, 12);
         co_await w.wait_for_grant_state(anna, 12, "confirmed");
-        CHECK(w.query_value("select lane from access.v_grants where lesson_id = 12") == "fresh");
+        CHECK(w.query_value("select priority from access.v_grants where lesson_id = 12") == "fresh");
     });
 }
 
@@ -125,7 +125,7 @@ TEST_CASE("a lesson without a video has a reason and no grant until a video is a
         e.lesson_ids = {11};
         co_await w.deliver(e);
         co_await w.wait_for_grant_state(anna, 11, "confirmed");
-        CHECK(w.query_value("select lane from access.v_grants") ==
+        CHECK(w.query_value("select priority from access.v_grants") ==
               "backfill"); // passed before the video was there
     });
     CHECK(w.stub.count_buyers("SBXGROUP") == 1); // the course's default subscription
@@ -236,14 +236,14 @@ TEST_CASE("after_days unlocks on its day")
         co_await w.deliver(e);
         co_await w.until("too early", [&] { return w.decision_reason(anna, 11) == "too_early"; });
         CHECK(w.query_number(
-                  "select count(*) from access.students where look_again_at > now() + interval '20 hours'") ==
+                  "select count(*) from access.students where recheck_at > now() + interval '20 hours'") ==
               1);
         w.sql("update learning.enrolments set date_joined = now() - interval '3 days';"
-              "update access.students set look_again_at = now()");
+              "update access.students set recheck_at = now()");
         co_await w.daemons[0]->grants.enqueue_due_students();
         co_await w.wait_for_grant_state(anna, 11, "confirmed");
-        CHECK(w.query_value("select cause || lane from access.v_grants") == "after_daysfresh");
-        CHECK(w.query_number("select count(*) from access.students where look_again_at is null") == 1);
+        CHECK(w.query_value("select cause || priority from access.v_grants") == "after_daysfresh");
+        CHECK(w.query_number("select count(*) from access.students where recheck_at is null") == 1);
     });
 }
 
@@ -266,7 +266,7 @@ TEST_CASE("what is unlocked stays unlocked when the rule changes, and a changed 
         CHECK(w.grant_states_of(anna, 11) == "confirmed");
         CHECK(w.decision_reason(anna, 11) == "stays_open");
         CHECK(w.decision_reason(anna, 13) == "waits_for_author");
-        CHECK(w.query_value("select lane from access.v_grants where lesson_id = 12") ==
+        CHECK(w.query_value("select priority from access.v_grants where lesson_id = 12") ==
               "backfill"); // unlocked for many students at once
     });
 }
@@ -331,13 +331,13 @@ TEST_CASE("fresh passes go before a backlog")
             [&] { return w.query_number("select count(*) from access.grants") == backlog + 1; });
         // In one statement, since the backlog drains meanwhile.
         CHECK(w.query_number("select waiting_backfill + (select count(*) from access.grants where state = "
-                             "'confirmed' and lane = 'backfill') from access.v_provider_health") == backlog);
+                             "'confirmed' and priority = 'backfill') from access.v_provider_health") == backlog);
         co_await w.until("all", [&] { return w.stub.count_buyers("SUB11") == backlog + 1; }, 60s);
     });
     CHECK(w.stub.calls["addbuyer"] == backlog + 1);
     // Checks the order of calls, so the test's timing does not matter.
     CHECK(w.query_number(
-              "select count(*) from access.grants where lane = 'backfill' and asked_at > (select asked_at "
+              "select count(*) from access.grants where priority = 'backfill' and requested_at > (select requested_at "
               "from access.grants where user_id = '" +
               base::to_string(anna) + "')") > 0);
 }
@@ -356,7 +356,7 @@ TEST_CASE("the rate of calls is shared by all instances")
     w.run_scenario(
         [&]() -> async::task<void> {
             const auto began = std::chrono::steady_clock::now();
-            w.sql("insert into access.reconcile_queue (user_id, lane) select id, 'fresh' from accounts.users");
+            w.sql("insert into access.reconcile_queue (user_id, priority) select id, 'fresh' from accounts.users");
             co_await w.until("all", [&] { return w.stub.count_buyers("SUB11") == 30; }, 60s);
             const std::chrono::duration<double> took = std::chrono::steady_clock::now() - began;
             CHECK(took.count() > 1.2); // 30 calls at 20 a second, a few of them at once

@@ -34,16 +34,16 @@ struct grouped_course : world
     insert into access.duplicate_email_probes (course_id, subscription_code, videos, shares_address, due_at)
     values (247644, 'SINGLE', '{MEDIA019}', true, null))");
         co_await deliver_media_changed();
-        const std::function<bool()> looked_at = [this] {
+        const std::function<bool()> previewed = [this] {
             return query_number("select count(*) from access.reconcile_queue") == 0;
         };
-        co_await until("everybody was looked at", looked_at);
+        co_await until("everybody was looked at", previewed);
     }
 
     std::string granted_subscriptions(const base::uuid& user)
     {
         return query_value(
-            "select string_agg(subscription_code, ' ' order by asked_at, lesson_id) from access.v_grants"
+            "select string_agg(subscription_code, ' ' order by requested_at, lesson_id) from access.v_grants"
             " where state = 'confirmed' and user_id = '" +
             base::to_string(user) + "'");
     }
@@ -104,7 +104,7 @@ TEST_CASE("a migration starts with one verified buyer, and stops when Boomstream
         };
         const std::function<bool()> quiet = [&] { return c.is_idle(); };
         const std::function<bool()> is_reported = [&] {
-            return c.query_number("select count(*) from access.v_problems where kind = 'move_stopped'") == 1;
+            return c.query_number("select count(*) from access.v_problems where kind = 'migration_stopped'") == 1;
         };
         // Whatever the clock does, no call is retried, and everybody keeps watching.
         const auto stays_stopped = [&](int calls) -> async::task<void> {
@@ -179,7 +179,7 @@ TEST_CASE("unlock order after a purchase: its first lesson, the lesson being vie
         co_await c.wait_until_granted_in(c.ann, "SINGLE SINGLE SINGLE SINGLE");
         CHECK(
             c.query_value(
-                "select string_agg(stepik_user_id || '/' || lesson_id, ' ' order by asked_at) from access.grants") ==
+                "select string_agg(stepik_user_id || '/' || lesson_id, ' ' order by requested_at) from access.grants") ==
             "101/11 101/14 102/11 101/12 101/13");
     });
 }

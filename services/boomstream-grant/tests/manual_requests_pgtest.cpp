@@ -71,7 +71,7 @@ TEST_CASE("revoking one of two lessons keeps the buyer they share; revoking both
         co_await w.until("answer", [&] { return w.request_state(first) == "done"; });
         CHECK(w.grant_states_of(anna, 14) == "confirmed");
         CHECK(w.stub.calls["deletebuyer"] == 0);
-        CHECK(w.decision_reason(anna, 13) == "closed_by_hand");
+        CHECK(w.decision_reason(anna, 13) == "locked_manually");
         CHECK(w.query_value("select detail from access.v_lesson_decision where lesson_id = 13") ==
               "revoked by anna: refund");
         CHECK(w.query_value("select closed_by || ': ' || close_reason || coalesce(granted_by, '') from"
@@ -96,7 +96,7 @@ TEST_CASE("revoking one of two lessons keeps the buyer they share; revoking both
         co_await w.until(
             "others open", [&] { return w.grant_states_of(anna, 11) == "confirmed" && w.is_idle(); });
         CHECK(w.grant_states_of(anna, 13) == "revoked");
-        CHECK(w.decision_reason(anna, 13) == "closed_by_hand");
+        CHECK(w.decision_reason(anna, 13) == "locked_manually");
 
         // Only a new manual grant does.
         const auto third = co_await w.request_manual_change(anna, 13, true);
@@ -158,7 +158,7 @@ TEST_CASE("a lesson closed before it was passed stays closed")
         co_await w.until("answer", [&] { return w.request_state(request) == "done"; });
         co_await w.record_and_deliver_pass(101, 11);
         co_await w.until("quiet", [&] { return w.is_idle(); });
-        CHECK(w.decision_reason(anna, 11) == "closed_by_hand");
+        CHECK(w.decision_reason(anna, 11) == "locked_manually");
         CHECK(w.grant_states_of(anna, 11) == "(none)");
     });
     CHECK(w.stub.count_changes() == 0);
@@ -238,9 +238,9 @@ TEST_CASE("a request with a missing prerequisite has fresh priority for a minute
         co_await w.daemons[0]->grants.stop(); // no worker takes the dirty mark
         w.sql("update access.requests set at = now() - interval '20 seconds'");
         co_await w.daemons[0]->grants.enqueue_unfinished_students();
-        CHECK(w.query_value("select lane from access.reconcile_queue") == "fresh");
+        CHECK(w.query_value("select priority from access.reconcile_queue") == "fresh");
         w.sql("delete from access.reconcile_queue; update access.requests set at = now() - interval '2 minutes'");
         co_await w.daemons[0]->grants.enqueue_unfinished_students();
-        CHECK(w.query_value("select lane from access.reconcile_queue") == "backfill");
+        CHECK(w.query_value("select priority from access.reconcile_queue") == "backfill");
     });
 }

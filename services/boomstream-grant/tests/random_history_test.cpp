@@ -52,7 +52,7 @@ struct person
     std::vector<grant_request> requests; // as delivered
     std::vector<grant_request> given;    // as submitted
     std::map<std::pair<std::int64_t, std::int64_t>, published_verdict> decisions;
-    std::optional<base::time_point> look_again_at;
+    std::optional<base::time_point> recheck_at;
 };
 
 class history
@@ -300,7 +300,7 @@ private:
         if (!dirty_.empty() || !flights_.empty() || !late_.empty())
             return false;
         for (const auto& p : people_) {
-            if (p.exists && p.look_again_at)
+            if (p.exists && p.recheck_at)
                 return false;
             for (const auto& b : p.buyers)
                 if (b.due || b.in_flight)
@@ -471,7 +471,7 @@ private:
             g.covers = n.covers;
             g.is_entitled = n.grant_cause == cause::entitled;
             g.entitled_by = n.entitled_by;
-            g.wanted_at = now_;
+            g.queued_at = now_;
             one.grants.push_back(g);
         }
         for (const auto& c : p.coverages)
@@ -498,7 +498,7 @@ private:
         }
         for (const auto& d : p.decisions)
             one.decisions[{d.course_id, d.lesson_id}] = d.verdict;
-        one.look_again_at = p.look_again_at;
+        one.recheck_at = p.recheck_at;
         for (const auto& a : p.responses)
             for (auto& o : one.requests)
                 if (o.request_id == a.request_id)
@@ -581,7 +581,7 @@ private:
                 for (auto& g : one.grants)
                     if (g.subscription == b.subscription && g.state == grant_state::asked) {
                         transition_grant(g, grant_state::failed);
-                        g.next_try_at = b.due;
+                        g.next_attempt_at = b.due;
                         g.failed_at = now_;
                     }
             }
@@ -676,8 +676,8 @@ private:
     {
         now_ += d;
         for (std::size_t p = 0; p < people_.size(); ++p)
-            if (people_[p].look_again_at && *people_[p].look_again_at <= now_) {
-                people_[p].look_again_at.reset();
+            if (people_[p].recheck_at && *people_[p].recheck_at <= now_) {
+                people_[p].recheck_at.reset();
                 dirty_.insert(p);
             }
         std::erase_if(late_, [&](const late_effect& l) {

@@ -17,7 +17,7 @@ TEST_CASE("a rejected grant fails with the provider's message and is retried")
         co_await w.record_and_deliver_pass(101, 11);
         co_await w.wait_for_grant_state(anna, 11, "failed");
         CHECK(w.query_value("select provider_reason from access.v_grants") == "Something is wrong today");
-        CHECK(w.query_value("select next_try_at from access.v_grants") != "(none)");
+        CHECK(w.query_value("select next_attempt_at from access.v_grants") != "(none)");
         CHECK(w.count_events("grant_failed") == 1);
         co_await w.wait_for_grant_state(anna, 11, "confirmed");
     });
@@ -35,7 +35,7 @@ TEST_CASE("a not-found error is not retried until a manual request")
     w.run_scenario([&]() -> async::task<void> {
         co_await w.record_and_deliver_pass(101, 11);
         co_await w.wait_for_grant_state(anna, 11, "failed");
-        CHECK(w.query_value("select next_try_at from access.v_grants") == "(none)");
+        CHECK(w.query_value("select next_attempt_at from access.v_grants") == "(none)");
         CHECK(w.is_idle());
         co_await w.daemons[0]->grants.enqueue_unfinished_students();
         co_await w.until("quiet", [&] { return w.is_idle(); });
@@ -95,12 +95,12 @@ TEST_CASE("a call whose code cannot be decrypted does not stay in flight forever
     w.run_scenario([&]() -> async::task<void> {
         co_await w.record_and_deliver_pass(101, 11);
         co_await w.wait_for_unknown_outcome();
-        w.sql("update access.buyers set hash_box = '\\x00'");
+        w.sql("update access.buyers set hash_ciphertext = '\\x00'");
         w.expire_call_claims();
         co_await w.wait_for_grant_state(anna, 11, "failed");
         CHECK(w.query_value("select provider_reason from access.v_grants").find("cannot be decrypted") !=
               std::string::npos);
-        CHECK(w.query_value("select next_try_at from access.v_grants") == "(none)");
+        CHECK(w.query_value("select next_attempt_at from access.v_grants") == "(none)");
         CHECK(w.count_events("grant_failed") == 1);
         CHECK(w.is_idle());
     });
@@ -115,7 +115,7 @@ TEST_CASE("a student whose code cannot be decrypted gets a new one")
     w.run_scenario([&]() -> async::task<void> {
         co_await w.record_and_deliver_pass(101, 11);
         co_await w.wait_for_grant_state(anna, 11, "wanted");
-        w.sql("update access.buyers set hash_box = '\\x00'; delete from accounts.boomstream_pause");
+        w.sql("update access.buyers set hash_ciphertext = '\\x00'; delete from accounts.boomstream_pause");
         co_await w.wait_for_grant_state(anna, 11, "confirmed");
     });
     CHECK(w.stub.count_changes() == 1);
@@ -194,7 +194,7 @@ TEST_CASE("a course without a key waits, with an explanation")
 {
     world w;
     add_small_course(w);
-    w.sql("update catalog.courses set boomstream_api_key_box = null");
+    w.sql("update catalog.courses set boomstream_api_key_ciphertext = null");
     const auto anna = w.add_user(101);
     w.run_scenario([&]() -> async::task<void> {
         co_await w.daemons[0]->grants.report_health();

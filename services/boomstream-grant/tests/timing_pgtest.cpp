@@ -26,7 +26,7 @@ TEST_CASE("a purchase that is committed after a worker's transaction has begun u
         w.sql(R"(
     insert into shop.v_entitlements (user_id, course_id, lesson_id, source, by_rule)
       select id, 247644, 11, 'order 7', false from accounts.users;
-    insert into access.reconcile_queue (user_id, lane) select id, 'fresh' from accounts.users)");
+    insert into access.reconcile_queue (user_id, priority) select id, 'fresh' from accounts.users)");
         return reconcile_round(tx, known, w.keys, call_priority::fresh, 1, 1, due_calls::no, 1h).calls.size();
     });
     CHECK(calls == 1);
@@ -38,7 +38,7 @@ TEST_CASE("a key that is rejected after a worker has read the courses gets no fu
     add_small_course(w);
     w.add_user(101);
     w.write_pass(101, 11);
-    w.sql("insert into access.reconcile_queue (user_id, lane) select id, 'fresh' from accounts.users");
+    w.sql("insert into access.reconcile_queue (user_id, priority) select id, 'fresh' from accounts.users");
     db::session worker(instance::pool_settings(w));
     settings_cache known;
     worker.transact([&](db::transaction& tx) {
@@ -115,7 +115,7 @@ TEST_CASE("is_idle() is false while work moves from a call to a dirty student")
         co_await w.record_and_deliver_pass(101, 11);
         co_await w.wait_for_grant_state(anna, 11, "confirmed");
     });
-    w.sql("update access.buyers set asked_until = now() + interval '1 hour'");
+    w.sql("update access.buyers set request_deadline = now() + interval '1 hour'");
 
     // As save_call_results does, and just when is_idle() is about to read the buyers.
     std::promise<void> is_locked;
@@ -130,8 +130,8 @@ TEST_CASE("is_idle() is false while work moves from a call to a dirty student")
         perform pg_sleep(0.01);
       end loop;
     end $$;
-    update buyers set asked_until = null;
-    insert into reconcile_queue (user_id, lane) select user_id, 'fresh' from buyers)");
+    update buyers set request_deadline = null;
+    insert into reconcile_queue (user_id, priority) select user_id, 'fresh' from buyers)");
         });
     });
     REQUIRE(is_locked.get_future().wait_for(30s) == std::future_status::ready);

@@ -52,7 +52,7 @@ TEST_CASE("undoing a revoke of all lessons restores only those that were unlocke
         for (const std::int64_t id : {11, 12, 13})
             requests[id] = co_await w.request_manual_change(w.anna, id, false);
         co_await w.until("closed", [&] { return w.grant_states_of(w.anna, 11) == "revoked" && w.is_idle(); });
-        CHECK(w.decision_reason(w.anna, 12) == "closed_by_hand");
+        CHECK(w.decision_reason(w.anna, 12) == "locked_manually");
         for (const auto& [lesson, request] : requests) {
             const std::string kind = "revoke";
             co_await w.request_undo(request, kind, w.anna, lesson);

@@ -92,7 +92,7 @@ TEST_CASE("a rejection of the repeated call ends the waiting with the reason")
         w.expire_call_claims();
         co_await w.wait_for_grant_state(anna, 11, "failed");
         CHECK(w.query_value("select provider_reason from access.v_grants") == "Subscription not found");
-        CHECK(w.query_value("select next_try_at from access.v_grants") == "(none)");
+        CHECK(w.query_value("select next_attempt_at from access.v_grants") == "(none)");
         CHECK(w.is_idle());
     });
     CHECK(w.stub.calls["addbuyer"] == 2);
@@ -149,9 +149,9 @@ TEST_CASE("a call interrupted by a crash is retried when its claim expires")
         // Put the rows back to what they are between the claim and the response, as a process that was killed leaves
         // them.
         w.sql(R"(
-    update access.buyers set state = 'asked', asked_until = now() + interval '1 hour', end_date = null;
+    update access.buyers set state = 'asked', request_deadline = now() + interval '1 hour', end_date = null;
     update access.grants set state = 'asked', confirmed_at = null, buyer_id = null,
-      asked_until = now() + interval '1 hour';
+      request_deadline = now() + interval '1 hour';
     delete from access.outbox)");
         if (!had_effect)
             w.stub.buyers.clear();
@@ -164,7 +164,7 @@ TEST_CASE("a call interrupted by a crash is retried when its claim expires")
             CHECK(w.grant_states_of(anna, 11) ==
                   "asked"); // nobody touches it while it may still be in progress
             CHECK(w.stub.calls["addbuyer"] == before);
-            w.sql("update access.buyers set asked_until = now() - interval '1 second'");
+            w.sql("update access.buyers set request_deadline = now() - interval '1 second'");
             co_await w.wait_for_grant_state(anna, 11, "confirmed");
         });
         CHECK(w.stub.calls["addbuyer"] == before + 1);
@@ -188,7 +188,7 @@ TEST_CASE("a revoke waits for a grant whose outcome is unknown")
             "looked at", [&] { return w.query_number("select count(*) from access.reconcile_queue") == 0; });
         CHECK(w.grant_states_of(anna, 11) == "asked");
         CHECK(w.request_state(request) == "pending");
-        CHECK(w.decision_reason(anna, 11) == "closed_by_hand"); // our own pages are closed at once
+        CHECK(w.decision_reason(anna, 11) == "locked_manually"); // our own pages are closed at once
         w.expire_call_claims();
         co_await w.until("revoked", [&] { return w.request_state(request) == "done"; });
         CHECK(w.grant_states_of(anna, 11) == "revoked");
@@ -211,10 +211,10 @@ TEST_CASE("a revoke whose outcome is unknown is retried when nothing can be in p
         co_await w.until("deleted there", [&] { return w.stub.calls["deletebuyer"] == 1; });
         co_await w.until("answer read", [&] {
             return w.query_number(
-                       "select count(*) from access.buyers where state = 'closing' and asked_until is "
+                       "select count(*) from access.buyers where state = 'closing' and request_deadline is "
                        "not null") == 1;
         });
-        w.sql("update access.buyers set asked_until = now()");
+        w.sql("update access.buyers set request_deadline = now()");
         co_await w.until("done", [&] { return w.request_state(request) == "done"; });
     });
     CHECK(w.stub.calls["deletebuyer"] == 2);

@@ -75,7 +75,7 @@ TEST_CASE("attached videos soon get their length and poster, with one Boomstream
         const auto name = v.query_value("select poster_id from access.v_posters");
         v.stub.images["blue"] = v.stub.images["red"];
         v.stub.videos["MEDIA011"].poster = "blue";
-        v.sql("update access.media set ask_at = now() where boom_media = 'MEDIA011'");
+        v.sql("update access.media set next_fetch_at = now() where boom_media = 'MEDIA011'");
         const std::function<bool()> renamed = [&] {
             return v.query_value("select poster_id from access.v_posters") != name;
         };

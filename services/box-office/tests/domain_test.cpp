@@ -22,24 +22,24 @@ TEST_CASE("show validation names the first invalid field", "[shows]")
         void (*change)(show_input&);
     } cases[] = {
         {"none", [](show_input&) {}},
-        {"title", [](show_input& in) { in.details.title = in.details.place = ""; }},
-        {"place", [](show_input& in) { in.details.place = ""; }},
+        {"title", [](show_input& in) { in.details.title = in.details.venue = ""; }},
+        {"venue", [](show_input& in) { in.details.venue = ""; }},
         {"is_live", [](show_input& in) { in.details.is_live = true; }},
         {"ends_at", [](show_input& in) { in.details.ends_at = in.details.starts_at; }},
-        {"kinds[0].amount", [](show_input& in) { in.kinds.clear(); }},
-        {"kinds[1].title", [](show_input& in) { in.kinds.push_back(in.kinds[0]); }},
-        {"kinds[0].currency", [](show_input& in) { in.kinds[0].currency = "XTR"; }},
-        {"kinds[0].places", [](show_input& in) { in.kinds[0].places = 2; }},
-        {"none", [](show_input& in) { in.kinds[0].places = 3; }},
+        {"ticket_types[0].amount", [](show_input& in) { in.ticket_types.clear(); }},
+        {"ticket_types[1].title", [](show_input& in) { in.ticket_types.push_back(in.ticket_types[0]); }},
+        {"ticket_types[0].currency", [](show_input& in) { in.ticket_types[0].currency = "XTR"; }},
+        {"ticket_types[0].capacity", [](show_input& in) { in.ticket_types[0].capacity = 2; }},
+        {"none", [](show_input& in) { in.ticket_types[0].capacity = 3; }},
     };
     const seat_counter three_taken = [](const auto&) { return 3; };
     for (const auto& c : cases) {
         show_input in;
         in.details.title = "Open evening";
-        in.details.place = "Main Street 1";
+        in.details.venue = "Main Street 1";
         in.details.time_zone = "Europe/Moscow";
         in.details.ends_at = in.details.starts_at + std::chrono::hours(2);
-        in.kinds.push_back({.title = "Stalls", .currency = "RUB", .amount = 50000});
+        in.ticket_types.push_back({.title = "Stalls", .currency = "RUB", .amount = 50000});
         c.change(in);
         std::string rejected = "none";
         try {
@@ -74,12 +74,12 @@ TEST_CASE("a refund follows the schedule or needs the seller's approval", "[tick
     for (const auto& c : cases) {
         INFO(c.name);
         ticket t;
-        t.may_give_back = true;
+        t.can_return = true;
         t.is_cancelled = c.is_cancelled;
         const refund_policy policy{true, {c.price, base::parse_currency("RUB").value()}, c.percent};
         const auto terms = calculate_refund_terms(t, policy, {});
         CHECK(terms.amount.parts == c.refund);
-        CHECK(terms.needs_answer == c.needs_approval);
+        CHECK(terms.needs_approval == c.needs_approval);
     }
 }
 

@@ -16,7 +16,7 @@ namespace coursegate::box_office::tests {
 struct show_ids
 {
     base::uuid show_id;
-    base::uuid kind_id;
+    base::uuid ticket_type_id;
 };
 
 class school : public testkit::database
@@ -24,7 +24,7 @@ class school : public testkit::database
 public:
     school()
     {
-        sql("insert into catalog.courses (course_id, title, source, stepik_client_id, stepik_client_secret_box)"
+        sql("insert into catalog.courses (course_id, title, source, stepik_client_id, stepik_client_secret_ciphertext)"
             " select n, 'Course ' || n, 'admin', 'x', 'x' from unnest('{5,6}'::int[]) n");
         clara = add_person("Clara", "Author");
         clara.roles = {"author"};
@@ -76,13 +76,13 @@ public:
     show_ids add_show(const std::string& changes = "")
     {
         const show_ids out{base::new_uuid(), base::new_uuid()};
-        sql("insert into tickets.shows (show_id, course_id, title, starts_at, ends_at, time_zone, is_online, place,"
+        sql("insert into tickets.shows (show_id, course_id, title, starts_at, ends_at, time_zone, is_online, venue,"
             " state) values (" +
             quoted(out.show_id) +
             ", 5, 'Open evening', now() + interval '72 hours', now() + interval '74 hours', 'Europe/Moscow',"
             " false, 'Main Street 1', 'announced');"
-            "insert into tickets.ticket_types (kind_id, show_id, course_id, number, title, currency, amount) values (" +
-            quoted(out.kind_id) + ", " + quoted(out.show_id) + ", 5, 1, 'Stalls', 'RUB', 50000)");
+            "insert into tickets.ticket_types (ticket_type_id, show_id, course_id, number, title, currency, amount) values (" +
+            quoted(out.ticket_type_id) + ", " + quoted(out.show_id) + ", 5, 1, 'Stalls', 'RUB', 50000)");
         if (!changes.empty())
             sql("update tickets.shows set " + changes + " where show_id = " + quoted(out.show_id));
         return out;

@@ -25,7 +25,7 @@ TEST_CASE("a ticket that has changed hands before its confirmation promises no e
     ticket_delivery delivery{"tickets/1", "made", base::new_uuid()};
     auto& only = delivery.tickets.emplace_back();
     only.state = "valid";
-    only.has_door = true;
+    only.has_entrance = true;
     only.holder_id = delivery.recipient_id;
     CHECK_THAT(delivery_notification(delivery, {}, tr).text, Catch::Contains("Show the QR code"));
     only.holder_id = base::new_uuid();

@@ -15,7 +15,7 @@ TEST_CASE("reconcile_order makes an order's tickets match what billing has sold"
     s.add_show();
     s.stub_billing_view("v_bought_goods");
     s.sql("insert into billing.test_v_bought_goods (order_id, item_id, user_id, quantity, returned)"
-          " select md5('order')::uuid, kind_id, " +
+          " select md5('order')::uuid, ticket_type_id, " +
           school::quoted(s.add_person().user_id) + ", 2, 0 from tickets.ticket_types");
 
     const std::string reconcile = "select what from tickets.reconcile_order(md5('order')::uuid)";
@@ -25,10 +25,10 @@ TEST_CASE("reconcile_order makes an order's tickets match what billing has sold"
         return "update tickets.tickets set " + columns + " where nth = " + std::to_string(nth) + ";";
     };
     const std::string second_checked_in =
-        "insert into tickets.entrances (door_id, show_id, title, secret_hash, shows_names)"
+        "insert into tickets.entrances (entrance_id, show_id, title, secret_hash, shows_names)"
         " select gen_random_uuid(), show_id, 'A', 'a', false from tickets.shows;"
-        "insert into tickets.scans (scan_id, door_id, ticket_id, is_let_in, scanned_at)"
-        " select gen_random_uuid(), door_id, ticket_id, true, now() from tickets.entrances, tickets.tickets where nth = 2;";
+        "insert into tickets.scans (scan_id, entrance_id, ticket_id, is_admitted, scanned_at)"
+        " select gen_random_uuid(), entrance_id, ticket_id, true, now() from tickets.entrances, tickets.tickets where nth = 2;";
     const std::string both_valid = "(valid,) (valid,)";
     const std::string second_stays = "(returned,billing) (valid,)";
 
@@ -50,7 +50,7 @@ TEST_CASE("reconcile_order makes an order's tickets match what billing has sold"
                 "(returned)", second_stays},
             {"a ticket with a refund request goes first", one_refunded + change(1, "request = 'asked'"),
                 reconcile, "(returned)", second_stays},
-            {"an offered ticket stays", one_refunded + change(2, "offer_hash = 'x', offered_at = now()"),
+            {"an offered ticket stays", one_refunded + change(2, "transfer_token_hash = 'x', offered_at = now()"),
                 reconcile, "(returned)", second_stays},
             {"a companion's ticket stays", one_refunded + change(2, "holder_name = 'Boris'"), reconcile,
                 "(returned)", second_stays},
@@ -77,22 +77,22 @@ TEST_CASE("reconcile_order makes an order's tickets match what billing has sold"
         });
 }
 
-TEST_CASE("record_scan stores a scan once and reports any objection", "[door]")
+TEST_CASE("record_scan stores a scan once and reports any objection", "[entrance]")
 {
     school s;
     s.add_show();
     s.sql(
-        "insert into tickets.tickets (ticket_id, show_id, kind_id, order_id, nth)"
-        " select gen_random_uuid(), show_id, kind_id, gen_random_uuid(), 1 from tickets.ticket_types;"
-        "insert into tickets.entrances (door_id, show_id, title, secret_hash, shows_names)"
+        "insert into tickets.tickets (ticket_id, show_id, ticket_type_id, order_id, nth)"
+        " select gen_random_uuid(), show_id, ticket_type_id, gen_random_uuid(), 1 from tickets.ticket_types;"
+        "insert into tickets.entrances (entrance_id, show_id, title, secret_hash, shows_names)"
         " select md5(name)::uuid, show_id, name, name::bytea, false from tickets.shows, unnest('{A,B}'::text[]) name");
     const auto other_show = school::quoted(s.add_show().show_id);
     s.sql("update tickets.shows set starts_at = now(), ends_at = now() + interval '2 hours'");
 
     // Each entrance uses one scan id, so its second scan is a retry. `admitted` is the device's own decision.
-    const auto scan = [](const std::string& door, const std::string& admitted = "null", int hours_ago = 0) {
-        const auto id = "md5('" + door + "')::uuid";
-        return "select objection, first_door from tickets.record_scan(" + id + ", " + id + ", 1, 1, " +
+    const auto scan = [](const std::string& entrance, const std::string& admitted = "null", int hours_ago = 0) {
+        const auto id = "md5('" + entrance + "')::uuid";
+        return "select rejection_reason, first_entrance from tickets.record_scan(" + id + ", " + id + ", 1, 1, " +
                admitted + ", now() - interval '1 hour' * " + std::to_string(hours_ago) + ")";
     };
     const std::string returned = "update tickets.tickets set state = 'returned';";
@@ -100,7 +100,7 @@ TEST_CASE("record_scan stores a scan once and reports any objection", "[door]")
         "update tickets.shows set starts_at = now() - interval '9 hours', ends_at = now() - interval '7 hours'";
 
     testkit::check_sql_cases(s, "box-office",
-        "select title, is_let_in, objection from tickets.scans join tickets.entrances using (door_id) order by 1",
+        "select title, is_admitted, rejection_reason from tickets.scans join tickets.entrances using (entrance_id) order by 1",
         {
             {"a valid ticket", "", scan("A"), "(,)", "(A,t,)"},
             {"a retry", scan("A"), scan("A"), "(,)", "(A,t,)"},
@@ -120,7 +120,7 @@ TEST_CASE("record_scan stores a scan once and reports any objection", "[door]")
                 "(A,t,)"},
         });
     testkit::check_sql_cases(s, "box-office",
-        "select scanned_at = opens_at, scanned_at = now() from tickets.scans join tickets.door_facts using (door_id)",
+        "select scanned_at = opens_at, scanned_at = now() from tickets.scans join tickets.entrance_facts using (entrance_id)",
         {
             {"a device clock that is far behind", "", scan("A", "true", 100), "(,)", "(t,f)"},
             {"a device clock that is ahead", "", scan("A", "true", -100), "(,)", "(f,t)"},
@@ -128,7 +128,7 @@ TEST_CASE("record_scan stores a scan once and reports any objection", "[door]")
     const std::string many_scans =
         "select tickets.record_scan(md5('A')::uuid, gen_random_uuid(), 1, 1, n <= 12, now()) from generate_series(1, 24) n";
     testkit::check_sql_cases(s, "box-office",
-        "select is_let_in, count(*) from tickets.scans group by 1 order by 1",
+        "select is_admitted, count(*) from tickets.scans group by 1 order by 1",
         {
             {"a door stores ten entries and ten refusals", many_scans, scan("A"), "(double,A)",
                 "(f,10) (t,10)"},
@@ -136,13 +136,13 @@ TEST_CASE("record_scan stores a scan once and reports any objection", "[door]")
         });
 }
 
-TEST_CASE("a ticket admits once on each of the venue's days", "[door]")
+TEST_CASE("a ticket admits once on each of the venue's days", "[entrance]")
 {
     school s;
     s.add_show();
-    s.sql("insert into tickets.tickets (ticket_id, show_id, kind_id, order_id, nth)"
-          " select gen_random_uuid(), show_id, kind_id, gen_random_uuid(), 1 from tickets.ticket_types;"
-          "insert into tickets.entrances (door_id, show_id, title, secret_hash, shows_names)"
+    s.sql("insert into tickets.tickets (ticket_id, show_id, ticket_type_id, order_id, nth)"
+          " select gen_random_uuid(), show_id, ticket_type_id, gen_random_uuid(), 1 from tickets.ticket_types;"
+          "insert into tickets.entrances (entrance_id, show_id, title, secret_hash, shows_names)"
           " select md5('A')::uuid, show_id, 'A', 'a', false from tickets.shows");
     // In Sydney, midnight in UTC is late in the morning, and 6 April 2025 had 25 hours.
     const auto local = [](const std::string& time) { return "'2025-04-" + time + " Australia/Sydney'"; };
@@ -151,7 +151,7 @@ TEST_CASE("a ticket admits once on each of the venue's days", "[door]")
                ", ends_at = " + local(until) + ";";
     };
     const auto scan = [&](const std::string& time) {
-        return "select objection from tickets.record_scan(md5('A')::uuid, gen_random_uuid(), 1, 1, true, " +
+        return "select rejection_reason from tickets.record_scan(md5('A')::uuid, gen_random_uuid(), 1, 1, true, " +
                local(time) + ")";
     };
     const auto workshop = lasts("05 09:00", "07 18:00");
@@ -182,8 +182,8 @@ TEST_CASE("what was used to watch cannot be returned", "[tickets][with-stage]")
     s.stub_billing_view("v_bought_goods");
     s.sql(
         "insert into stage.streams (show_id) select show_id from tickets.shows;"
-        "insert into tickets.tickets (ticket_id, show_id, kind_id, order_id, nth, buyer_id, holder_id)"
-        " select gen_random_uuid(), show_id, kind_id, gen_random_uuid(), n, md5('anna')::uuid, md5('anna')::uuid"
+        "insert into tickets.tickets (ticket_id, show_id, ticket_type_id, order_id, nth, buyer_id, holder_id)"
+        " select gen_random_uuid(), show_id, ticket_type_id, gen_random_uuid(), n, md5('anna')::uuid, md5('anna')::uuid"
         " from tickets.ticket_types, generate_series(1, 3) n");
     const auto watched = [](int tickets, const std::string& when = "now() - interval '1 hour'") {
         return "insert into stage.viewed_minutes (show_id, user_id, minute, seconds, tickets) select show_id, md5('anna')::uuid, " +
@@ -194,12 +194,12 @@ TEST_CASE("what was used to watch cannot be returned", "[tickets][with-stage]")
                "';";
     };
     const std::string replayed_with_second =
-        "insert into tickets.ticket_types (kind_id, show_id, course_id, number, title, currency, amount, recording_days)"
+        "insert into tickets.ticket_types (ticket_type_id, show_id, course_id, number, title, currency, amount, recording_days)"
         " select md5('live')::uuid, show_id, 5, 2, 'Live only', 'RUB', 100, 0 from tickets.shows;"
-        "update tickets.tickets set kind_id = md5('live')::uuid where nth = 1;"
+        "update tickets.tickets set ticket_type_id = md5('live')::uuid where nth = 1;"
         "insert into stage.replays (show_id, user_id) select show_id, md5('anna')::uuid from tickets.shows";
     const std::string season =
-        "insert into tickets.ticket_types (kind_id, course_id, number, title, currency, amount, season, season_of)"
+        "insert into tickets.ticket_types (ticket_type_id, course_id, number, title, currency, amount, season, season_of)"
         " values (md5('season')::uuid, 5, 1, 'Year', 'RUB', 100, 'year', 'course');"
         "insert into billing.test_v_bought_goods (order_id, item_id, user_id, since, until)"
         " values (gen_random_uuid(), md5('season')::uuid, md5('anna')::uuid, now(), now() + interval '1 year');";
@@ -209,7 +209,7 @@ TEST_CASE("what was used to watch cannot be returned", "[tickets][with-stage]")
         {{"billing sees it", season + no_tickets + watched(1), "select count(*) from billing.v_used_goods",
             "(1)", "(1)"}});
     testkit::check_sql_cases(s, "box-office",
-        "select nth from tickets.ticket_facts where may_give_back or may_hand_over order by 1",
+        "select nth from tickets.ticket_facts where can_return or can_transfer order by 1",
         {
             {"nothing", "", used_orders, "(0)", "(1) (2) (3)"},
             {"one device", watched(1), used_orders, "(1)", "(2) (3)"},

@@ -20,8 +20,8 @@ struct reminder_fixture : school
     site::visitor add_ticket_holder(const std::string& name, const std::string& changes = "nth = 1")
     {
         const auto who = add_person(name);
-        sql("insert into tickets.tickets (ticket_id, show_id, kind_id, order_id, nth, buyer_id, holder_id, held_since)"
-            " select gen_random_uuid(), show_id, kind_id, gen_random_uuid(), 1, " +
+        sql("insert into tickets.tickets (ticket_id, show_id, ticket_type_id, order_id, nth, buyer_id, holder_id, held_since)"
+            " select gen_random_uuid(), show_id, ticket_type_id, gen_random_uuid(), 1, " +
             quoted(clara.user_id) + ", " + quoted(who.user_id) +
             ", now() - interval '7 days' from tickets.ticket_types;"
             "update tickets.tickets set " +
@@ -33,7 +33,7 @@ struct reminder_fixture : school
     {
         sql("update tickets.shows set starts_at = now() + interval '" + time +
             "';"
-            "update tickets.shows set timed_at = now() - interval '7 days'");
+            "update tickets.shows set scheduled_at = now() - interval '7 days'");
     }
     // Two instances send what is due. Returns whom they remind: "Anna hour urgent qr, Clara day".
     std::string send_due_reminders()
@@ -146,7 +146,7 @@ TEST_CASE("a paid ticket that cannot be issued yet is listed as pending, then sh
     s.sql(
         "insert into billing.test_v_bought_goods (order_id, user_id, item_id, course_id, since, quantity, returned)"
         " values (gen_random_uuid(), " +
-        s.quoted(anna.user_id) + ", " + s.quoted(show.kind_id) +
+        s.quoted(anna.user_id) + ", " + s.quoted(show.ticket_type_id) +
         ", 5, now(), 1, 0);"
         "alter table tickets.tickets add constraint fails check (false)");
     CHECK(s.gateway.get(anna, "/tickets").text.find("Payment received for “Open evening”.") !=

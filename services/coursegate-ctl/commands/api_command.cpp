@@ -75,7 +75,7 @@ const std::vector<api_command> table{
     {"boomstream", "show whether Boomstream updates are paused, since when and by whom, and the backlog",
         "GET /v1/boomstream/writes"},
     {"signing-key list", "list certificate signing keys", "GET /v1/certificate-keys",
-        "keys: number url created_at stolen_at"},
+        "keys: number url created_at compromised_at"},
     {"signing-key new", "rotate the certificate signing key", "POST /v1/certificate-keys stolen=false"},
     {"signing-key stolen [--yes]", "revoke all signing keys and re-sign every certificate with a new key",
         "POST /v1/certificate-keys stolen=true"},
@@ -116,7 +116,7 @@ field_values parse_arguments(const usage& u, const arguments& args)
 // Integers and booleans become JSON values, except in fields that the API takes as text.
 nlohmann::json parse_field_value(const std::string& field, const std::string& text)
 {
-    const bool is_text = field == "phone" || field == "reason" || field == "for_student" || field == "from" ||
+    const bool is_text = field == "phone" || field == "reason" || field == "message_to_student" || field == "from" ||
                          field.ends_with("_name");
     const auto value = is_text ? nlohmann::json() : nlohmann::json::parse(text, nullptr, false);
     return value.is_number_integer() || value.is_boolean() ? value : nlohmann::json(text);

@@ -70,7 +70,7 @@ nlohmann::json filter_from_options(const arguments& args)
 {
     nlohmann::json out = nlohmann::json::object();
     for (const auto& [flag, field] : std::map<std::string, std::string>{
-             {"--id", "message_id"}, {"--cause", "put_aside_for"}, {"--student", "student"}})
+             {"--id", "message_id"}, {"--cause", "reason_contains"}, {"--student", "student"}})
         if (args.has(flag))
             out[field] = args.value(flag);
     for (const std::string flag : {"from", "to"})
@@ -150,7 +150,7 @@ int print_messages(const nlohmann::json& found)
         fmt::print("{}  {}\n", m["message_id"].get<std::string>(), m["type"].get<std::string>());
         for (const auto* const name : {"reason", "handler", "failed_at", "body"})
             fmt::print("  {:<9} {}\n", name, m[name].get<std::string>());
-        if (m["done_already"].get<bool>())
+        if (m["already_processed"].get<bool>())
             fmt::print("  already processed\n");
     }
     fmt::print("{} of {} shown\n", found.at("messages").size(), read_count_field(found, "found"));
@@ -165,7 +165,7 @@ nlohmann::json wait_for_redrive(json_api& api, const std::string& path)
     const auto until = std::chrono::steady_clock::now() + redrive_timeout;
     for (;;) {
         const auto now = api.get(path + "?limit=1"); // the whole list may be long
-        const auto open = static_cast<std::int64_t>(read_count_field(now, "on_the_way"));
+        const auto open = static_cast<std::int64_t>(read_count_field(now, "in_queue"));
         const auto over =
             static_cast<std::int64_t>(read_count_field(now, "done") + read_count_field(now, "failed_again"));
         line.show("messages", over, over + open);
@@ -178,8 +178,8 @@ nlohmann::json wait_for_redrive(json_api& api, const std::string& path)
 void print_redrive_result(const nlohmann::json& result, std::int64_t limit)
 {
     fmt::print("{} processed, {} already processed, {} failed again, {} pending\n",
-        read_count_field(result, "done"), read_count_field(result, "done_before"),
-        read_count_field(result, "failed_again"), read_count_field(result, "on_the_way"));
+        read_count_field(result, "done"), read_count_field(result, "previously_processed"),
+        read_count_field(result, "failed_again"), read_count_field(result, "in_queue"));
     for (const auto& m : result.at("messages")) {
         if (limit-- == 0) {
             fmt::print("  …\n");
@@ -227,7 +227,7 @@ int run_dead_letters(runtime::environment& env, const std::vector<std::string>& 
         if (what == "show")
             return print_messages(found);
         if (what == "redrive") {
-            const auto done = read_count_field(found, "done_already");
+            const auto done = read_count_field(found, "already_processed");
             fmt::print("{} would be requeued to {}; skipped as already processed: {}\n",
                 read_count_field(found, "found") - done, queue, done);
         }
@@ -240,7 +240,7 @@ int run_dead_letters(runtime::environment& env, const std::vector<std::string>& 
     }
     which["reason"] = args.value("--reason");
     if (what == "drop")
-        which["forget"] = true;
+        which["discard"] = true;
     auto result = api.post(queue_api_path(queue), which);
     const auto asked = result;
     if (what == "redrive")
@@ -248,7 +248,7 @@ int run_dead_letters(runtime::environment& env, const std::vector<std::string>& 
     if (args.has("--json"))
         fmt::print("{}\n", result.dump(2));
     else if (what == "drop")
-        fmt::print("{} dropped\n", read_count_field(result, "forgotten"));
+        fmt::print("{} dropped\n", read_count_field(result, "discarded"));
     else
         print_redrive_result(result, limit);
     if (!args.has("--json"))

@@ -172,12 +172,12 @@ void create_demo_users(json_api& sandbox, json_api& gateway)
 void issue_demo_certificate(json_api& sandbox, json_api& gateway, std::size_t lessons)
 {
     const auto designs = wait_for("waiting for rewards",
-        [&] { return std::optional(gateway.get("/v1/certificate-templates")["designs"]); });
+        [&] { return std::optional(gateway.get("/v1/certificate-templates")["templates"]); });
     if (!designs.empty())
         return;
     gateway.put(fmt::format("/v1/certificate-templates/{}", sample_template),
         {{"courses", {sample_course}}, {"language", "en"}, {"title", "Python Basics"},
-            {"signer", "Vera Ivanova"}, {"signer_role", "Course author"}, {"is_on", true}});
+            {"signer", "Vera Ivanova"}, {"signer_role", "Course author"}, {"is_enabled", true}});
     const nlohmann::json maria{{"user", first_guest + 98}, {"first_name", "Maria"}, {"last_name", "Sokolova"},
         {"email", "maria@example.org"}, {"passed_lessons", lessons}};
     const auto enrolled = sandbox.post(
@@ -208,11 +208,11 @@ void publish_demo_show(json_api& gateway)
     const nlohmann::json kind{{"title", "Вход"}, {"currency", "RUB"}, {"amount", "0"}};
     const auto show = gateway.put("/v1/shows/" + base::to_string(base::new_uuid()),
         {{"course_id", sample_course}, {"title", "Вечер живого кода"},
-            {"about",
+            {"description",
                 "Напишем вместе **телеграм-бота** с нуля и ответим на вопросы по курсу. Возьмите ноутбук."},
             {"starts_at", base::to_iso8601(start)}, {"ends_at", base::to_iso8601(start + 2h)},
-            {"time_zone", "Europe/Moscow"}, {"place", "Москва, Тверская, 7"}, {"places", 3},
-            {"state", "announced"}, {"kinds", nlohmann::json::array({kind})}});
+            {"time_zone", "Europe/Moscow"}, {"venue", "Москва, Тверская, 7"}, {"capacity", 3},
+            {"state", "announced"}, {"ticket_types", nlohmann::json::array({kind})}});
     fmt::print("an event this evening has three seats left: {}\n", show["path"].get<std::string>());
 }
 

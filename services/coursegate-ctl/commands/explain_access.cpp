@@ -36,10 +36,10 @@ std::vector<std::pair<std::string, std::string>> build_timeline(const nlohmann::
     add(trail, "/decision/decided_at", "decided: " + text_at(trail, "/decision/detail"));
     for (const auto& grant : trail["grants"]) {
         const auto of = " (" + text_at(grant, "/subscription_code") + ")";
-        add(grant, "/asked_at", "request sent to Boomstream" + of);
+        add(grant, "/requested_at", "request sent to Boomstream" + of);
         add(grant, "/confirmed_at", "video unlocked" + of);
         add(grant, "/revoked_at", "video locked" + of);
-        add(grant, "/next_try_at", "next retry" + of);
+        add(grant, "/next_attempt_at", "next retry" + of);
     }
     std::ranges::stable_sort(out, {}, [](const auto& moment) { return moment.first; });
     return out;

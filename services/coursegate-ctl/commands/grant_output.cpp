@@ -33,13 +33,13 @@ std::string format_grant_line(const nlohmann::json& issued, const display_names&
     const auto student = known.students.find(user);
     const auto title = known.lessons.find(lesson);
     const auto seen = time_field(issued, "seen_at");
-    const auto asked = time_field(issued, "asked_at");
+    const auto asked = time_field(issued, "requested_at");
     const auto confirmed = time_field(issued, "confirmed_at");
     const auto passed = passed_at ? passed_at : time_field(issued, "passed_before");
     const auto what = fmt::format("{:<22} {:<34}", student == known.students.end() ? user : student->second,
         title == known.lessons.end() ? std::to_string(lesson) : title->second);
     if (!passed) { // bought, given, or open by rule
-        const auto wanted = time_field(issued, "wanted_at");
+        const auto wanted = time_field(issued, "queued_at");
         return fmt::format("{} {}: queued →({}) requested →({}) confirmed   {} total", what,
             issued.value("cause", std::string{}), format_elapsed(wanted, asked),
             format_elapsed(asked, confirmed), format_elapsed(wanted, confirmed));

@@ -82,7 +82,7 @@ void print_status(const nlohmann::json& s)
             o["waiting"].get<std::int64_t>(), o["oldest_seconds"].get<double>());
     for (const auto& q : s["queues"])
         fmt::print("queue {:<26} {:>6} ready {:>6} dead{}\n", q["name"].get<std::string>(),
-            q["ready"].get<std::uint64_t>(), q["parked"].get<std::uint64_t>(),
+            q["ready"].get<std::uint64_t>(), q["dead_letter_count"].get<std::uint64_t>(),
             q["exists"].get<bool>() ? "" : "   MISSING");
     if (const auto& old = s["sealed_by_old_keys"]; old.is_number())
         fmt::print(
@@ -115,7 +115,7 @@ bool add_broker_status(nlohmann::json& state, const amqp::settings& broker)
         const auto dead = inspector.queue_depth(name + ".dead").value_or(0);
         ok = ok && ready.has_value() && dead == 0;
         state["queues"].push_back({{"name", q.name}, {"exists", ready.has_value()},
-            {"ready", ready.value_or(0)}, {"parked", dead}});
+            {"ready", ready.value_or(0)}, {"dead_letter_count", dead}});
     }
     state["missing"] = amqp::topology_guard(broker, topology).find_missing();
     ok = ok && state["missing"].empty();

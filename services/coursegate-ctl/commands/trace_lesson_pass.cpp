@@ -53,9 +53,9 @@ std::vector<trace_step> build_trace_steps(const nlohmann::json& grant, const nlo
     };
     add("passed_after", "stepik-sync", "synced progress: not passed yet");
     add("seen_at", "stepik-sync", "synced progress: lesson passed");
-    add("wanted_at", "boomstream-grant",
+    add("queued_at", "boomstream-grant",
         "decided to unlock the video: " + grant.value("cause", std::string()));
-    add("asked_at", "boomstream-grant", "sent request to Boomstream");
+    add("requested_at", "boomstream-grant", "sent request to Boomstream");
     add("confirmed_at", "boomstream-grant", "Boomstream confirmed: video unlocked");
     const auto text = [&](const char* name) {
         const auto found = grant.find(name);

@@ -13,7 +13,7 @@ namespace coursegate::ctl {
 
 struct usage_argument
 {
-    std::string field; // "for_student", "user"
+    std::string field; // "message_to_student", "user"
     std::string flag;  // "--for-student"; empty: a positional argument
     bool is_required = false;
     bool is_switch = false; // a flag without a value

@@ -28,7 +28,7 @@ constexpr db::statement read_pause{
     "ctl.read_write_pause", "select paused_at, paused_by, reason from accounts.v_boomstream_pause"};
 
 constexpr db::statement read_outages{"ctl.read_outages",
-    "select part, began_at from monitor.outages where ended_at is null order by began_at"};
+    "select part, started_at from monitor.outages where ended_at is null order by started_at"};
 
 } // namespace
 
@@ -71,7 +71,7 @@ system_state read_system_state(db::session& owner)
         if (slices::is_enabled("monitor"))
             for (const auto& row : tx.exec(read_outages))
                 out.broken.push_back(db::get<std::string>(row, "part") + " since " +
-                                     base::to_iso8601(db::get<base::time_point>(row, "began_at")));
+                                     base::to_iso8601(db::get<base::time_point>(row, "started_at")));
         return out;
     });
 }

@@ -154,7 +154,7 @@ TEST_CASE("a usage line says what a command takes")
                (w.is_switch ? "?" : "") + ", ";
     CHECK(
         all ==
-        "user!, lesson!, for_student by --for-student!, course by --course, limit by --limit, yes by --yes?, ");
+        "user!, lesson!, message_to_student by --for-student!, course by --course, limit by --limit, yes by --yes?, ");
     CHECK(parse_usage("users [WORDS]").args.at(0).field == "words");
     CHECK(parse_usage("users new-code USER").name == "users new-code");
 }

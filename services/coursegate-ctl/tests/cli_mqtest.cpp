@@ -251,12 +251,12 @@ TEST_CASE("status reports problems by exit code and output")
     s = status(3);
     CHECK(s["missed"].empty());
     for (const auto& q : s["queues"])
-        CHECK(q["parked"] == (q["name"] == work ? 1 : 0));
+        CHECK(q["dead_letter_count"] == (q["name"] == work ? 1 : 0));
     t.inspect().drain(t.queue_name(dead), 1);
     amqp::delete_topology(t.broker.settings(), single_queue_topology(work));
     s = status(3);
     CHECK(s["missing"].dump().find(t.queue_name("events")) != std::string::npos);
-    database.sql("insert into guests.lookup_key (key_box) values ('\\x0102030405060708')");
+    database.sql("insert into guests.lookup_key (key_ciphertext) values ('\\x0102030405060708')");
     const auto ill =
         t.run_ctl({"doctor"}, database.url(), {{"SECRET_KEY", base::to_base64(std::string(32, 'k'))}});
     CHECK(ill.contains("SECRET_KEY cannot decrypt 1 secrets in the database"));
@@ -368,7 +368,7 @@ TEST_CASE("the first admin is created once and gets a sign-in link")
     CHECK(t.run_ctl({"link", "nobody@example.org"}, {}, settings).code == 1);
     CHECK(t.run_ctl({"link"}, {}, settings).code == 2);
 
-    database.sql("insert into accounts.second_factors (user_id, secret_box, confirmed_at)"
+    database.sql("insert into accounts.second_factors (user_id, secret_ciphertext, confirmed_at)"
                  " select id, 'x', now() from accounts.users");
     const auto reset =
         t.run_ctl({"reset-factor", "olga+school@example.org", "--reason", "the phone is gone"}, {}, settings);
@@ -409,7 +409,7 @@ TEST_CASE("importing from the legacy system twice creates no duplicates")
     running_site s;
     REQUIRE(s.t.run_ctl({"admin", "--email", "olga@example.org"}, {}, s.settings).code == 0);
     s.database.sql(R"(
-        insert into catalog.courses (course_id, title, state, source, stepik_client_id, stepik_client_secret_box)
+        insert into catalog.courses (course_id, title, state, source, stepik_client_id, stepik_client_secret_ciphertext)
           values (247644, 'C++', 'connected', 'admin', 'x', 'x');
         insert into learning.stepik_modules (course_id, module_id, position, title) values (247644, 561993, 1, 'A');
         insert into learning.stepik_lessons (course_id, lesson_id, module_id, position, title, steps_amount, gradable_steps,

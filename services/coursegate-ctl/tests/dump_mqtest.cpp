@@ -56,7 +56,7 @@ TEST_CASE("a dump from an earlier version is restored byte for byte, and migrate
     testkit::database old(false);
     db::migrate(old.owner(), earlier_migrations());
     const auto box =
-        base::to_hex(keys.encrypt({"accounts.users", "boom_code_box", "x"}, base::secret{"123456789"}));
+        base::to_hex(keys.encrypt({"accounts.users", "boom_code_ciphertext", "x"}, base::secret{"123456789"}));
     old.owner().transact([&](db::transaction& tx) {
         tx.exec_script(R"(
             insert into accounts.users (id, email, first_name, created_at) values
@@ -67,7 +67,7 @@ TEST_CASE("a dump from an earlier version is restored byte for byte, and migrate
             insert into accounts.audit_log (who, what, target, request_id) values ('anna', 'x', 'course/5/x', '');
             select nextval('catalog.map_versions'))");
         tx.exec_script(
-            "update accounts.users set boom_code_box = '\\x" + box + "', boom_code_hmac = '\\x00'");
+            "update accounts.users set boom_code_ciphertext = '\\x" + box + "', boom_code_hmac = '\\x00'");
     });
     const auto dump = dump_to_string(old.owner());
 

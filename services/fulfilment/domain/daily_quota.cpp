@@ -42,22 +42,22 @@ std::int64_t length_in_days(const purchase_chain& r)
     return std::max<std::int64_t>(1, (r.until() - r.since() + day / 2) / day);
 }
 
-int total_units_left(const purchase_chain& r, int units_a_day)
+int total_units_left(const purchase_chain& r, int submissions_per_day)
 {
     if (r.until() == end_of_time)
         return std::numeric_limits<int>::max();
-    std::int64_t left = length_in_days(r) * units_a_day;
+    std::int64_t left = length_in_days(r) * submissions_per_day;
     for (const auto& p : r.parts)
         left -= p.used;
     return static_cast<int>(std::clamp<std::int64_t>(left, 0, std::numeric_limits<int>::max()));
 }
 
-int daily_units_left(const purchase_chain& r, int units_a_day)
+int daily_units_left(const purchase_chain& r, int submissions_per_day)
 {
-    int left = units_a_day;
+    int left = submissions_per_day;
     for (const auto& p : r.parts)
         left -= p.used_that_day;
-    return std::clamp(left, 0, total_units_left(r, units_a_day));
+    return std::clamp(left, 0, total_units_left(r, submissions_per_day));
 }
 
 const purchase& purchase_at(const purchase_chain& r, base::time_point t)
@@ -80,7 +80,7 @@ buyer_day current_quota_day(base::time_point now, const std::optional<buyer_day>
     return today;
 }
 
-quota compute_quota(std::vector<purchase> bought, int units_a_day, base::time_point now, const buyer_day& day)
+quota compute_quota(std::vector<purchase> bought, int submissions_per_day, base::time_point now, const buyer_day& day)
 {
     quota out;
     auto ends_first = end_of_time;
@@ -94,15 +94,15 @@ quota compute_quota(std::vector<purchase> bought, int units_a_day, base::time_po
             again = std::min(again, r.since());
             continue;
         }
-        out.a_day += units_a_day;
-        const auto left = daily_units_left(r, units_a_day);
+        out.a_day += submissions_per_day;
+        const auto left = daily_units_left(r, submissions_per_day);
         const auto& running = purchase_at(r, now);
         const auto ends = running.until.value_or(end_of_time);
         if (left > 0 && (!out.next_order_id || ends < ends_first)) {
             out.next_order_id = running.order_id;
             ends_first = ends;
         }
-        if (left == 0 && total_units_left(r, units_a_day) > 0 && day.ends_at < r.until())
+        if (left == 0 && total_units_left(r, submissions_per_day) > 0 && day.ends_at < r.until())
             again = std::min(again, day.ends_at);
         out.left += left;
     }
@@ -113,11 +113,11 @@ quota compute_quota(std::vector<purchase> bought, int units_a_day, base::time_po
     return out;
 }
 
-quota cap_by_attempts_left(quota q, int tries_left, const buyer_day& day)
+quota cap_by_attempts_left(quota q, int attempts_left, const buyer_day& day)
 {
     if (q.left == 0)
         return q;
-    q.left = std::clamp(tries_left, 0, q.left);
+    q.left = std::clamp(attempts_left, 0, q.left);
     if (q.left == 0) {
         q.is_out_of_attempts = true;
         q.next_order_id.reset();

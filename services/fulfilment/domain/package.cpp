@@ -45,7 +45,7 @@ site::request_error missing_field_error(const std::string& field)
 
 std::string_view file_too_large_text(const package& p)
 {
-    return p.address_kinds.empty()
+    return p.link_types.empty()
                ? say("The file is larger than 5 MB. Compress it or upload only part of it.")
                : say("The file is larger than 5 MB. Compress it, or send a link.");
 }
@@ -54,9 +54,9 @@ package validate_input(package p)
 {
     site::validate_id(p.course_id, "course_id");
     p.title = site::validate_line(p.title, "title", 100, 1);
-    p.about = validate_multiline_text(p.about, "about", 1000);
+    p.description = validate_multiline_text(p.description, "description", 1000);
     p.category = site::validate_line(p.category, "category", 50);
-    site::validate_range(p.units_a_day, "units_a_day", 1, 1000);
+    site::validate_range(p.submissions_per_day, "submissions_per_day", 1, 1000);
     p.features = validate_lines(std::move(p.features), "features");
     p.ranges = validate_lines(std::move(p.ranges), "ranges");
     if (p.fields.size() > max_lines)
@@ -69,7 +69,7 @@ package validate_input(package p)
             throw site::invalid(field, "Field names must be unique.");
     }
     validate_duration(p.lease, "lease_seconds", 5s, 7 * 24h);
-    site::validate_range(p.most_tries, "most_tries", 1, 100);
+    site::validate_range(p.max_attempts, "max_attempts", 1, 100);
     validate_duration(p.retry_delay, "retry_seconds", 0s, 24h);
     if (p.due)
         validate_duration(*p.due, "due_seconds", 1min, 365 * 24h);
@@ -78,22 +78,22 @@ package validate_input(package p)
 
 submission validate_input(submission w, const package& p)
 {
-    w.address = p.address_kinds.empty() || w.address.empty()
+    w.address = p.link_types.empty() || w.address.empty()
                     ? std::string()
-                    : validate_link(w.address, p.address_kinds, "address");
-    if (!p.takes_file)
+                    : validate_link(w.address, p.link_types, "address");
+    if (!p.accepts_file)
         w.file_name.clear();
     if (w.file_name.empty())
         w.file.clear();
     w.file_name = site::validate_line(w.file_name, "file", 200);
     if (w.file.size() > max_file_bytes)
         throw site::invalid("file", input::error_message{std::string(file_too_large_text(p)), {}});
-    const bool wants_something = !p.address_kinds.empty() || p.takes_file;
+    const bool wants_something = !p.link_types.empty() || p.accepts_file;
     if (wants_something && !w.reply_to && w.address.empty() && w.file_name.empty())
-        throw missing_field_error(p.address_kinds.empty() ? "file" : "address");
-    w.words = validate_multiline_text(w.words, "words", 2000);
-    if (w.reply_to && w.words.empty())
-        throw missing_field_error("words");
+        throw missing_field_error(p.link_types.empty() ? "file" : "address");
+    w.comment = validate_multiline_text(w.comment, "comment", 2000);
+    if (w.reply_to && w.comment.empty())
+        throw missing_field_error("comment");
     for (const auto& [name, text] : w.fields)
         if (std::none_of(p.fields.begin(), p.fields.end(),
                 [&name = name](const custom_field& f) { return f.name == name; }))

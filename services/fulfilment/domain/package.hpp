@@ -28,18 +28,18 @@ struct package
     base::uuid package_id{};
     std::int64_t course_id = 0;
     std::string title;
-    std::string about;
+    std::string description;
     std::string category; // workers can filter by category
-    int units_a_day = 1;
+    int submissions_per_day = 1;
     std::vector<std::string> features{}; // lines that buyers read
     std::vector<std::string> ranges{};
 
-    std::vector<link_type> address_kinds{}; // allowed kinds of link; empty: the form asks for no link
-    bool takes_file = false;                // instead of the link, or in addition
+    std::vector<link_type> link_types{}; // allowed kinds of link; empty: the form asks for no link
+    bool accepts_file = false;                // instead of the link, or in addition
     std::vector<custom_field> fields{};
 
     std::chrono::seconds lease{std::chrono::hours(1)}; // how long a worker may hold a task
-    int most_tries = 3;                                // after so many failures a task is a dead letter
+    int max_attempts = 3;                                // after so many failures a task is a dead letter
     std::chrono::seconds retry_delay{
         std::chrono::minutes(1)};              // delay after the first failure (retry_delay_after())
     std::optional<std::chrono::seconds> due{}; // a task's deadline, counted from its creation
@@ -53,7 +53,7 @@ package validate_input(package p);
 struct submission
 {
     std::string address;
-    std::string words;
+    std::string comment;
     std::map<std::string, std::string> fields{}; // by field name
     std::string file_name;                       // empty: there is none
     std::string file;                            // its bytes

@@ -17,8 +17,8 @@
 namespace coursegate::fulfilment {
 
 BOOST_DESCRIBE_STRUCT(locked_task, (),
-    (task_id, number, package_id, course_id, title, user_id, tries, most_tries, retry_seconds, token,
-        worker_id, begun))
+    (task_id, number, package_id, course_id, title, user_id, attempt_count, max_attempts, retry_seconds, token,
+        worker_id, is_started))
 
 namespace {
 
@@ -27,8 +27,8 @@ using texts::say;
 constexpr std::size_t max_quote_length = 300; // characters of a result that a notification repeats
 
 constexpr db::statement select_locked{"fulfilment.lock_task", R"(
-    select t.task_id, t.number, t.package_id, p.course_id, p.title, t.user_id, t.state, t.tries, p.most_tries, p.retry_seconds,
-      t.token, t.worker_id, t.begun
+    select t.task_id, t.number, t.package_id, p.course_id, p.title, t.user_id, t.state, t.attempt_count, p.max_attempts, p.retry_seconds,
+      t.token, t.worker_id, t.is_started
     from fulfilment.tasks t join fulfilment.packages p using (package_id)
     where t.task_id = $1 for no key update of t)"};
 
@@ -36,11 +36,11 @@ constexpr db::statement select_locked{"fulfilment.lock_task", R"(
 // under the token.
 constexpr db::statement write_end{"fulfilment.end_lease", R"(
     with changed as (
-      update fulfilment.tasks set state = $2, tries = $3, free_at = now() + make_interval(secs => $4),
-        ended_at = case when $2 <> 'waiting' then now() end, begun = false,
+      update fulfilment.tasks set state = $2, attempt_count = $3, available_at = now() + make_interval(secs => $4),
+        ended_at = case when $2 <> 'waiting' then now() end, is_started = false,
         token = case when $7 then token else nextval('fulfilment.lease_tokens') end
       where task_id = $1 returning token, worker_id, leased_at)
-    insert into fulfilment.lease_results (token, task_id, worker_id, leased_at, ended_at, outcome, said)
+    insert into fulfilment.lease_results (token, task_id, worker_id, leased_at, ended_at, outcome, result)
     select token, $1, case when $7 then worker_id end, case when $7 then leased_at else now() end, now(), $5, $6
     from changed)"};
 
@@ -110,23 +110,23 @@ std::optional<locked_task> lock_task(db::transaction& tx, const base::uuid& task
 
 task_trigger trigger_on_failure(const locked_task& t)
 {
-    return t.tries + 1 < t.most_tries ? task_trigger::attempt_failed : task_trigger::given_up;
+    return t.attempt_count + 1 < t.max_attempts ? task_trigger::attempt_failed : task_trigger::given_up;
 }
 
 task_trigger trigger_on_expiry(const locked_task& t)
 {
-    return t.begun ? trigger_on_failure(t) : task_trigger::attempt_failed;
+    return t.is_started ? trigger_on_failure(t) : task_trigger::attempt_failed;
 }
 
 void end_lease(db::transaction& tx, const locked_task& t, const lease_end& e)
 {
     const auto now = next_state(t.state, e.trigger).value();
-    const bool was_a_try = e.outcome == "failed" || (e.outcome == "expired" && t.begun);
-    const auto tries = t.tries + (was_a_try ? 1 : 0);
+    const bool was_a_try = e.outcome == "failed" || (e.outcome == "expired" && t.is_started);
+    const auto attempt_count = t.attempt_count + (was_a_try ? 1 : 0);
     const bool rests_first = now == task_state::waiting && e.outcome == "failed";
     const auto rest =
-        rests_first ? retry_delay_after(tries, std::chrono::seconds(t.retry_seconds)).count() : 0;
-    tx.exec(write_end, t.task_id, to_string(now), tries, rest, e.outcome, e.message,
+        rests_first ? retry_delay_after(attempt_count, std::chrono::seconds(t.retry_seconds)).count() : 0;
+    tx.exec(write_end, t.task_id, to_string(now), attempt_count, rest, e.outcome, e.message,
         t.state == task_state::leased);
     if (now == task_state::cancelled)
         tx.exec(delete_cancelled_file, t.task_id);

@@ -19,9 +19,9 @@ namespace coursegate::fulfilment {
 namespace slug {
 inline constexpr std::string_view task_state = "task_state"; // not allowed in the task's current state
 inline constexpr std::string_view lease_lost = "lease_lost"; // another worker has or had the task
-inline constexpr std::string_view no_room = "no_room";
-inline constexpr std::string_view no_unit_left = "no_unit_left";
-inline constexpr std::string_view too_many_tries = "too_many_tries";
+inline constexpr std::string_view storage_full = "storage_full";
+inline constexpr std::string_view no_submissions_left = "no_submissions_left";
+inline constexpr std::string_view too_many_attempts = "too_many_attempts";
 } // namespace slug
 
 // A task whose row is locked, with the fields that decide its next state.
@@ -34,12 +34,12 @@ struct locked_task
     std::string title;
     base::uuid user_id{};
     task_state state = task_state::waiting;
-    int tries = 0;
-    int most_tries = 0;
+    int attempt_count = 0;
+    int max_attempts = 0;
     int retry_seconds = 0;
     std::int64_t token = 0;
     std::optional<base::uuid> worker_id{};
-    bool begun = false;
+    bool is_started = false;
 };
 std::optional<locked_task> lock_task(db::transaction& tx, const base::uuid& task_id);
 

@@ -40,16 +40,16 @@ constexpr db::statement select_bought{"fulfilment.is_bought",
 constexpr db::statement select_free_package{"fulfilment.select_free_package", R"(
     select from billing.v_item_offers join billing.v_offers using (product_id) where item_id = $1 and amount = 0
     union all select from billing.v_goods_sales join billing.v_bought_goods using (order_id, item_id)
-    where item_id = $1 and (total = 0 or is_given) and coalesce(until > now(), true) limit 1)"};
+    where item_id = $1 and (total = 0 or is_complimentary) and coalesce(until > now(), true) limit 1)"};
 
 constexpr db::statement upsert_package{"fulfilment.save_package", R"(
-    insert into fulfilment.packages (package_id, course_id, title, about, category, units_a_day, features, ranges, address_kinds,
-      takes_file, fields, lease_seconds, most_tries, retry_seconds, due_seconds)
+    insert into fulfilment.packages (package_id, course_id, title, description, category, submissions_per_day, features, ranges, link_types,
+      accepts_file, fields, lease_seconds, max_attempts, retry_seconds, due_seconds)
     values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15)
-    on conflict (package_id) do update set title = excluded.title, about = excluded.about, category = excluded.category,
-      units_a_day = excluded.units_a_day, features = excluded.features, ranges = excluded.ranges,
-      address_kinds = excluded.address_kinds, takes_file = excluded.takes_file, fields = excluded.fields,
-      lease_seconds = excluded.lease_seconds, most_tries = excluded.most_tries, retry_seconds = excluded.retry_seconds,
+    on conflict (package_id) do update set title = excluded.title, description = excluded.description, category = excluded.category,
+      submissions_per_day = excluded.submissions_per_day, features = excluded.features, ranges = excluded.ranges,
+      link_types = excluded.link_types, accepts_file = excluded.accepts_file, fields = excluded.fields,
+      lease_seconds = excluded.lease_seconds, max_attempts = excluded.max_attempts, retry_seconds = excluded.retry_seconds,
       due_seconds = excluded.due_seconds)"};
 
 nlohmann::json custom_fields_json(const package& p)
@@ -63,7 +63,7 @@ nlohmann::json custom_fields_json(const package& p)
 std::vector<std::string> link_type_strings(const package& p)
 {
     std::vector<std::string> out;
-    for (const auto kind : p.address_kinds)
+    for (const auto kind : p.link_types)
         out.emplace_back(to_string(kind));
     return out;
 }
@@ -71,10 +71,10 @@ std::vector<std::string> link_type_strings(const package& p)
 // The package as the audit log shows it.
 nlohmann::json package_audit_json(const package& p)
 {
-    nlohmann::json out{{"title", p.title}, {"about", p.about}, {"category", p.category},
-        {"units_a_day", p.units_a_day}, {"features", p.features}, {"ranges", p.ranges},
-        {"address_kinds", link_type_strings(p)}, {"takes_file", p.takes_file},
-        {"fields", custom_fields_json(p)}, {"lease_seconds", p.lease.count()}, {"most_tries", p.most_tries},
+    nlohmann::json out{{"title", p.title}, {"description", p.description}, {"category", p.category},
+        {"submissions_per_day", p.submissions_per_day}, {"features", p.features}, {"ranges", p.ranges},
+        {"link_types", link_type_strings(p)}, {"accepts_file", p.accepts_file},
+        {"fields", custom_fields_json(p)}, {"lease_seconds", p.lease.count()}, {"max_attempts", p.max_attempts},
         {"retry_seconds", p.retry_delay.count()}};
     out["due_seconds"] = p.due ? nlohmann::json(p.due->count()) : nlohmann::json();
     return out;
@@ -85,11 +85,11 @@ void require_sold_quota_kept(db::transaction& tx, const package& before, const p
     if (p.course_id != before.course_id)
         throw site::request_error(site::error_kind::conflict, site::slug::invalid_value,
             "A package cannot be moved to another course.", "course_id");
-    if (p.units_a_day < before.units_a_day && !tx.exec(select_bought, p.package_id).empty()) {
+    if (p.submissions_per_day < before.submissions_per_day && !tx.exec(select_bought, p.package_id).empty()) {
         auto no = site::request_error(site::error_kind::conflict, site::slug::invalid_value,
             "This package has already been sold with a higher daily limit. "
             "To lower the limit, create a new package.",
-            "units_a_day");
+            "submissions_per_day");
         no.set_user_message(
             {std::string(texts::say(
                  "This package has already been sold with a higher daily limit. To lower the limit, create "
@@ -104,9 +104,9 @@ void require_sold_quota_kept(db::transaction& tx, const package& before, const p
 package read_package(const pqxx::row& r)
 {
     auto out = db::read<package>(r);
-    for (const auto& word : db::get<std::vector<std::string>>(r, "address_kinds"))
+    for (const auto& word : db::get<std::vector<std::string>>(r, "link_types"))
         if (const auto kind = parse_link_type(word))
-            out.address_kinds.push_back(*kind);
+            out.link_types.push_back(*kind);
     for (const auto& f : nlohmann::json::parse(db::get<std::string>(r, "asked")))
         out.fields.push_back({f.at("name").get<std::string>(), f.at("required").get<bool>()});
     out.lease = std::chrono::seconds(db::get<int>(r, "lease_seconds"));
@@ -145,8 +145,8 @@ package save_package(db::transaction& tx, const site::actor& by, const site::vis
         const auto old = read_package(found[0]);
         site::require_can_edit(may, old.course_id, "course_id");
         require_sold_quota_kept(tx, old, p);
-        if (p.units_a_day > old.units_a_day && !tx.exec(select_free_package, p.package_id).empty())
-            site::require_free_access(who, p.course_id, "units_a_day");
+        if (p.submissions_per_day > old.submissions_per_day && !tx.exec(select_free_package, p.package_id).empty())
+            site::require_free_access(who, p.course_id, "submissions_per_day");
         before = package_audit_json(old);
     }
     else if (db::get<std::int64_t>(tx.exec(count_packages, p.course_id)[0], "packages") >= max_packages)
@@ -159,9 +159,9 @@ package save_package(db::transaction& tx, const site::actor& by, const site::vis
     if (before == after)
         return p;
     const auto due = p.due ? std::optional(p.due->count()) : std::nullopt;
-    tx.exec(upsert_package, p.package_id, p.course_id, p.title, p.about, p.category, p.units_a_day,
-        p.features, p.ranges, link_type_strings(p), p.takes_file, custom_fields_json(p).dump(),
-        p.lease.count(), p.most_tries, p.retry_delay.count(), due);
+    tx.exec(upsert_package, p.package_id, p.course_id, p.title, p.description, p.category, p.submissions_per_day,
+        p.features, p.ranges, link_type_strings(p), p.accepts_file, custom_fields_json(p).dump(),
+        p.lease.count(), p.max_attempts, p.retry_delay.count(), due);
     site::write_audit(tx, service, by, found.empty() ? "package.create" : "package.change",
         "course/" + std::to_string(p.course_id) + "/package/" + base::to_string(p.package_id), before, after);
     return p;

@@ -17,7 +17,7 @@ namespace coursegate::fulfilment {
 
 // A package's columns, and members of the API's response.
 BOOST_DESCRIBE_STRUCT(package, (),
-    (package_id, course_id, title, about, category, units_a_day, features, ranges, takes_file, most_tries))
+    (package_id, course_id, title, description, category, submissions_per_day, features, ranges, accepts_file, max_attempts))
 
 inline constexpr std::string_view service = "fulfilment"; // as events and the audit log name it
 
@@ -28,7 +28,7 @@ std::optional<package> find_package(db::transaction& tx, const base::uuid& packa
 
 // Creates or updates the package; idempotent. Throws `request_error` for: the errors of validate_input(); a course that the
 // staff member may not change or that is not connected; a change of course; fewer units a day than a buyer has bought
-// ("units_a_day").
+// ("submissions_per_day").
 package save_package(db::transaction& tx, const site::actor& by, const site::visitor& who, package p);
 
 } // namespace coursegate::fulfilment

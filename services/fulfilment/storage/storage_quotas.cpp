@@ -37,9 +37,9 @@ constexpr db::statement lock_uploads{
 constexpr db::statement update_text_sizes{"fulfilment.measure_texts", R"(
     insert into fulfilment.text_sizes as s (package_id, bytes)
     select package_id, sum(bytes) from (
-      select package_id, 500 + octet_length(address) + octet_length(words) + pg_column_size(fields) as bytes
+      select package_id, 500 + octet_length(address) + octet_length(comment) + pg_column_size(fields) as bytes
       from fulfilment.tasks
-      union all select t.package_id, 200 + octet_length(l.said)
+      union all select t.package_id, 200 + octet_length(l.result)
       from fulfilment.lease_results l join fulfilment.tasks t using (task_id)) texts
     group by package_id order by package_id
     on conflict (package_id) do update set bytes = excluded.bytes where s.bytes <> excluded.bytes)"};
@@ -57,7 +57,7 @@ void check_storage_quota(db::transaction& tx, const storage_limits& limits, cons
         if (db::get<std::int64_t>(stored[0], column) + more_bytes <= limit * bytes_in_mb)
             return;
         const input::error_message why{std::string(text), {{"n", std::to_string(limit)}}};
-        site::request_error no(site::error_kind::conflict, slug::no_room, why.in_english());
+        site::request_error no(site::error_kind::conflict, slug::storage_full, why.in_english());
         no.set_user_message(why);
         throw no;
     };

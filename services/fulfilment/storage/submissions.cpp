@@ -23,7 +23,7 @@ namespace {
 constexpr std::int64_t attempts_per_unit = 3;
 
 constexpr db::statement count_tries{"fulfilment.tries_of_day",
-    "select count(*) as tries from fulfilment.tasks where user_id = $1 and package_id = $2 and day = $3::date"};
+    "select count(*) as attempt_count from fulfilment.tasks where user_id = $1 and package_id = $2 and day = $3::date"};
 
 constexpr db::statement select_items{"fulfilment.bought_packages", R"(
     select distinct item_id from billing.v_bought_goods where user_id = $1 and (until is null or until > $2))"};
@@ -48,7 +48,7 @@ constexpr db::statement select_purchases{"fulfilment.purchases", R"(
     where g.user_id = $1 and g.item_id = $2)"};
 
 constexpr db::statement insert_task{"fulfilment.use_unit", R"(
-    insert into fulfilment.tasks (task_id, package_id, order_id, user_id, day, address, words, fields, due_at)
+    insert into fulfilment.tasks (task_id, package_id, order_id, user_id, day, address, comment, fields, due_at)
     values ($1, $2, $3, $4, $5::date, $6, $7, $8, now() + make_interval(secs => $9)) on conflict (task_id) do nothing
     returning number)"};
 
@@ -93,25 +93,25 @@ quota effective_quota(
 {
     if (q.left == 0)
         return q;
-    const auto tries =
-        db::get<std::int64_t>(tx.exec(count_tries, who.user_id, p.package_id, day.date)[0], "tries");
+    const auto attempt_count =
+        db::get<std::int64_t>(tx.exec(count_tries, who.user_id, p.package_id, day.date)[0], "attempt_count");
     return cap_by_attempts_left(
-        q, static_cast<int>(attempts_per_unit * std::max(q.a_day, p.units_a_day) - tries), day);
+        q, static_cast<int>(attempts_per_unit * std::max(q.a_day, p.submissions_per_day) - attempt_count), day);
 }
 
 // Call after the new task was inserted, under the lock of lock_day.
 void check_attempt_limit(db::transaction& tx, const buyer& who, const base::uuid& package_id,
-    const buyer_day& day, int units_a_day)
+    const buyer_day& day, int submissions_per_day)
 {
-    const auto limit = attempts_per_unit * units_a_day;
-    if (db::get<std::int64_t>(tx.exec(count_tries, who.user_id, package_id, day.date)[0], "tries") <= limit)
+    const auto limit = attempts_per_unit * submissions_per_day;
+    if (db::get<std::int64_t>(tx.exec(count_tries, who.user_id, package_id, day.date)[0], "attempt_count") <= limit)
         return;
     const input::error_message why{
         std::string(texts::say(
             "You have reached the daily limit of {n} submissions, including cancelled ones. Try again "
             "tomorrow.")),
         {{"n", std::to_string(limit)}}};
-    site::request_error no(site::error_kind::conflict, slug::too_many_tries, why.in_english());
+    site::request_error no(site::error_kind::conflict, slug::too_many_attempts, why.in_english());
     no.set_user_message(why);
     throw no;
 }
@@ -141,7 +141,7 @@ std::optional<owned_package> find_owned_package(
     if (bought.empty())
         return std::nullopt;
     const auto left =
-        effective_quota(tx, who, *p, day, compute_quota(std::move(bought), p->units_a_day, now, day));
+        effective_quota(tx, who, *p, day, compute_quota(std::move(bought), p->submissions_per_day, now, day));
     return owned_package{std::move(*p), left};
 }
 
@@ -172,16 +172,16 @@ submission_result create_submission(db::transaction& tx, const site::actor& by, 
         throw package_not_owned();
 
     submission_result out;
-    out.left = compute_quota(bought, p->units_a_day, now, day);
+    out.left = compute_quota(bought, p->submissions_per_day, now, day);
     bool is_new = false;
     if (out.left.next_order_id) {
         const auto due = p->due ? std::optional(static_cast<double>(p->due->count())) : std::nullopt;
         is_new = !tx.exec(insert_task, params.task_id, p->package_id, *out.left.next_order_id, who.user_id,
-                        day.date, content.address, content.words, nlohmann::json(content.fields).dump(), due)
+                        day.date, content.address, content.comment, nlohmann::json(content.fields).dump(), due)
                       .empty();
     }
     if (is_new) {
-        check_attempt_limit(tx, who, p->package_id, day, std::max(out.left.a_day, p->units_a_day));
+        check_attempt_limit(tx, who, p->package_id, day, std::max(out.left.a_day, p->submissions_per_day));
         // Asked before the insert too: a file that is rolled back has been written to the disk all the same.
         require_storage_quota(tx, limits, who.user_id, p->package_id, std::ssize(content.file));
         save_task_topic(tx, params.task_id, who.user_id, *p, content);
@@ -192,7 +192,7 @@ submission_result create_submission(db::transaction& tx, const site::actor& by, 
         if (!last || last->date != day.date || last->ends_at != day.ends_at)
             tx.exec(update_day, who.user_id, p->package_id, day.date, day.ends_at);
         out.left = effective_quota(tx, who, *p, day,
-            compute_quota(load_purchases(tx, who, p->package_id, day), p->units_a_day, now, day));
+            compute_quota(load_purchases(tx, who, p->package_id, day), p->submissions_per_day, now, day));
     }
     out.created = find_own_task(tx, who.user_id, params.task_id);
     if (is_new) {

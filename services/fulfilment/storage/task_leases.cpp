@@ -16,37 +16,37 @@ namespace {
 
 constexpr db::statement select_packages_with_work{"fulfilment.packages_with_work", R"(
     select p.package_id from fulfilment.packages p
-    cross join lateral (select free_at from fulfilment.tasks t
-      where t.package_id = p.package_id and t.state = 'waiting' and t.free_at <= now() and ($4::uuid is null or t.task_id = $4)
-      order by free_at limit 1) oldest
+    cross join lateral (select available_at from fulfilment.tasks t
+      where t.package_id = p.package_id and t.state = 'waiting' and t.available_at <= now() and ($4::uuid is null or t.task_id = $4)
+      order by available_at limit 1) oldest
     where ($1::bigint[] is null or p.course_id = any ($1)) and ($2::uuid is null or p.package_id = $2)
       and ($3 = '' or p.category = $3)
-    order by oldest.free_at)"};
+    order by oldest.available_at)"};
 
 constexpr db::statement claim_tasks{"fulfilment.lease", R"(
     with free as (
       select task_id from fulfilment.tasks
-      where package_id = $1 and state = 'waiting' and free_at <= now() and ($5::uuid is null or task_id = $5)
-      order by free_at limit $2 for no key update skip locked),
+      where package_id = $1 and state = 'waiting' and available_at <= now() and ($5::uuid is null or task_id = $5)
+      order by available_at limit $2 for no key update skip locked),
     t as (
       update fulfilment.tasks t set state = 'leased', token = nextval('fulfilment.lease_tokens'), leased_at = now(),
         leased_until = now() + make_interval(secs => (select lease_seconds from fulfilment.packages where package_id = $1)),
-        worker_id = $3, begun = $4
+        worker_id = $3, is_started = $4
       where t.task_id = any (array(select task_id from free)) returning t.*)
-    select t.*, p.course_id, p.title, p.category, coalesce(f.name, '') as file, coalesce(l.said, '') as said,
+    select t.*, p.course_id, p.title, p.category, coalesce(f.name, '') as file, coalesce(l.result, '') as result,
       coalesce(w.name, '') as worker, o.lesson_id, o.lesson_title, o.reply_to
     from t join fulfilment.packages p using (package_id) left join fulfilment.files f using (task_id)
     left join fulfilment.task_topics o using (task_id)
     left join fulfilment.lease_results l on l.token = t.token left join fulfilment.workers w on w.worker_id = t.worker_id
-    order by t.free_at, t.number)"};
+    order by t.available_at, t.number)"};
 
 constexpr db::statement select_next_free{"fulfilment.next_free", R"(
-    select min(next.free_at) as at from fulfilment.packages p
-    cross join lateral (select free_at from fulfilment.tasks t
-      where t.package_id = p.package_id and t.state = 'waiting' and t.free_at > now() order by free_at limit 1) next)"};
+    select min(next.available_at) as at from fulfilment.packages p
+    cross join lateral (select available_at from fulfilment.tasks t
+      where t.package_id = p.package_id and t.state = 'waiting' and t.available_at > now() order by available_at limit 1) next)"};
 
 constexpr db::statement extend_lease{"fulfilment.extend", R"(
-    update fulfilment.tasks t set leased_until = now() + make_interval(secs => p.lease_seconds), begun = true
+    update fulfilment.tasks t set leased_until = now() + make_interval(secs => p.lease_seconds), is_started = true
     from fulfilment.packages p where t.task_id = $1 and p.package_id = t.package_id returning t.leased_until as at)"};
 
 // The result replaces the record that the lease ran out.
@@ -56,7 +56,7 @@ constexpr db::statement resume_lease{"fulfilment.resume_lease", R"(
     update fulfilment.tasks set state = 'leased', ended_at = null where task_id = (select task_id from ran_out))"};
 
 constexpr db::statement select_same_end{"fulfilment.same_lease_end", R"(
-    select from fulfilment.lease_results where token = $1 and task_id = $2 and worker_id = $3 and outcome = $4 and said = $5)"};
+    select from fulfilment.lease_results where token = $1 and task_id = $2 and worker_id = $3 and outcome = $4 and result = $5)"};
 
 constexpr db::statement select_expired{"fulfilment.expired", R"(
     select task_id from fulfilment.tasks where state = 'leased' and leased_until <= now()
@@ -114,7 +114,7 @@ report_outcome handle_late_report(db::transaction& tx, const lease_report& r, co
         return report_outcome::repeated;
     site::write_audit(tx, service, r.by, "task.refuse_result", task_audit_target(t.course_id, t.number),
         {{"state", to_string(t.state)}, {"token", t.token}},
-        {{"said", lease_outcome_name(r.kind)}, {"token", r.token}});
+        {{"result", lease_outcome_name(r.kind)}, {"token", r.token}});
     return has_ended(t.state) ? report_outcome::ended : report_outcome::lost;
 }
 
@@ -127,8 +127,8 @@ std::optional<base::time_point> read_time(const pqxx::result& rows)
 
 const db::due_condition lease_or_retry_is_ending{std::chrono::seconds(3), R"(
     (select min(leased_until) from fulfilment.tasks where state = 'leased') <= now() + interval '3 seconds'
-    or exists (select from fulfilment.packages p where (select min(free_at) from fulfilment.tasks t
-      where t.package_id = p.package_id and t.state = 'waiting' and t.free_at > now() - interval '6 seconds')
+    or exists (select from fulfilment.packages p where (select min(available_at) from fulfilment.tasks t
+      where t.package_id = p.package_id and t.state = 'waiting' and t.available_at > now() - interval '6 seconds')
         <= now() + interval '3 seconds'))"};
 
 worker worker_of(const site::visitor& who, const std::string& name)
@@ -155,7 +155,7 @@ std::vector<task> lease_tasks(db::transaction& tx, const lease_filter& what, con
         if (capacity <= 0)
             break;
         for (const auto& r : tx.exec(claim_tasks, db::get<base::uuid>(p, "package_id"), capacity,
-                 params.who.worker_id, params.begun, what.task_id))
+                 params.who.worker_id, params.is_started, what.task_id))
             out.push_back(read_task(r));
     }
     record_worker_seen(tx, params.who);

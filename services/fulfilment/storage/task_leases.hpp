@@ -44,7 +44,7 @@ struct lease_request
 {
     worker who;
     int max_tasks = 1;
-    bool begun = true; // false: the worker will report later that it has begun
+    bool is_started = true; // false: the worker will report later that it has begun
 };
 // Leases the oldest tasks first; the result may be empty.
 std::vector<task> lease_tasks(db::transaction& tx, const lease_filter& what, const lease_request& params);
@@ -65,7 +65,7 @@ enum class report_kind
 {
     extended, // renews the lease for its full duration, from now
     done,
-    failed,             // the task is retried, up to the package's most_tries
+    failed,             // the task is retried, up to the package's max_attempts
     failed_permanently, // the task becomes a dead letter at once
 };
 

@@ -4,7 +4,7 @@
 
 namespace coursegate::fulfilment {
 
-BOOST_DESCRIBE_STRUCT(task_counts, (), (waiting, leased, begun, done, failed, cancelled, late))
+BOOST_DESCRIBE_STRUCT(task_counts, (), (waiting, leased, is_started, done, failed, cancelled, late))
 
 namespace {
 
@@ -13,7 +13,7 @@ constexpr db::statement select_counts{"fulfilment.counts", R"(
     select case when $3::boolean then p.package_id end as package_id, min(p.course_id) as course_id, min(p.title) as title,
       count(*) filter (where state = 'waiting')::int as waiting,
       count(*) filter (where state = 'leased')::int as leased,
-      count(*) filter (where state = 'leased' and begun)::int as begun,
+      count(*) filter (where state = 'leased' and is_started)::int as is_started,
       count(*) filter (where state = 'done')::int as done,
       count(*) filter (where state = 'failed')::int as failed,
       count(*) filter (where state = 'cancelled')::int as cancelled,

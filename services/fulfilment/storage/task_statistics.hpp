@@ -19,7 +19,7 @@ struct task_counts
 {
     int waiting = 0;
     int leased = 0;
-    int begun = 0; // leased tasks that the worker has begun
+    int is_started = 0; // leased tasks that the worker has begun
     int done = 0;
     int failed = 0;
     int cancelled = 0;

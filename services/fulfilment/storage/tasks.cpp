@@ -13,10 +13,10 @@
 namespace coursegate::fulfilment {
 
 BOOST_DESCRIBE_STRUCT(task, (),
-    (task_id, number, package_id, course_id, title, category, user_id, address, words, file, tries,
-        created_at, free_at, due_at, ended_at, token, worker_id, worker, leased_until, begun, lesson_id,
+    (task_id, number, package_id, course_id, title, category, user_id, address, comment, file, attempt_count,
+        created_at, available_at, due_at, ended_at, token, worker_id, worker, leased_until, is_started, lesson_id,
         lesson_title, reply_to))
-BOOST_DESCRIBE_STRUCT(past_lease, (), (worker, leased_at, ended_at, outcome, said))
+BOOST_DESCRIBE_STRUCT(past_lease, (), (worker, leased_at, ended_at, outcome, result))
 
 namespace {
 
@@ -41,7 +41,7 @@ constexpr db::statement select_tasks{"fulfilment.tasks", R"(
     db::keep_custom_plan};
 
 constexpr db::statement select_past_leases{"fulfilment.past_leases", R"(
-    select coalesce(w.name, '') as worker, l.leased_at, l.ended_at, l.outcome, l.said
+    select coalesce(w.name, '') as worker, l.leased_at, l.ended_at, l.outcome, l.result
     from fulfilment.lease_results l left join fulfilment.workers w using (worker_id) where l.task_id = $1 order by l.token)"};
 
 constexpr db::statement select_file{
@@ -52,12 +52,12 @@ constexpr db::statement delete_old_files{"fulfilment.delete_old_files", R"(
     where t.task_id = f.task_id and (t.state = 'cancelled' or t.ended_at < now() - interval '90 days'))"};
 
 constexpr db::statement update_requeued{"fulfilment.send_back",
-    "update fulfilment.tasks set state = 'waiting', tries = 0, free_at = now(), ended_at = null where task_id = $1"};
+    "update fulfilment.tasks set state = 'waiting', attempt_count = 0, available_at = now(), ended_at = null where task_id = $1"};
 
 // A task can be requeued any number of times, so only its last reasons are kept.
 constexpr db::statement clear_early_reasons{"fulfilment.clear_early_reasons", R"(
-    update fulfilment.lease_results set said = '' where token in (
-      select token from fulfilment.lease_results where task_id = $1 and said <> '' order by token desc offset 20))"};
+    update fulfilment.lease_results set result = '' where token in (
+      select token from fulfilment.lease_results where task_id = $1 and result <> '' order by token desc offset 20))"};
 
 constexpr db::statement select_open_of_buyer{"fulfilment.open_tasks_of",
     "select task_id from fulfilment.tasks where user_id = $1 and state in ('waiting', 'leased', 'failed')"};
@@ -67,10 +67,10 @@ constexpr db::statement select_email{
 
 constexpr db::statement clear_task_texts{"fulfilment.clear_task_texts", R"(
     with left_behind as (
-      update fulfilment.tasks set user_id = $2, address = '', words = '', fields = '{}', external_id = null
+      update fulfilment.tasks set user_id = $2, address = '', comment = '', fields = '{}', external_id = null
       where user_id = $1 returning task_id),
     files as (delete from fulfilment.files where task_id in (select task_id from left_behind))
-    update fulfilment.lease_results set said = '' where said <> '' and task_id in (select task_id from left_behind))"};
+    update fulfilment.lease_results set result = '' where result <> '' and task_id in (select task_id from left_behind))"};
 
 constexpr db::statement delete_days{
     "fulfilment.delete_days", "delete from fulfilment.buyer_days where user_id = $1"};
@@ -119,7 +119,7 @@ task read_task(const pqxx::row& r)
     if (const auto fields = db::get<std::string>(r, "fields"); fields != "{}")
         out.fields = nlohmann::json::parse(fields).get<std::map<std::string, std::string>>();
     out.state = parse_task_state(db::get<std::string>(r, "state"));
-    out.said = db::get<std::string>(r, "said");
+    out.result = db::get<std::string>(r, "result");
     return out;
 }
 

@@ -27,7 +27,7 @@ struct task
     std::string category;
     base::uuid user_id{}; // the buyer
     std::string address;  // empty: none
-    std::string words;
+    std::string comment;
     std::map<std::string, std::string> fields{};
     std::string file; // the file's name; empty: no file
     std::optional<std::int64_t> lesson_id{};
@@ -35,19 +35,19 @@ struct task
     std::optional<base::uuid> reply_to{}; // the task whose feedback this task replies to
 
     task_state state = task_state::waiting;
-    int tries = 0; // leases that ended without a result
+    int attempt_count = 0; // leases that ended without a result
     base::time_point created_at{};
-    base::time_point free_at{};               // for a waiting task: when it may be leased
+    base::time_point available_at{};               // for a waiting task: when it may be leased
     std::optional<base::time_point> due_at{}; // when it should be done
     std::optional<base::time_point> ended_at{};
     std::string
-        said; // ended task: the result, or why there is none; waiting task: the last attempt's message
+        result; // ended task: the result, or why there is none; waiting task: the last attempt's message
 
     std::int64_t token = 0;                // of the last lease
     std::optional<base::uuid> worker_id{}; // the current or the last worker
     std::string worker;                    // that worker's name; empty: unknown
     std::optional<base::time_point> leased_until{};
-    bool begun = false; // the worker has reported that it has begun
+    bool is_started = false; // the worker has reported that it has begun
 
     // Not done in time.
     bool is_late(base::time_point now) const
@@ -97,7 +97,7 @@ struct past_lease
     base::time_point leased_at{};
     base::time_point ended_at{};
     std::string outcome; // "done", "failed", "expired", "cancelled"
-    std::string said;
+    std::string result;
 };
 std::vector<past_lease> past_leases(db::transaction& tx, const base::uuid& task_id);
 

@@ -63,12 +63,12 @@ constexpr db::statement claim_review_reminders{"fulfilment.claim_review_reminder
       from fulfilment.tasks t join fulfilment.packages p using (package_id)
       where t.state = 'waiting' group by p.course_id having min(t.created_at) < now() - interval '10 minutes'),
     told as (
-      insert into fulfilment.backlog_notifications as last (course_id, told_at) select course_id, now() from waiting order by 1
-      on conflict (course_id) do update set told_at = now()
-      where last.told_at < now() - interval '1 day'
-        or last.told_at < (select since from waiting where course_id = last.course_id)
-      returning course_id, told_at)
-    select c.user_id, course_id, told_at, n, coalesce(h.title, '') as title
+      insert into fulfilment.backlog_notifications as last (course_id, notified_at) select course_id, now() from waiting order by 1
+      on conflict (course_id) do update set notified_at = now()
+      where last.notified_at < now() - interval '1 day'
+        or last.notified_at < (select since from waiting where course_id = last.course_id)
+      returning course_id, notified_at)
+    select c.user_id, course_id, notified_at, n, coalesce(h.title, '') as title
     from told join waiting using (course_id) left join catalog.v_course_titles h using (course_id)
     cross join fulfilment.reviewers_of(course_id) c)"};
 
@@ -124,7 +124,7 @@ void notify_pending_reviews(db::transaction& tx)
         const auto course_id = db::get<std::int64_t>(r, "course_id");
         events::notification_requested n(events::sender::school(), db::get<base::uuid>(r, "user_id"),
             "work/" + std::to_string(course_id) + "/" +
-                base::to_iso8601(db::get<base::time_point>(r, "told_at")),
+                base::to_iso8601(db::get<base::time_point>(r, "notified_at")),
             say("Homework is awaiting review"), say("“{course}”: {n} awaiting review"),
             {{"course", db::get<std::string>(r, "title")}, {"n", std::to_string(db::get<int>(r, "n"))}});
         n.set_link(path_of_tasks(), say("View submissions"));

@@ -92,7 +92,7 @@ TEST_CASE("a worker leases a task, extends the lease and reports the result; ano
     w.add_tasks(2);
     const auto reviewer = w.add_api_client();
     const auto given = w.call_api(
-        reviewer, "POST", "/v1/tasks/lease", "/v1/tasks/lease", 200, {{"most", 1}, {"worker", "reviewer-1"}});
+        reviewer, "POST", "/v1/tasks/lease", "/v1/tasks/lease", 200, {{"max_tasks", 1}, {"worker", "reviewer-1"}});
     REQUIRE(given["tasks"].size() == 1);
     const auto task = given["tasks"][0];
     w.post_report(reviewer, task, "extend", 200);
@@ -102,10 +102,10 @@ TEST_CASE("a worker leases a task, extends the lease and reports the result; ano
     CHECK(w.post_report(reviewer, task, "complete", 409, {{"result", "better"}})["error"] == "task_state");
 
     const auto other =
-        w.call_api(reviewer, "POST", "/v1/tasks/lease", "/v1/tasks/lease", 200, {{"most", 5}})["tasks"][0];
+        w.call_api(reviewer, "POST", "/v1/tasks/lease", "/v1/tasks/lease", 200, {{"max_tasks", 5}})["tasks"][0];
     w.post_report(reviewer, other, "fail", 200, {{"reason", "no access"}, {"again", false}});
     const auto one = "/v1/tasks/" + other["task_id"].get<std::string>();
-    CHECK(w.call_api(w.clara, "GET", one, "/v1/tasks/{task_id}", 200)["said"] == "no access");
+    CHECK(w.call_api(w.clara, "GET", one, "/v1/tasks/{task_id}", 200)["result"] == "no access");
     w.call_api(w.clara, "POST", one + "/retry", "/v1/tasks/{task_id}/retry", 200);
     w.call_api(w.clara, "POST", one + "/cancel", "/v1/tasks/{task_id}/cancel", 200,
         {{"reason", "the page is gone"}});
@@ -123,7 +123,7 @@ TEST_CASE("a user who may edit no course can neither lease nor see tasks")
     w.add_tasks(1);
     auto outsider = w.add_api_client();
     outsider.authors_of = {6};
-    CHECK(w.call_api(outsider, "POST", "/v1/tasks/lease", "/v1/tasks/lease", 200, {{"most", 5}})["tasks"]
+    CHECK(w.call_api(outsider, "POST", "/v1/tasks/lease", "/v1/tasks/lease", 200, {{"max_tasks", 5}})["tasks"]
             .empty());
     CHECK(w.call_api(outsider, "GET", "/v1/tasks", "/v1/tasks", 200)["tasks"].empty());
     w.call_api(outsider, "GET", "/v1/tasks/" + w.query_value("select task_id from fulfilment.tasks"),
@@ -180,7 +180,7 @@ TEST_CASE("legacy workers list tasks and report each of their statuses")
         const auto got = w.gateway.call(old, "PUT", "/api/tasks/" + id + "/status", body);
         return std::to_string(got.status) + " " +
                w.query_value(
-                   "select state || ' ' || left(said, 60) from fulfilment.task_rows where task_id = '" + id +
+                   "select state || ' ' || left(result, 60) from fulfilment.task_rows where task_id = '" + id +
                    "'");
     };
     CHECK(put(0, R"({"status": "created"})") == "200 leased ");
@@ -224,7 +224,7 @@ TEST_CASE("only listing tasks in the legacy API never makes a task a dead letter
         w.advance_time("11 minutes");
         w.expire_leases();
     }
-    CHECK(w.query_value("select state || tries from fulfilment.tasks") == "waiting0");
+    CHECK(w.query_value("select state || attempt_count from fulfilment.tasks") == "waiting0");
 }
 
 TEST_CASE(
@@ -233,13 +233,13 @@ TEST_CASE(
     api_fixture w;
     w.sql(
         "insert into rewards.exams values (gen_random_uuid(), 6, 'Final', 1, 10, 70, 1, 0);"
-        "insert into rewards.certificate_templates (design_id, courses, language, title, text, signer, signer_role, is_sold)"
+        "insert into rewards.certificate_templates (template_id, courses, language, title, text, signer, signer_role, is_sold)"
         " select gen_random_uuid(), '{6}', 'en', '', '', '', '', is_sold from unnest('{t, f}'::bool[]) is_sold");
     for (const auto* const item :
-        {"select exam_id from rewards.exams", "select design_id from rewards.certificate_templates where is_sold",
-            "select design_id from rewards.certificate_templates where not is_sold"})
+        {"select exam_id from rewards.exams", "select template_id from rewards.certificate_templates where is_sold",
+            "select template_id from rewards.certificate_templates where not is_sold"})
         CHECK(w.call_api(w.clara, "PUT", "/v1/packages/" + w.query_value(item), "/v1/packages/{package_id}",
-                  409, {{"course_id", 5}, {"title", "Mine"}, {"units_a_day", 2}})["field"] == "package_id");
+                  409, {{"course_id", 5}, {"title", "Mine"}, {"submissions_per_day", 2}})["field"] == "package_id");
 }
 
 TEST_CASE("a buyer's API client uses units, and sees when the next one is available")
@@ -248,7 +248,7 @@ TEST_CASE("a buyer's API client uses units, and sees when the next one is availa
     testkit::avoid_midnight(std::chrono::hours(3));
     w.call_api(w.clara, "PUT", "/v1/packages/" + w.uuid_text(w.reviews.package_id),
         "/v1/packages/{package_id}", 200,
-        {{"course_id", 5}, {"title", "Reviews"}, {"units_a_day", 2}, {"address_kinds", {"github"}},
+        {{"course_id", 5}, {"title", "Reviews"}, {"submissions_per_day", 2}, {"link_types", {"github"}},
             {"required_fields", {"Group"}}});
     CHECK(w.call_api(w.clara, "GET", "/v1/packages", "/v1/packages", 200)["packages"].size() == 1);
     const auto anna = w.add_buyer();

@@ -34,8 +34,8 @@ buyer_day quota_day_in_zone(
 class greedy_buyer
 {
 public:
-    greedy_buyer(int units_a_day, std::vector<purchase> bought)
-        : units_a_day_(units_a_day), bought_(std::move(bought))
+    greedy_buyer(int submissions_per_day, std::vector<purchase> bought)
+        : units_a_day_(submissions_per_day), bought_(std::move(bought))
     {}
 
     quota quota_at(base::time_point now, const std::string& zone)

@@ -45,13 +45,13 @@ public:
 
     explicit homework_fixture(int max_attempts = 3) : database(testkit::test_schema{test_goods_sql})
     {
-        sql("insert into catalog.courses (course_id, title, source, stepik_client_id, stepik_client_secret_box)"
+        sql("insert into catalog.courses (course_id, title, source, stepik_client_id, stepik_client_secret_ciphertext)"
             " select n, 'Course ' || n, 'admin', 'x', 'x' from unnest('{5,6}'::int[]) n");
         reviews.package_id = base::new_uuid();
         reviews.course_id = 5;
         reviews.title = "Reviews";
-        reviews.units_a_day = 2;
-        reviews.most_tries = max_attempts;
+        reviews.submissions_per_day = 2;
+        reviews.max_attempts = max_attempts;
         reviews.retry_delay = std::chrono::seconds(0);
         reviews.lease = std::chrono::minutes(10);
         transact([&](db::transaction& tx) { save_package(tx, test_actor(), test_admin(), reviews); });
@@ -80,7 +80,7 @@ public:
         submission_input out;
         out.task_id = base::new_uuid();
         out.package_id = reviews.package_id;
-        out.content.words = "Please look at the second exercise.";
+        out.content.comment = "Please look at the second exercise.";
         return out;
     }
     submission_result submit_homework(const buyer& who) { return submit_homework(who, make_submission()); }
@@ -91,10 +91,10 @@ public:
     // For a new buyer with a large enough quota.
     void add_tasks(int count)
     {
-        for (int i = 0; i < count; i += reviews.units_a_day) {
+        for (int i = 0; i < count; i += reviews.submissions_per_day) {
             const auto who = add_buyer();
             sell_package(who);
-            for (int n = i; n < std::min(count, i + reviews.units_a_day); ++n)
+            for (int n = i; n < std::min(count, i + reviews.submissions_per_day); ++n)
                 submit_homework(who);
         }
     }
@@ -123,7 +123,7 @@ public:
     void advance_time(const std::string& interval)
     {
         const auto by = " - interval '" + interval + "'";
-        sql("update fulfilment.tasks set created_at = created_at" + by + ", free_at = free_at" + by +
+        sql("update fulfilment.tasks set created_at = created_at" + by + ", available_at = available_at" + by +
             ", due_at = due_at" + by + ", leased_at = leased_at" + by + ", leased_until = leased_until" + by +
             ", ended_at = ended_at" + by + ";update fulfilment.lease_results set leased_at = leased_at" + by +
             ", ended_at = ended_at" + by + ";update fulfilment.workers set last_seen_at = last_seen_at" + by);

@@ -31,7 +31,7 @@ TEST_CASE("a late report after the task was reassigned changes nothing, and is a
     CHECK(w.send_report(w.willi, second, report_kind::done, "better").outcome == report_outcome::ended);
     CHECK(w.send_report(w.wanda, first, report_kind::done, "good").outcome == report_outcome::ended);
     CHECK(w.send_report(w.willi, second, report_kind::failed, "good").outcome == report_outcome::ended);
-    CHECK(w.reload_task(first).said == "good");
+    CHECK(w.reload_task(first).result == "good");
     CHECK(w.count_outbox_events("task_completed") == "1");
     CHECK(w.count_outbox_events("notification_requested") == "1");
 }
@@ -50,7 +50,7 @@ TEST_CASE("a result that arrives after its lease is accepted once if the task wa
     CHECK(w.send_report(w.wanda, t, report_kind::done, "late").outcome == report_outcome::repeated);
     CHECK(w.send_report(w.wanda, t, report_kind::done, "later").outcome == report_outcome::ended);
     CHECK(w.reload_task(t).state == task_state::done);
-    CHECK(w.reload_task(t).said == "late");
+    CHECK(w.reload_task(t).result == "late");
 
     w.transact([&](db::transaction& tx) {
         cancel_task(tx, test_actor(), site::all_rights(), both.at(1).task_id, "no");
@@ -86,7 +86,7 @@ TEST_CASE("after its last attempt a task is a dead letter with its reason, until
     t = w.lease_tasks_as(w.willi).at(0);
     CHECK(w.send_report(w.willi, t, report_kind::failed, "still none").state == task_state::failed);
     CHECK(w.lease_tasks_as(w.willi).empty());
-    CHECK(w.reload_task(t).said == "still none");
+    CHECK(w.reload_task(t).result == "still none");
     const auto send = [&] {
         w.transact(
             [&](db::transaction& tx) { requeue_task(tx, test_actor(), site::all_rights(), t.task_id); });
@@ -94,13 +94,13 @@ TEST_CASE("after its last attempt a task is a dead letter with its reason, until
     send();
     CHECK_THROWS_AS(send(), site::request_error);
     t = w.lease_tasks_as(w.willi).at(0);
-    CHECK(t.tries == 0);
+    CHECK(t.attempt_count == 0);
     CHECK(w.send_report(w.willi, t, report_kind::failed_permanently, "gone for good").state ==
           task_state::failed);
     const auto past = w.transact([&](db::transaction& tx) { return past_leases(tx, t.task_id); });
     REQUIRE(past.size() == 4);
     CHECK(past[1].outcome == "expired");
-    CHECK(past[3].said == "gone for good");
+    CHECK(past[3].result == "gone for good");
 }
 
 TEST_CASE("a failed task is retried after a delay")

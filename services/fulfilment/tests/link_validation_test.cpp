@@ -76,8 +76,8 @@ TEST_CASE("a package accepts each of its link types, and lists them when it reje
 TEST_CASE("a submission requires exactly what its package asks for")
 {
     package p;
-    p.address_kinds = {link_type::github};
-    p.takes_file = true;
+    p.link_types = {link_type::github};
+    p.accepts_file = true;
     p.fields = {{"Group", true}, {"Deadline", false}};
     const auto wrong_field = [&](const submission& w) {
         try {

@@ -23,7 +23,7 @@ class pages_fixture : public homework_fixture
 public:
     pages_fixture()
     {
-        reviews.address_kinds = {link_type::github};
+        reviews.link_types = {link_type::github};
         transact([&](db::transaction& tx) {
             save_package(tx, tests::test_actor(), tests::test_admin(), reviews);
         });
@@ -55,7 +55,7 @@ public:
     auto submit_link(const std::string& address, const std::string& comment = "Is the loop right?")
     {
         return gateway.post(anna, "/work/" + uuid_text(reviews.package_id),
-            {{"once", uuid_text(base::new_uuid())}, {"address", address}, {"words", comment}});
+            {{"once", uuid_text(base::new_uuid())}, {"address", address}, {"comment", comment}});
     }
     std::string get_page(const site::visitor& who, const std::string& path)
     {
@@ -102,10 +102,10 @@ TEST_CASE("a buyer submits a link, staff review it on the site, and the buyer re
     CHECK_THAT(
         o.get_page(o.clara, task), Contains("value=\"" + token + "\"") && Contains("Is the loop right?"));
     CHECK_THAT(o.get_page(o.anna, sent), Contains(">In review</h1>"));
-    CHECK(o.gateway.post(o.clara, task + "/result", {{"token", token}, {"word", "done"}, {"said", " \n"}})
+    CHECK(o.gateway.post(o.clara, task + "/result", {{"token", token}, {"word", "done"}, {"result", " \n"}})
               .status == 422);
     o.redirect_target(o.gateway.post(o.clara, task + "/result",
-        {{"token", token}, {"word", "done"}, {"said", "It is.\r\nhttps://example.org/why"}}));
+        {{"token", token}, {"word", "done"}, {"result", "It is.\r\nhttps://example.org/why"}}));
 
     CHECK_THAT(o.get_page(o.anna, sent),
         Contains(">Done</h1>") && Contains(">It is.</p>") && Contains("href=\"https://example.org/why\""));
@@ -136,7 +136,7 @@ TEST_CASE("homework belongs to a lesson, and its buyer can reply to the feedback
     const auto sent =
         o.redirect_target(send(o.anna, {{"address", "github.com/anna/loops"}, {"lesson", "501"}}));
     const auto first = o.query_value("select task_id from fulfilment.tasks");
-    CHECK(send(o.anna, {{"reply_to", first}, {"words", "Well?"}}).status == 400); // there is no feedback yet
+    CHECK(send(o.anna, {{"reply_to", first}, {"comment", "Well?"}}).status == 400); // there is no feedback yet
 
     const auto taken = o.lease_tasks_as(o.wanda).at(0);
     CHECK(taken.lesson_id == 501);
@@ -153,14 +153,14 @@ TEST_CASE("homework belongs to a lesson, and its buyer can reply to the feedback
         o.get_page(o.anna, sent), Contains("/help/ask?course=5&amp;lesson=501&amp;homework=" +
                                            o.query_value("select number from fulfilment.tasks") + "\""));
     CHECK_THAT(o.get_page(o.anna, form), Contains("name=\"reply_to\"") && !Contains("name=\"lesson\""));
-    CHECK_THAT(send(o.anna, {{"reply_to", first}}).text, Contains("id=\"words-wrong\""));
+    CHECK_THAT(send(o.anna, {{"reply_to", first}}).text, Contains("id=\"comment-wrong\""));
     o.sell_package({o.clara.user_id, "UTC"});
-    const auto strangers = send(o.clara, {{"reply_to", first}, {"words", "Whose is it?"}});
+    const auto strangers = send(o.clara, {{"reply_to", first}, {"comment", "Whose is it?"}});
     CHECK(strangers.status == 400);
     CHECK_THAT(strangers.text, !Contains("Use for."));
     CHECK(o.query_value("select count(*) from fulfilment.tasks") == "1");
 
-    o.redirect_target(send(o.anna, {{"reply_to", first}, {"words", "Why not while?"}}));
+    o.redirect_target(send(o.anna, {{"reply_to", first}, {"comment", "Why not while?"}}));
     const auto reply = o.lease_tasks_as(o.wanda).at(0);
     CHECK(reply.reply_to == taken.task_id);
     CHECK(o.query_value(on_home).empty());
@@ -184,7 +184,7 @@ TEST_CASE(
     CHECK(o.expire_leases() == 1);
     const auto give = [&] {
         return o.gateway.post(
-            o.clara, task + "/result", {{"token", token}, {"word", "done"}, {"said", "All is well."}});
+            o.clara, task + "/result", {{"token", token}, {"word", "done"}, {"result", "All is well."}});
     };
     SECTION("the task is unassigned")
     {
@@ -205,8 +205,8 @@ TEST_CASE("an author creates a package, and sees which number is invalid", "[pag
 {
     pages_fixture o;
     const auto path = "/admin/work/packages/" + o.uuid_text(base::new_uuid());
-    testkit::fake_gateway::fields entered{{"course", "5"}, {"title", "Consultation"}, {"units_a_day", "0"},
-        {"lease_minutes", "60"}, {"most_tries", "3"}, {"needed_fields", "Group\r\nTopic"},
+    testkit::fake_gateway::fields entered{{"course", "5"}, {"title", "Consultation"}, {"submissions_per_day", "0"},
+        {"lease_minutes", "60"}, {"max_attempts", "3"}, {"needed_fields", "Group\r\nTopic"},
         {"kind-any", "on"}};
     const auto wrong = o.gateway.post(o.clara, path, entered);
     CHECK(wrong.status == 422);
@@ -225,7 +225,7 @@ TEST_CASE("a member with the homework permission is notified of a submission, an
     const auto seller = testkit::team_member(o, 5, {"sales"});
     const auto notified = [&](const std::string& later) {
         o.advance_time(later);
-        o.sql("update fulfilment.backlog_notifications set told_at = told_at - interval '" + later + "'");
+        o.sql("update fulfilment.backlog_notifications set notified_at = notified_at - interval '" + later + "'");
         o.transact(notify_pending_reviews);
         return o.query_value(
             "select count(*) from fulfilment.outbox where body like '%Homework is awaiting review%'");

@@ -15,7 +15,7 @@ namespace {
 
 struct upload_fixture : homework_fixture
 {
-    upload_fixture() { sql("update fulfilment.packages set takes_file = true"); }
+    upload_fixture() { sql("update fulfilment.packages set accepts_file = true"); }
 
     buyer add_buyer_with_package()
     {
@@ -75,7 +75,7 @@ TEST_CASE("a cancelled file is deleted, and a day has three attempts for each un
 TEST_CASE("stored bytes are counted by buyer, package and author")
 {
     upload_fixture w;
-    w.sql("update fulfilment.packages set units_a_day = 9");
+    w.sql("update fulfilment.packages set submissions_per_day = 9");
     const auto anna = w.add_buyer_with_package();
     const auto boris = w.add_buyer_with_package();
     for (int i = 0; i < 2; ++i)
@@ -98,7 +98,7 @@ TEST_CASE("stored bytes are counted by buyer, package and author")
     w.sell_package(boris);
     const auto text_only = w.make_submission();
     REQUIRE(w.submission_error(boris, text_only, {1, 1, 1, 1}) == "");
-    w.sql("update fulfilment.packages set takes_file = true");
+    w.sql("update fulfilment.packages set accepts_file = true");
     CHECK_THAT(
         w.submission_error(boris, w.make_upload(), {1, 1, 1, 9}), Catch::Contains("Packages by this author"));
     CHECK(w.file_count() == "2");
@@ -109,8 +109,8 @@ TEST_CASE("stored bytes are counted by buyer, package and author")
 
     // Results count too.
     w.sql(
-        "update fulfilment.packages set takes_file = false;"
-        "insert into fulfilment.lease_results (token, task_id, leased_at, ended_at, outcome, said) values (1, '" +
+        "update fulfilment.packages set accepts_file = false;"
+        "insert into fulfilment.lease_results (token, task_id, leased_at, ended_at, outcome, result) values (1, '" +
         w.uuid_text(text_only.task_id) + "', now(), now(), 'failed', repeat('x', 1000000))");
     w.transact([](db::transaction& tx) { measure_storage_usage(tx, {}); });
     CHECK_THAT(w.submission_error(boris, w.make_submission(), {1, 1, 9, 9}), Catch::Contains("This package"));

@@ -27,9 +27,9 @@ TEST_CASE(
     int notified = 0;
     testkit::run(loop, [&]() -> async::task<void> {
         co_await pool.start();
-        async::task_group tries(loop.get_executor());
+        async::task_group attempt_count(loop.get_executor());
         for (int i = 0; i < 64; ++i)
-            tries.spawn("try", [&]() -> async::task<void> {
+            attempt_count.spawn("try", [&]() -> async::task<void> {
                 const auto params = w.make_submission();
                 auto body = [&](db::transaction& tx) {
                     return create_submission(tx, test_actor(), anna, params);
@@ -38,7 +38,7 @@ TEST_CASE(
                 made += used.created ? 1 : 0;
                 notified += !used.created && used.left.next_at > base::now() ? 1 : 0;
             });
-        co_await tries.close(false);
+        co_await attempt_count.close(false);
         co_await pool.stop();
     });
     CHECK(made == 2);
@@ -107,9 +107,9 @@ TEST_CASE("a package that was sold keeps its units a day, and stays with its cou
         w.transact([&](db::transaction& tx) { save_package(tx, test_actor(), test_admin(), p); });
     };
     auto p = w.reviews;
-    p.units_a_day = 1;
+    p.submissions_per_day = 1;
     CHECK_THROWS_AS(save(p), site::request_error);
-    p.units_a_day = 3;
+    p.submissions_per_day = 3;
     save(p);
     save(p); // the same again
     CHECK(w.count_outbox_events("audit_entry_created") == "2");
@@ -125,7 +125,7 @@ TEST_CASE("the data export has a buyer's submissions; account deletion erases th
     const auto t = *w.submit_homework(anna).created;
     CHECK(
         w.query_value(
-            "select data->>'words' from accounts.v_personal_data where slice = 'fulfilment' and user_id = '" +
+            "select data->>'comment' from accounts.v_personal_data where slice = 'fulfilment' and user_id = '" +
             w.uuid_text(anna.user_id) + "'") == "Please look at the second exercise.");
     const auto boris = w.add_buyer();
     const auto forget = [&](const buyer& who) {
@@ -141,6 +141,6 @@ TEST_CASE("the data export has a buyer's submissions; account deletion erases th
     forget(boris);
     forget(boris);
     CHECK(w.reload_task(t).state == task_state::cancelled);
-    CHECK(w.reload_task(t).words == "");
+    CHECK(w.reload_task(t).comment == "");
     CHECK(w.reload_task(t).user_id != boris.user_id);
 }

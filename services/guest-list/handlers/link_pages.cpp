@@ -58,7 +58,7 @@ async::task<http::response> show_link_form(
     auto data = site::json_of(entered);
     data["link_name"] = entered.name; // `name` is reserved for the current user on every page
     data.erase("name");
-    data.update({{"error", error}, {"no_course", known.empty()}, {"most_uses", max_uses},
+    data.update({{"error", error}, {"no_course", known.empty()}, {"max_redemptions", max_uses},
         {"once", base::to_string(base::new_uuid())}});
     for (const auto& c : known)
         data["courses"].push_back({{"id", c.course_id}, {"title", c.title},

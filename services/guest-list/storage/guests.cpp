@@ -44,9 +44,9 @@ constexpr db::statement match_guests{"guests.recognise", R"(
       from guests.guests w join accounts.v_emails p on lower(p.email) = lower(w.email)
       cross join lateral (select p.written_by is null or p.written_by = w.invited_by as is_owner) t
       cross join lateral (select t.is_owner and (w.invited_by not like 'user/%'
-        or w.invited_by in (p.made_by, 'user/' || p.user_id) or p.proved_at >= w.invited_at
+        or w.invited_by in (p.made_by, 'user/' || p.user_id) or p.verified_at >= w.invited_at
         or exists (select from (select user_id, role, course_id from accounts.v_roles union all
-            select user_id, 'author', course_id from accounts.v_team_members where 'students' = any (rights)) r
+            select user_id, 'author', course_id from accounts.v_team_members where 'students' = any (permissions)) r
           where 'user/' || r.user_id = w.invited_by and (r.role <> 'author'
           or exists (select from accounts.v_user_enrolments e
             where e.user_id = p.user_id and e.course_id = r.course_id)))) is true as opens) o

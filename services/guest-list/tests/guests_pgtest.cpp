@@ -26,7 +26,7 @@ class guest_list_fixture : public testkit::database
 public:
     guest_list_fixture()
     {
-        sql("insert into catalog.courses (course_id, title, source, stepik_client_id, stepik_client_secret_box)"
+        sql("insert into catalog.courses (course_id, title, source, stepik_client_id, stepik_client_secret_ciphertext)"
             " select n, 'Course ' || n, 'admin', 'x', 'x' from unnest('{5,6}'::int[]) n");
         clara.user_id = base::new_uuid();
         clara.language = "en";
@@ -70,7 +70,7 @@ public:
     }
     void verify_email(const std::string& user_id)
     {
-        sql("update accounts.users set email_proved_at = now() where id = '" + user_id + "'");
+        sql("update accounts.users set email_verified_at = now() where id = '" + user_id + "'");
     }
     void run_matching_timer()
     {
@@ -123,12 +123,12 @@ public:
     }
 
     // Simulates web-gateway's event about an account change.
-    void report_account_change(const std::string& user_id, const std::string& joined_to = "")
+    void report_account_change(const std::string& user_id, const std::string& merged_into = "")
     {
         const runtime::account_hooks hooks{.merge = transfer_invitations,
             .erase = delete_user_invitations,
             .changed = match_user_invitations};
-        const auto to = joined_to.empty() ? std::nullopt : std::optional(base::parse_uuid(joined_to).value());
+        const auto to = merged_into.empty() ? std::nullopt : std::optional(base::parse_uuid(merged_into).value());
         auto body = [&](db::transaction& tx) {
             runtime::apply_hooks(tx, hooks, base::parse_uuid(user_id).value(), to);
         };

@@ -180,7 +180,7 @@ void canary::report_outcome(const outcome& o)
 {
     for (const auto* component : component_names)
         metrics::get_gauge("coursegate_canary_broken", "1 while the canary check fails at this component",
-            {{"piece", component}})
+            {{"component", component}})
             .set(o.component == component ? 1 : 0);
     if (o.component == last_failed_component_)
         return;

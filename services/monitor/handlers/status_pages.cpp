@@ -59,7 +59,7 @@ nlohmann::json components_json(const status_history& h, const site::page_transla
                 one["look"] = "failed";
                 one["state"] = tr.text(say("outage"));
                 one["meaning"] = tr.text(w.impact);
-                one["since"] = tr.text(say("since {since}"), {{"since", tr.format_time(o.began_at)}});
+                one["since"] = tr.text(say("since {since}"), {{"since", tr.format_time(o.started_at)}});
             }
         out["parts"].push_back(std::move(one));
     }
@@ -82,9 +82,9 @@ async::task<http::response> status_page(const context& ctx, http::request&, cons
     for (const auto& o : h.outages)
         for (const auto& w : component_labels)
             if (o.part == w.part && o.ended_at)
-                past.push_back({{"name", tr.text(w.name)}, {"when", tr.format_time(o.began_at)},
+                past.push_back({{"name", tr.text(w.name)}, {"when", tr.format_time(o.started_at)},
                     {"lasted", site::format_duration(std::max<base::duration>(
-                                                         *o.ended_at - o.began_at, std::chrono::minutes(1)),
+                                                         *o.ended_at - o.started_at, std::chrono::minutes(1)),
                                    ctx.pages, tr.seen_by)}});
     data["any_past"] = !past.empty();
     data["past"] = std::move(past);
@@ -97,7 +97,7 @@ async::task<http::response> uptime_check_route(const context& ctx, http::request
     std::string broken;
     for (const auto& o : h.outages)
         if (!o.ended_at)
-            broken += o.part + " since " + base::to_iso8601(o.began_at) + "\n";
+            broken += o.part + " since " + base::to_iso8601(o.started_at) + "\n";
     co_return http::response::text(broken.empty() ? 200 : 503, broken.empty() ? "works\n" : broken);
 }
 
@@ -113,7 +113,7 @@ nlohmann::json canary_json(
         {{"ago", tr.time_ago(last->ended_at)}, {"took", format_seconds(last->seconds, ctx, tr)}});
     out["look"] = last->component.empty() ? "open" : "failed";
     out["state"] = last->component.empty() ? tr.text(say("check passed"))
-                                           : tr.text(say("failed at: {piece}"), {{"piece", last->component}});
+                                           : tr.text(say("failed at: {component}"), {{"component", last->component}});
     out["detail"] = last->detail;
     return out;
 }

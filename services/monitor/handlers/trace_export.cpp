@@ -61,19 +61,19 @@ nlohmann::json traces_json(const std::vector<unlock_trace>& all)
     std::map<std::string, nlohmann::json> spans; // by the service that runs the stage
     for (const auto& p : all) {
         const trace t(p);
-        const auto wanted = p.asked_at.value_or(p.confirmed_at);
+        const auto wanted = p.requested_at.value_or(p.confirmed_at);
         spans["coursegate"].push_back(t.span_json(0, "unlock video for passed lesson", internal_kind,
-            p.passed_before, p.told_at.value_or(p.confirmed_at)));
+            p.passed_before, p.notified_at.value_or(p.confirmed_at)));
         spans["stepik-sync"].push_back(
             t.span_json(1, "detect passed lesson on Stepik", internal_kind, p.passed_before, p.seen_at));
         spans["boomstream-grant"].push_back(
             t.span_json(2, "evaluate access rules", internal_kind, p.seen_at, wanted));
-        if (p.asked_at)
+        if (p.requested_at)
             spans["boomstream-grant"].push_back(
-                t.span_json(3, "ask Boomstream", client_kind, *p.asked_at, p.confirmed_at));
-        if (p.told_at)
+                t.span_json(3, "ask Boomstream", client_kind, *p.requested_at, p.confirmed_at));
+        if (p.notified_at)
             spans["telegram-bot"].push_back(
-                t.span_json(4, "notify student", internal_kind, p.confirmed_at, *p.told_at));
+                t.span_json(4, "notify student", internal_kind, p.confirmed_at, *p.notified_at));
     }
     auto resources = nlohmann::json::array();
     for (auto& [service, list] : spans) {

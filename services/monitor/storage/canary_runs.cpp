@@ -16,12 +16,12 @@ constexpr std::string_view canary_service = "monitor";
 // The run gets a lesson if its course has had none for $3 seconds. The lesson's video must need a new buyer: if the
 // student already has the group's code, Boomstream would not be called.
 constexpr db::statement insert_round{"monitor.begin_round", R"(
-    insert into monitor.canary_runs (round_id, user_id, course_id, lesson_id)
+    insert into monitor.canary_runs (run_id, user_id, course_id, lesson_id)
     select $1, s.user_id, c.course_id, (select m.lesson_id from catalog.v_lesson_media m
         join learning.v_structure l using (course_id, lesson_id)
         where m.course_id = c.course_id and not l.vanished and coalesce(m.subscription_code, c.default_subscription) is not null
           and not exists (select from accounts.v_boomstream_pause)
-          and not exists (select from monitor.canary_runs r where r.course_id = c.course_id and r.piece = ''
+          and not exists (select from monitor.canary_runs r where r.course_id = c.course_id and r.component = ''
             and r.closed_at > now() - $3::bigint * interval '1 second')
           and not exists (select from access.v_grants g where g.user_id = s.user_id and g.state <> 'revoked'
             and ((g.has_group_code and g.subscription_code = coalesce(m.subscription_code, c.default_subscription))
@@ -31,8 +31,8 @@ constexpr db::statement insert_round{"monitor.begin_round", R"(
     join learning.v_enrolments n on n.stepik_user_id = s.stepik_user_id and n.left_at is null
     join catalog.v_course_titles c on c.course_id = n.course_id and c.state = 'connected'
     where lower(e.email) = lower($2) and not e.shares_email
-      and not exists (select from monitor.canary_runs r where r.ended_at is null and r.began_at > now() - interval '3 minutes')
-    order by (select max(r.began_at) from monitor.canary_runs r where r.course_id = c.course_id) nulls first, c.course_id limit 1
+      and not exists (select from monitor.canary_runs r where r.ended_at is null and r.started_at > now() - interval '3 minutes')
+    order by (select max(r.started_at) from monitor.canary_runs r where r.course_id = c.course_id) nulls first, c.course_id limit 1
     returning user_id, course_id, lesson_id, (select stepik_user_id from accounts.v_students v where v.user_id = canary_runs.user_id))"};
 
 // Until a course has been swept, no student is enrolled, so the canary does not count as missing.
@@ -43,13 +43,13 @@ constexpr db::statement select_canary_missing{"monitor.select_canary_missing", R
     and exists (select from learning.v_course_health where last_good_sweep_at is not null) as is_nobody)"};
 
 constexpr db::statement mark_opened{
-    "monitor.open_lesson", "update monitor.canary_runs set opened_at = now() where round_id = $1"};
+    "monitor.open_lesson", "update monitor.canary_runs set opened_at = now() where run_id = $1"};
 
 constexpr db::statement mark_closed{"monitor.close_lesson",
-    "update monitor.canary_runs set closed_at = now() where round_id = $1 and opened_at is not null and closed_at is null"};
+    "update monitor.canary_runs set closed_at = now() where run_id = $1 and opened_at is not null and closed_at is null"};
 
 constexpr db::statement mark_ended{"monitor.end_round",
-    "update monitor.canary_runs set ended_at = now(), piece = $2, detail = $3 where round_id = $1"};
+    "update monitor.canary_runs set ended_at = now(), component = $2, detail = $3 where run_id = $1"};
 
 // A request that comes too soon is throttled, so it counts with the result of the previous request.
 constexpr db::statement select_sync_step{"monitor.reading_of_canary", R"(
@@ -78,8 +78,8 @@ constexpr db::statement select_boomstream_step{"monitor.answering_of_boomstream"
     from monitor.daemon_liveness('boomstream-grant') s)"};
 
 constexpr db::statement select_last{"monitor.last_round", R"(
-    select piece, detail, ended_at, extract(epoch from ended_at - began_at)::double precision as seconds
-    from monitor.canary_runs where ended_at > now() - interval '1 hour' order by began_at desc limit 1)"};
+    select component, detail, ended_at, extract(epoch from ended_at - started_at)::double precision as seconds
+    from monitor.canary_runs where ended_at > now() - interval '1 hour' order by started_at desc limit 1)"};
 
 step_status read_step_status(const pqxx::result& found)
 {
@@ -100,16 +100,16 @@ std::optional<canary_run> start_canary_run(
     db::transaction& tx, const std::string& email, std::chrono::seconds unlock_interval)
 {
     canary_run out;
-    out.round_id = base::new_uuid();
+    out.run_id = base::new_uuid();
     const auto begun =
-        tx.exec(insert_round, out.round_id, email, static_cast<std::int64_t>(unlock_interval.count()));
+        tx.exec(insert_round, out.run_id, email, static_cast<std::int64_t>(unlock_interval.count()));
     if (begun.empty())
         return std::nullopt;
     out.user_id = db::get<base::uuid>(begun[0], "user_id");
     out.course_id = db::get<std::int64_t>(begun[0], "course_id");
     out.lesson_id = db::get_optional<std::int64_t>(begun[0], "lesson_id");
     events::sync_requested e;
-    e.request_id = out.round_id;
+    e.request_id = out.run_id;
     e.course_id = out.course_id;
     e.stepik_user_id = db::get<std::int64_t>(begun[0], "stepik_user_id");
     e.requested_by = canary_service;
@@ -124,13 +124,13 @@ bool is_canary_missing(db::transaction& tx, const std::string& email)
 
 void unlock_canary_lesson(db::transaction& tx, const canary_run& r)
 {
-    tx.exec(mark_opened, r.round_id);
+    tx.exec(mark_opened, r.run_id);
     publish_entitlement_change(tx, r);
 }
 
 void lock_canary_lesson(db::transaction& tx, const canary_run& r)
 {
-    if (tx.exec(mark_closed, r.round_id).affected_rows() > 0)
+    if (tx.exec(mark_closed, r.run_id).affected_rows() > 0)
         publish_entitlement_change(tx, r);
 }
 
@@ -138,12 +138,12 @@ void finish_canary_run(
     db::transaction& tx, const canary_run& r, const std::string& component, const std::string& detail)
 {
     lock_canary_lesson(tx, r);
-    tx.exec(mark_ended, r.round_id, component, detail);
+    tx.exec(mark_ended, r.run_id, component, detail);
 }
 
 step_status sync_step_status(db::transaction& tx, const canary_run& r)
 {
-    return read_step_status(tx.exec(select_sync_step, r.round_id));
+    return read_step_status(tx.exec(select_sync_step, r.run_id));
 }
 
 step_status unlock_step_status(db::transaction& tx, const canary_run& r)
@@ -166,7 +166,7 @@ std::optional<canary_result> find_last_canary_result(db::transaction& tx)
     const auto found = tx.exec(select_last);
     if (found.empty())
         return std::nullopt;
-    return canary_result{db::get<std::string>(found[0], "piece"), db::get<std::string>(found[0], "detail"),
+    return canary_result{db::get<std::string>(found[0], "component"), db::get<std::string>(found[0], "detail"),
         db::get<base::time_point>(found[0], "ended_at"), db::get<double>(found[0], "seconds")};
 }
 

@@ -17,7 +17,7 @@ namespace coursegate::monitor {
 
 struct canary_run
 {
-    base::uuid round_id{};
+    base::uuid run_id{};
     base::uuid user_id{};
     std::int64_t course_id = 0;
     std::optional<std::int64_t> lesson_id{}; // the lesson to open; nullopt: none in this run

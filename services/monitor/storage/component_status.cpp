@@ -4,31 +4,31 @@
 
 namespace coursegate::monitor {
 
-BOOST_DESCRIBE_STRUCT(outage, (), (part, began_at, ended_at))
+BOOST_DESCRIBE_STRUCT(outage, (), (part, started_at, ended_at))
 
 namespace {
 
 // A problem in one course concerns only its author; a component is broken when all courses have the problem. Two
 // failed runs of the canary student count too, whatever the daemons report.
 constexpr db::statement select_broken{"monitor.find_broken", R"(
-    with canary as (select (array_agg(piece order by began_at desc))[1] as piece from (select piece, began_at from monitor.canary_runs
-        where ended_at > now() - interval '15 minutes' order by began_at desc limit 2) last
-        having count(*) filter (where piece <> '') = 2
+    with canary as (select (array_agg(component order by started_at desc))[1] as component from (select component, started_at from monitor.canary_runs
+        where ended_at > now() - interval '15 minutes' order by started_at desc limit 2) last
+        having count(*) filter (where component <> '') = 2
           and exists (select from catalog.v_course_titles where state = 'connected')), -- else it has nowhere to try again
       asked as (select h.* from access.v_provider_health h join catalog.v_course_titles c using (course_id) where c.state = 'connected'),
       found (part, is_broken) as (values
-      ('stepik', exists (select from canary where piece = 'stepik') or coalesce((select bool_and(not h.ok)
+      ('stepik', exists (select from canary where component = 'stepik') or coalesce((select bool_and(not h.ok)
         from learning.v_course_health h join catalog.v_course_titles c using (course_id)
         where c.state = 'connected' and h.last_good_sweep_at is not null), false)),
-      ('boomstream', exists (select from canary where piece = 'boomstream')
+      ('boomstream', exists (select from canary where component = 'boomstream')
         or coalesce((select bool_and(not ok) or bool_or(circuit = 'open') from asked), false)),
-      ('site', exists (select from canary where piece = 'web-gateway')),
+      ('site', exists (select from canary where component = 'web-gateway')),
       ('bot', exists (select from telegram.v_bots)
         and not exists (select from pg_stat_activity where datname = current_database() and application_name = 'telegram-bot')),
-      ('videos', exists (select from canary where piece <> 'web-gateway')
+      ('videos', exists (select from canary where component <> 'web-gateway')
         or coalesce((select max(last_ok_at) < now() - interval '2 minutes' from asked), false)
-        or (select count(distinct user_id) >= 3 from access.v_grants join asked using (course_id) where asked.ok and lane = 'fresh'
-          and state in ('wanted', 'asked') and wanted_at < now() - $1::bigint * interval '1 second')))
+        or (select count(distinct user_id) >= 3 from access.v_grants join asked using (course_id) where asked.ok and priority = 'fresh'
+          and state in ('wanted', 'asked') and queued_at < now() - $1::bigint * interval '1 second')))
     select part from found where is_broken)"};
 
 constexpr db::statement end_outages{"monitor.end_outages",
@@ -38,12 +38,12 @@ constexpr db::statement begin_outages{"monitor.begin_outages",
     "insert into monitor.outages (part) select unnest($1::text[]) on conflict do nothing"};
 
 constexpr db::statement insert_database_outage{"monitor.insert_database_outage",
-    "insert into monitor.outages (part, began_at, ended_at) select part, $1, now() from unnest('{videos,site}'::text[]) part"
+    "insert into monitor.outages (part, started_at, ended_at) select part, $1, now() from unnest('{videos,site}'::text[]) part"
     " on conflict do nothing"};
 
 constexpr db::statement select_outages{"monitor.outages",
-    "select part, began_at, ended_at from monitor.outages where coalesce(ended_at, now()) > now() - interval '30 days'"
-    " order by ended_at is not null, began_at desc, part limit 50"};
+    "select part, started_at, ended_at from monitor.outages where coalesce(ended_at, now()) > now() - interval '30 days'"
+    " order by ended_at is not null, started_at desc, part limit 50"};
 
 constexpr db::statement select_median{"monitor.usual_pace", R"(
     select exists (select from telegram.v_bots) as has_bot,
@@ -61,12 +61,12 @@ constexpr db::statement select_latency{"monitor.read_pace", R"(
 constexpr db::statement delete_old_videos{"monitor.delete_old_videos",
     "delete from monitor.grant_timings where confirmed_at < now() - interval '30 days'"};
 constexpr db::statement delete_old_rounds{
-    "monitor.delete_old_rounds", "delete from monitor.canary_runs where began_at < now() - interval '30 days'"};
+    "monitor.delete_old_rounds", "delete from monitor.canary_runs where started_at < now() - interval '30 days'"};
 constexpr db::statement delete_old_outages{
     "monitor.delete_old_outages", "delete from monitor.outages where ended_at < now() - interval '30 days'"};
 // After a day the student has been reconciled many times, so the lost event no longer matters.
 constexpr db::statement delete_old_awaited{"monitor.delete_old_awaited",
-    "delete from monitor.pending_events where came_at < now() - interval '1 day' and parked_at is null"};
+    "delete from monitor.pending_events where came_at < now() - interval '1 day' and dead_lettered_at is null"};
 constexpr db::statement delete_old_arrivals{
     "monitor.delete_old_arrivals", "delete from monitor.queue_counts where hour < now() - interval '2 days'"};
 

@@ -31,7 +31,7 @@ void record_database_outage(db::transaction& tx, base::time_point since);
 struct outage
 {
     std::string part;
-    base::time_point began_at{};
+    base::time_point started_at{};
     std::optional<base::time_point> ended_at{}; // nullopt: the outage continues
 };
 struct status_history

@@ -44,21 +44,21 @@ constexpr db::statement await_inbox_rows{"monitor.await_notes", R"(
     on conflict do nothing)"};
 
 constexpr db::statement record_videos{"monitor.record_videos", R"(
-    insert into monitor.grant_timings (grant_id, course_id, lesson_id, passed_after, passed_before, seen_at, asked_at, confirmed_at)
+    insert into monitor.grant_timings (grant_id, course_id, lesson_id, passed_after, passed_before, seen_at, requested_at, confirmed_at)
     select (data->>'grant_id')::uuid, (data->>'course_id')::bigint, (data->>'lesson_id')::bigint,
       (data->>'passed_after')::timestamptz, (data->>'passed_before')::timestamptz, (data->>'seen_at')::timestamptz,
-      (data->>'asked_at')::timestamptz, (data->>'confirmed_at')::timestamptz
+      (data->>'requested_at')::timestamptz, (data->>'confirmed_at')::timestamptz
     from monitor.events_between($1, $2, $3, $4)
-    where type = 'grant_issued' and data->>'lane' = 'fresh' and data->>'seen_at' is not null
+    where type = 'grant_issued' and data->>'priority' = 'fresh' and data->>'seen_at' is not null
       and coalesce(data->>'passed_after', data->>'seen_at')::timestamptz > recorded_at - interval '1 day' -- longer ago: the course had paused
     on conflict do nothing
     returning course_id, extract(epoch from confirmed_at - coalesce(passed_after, passed_before, seen_at))::double precision as seconds)"};
 
 constexpr db::statement record_notified{"monitor.record_notified", R"(
-    update monitor.grant_timings v set told_at = (e.data->>'told_at')::timestamptz
+    update monitor.grant_timings v set notified_at = (e.data->>'notified_at')::timestamptz
     from monitor.events_between($1, $2, $3, $4) e join access.v_grants g on g.user_id = (e.data->>'user_id')::uuid
       and g.course_id = (e.data->>'course_id')::bigint and e.data->'lesson_ids' @> to_jsonb(g.lesson_id)
-    where e.type = 'notification_sent' and v.grant_id = g.grant_id and v.told_at is null)"};
+    where e.type = 'notification_sent' and v.grant_id = g.grant_id and v.notified_at is null)"};
 
 constexpr db::statement advance_cursor{
     "monitor.move_in_log", "update monitor.event_log_cursor set xid = $1::xid8, seq = $2"};

@@ -37,27 +37,27 @@ constexpr db::statement delete_of_removed_queues{
 
 // Here and in select_counts: a trace may take 3 seconds.
 constexpr db::statement mark_dead_lettered{"monitor.mark_dead_lettered", R"(
-    update monitor.pending_events set parked_at = now() where (event_id, queue) in (select event_id, queue from monitor.pending_events
+    update monitor.pending_events set dead_lettered_at = now() where (event_id, queue) in (select event_id, queue from monitor.pending_events
       where queue = $1 and came_at < now() - interval '3 seconds' order by came_at limit $2))"};
 
 constexpr db::statement delete_dropped{"monitor.delete_dropped", R"(
-    with gone as (delete from monitor.pending_events where parked_at < now() - interval '1 minute' returning queue)
+    with gone as (delete from monitor.pending_events where dead_lettered_at < now() - interval '1 minute' returning queue)
     insert into monitor.queue_counts as a (queue, hour, dropped) select queue, date_trunc('hour', now()), count(*) from gone group by queue
     on conflict (queue, hour) do update set dropped = a.dropped + excluded.dropped)"};
 
 constexpr db::statement select_counts{"monitor.count_queues", R"(
     select queue, coalesce(c.came, 0) as came, coalesce(c.dropped, 0) as dropped, coalesce(w.unsettled, 0) as unsettled,
-      coalesce(w.parked, 0) as parked
+      coalesce(w.dead_letter_count, 0) as dead_letter_count
     from (select queue, sum(came) as came, sum(dropped) as dropped from monitor.queue_counts
       where hour > now() - interval '24 hours' group by queue) c
-    full join (select queue, count(*) filter (where parked_at is null) as unsettled,
-        count(*) filter (where parked_at is not null and came_at > now() - interval '24 hours') as parked
+    full join (select queue, count(*) filter (where dead_lettered_at is null) as unsettled,
+        count(*) filter (where dead_lettered_at is not null and came_at > now() - interval '24 hours') as dead_letter_count
       from monitor.pending_events where came_at < now() - interval '3 seconds' group by queue) w using (queue))"};
 
 constexpr db::statement mark_recovered{"monitor.mark_recovered", R"(
-    update monitor.pending_events a set helped_at = now() from accounts.v_students s
-    where s.stepik_user_id = a.stepik_user_id and a.queue = 'boomstream-grant.passes' and a.helped_at is null
-      and a.parked_at is null and a.came_at < now() - interval '90 seconds'
+    update monitor.pending_events a set resynced_at = now() from accounts.v_students s
+    where s.stepik_user_id = a.stepik_user_id and a.queue = 'boomstream-grant.passes' and a.resynced_at is null
+      and a.dead_lettered_at is null and a.came_at < now() - interval '90 seconds'
     returning s.user_id, a.course_id)"};
 
 constexpr std::array<std::string_view, 3> traceable_queues{
@@ -90,7 +90,7 @@ std::map<std::string, queue_count> count_queue_events(db::transaction& tx)
     for (const auto& r : tx.exec(select_counts))
         out[db::get<std::string>(r, "queue")] = {db::get<std::int64_t>(r, "came"),
             db::get<std::int64_t>(r, "dropped"), db::get<std::int64_t>(r, "unsettled"),
-            db::get<std::int64_t>(r, "parked")};
+            db::get<std::int64_t>(r, "dead_letter_count")};
     return out;
 }
 

@@ -5,15 +5,15 @@
 namespace coursegate::monitor {
 
 BOOST_DESCRIBE_STRUCT(unlock_trace, (),
-    (grant_id, course_id, lesson_id, passed_before, seen_at, asked_at, confirmed_at, told_at))
+    (grant_id, course_id, lesson_id, passed_before, seen_at, requested_at, confirmed_at, notified_at))
 
 namespace {
 
 constexpr db::statement select_finished{"monitor.finished_passes", R"(
-    select grant_id, course_id, lesson_id, least(coalesce(passed_before, seen_at), seen_at) as passed_before, seen_at, asked_at,
-      confirmed_at, told_at
+    select grant_id, course_id, lesson_id, least(coalesce(passed_before, seen_at), seen_at) as passed_before, seen_at, requested_at,
+      confirmed_at, notified_at
     from monitor.grant_timings where exported_at is null and confirmed_at > now() - interval '1 hour'
-      and (told_at is not null or confirmed_at < now() - interval '1 minute')
+      and (notified_at is not null or confirmed_at < now() - interval '1 minute')
     order by confirmed_at limit $1)"};
 
 constexpr db::statement update_exported{"monitor.update_exported",

@@ -19,9 +19,9 @@ struct unlock_trace
     base::time_point passed_before{}; // on Stepik, at the latest
     base::time_point seen_at{};
     // The call to Boomstream; nullopt: the student was already a buyer.
-    std::optional<base::time_point> asked_at{};
+    std::optional<base::time_point> requested_at{};
     base::time_point confirmed_at{};
-    std::optional<base::time_point> told_at{}; // nullopt: not notified within a minute
+    std::optional<base::time_point> notified_at{}; // nullopt: not notified within a minute
 };
 
 std::vector<unlock_trace> claim_unexported_traces(db::transaction& tx, int limit);

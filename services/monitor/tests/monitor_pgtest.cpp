@@ -25,7 +25,7 @@ class monitor_fixture : public testkit::database
 public:
     monitor_fixture()
     {
-        sql("insert into catalog.courses (course_id, title, source, stepik_client_id, stepik_client_secret_box, default_subscription)"
+        sql("insert into catalog.courses (course_id, title, source, stepik_client_id, stepik_client_secret_ciphertext, default_subscription)"
             " values (5, 'Loops', 'admin', 'x', 'x', 'GROUP001');"
             "insert into learning.stepik_modules values (5, 1, 1, 'One');"
             "insert into learning.stepik_lessons (course_id, lesson_id, module_id, position, title, steps_amount, gradable_steps, first_seen_at)"
@@ -103,9 +103,9 @@ std::string grant_event_json(const std::string& grant_id, int seconds)
 {
     const auto open = base::now() - std::chrono::seconds(90);
     const auto passed = base::to_iso8601(open - std::chrono::seconds(seconds));
-    return R"({"course_id": 5, "lesson_id": 51, "lane": "fresh", "grant_id": ")" + grant_id +
+    return R"({"course_id": 5, "lesson_id": 51, "priority": "fresh", "grant_id": ")" + grant_id +
            R"(", "passed_after": ")" + passed + R"(", "passed_before": ")" + passed + R"(", "seen_at": ")" +
-           passed + R"(", "asked_at": ")" + base::to_iso8601(open - std::chrono::milliseconds(5)) +
+           passed + R"(", "requested_at": ")" + base::to_iso8601(open - std::chrono::milliseconds(5)) +
            R"(", "confirmed_at": ")" + base::to_iso8601(open) + R"("})";
 }
 
@@ -155,7 +155,7 @@ TEST_CASE("dead letters and discarded messages do not count as missing")
     s.in_transaction(purge_old_rows); // a dead letter does not mask another missing event
     CHECK(s.settle_and_count(1)["boomstream-grant.passes"].unsettled == 0);
     CHECK(s.query_value("select count(*) from monitor.pending_events") == "1");
-    s.sql("update monitor.pending_events set parked_at = parked_at - interval '2 minutes'");
+    s.sql("update monitor.pending_events set dead_lettered_at = dead_lettered_at - interval '2 minutes'");
     const auto passes = s.settle_and_count()["boomstream-grant.passes"];
     CHECK(passes.unsettled == 0);
     CHECK(passes.dropped == 1);
@@ -208,7 +208,7 @@ TEST_CASE("staff see unlock latency; the public sees component status and outage
         return find_failing_components(tx, std::chrono::seconds(60));
     };
     const auto fail =
-        "insert into monitor.canary_runs (round_id, user_id, course_id, ended_at, piece) values (gen_random_uuid(), '" +
+        "insert into monitor.canary_runs (run_id, user_id, course_id, ended_at, component) values (gen_random_uuid(), '" +
         s.anna + "', 5, now(), 'boomstream')";
     s.sql(fail);
     CHECK(s.in_transaction(load).empty()); // it is tried again first
@@ -252,7 +252,7 @@ TEST_CASE("a canary run syncs from Stepik, unlocks a lesson by entitlement, and 
         "insert into learning.sync_requests (request_id, course_id, stepik_user_id, requested_by, "
         "requested_at, finished_at, outcome) values (";
     s.sql(asked + "gen_random_uuid(), 5, 900, 'monitor', now() - interval '9 seconds', null, null)");
-    s.sql(asked + "'" + base::to_string(r->round_id) + "', 5, 900, 'monitor', now(), now(), 'cooldown')");
+    s.sql(asked + "'" + base::to_string(r->run_id) + "', 5, 900, 'monitor', now(), now(), 'cooldown')");
     CHECK(!s.in_transaction(is_read));
     s.sql(
         "update learning.sync_requests set finished_at = now(), outcome = 'checked' where finished_at is null");

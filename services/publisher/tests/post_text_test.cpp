@@ -83,8 +83,8 @@ TEST_CASE("values are never read as placeholders or markup, and lines without a 
             .html ==
         "!\n\n<b>&lt;b&gt;{{price}}&lt;/b&gt; &amp; **C**</b>\n\n<i>1 липня 2030, 02:00 (Київ, UTC+3)</i> a_b_c "
         "<b>x _y</b> z_\n\nРеклама");
-    f.places_left = 22;
-    CHECK(render_post_text("{{places_left}}. Да, {{places_left}}", f, "ru", "").plain ==
+    f.seats_left = 22;
+    CHECK(render_post_text("{{seats_left}}. Да, {{seats_left}}", f, "ru", "").plain ==
           "Осталось 22 места. Да, осталось 22 места");
 }
 
@@ -150,7 +150,7 @@ TEST_CASE("an author is warned only of a price or a date that contradicts the fa
     CHECK(flagged("Сегодня", 3) == "Сегодня");
     CHECK(flagged("Запись будет завтра", -1) == "");
     CHECK(flagged("{{prise}}") == "unknown_slot");
-    CHECK(flagged("{{places_left}}") == "empty");
+    CHECK(flagged("{{seats_left}}") == "empty");
 }
 
 TEST_CASE("a model can hide no fact in markup")

@@ -12,7 +12,7 @@ struct certificate_issued
     static constexpr int version = 1;
 
     base::uuid certificate_id{};
-    base::uuid design_id{};
+    base::uuid template_id{};
     std::string code;
     std::string title;
     base::uuid user_id{};       // the account at Coursegate
@@ -23,7 +23,7 @@ struct certificate_issued
     void list(auto& m)
     {
         m.uuid("certificate_id", certificate_id);
-        m.uuid("design_id", design_id);
+        m.uuid("template_id", template_id);
         m.text("code", code);
         m.text("title", title);
         m.uuid("user_id", user_id);

@@ -11,26 +11,26 @@ struct exam_finished
     static constexpr std::string_view type = "exam_finished";
     static constexpr int version = 1;
 
-    base::uuid sitting_id{};
+    base::uuid attempt_id{};
     base::uuid exam_id{};
     std::string title;          // the exam's
     base::uuid user_id{};       // the account at Coursegate
     std::int64_t course_id = 0; // Stepik's id
     int question_count = 0;
-    int right_count = 0;
+    int correct_count = 0;
     bool is_passed = false;
 
     // "user/<uuid>"
     std::string subject() const { return events::subject_of_user(user_id); }
     void list(auto& m)
     {
-        m.uuid("sitting_id", sitting_id);
+        m.uuid("attempt_id", attempt_id);
         m.uuid("exam_id", exam_id);
         m.text("title", title);
         m.uuid("user_id", user_id);
         m.id("course_id", course_id);
         m.count("question_count", question_count);
-        m.count("right_count", right_count);
+        m.count("correct_count", correct_count);
         m.flag("is_passed", is_passed);
     }
 };

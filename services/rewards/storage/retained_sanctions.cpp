@@ -6,16 +6,16 @@ namespace coursegate::rewards {
 namespace {
 
 constexpr db::statement insert_retained_attempts{"rewards.retain_attempts", R"(
-    insert into rewards.retained_attempts (user_id, exam_id, used, handed_in_at)
-    select user_id, exam_id, greatest(0, count(*) filter (where s.order_id is null) - coalesce(g.tries, 0)),
-        max(coalesce(s.handed_in_at, now()))
+    insert into rewards.retained_attempts (user_id, exam_id, used, submitted_at)
+    select user_id, exam_id, greatest(0, count(*) filter (where s.order_id is null) - coalesce(g.attempt_count, 0)),
+        max(coalesce(s.submitted_at, now()))
     from rewards.exam_attempts s left join rewards.extra_attempts g using (user_id, exam_id)
-    where user_id = $1 and not s.is_trial group by user_id, exam_id, g.tries
+    where user_id = $1 and not s.is_trial group by user_id, exam_id, g.attempt_count
     on conflict do nothing)"};
 
 constexpr db::statement insert_retained_revocations{"rewards.retain_revocations", R"(
-    insert into rewards.retained_revocations (design_id, user_id)
-    select design_id, user_id from rewards.staff_revocations where user_id = $1 on conflict do nothing)"};
+    insert into rewards.retained_revocations (template_id, user_id)
+    select template_id, user_id from rewards.staff_revocations where user_id = $1 on conflict do nothing)"};
 
 constexpr db::statement delete_retained_attempts{"rewards.purge_retained_attempts", R"(
     delete from rewards.retained_attempts

@@ -41,7 +41,7 @@ TEST_CASE_METHOD(school, "achievements follow passed lessons, or watched ones wi
     CHECK(achievements(buyer) == "");
     watch(buyer, "51b|54a");
     CHECK(achievements(buyer) == "first_lesson Course 5 Jun, module_completed Module 1 Jun");
-    sql("update learning.stepik_lessons set vanished_at = now() where lesson_id = 53");
+    sql("update learning.stepik_lessons set removed_at = now() where lesson_id = 53");
     CHECK(achievements(buyer) == "course_completed Course 5 Jun, first_lesson Course 5 Jun, "
                                  "module_completed Module 1 Jun, module_completed Module 2 Jun");
 }
@@ -52,11 +52,11 @@ TEST_CASE_METHOD(school, "the library lists a certificate until it is revoked", 
         return query_value(
             "select string_agg(distinct kind, ' ') from accounts.v_library_items where kind ~ '^cert'");
     };
-    const auto design_id = add_design("is_sold = true");
+    const auto template_id = add_design("is_sold = true");
     const auto anna = add_student();
     finish_course(anna);
     CHECK(kinds() == "certificate_pending certificates");
-    const auto order = add_paid_order(anna, design_id);
+    const auto order = add_paid_order(anna, template_id);
     CHECK(kinds() == "certificate certificates");
     refund_order(anna, order);
     CHECK(kinds() == "certificates");

@@ -42,14 +42,14 @@ public:
         return std::string(
             name_of(transact([&](db::transaction& tx) { return verify_jws(tx, jws); }).verdict));
     }
-    void reconcile_design(const base::uuid& design_id)
+    void reconcile_design(const base::uuid& template_id)
     {
-        transact([&](db::transaction& tx) { enqueue_design_candidates(tx, design_id); });
+        transact([&](db::transaction& tx) { enqueue_design_candidates(tx, template_id); });
         run_issuance_worker();
     }
-    void enable_design_as_staff(const base::uuid& design_id, bool tells_earlier)
+    void enable_design_as_staff(const base::uuid& template_id, bool notifies_past_graduates)
     {
-        transact([&](db::transaction& tx) { enable_design(tx, staff_actor(), design_id, tells_earlier); });
+        transact([&](db::transaction& tx) { enable_design(tx, staff_actor(), template_id, notifies_past_graduates); });
     }
     certificate rename_holder(const certificate& c, name_editor who, const std::string& name)
     {
@@ -67,9 +67,9 @@ public:
     {
         transact([&](db::transaction& tx) { restore_certificate(tx, staff_actor(), c.certificate_id); });
     }
-    void delete_account(const student& who, const std::string& joined_to = "null")
+    void delete_account(const student& who, const std::string& merged_into = "null")
     {
-        sql("update accounts.users set deleted_at = now(), stepik_user_id = null, joined_to = " + joined_to +
+        sql("update accounts.users set deleted_at = now(), stepik_user_id = null, merged_into = " + merged_into +
             " where id = " + sql_quoted(who.user_id));
     }
     void deliver_account_event(const student& who)
@@ -92,7 +92,7 @@ public:
 TEST_CASE("enabling a design issues certificates to past graduates, as forecast", "[issuing][with-monitor]")
 {
     issuing_fixture s;
-    const auto id = s.add_design("is_on = false, since = null");
+    const auto id = s.add_design("is_enabled = false, since = null");
     const auto anna = s.add_student(), nameless = s.add_student("user17", ""), unlinked = s.add_student();
     const auto halfway = s.add_student("Maria-Magdalena", "Rimskaya-Korsakova");
     const auto teacher = s.add_student(), admin = s.add_student(), member = s.add_student(),
@@ -105,9 +105,9 @@ TEST_CASE("enabling a design issues certificates to past graduates, as forecast"
           ";update learning.enrolments set is_teacher = true where stepik_user_id = " +
           std::to_string(teacher.stepik_user_id) +
           ";insert into accounts.user_roles (user_id, role) values (" + s.sql_quoted(admin.user_id) +
-          ", 'admin')" + ";insert into accounts.team_members (course_id, user_id, rights) values (5, " +
+          ", 'admin')" + ";insert into accounts.team_members (course_id, user_id, permissions) values (5, " +
           s.sql_quoted(member.user_id) + ", '{}')" +
-          ";insert into monitor.canary_runs (round_id, user_id, course_id) values (gen_random_uuid(), " +
+          ";insert into monitor.canary_runs (run_id, user_id, course_id) values (gen_random_uuid(), " +
           s.sql_quoted(canary.user_id) + ", 5)");
     s.reconcile_design(id);
     CHECK(s.query_number("select count(*) from rewards.certificates") == 0);
@@ -156,7 +156,7 @@ TEST_CASE("enabling a design issues certificates to past graduates, as forecast"
         "insert into learning.lesson_progress (course_id, stepik_user_id, lesson_id, passed, steps_passed, steps_total,"
         " missing_steps, passed_before, backfill) select 6, n, l, true, 1, 1, '{}', now(), true"
         " from generate_series(1, 150) n, generate_series(61, 63) l");
-    s.enable_design_as_staff(s.add_design("is_on = false, courses = '{6}'"), true);
+    s.enable_design_as_staff(s.add_design("is_enabled = false, courses = '{6}'"), true);
     CHECK(s.query_number("select date_part('epoch', max(since) - min(since))::int from rewards.issuance_queue") == 10);
     for (const int lesson : {61, 62, 63})
         s.pass_lesson(anna, lesson);
@@ -187,15 +187,15 @@ TEST_CASE("a certificate waits for all courses, the exam and the purchase; only 
     issuing_fixture s;
     const auto exam = s.sql_quoted(base::new_uuid());
     s.sql(
-        "insert into rewards.exams (exam_id, course_id, title, draw, minutes, pass_percent, tries, pause_minutes)"
+        "insert into rewards.exams (exam_id, course_id, title, questions_per_attempt, minutes, pass_percent, attempt_count, pause_minutes)"
         " values (" +
         exam + ", 5, 'Final', 4, 10, 70, 3, 0)");
     const auto id = s.add_design("courses = '{5,6}', is_sold = true, exam_id = " + exam);
     const auto anna = s.add_student();
     const auto sit = [&](int right) {
         s.sql(
-            "insert into rewards.exam_attempts (sitting_id, exam_id, user_id, questions, pass_percent, ends_at, handed_in_at,"
-            " right_count, is_passed) select gen_random_uuid(), " +
+            "insert into rewards.exam_attempts (attempt_id, exam_id, user_id, questions, pass_percent, ends_at, submitted_at,"
+            " correct_count, is_passed) select gen_random_uuid(), " +
             exam + ", " + s.sql_quoted(anna.user_id) +
             ", '[1,2,3,4]', 70, now(), now(), n, n >= 3 from (values (" + std::to_string(right) + ")) v (n)");
         s.reconcile_student(anna);
@@ -204,7 +204,7 @@ TEST_CASE("a certificate waits for all courses, the exam and the purchase; only 
     CHECK(s.certificate_state_of(anna) == "(none)");
     s.pass_lesson(anna, 61);
     s.pass_lesson(anna, 62);
-    s.sql("update learning.stepik_lessons set vanished_at = now() where lesson_id = 63");
+    s.sql("update learning.stepik_lessons set removed_at = now() where lesson_id = 63");
     s.reconcile_design(id);
     CHECK(s.certificate_state_of(anna) == "earned exam purchase");
     s.sql("update learning.stepik_lessons set gradable_steps = 1 where lesson_id = 54"); // a new lesson
@@ -322,7 +322,7 @@ TEST_CASE("a revocation by staff survives erasure, unlinking and merging", "[iss
     for (const std::string way : {"erasure", "unlinking", "merging"}) {
         INFO(way);
         const auto cheat = s.add_student(), next = s.add_student();
-        s.sql("update accounts.users set stepik_proved_at = now()");
+        s.sql("update accounts.users set stepik_verified_at = now()");
         if (way == "merging")
             s.finish_course(next); // the valid certificate is the older one
         s.finish_course(cheat);

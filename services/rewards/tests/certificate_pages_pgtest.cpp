@@ -20,7 +20,7 @@ TEST_CASE_METHOD(school, "a certificate has the holder's day for every reader, a
     const auto page = certificate_path(certificate_of(anna).code);
     sql("update accounts.users set time_zone = 'Asia/Vladivostok'");
     gateway.post(anna, page + "/name", {{"name", "O‘tkir G‘aniyev, Jr."}});
-    gateway.post(anna, page + "/share", {{"way", "linkedin"}});
+    gateway.post(anna, page + "/share", {{"share_via", "linkedin"}});
     const auto day = Contains("31 December 2025");
     CHECK_THAT(gateway.get(anonymous_visitor(), page).text,
         day && !Contains("1 January 2026") && Contains("G‘aniyev, Jr."));
@@ -47,15 +47,15 @@ TEST_CASE_METHOD(school,
     for (const auto* share_method : {"pdf", "link", "linkedin"}) {
         for (const auto& path : {page, pdf, image})
             CHECK(gateway.get(anonymous_visitor(), path).text == none.text);
-        CHECK(gateway.post(boris, page + "/share", {{"way", share_method}}).status == 404);
+        CHECK(gateway.post(boris, page + "/share", {{"share_via", share_method}}).status == 404);
         CHECK(gateway.get(boris, page).status == 404);
-        CHECK(gateway.post(anna, page + "/share", {{"way", share_method}}).headers.get("Location") ==
+        CHECK(gateway.post(anna, page + "/share", {{"share_via", share_method}}).headers.get("Location") ==
               page + "?then=" + share_method);
         CHECK_THAT(gateway.get(anna, page + "?then=" + share_method).text, Contains("data-now"));
         CHECK_THAT(gateway.get(anonymous_visitor(), page).text,
             Contains("Anna Petrova") && Contains("is authentic") && Contains("3 lessons completed") &&
                 Contains("/course/5") && !Contains("Correct the name") && !Contains(anna.email));
-        gateway.post(anna, page + "/share", {{"way", "close"}});
+        gateway.post(anna, page + "/share", {{"share_via", "close"}});
     }
 
     const auto bad = gateway.post(anna, page + "/name", {{"name", "<b>Anna"}});
@@ -102,10 +102,10 @@ TEST_CASE_METHOD(
     school, "a student sees the remaining requirements, with one button for the next step", "[holder]")
 {
     const auto exam = base::new_uuid();
-    sql("insert into rewards.exams (exam_id, course_id, title, draw, minutes, pass_percent, tries, pause_minutes)"
+    sql("insert into rewards.exams (exam_id, course_id, title, questions_per_attempt, minutes, pass_percent, attempt_count, pause_minutes)"
         " values (" +
         sql_quoted(exam) + ", 5, 'Final', 1, 10, 50, 3, 0)");
-    const auto design_id = add_design("is_sold = true, courses = '{5,6}', exam_id = " + sql_quoted(exam));
+    const auto template_id = add_design("is_sold = true, courses = '{5,6}', exam_id = " + sql_quoted(exam));
     const auto anna = add_student("", "");
     const auto list = [&] { return gateway.get(anna, "/certificates").text; };
     const testkit::openapi described("services/rewards/openapi.yaml");
@@ -123,7 +123,7 @@ TEST_CASE_METHOD(
     pass_lesson(anna, 61);
     CHECK_THAT(list(), Contains("1 of 3") && !Contains("plain") && Contains("#course-6") &&
                            !Contains("#course-5") && !Contains("/exams/"));
-    CHECK(by_api()["prospects"][0]["missing"].dump() == R"(["lessons","exam","purchase","name"])");
+    CHECK(by_api()["unearned"][0]["missing"].dump() == R"(["lessons","exam","purchase","name"])");
     CHECK(in_navigation() == 0);
     finish_course(anna, 6);
     CHECK(in_navigation() == 1);
@@ -131,14 +131,14 @@ TEST_CASE_METHOD(
 
     sql("update rewards.certificate_templates set exam_id = null");
     CHECK_THAT(list(), Contains("not on sale") && !Contains("/name"));
-    add_paid_order(anna, design_id);
+    add_paid_order(anna, template_id);
     const auto page = certificate_path(certificate_of(anna).code);
     CHECK_THAT(list(), Contains(page + "/name"));
     CHECK(gateway.get(anna, page).status == 404);
     CHECK_THAT(gateway.post(anna, page + "/name", {{"name", "4nna"}}).text, Contains("value=\"4nna\""));
     CHECK(gateway.post(anna, page + "/name", {{"name", "Anna Li"}}).headers.get("Location") == page);
     const auto own = by_api();
-    CHECK(own["prospects"].empty());
+    CHECK(own["unearned"].empty());
     CHECK(own["certificates"][0]["issued"]["name"] == "Anna Li");
     CHECK(own["certificates"][0]["may_correct_name"] == true);
 

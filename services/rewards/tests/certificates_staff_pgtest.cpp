@@ -51,7 +51,7 @@ struct certificate_admin_fixture : school
 using Catch::Contains;
 
 TEST_CASE(
-    "a design previews how many certificates it issues, and never issues more than previewed", "[designs]")
+    "a design previews how many certificates it issues, and never issues more than previewed", "[templates]")
 {
     certificate_admin_fixture s;
     s.clara.authors_of = {5, 6};
@@ -105,20 +105,20 @@ TEST_CASE(
 
     const auto other = "/v1/certificate-templates/" + base::to_string(base::new_uuid());
     CHECK(s.call_api(s.clara, "PUT", other, 200,
-              R"({"courses": [5], "is_on": true, "dry_run": true})")["forecast"]["at_once"] == 2);
+              R"({"courses": [5], "is_enabled": true, "dry_run": true})")["forecast"]["at_once"] == 2);
     s.call_api(s.clara, "GET", other, 404);
     s.call_api(s.clara, "PUT", other, 200, R"({"courses": [5]})");
     s.call_api(s.clara, "DELETE", other, 204);
-    CHECK(s.call_api(s.clara, "GET", "/v1/certificate-templates", 200)["designs"].size() == 1);
+    CHECK(s.call_api(s.clara, "GET", "/v1/certificate-templates", 200)["templates"].size() == 1);
     for (int n = 1; n < 20; ++n)
-        s.add_design("is_on = false");
+        s.add_design("is_enabled = false");
     CHECK(s.call_api(s.clara, "PUT", other, 409, R"({"courses": [5]})")["error"] == "limit_reached");
 }
 
-TEST_CASE("the staff find, correct and revoke the certificates of their own courses only", "[designs]")
+TEST_CASE("the staff find, correct and revoke the certificates of their own courses only", "[templates]")
 {
     certificate_admin_fixture s;
-    s.call_api(s.clara, "PUT", s.api, 200, R"({"courses": [5], "is_on": true})");
+    s.call_api(s.clara, "PUT", s.api, 200, R"({"courses": [5], "is_enabled": true})");
     const auto anna = s.add_student("Anna", "Geheim");
     s.finish_course(anna);
     s.finish_course(s.add_student("Old", "Timer"), 5, "now() - interval '8 days'");
@@ -171,7 +171,7 @@ TEST_CASE("the staff find, correct and revoke the certificates of their own cour
     const auto own = "/v1/certificate-templates/" + base::to_string(base::new_uuid());
     s.call_api(rival, "PUT", own, 404, R"({"courses": [5, 6], "dry_run": true})");
     s.sql(
-        "insert into rewards.exams (exam_id, course_id, title, draw, minutes, pass_percent, tries, pause_minutes)"
+        "insert into rewards.exams (exam_id, course_id, title, questions_per_attempt, minutes, pass_percent, attempt_count, pause_minutes)"
         " values ('" +
         s.id + "', 5, 'Final', 1, 1, 1, 1, 0)");
     CHECK(s.call_api(rival, "PUT", own, 400, R"({"courses": [6], "exam_id": ")" + s.id + "\"}")["field"] ==

@@ -21,12 +21,12 @@ class attempt_fixture : public tests::school
 public:
     attempt_fixture()
     {
-        sql("insert into rewards.exams (exam_id, course_id, title, draw, minutes, pass_percent, tries, pause_minutes)"
+        sql("insert into rewards.exams (exam_id, course_id, title, questions_per_attempt, minutes, pass_percent, attempt_count, pause_minutes)"
             " values (" +
             sql_quoted(exam_id) +
             ", 5, 'Final', 5, 10, 100, 1, 60);"
             "insert into rewards.questions (question_id, exam_id, kind, text, options) select gen_random_uuid(), " +
-            sql_quoted(exam_id) + R"(, 'text', 'Word ' || n, '[{"text": "sesame", "is_right": true}]')" +
+            sql_quoted(exam_id) + R"(, 'text', 'Word ' || n, '[{"text": "sesame", "is_correct": true}]')" +
             " from generate_series(1, 2) n");
         add_design("exam_id = " + sql_quoted(exam_id));
         finish_course(anna);
@@ -45,12 +45,12 @@ public:
     }
     std::string start_blocker(const site::visitor& who)
     {
-        return call_api(who, "GET", page).value("obstacle", "hidden");
+        return call_api(who, "GET", page).value("blocked_reason", "hidden");
     }
     // Returns the attempt's path.
     std::string begin_attempt(const site::visitor& who)
     {
-        return "/attempts/" + call_api(who, "POST", page + "/attempts").at("sitting_id").get<std::string>();
+        return "/attempts/" + call_api(who, "POST", page + "/attempts").at("attempt_id").get<std::string>();
     }
     nlohmann::json send_answer(
         const site::visitor& who, const std::string& attempt, int nth, const char* text, int version = 1)
@@ -71,12 +71,12 @@ public:
     {
         sql("update rewards.exam_attempts set started_at = started_at - interval '" + seconds +
             "', ends_at = ends_at - interval '" + seconds +
-            "'; update rewards.exam_clock set beat_at = now() - interval '" + seconds + "'");
+            "'; update rewards.exam_clock set heartbeat_at = now() - interval '" + seconds + "'");
     }
     void set_time_left(const std::string& seconds)
     {
         sql("update rewards.exam_attempts set ends_at = now() + interval '" + seconds +
-            "'; update rewards.exam_clock set beat_at = now()");
+            "'; update rewards.exam_clock set heartbeat_at = now()");
     }
 
     base::uuid exam_id = base::new_uuid();
@@ -90,7 +90,7 @@ TEST_CASE("a student is asked about an unclear number while there is time", "[me
 {
     attempt_fixture h;
     h.sql(
-        R"(update rewards.questions set kind = 'number', options = '[{"text": "10000", "is_right": true}]')");
+        R"(update rewards.questions set kind = 'number', options = '[{"text": "10000", "is_correct": true}]')");
     const auto attempt = h.begin_attempt(h.anna);
     CHECK(h.send_answer(h.anna, attempt, 0, "10 000")["clarification"] == "");
     CHECK(h.send_answer(h.anna, attempt, 1, "10,000")["clarification"] ==
@@ -99,7 +99,7 @@ TEST_CASE("a student is asked about an unclear number while there is time", "[me
     CHECK(h.page_contains(h.anna, "mean 10000 or 10?"));
     CHECK(h.call_api(h.anna, "POST", attempt + "/submit")["field"] == "answers/1");
     h.set_time_left("-1");
-    CHECK(h.call_api(h.anna, "POST", attempt + "/submit")["right_count"] == 2);
+    CHECK(h.call_api(h.anna, "POST", attempt + "/submit")["correct_count"] == 2);
 }
 
 TEST_CASE("a question's settings reach the student and the grading", "[meaning]")
@@ -118,8 +118,8 @@ TEST_CASE("a question's settings reach the student and the grading", "[meaning]"
     h.send_answer(h.anna, attempt, is_text_first ? 0 : 1, "abc");
     h.call_api(h.anna, "PUT", attempt + (is_text_first ? "/answers/1" : "/answers/0"),
         R"({"version": 1, "picked": [1]})");
-    CHECK(h.call_api(h.anna, "POST", attempt + "/submit")["right_count"] == 1);
-    CHECK(h.query_value("select given::text from rewards.answers where is_right") == "[1]");
+    CHECK(h.call_api(h.anna, "POST", attempt + "/submit")["correct_count"] == 1);
+    CHECK(h.query_value("select given::text from rewards.answers where is_correct") == "[1]");
 }
 
 TEST_CASE("an exam is failed, bought again and passed, and no correct answer leaves the server")
@@ -148,11 +148,11 @@ TEST_CASE("an exam is failed, bought again and passed, and no correct answer lea
     CHECK(h.send_answer(boris, first, 1, "x")["status"] == 404);
     CHECK(h.call_api(boris, "POST", first + "/submit")["status"] == 404);
     h.send_answer(anna, first, 1, "Sesame");
-    h.sql(R"(update rewards.questions set options = '[{"text": "barley", "is_right": true}]')");
-    CHECK(h.call_api(anna, "POST", first + "/submit")["right_count"] == 1); // as the questions were drawn
+    h.sql(R"(update rewards.questions set options = '[{"text": "barley", "is_correct": true}]')");
+    CHECK(h.call_api(anna, "POST", first + "/submit")["correct_count"] == 1); // as the questions were drawn
     CHECK(h.call_api(anna, "POST", first + "/submit")["is_passed"] == false);
     CHECK(h.count_events("exam_finished") == 1);
-    CHECK(h.send_answer(anna, first, 0, "sesame", 8)["error"] == "sitting_over");
+    CHECK(h.send_answer(anna, first, 0, "sesame", 8)["error"] == "attempt_over");
     CHECK_FALSE(h.page_contains(anna, "Word"));
     CHECK(h.page_contains(anna, "Ask the author for another attempt"));
 
@@ -163,25 +163,25 @@ TEST_CASE("an exam is failed, bought again and passed, and no correct answer lea
     };
     const auto second_account = h.add_student();
     move_stepik_id(anna, second_account);
-    CHECK(h.call_api(second_account, "GET", h.page)["tries_left"] == 0);
+    CHECK(h.call_api(second_account, "GET", h.page)["attempts_left"] == 0);
     move_stepik_id(second_account, anna);
 
     const auto refunded = h.add_paid_order(anna, h.exam_id);
     CHECK(h.start_blocker(anna) == "pause");
     h.refund_order(anna, refunded);
-    CHECK(h.start_blocker(anna) == "no_try_left");
+    CHECK(h.start_blocker(anna) == "no_attempts_left");
     h.sql("insert into rewards.extra_attempts select exam_id, user_id, 1 from rewards.exam_attempts");
     CHECK(h.start_blocker(anna) == "none"); // an attempt from the staff ends the pause
     h.sql("delete from rewards.extra_attempts");
     const auto order = h.add_paid_order(anna, h.exam_id);
-    h.sql("update rewards.exam_attempts set handed_in_at = handed_in_at - interval '1 hour'");
+    h.sql("update rewards.exam_attempts set submitted_at = submitted_at - interval '1 hour'");
     h.gateway.post(anna, h.page + "/start", {{"after", ""}}); // the form of the first attempt, sent again
     CHECK(h.start_blocker(anna) == "none");
     const auto second = h.begin_attempt(anna);
     CHECK(
         h.query_number("select count(*) from rewards.exam_attempts where order_id = " + h.sql_quoted(order)) == 1);
     h.sql("update billing.test_goods set quantity = 4, returned = 1");
-    CHECK(h.call_api(anna, "GET", h.page)["tries_left"] == 2);
+    CHECK(h.call_api(anna, "GET", h.page)["attempts_left"] == 2);
     h.send_answer(anna, second, 0, "barley");
     h.send_answer(anna, second, 1, "barley");
     CHECK(h.query_number("select count(*) from rewards.certificates where state = 'issued'") == 0);
@@ -190,7 +190,7 @@ TEST_CASE("an exam is failed, bought again and passed, and no correct answer lea
     CHECK(h.query_number("select count(*) from rewards.certificates where state = 'issued'") == 1);
     CHECK(h.start_blocker(anna) == "passed");
 
-    h.sql("update rewards.certificate_templates set is_on = false");
+    h.sql("update rewards.certificate_templates set is_enabled = false");
     CHECK(h.start_blocker(boris) == "hidden");
     auto support = h.add_student();
     support.roles = {"support"};
@@ -217,15 +217,15 @@ TEST_CASE("an outage extends an attempt once, and the timer submits it after the
     as_gateway.application_name = "web-gateway";
     std::optional<db::session> gateway(std::in_place, as_gateway);
     const auto attempt = h.begin_attempt(anna);
-    const auto given_back = [&] {
-        return h.query_number("select extract(epoch from given_back)::int / 100 from rewards.exam_attempts");
+    const auto extra_time = [&] {
+        return h.query_number("select extract(epoch from extra_time)::int / 100 from rewards.exam_attempts");
     };
 
     h.simulate_outage("1000");
     CHECK(h.send_answer(anna, attempt, 0, "sesame")["status"] == 200); // before the first heartbeat
     for (int beat = 0; beat < 2; ++beat) {
         h.tick_clock();
-        CHECK(given_back() == 10);
+        CHECK(extra_time() == 10);
     }
     CHECK(h.call_api(anna, "GET", attempt)["ms_left"] > 590'000);
     CHECK(h.page_contains(anna, "data-note=\"back\">"));
@@ -234,18 +234,18 @@ TEST_CASE("an outage extends an attempt once, and the timer submits it after the
           " where datname = current_database() and application_name = 'web-gateway'");
     h.simulate_outage("2000");
     h.tick_clock();
-    CHECK(given_back() == 10); // this outage still goes on
+    CHECK(extra_time() == 10); // this outage still goes on
     gateway.emplace(as_gateway);
     h.tick_clock();
-    CHECK(given_back() == 30);
+    CHECK(extra_time() == 30);
 
     h.set_time_left("-1");
     h.tick_clock();
     CHECK(h.send_answer(anna, attempt, 1, "wrong")["status"] == 200);
     h.set_time_left("-6");
-    CHECK(h.send_answer(anna, attempt, 1, "sesame", 2)["error"] == "sitting_over");
+    CHECK(h.send_answer(anna, attempt, 1, "sesame", 2)["error"] == "attempt_over");
     h.tick_clock();
-    CHECK(h.query_number("select coalesce(right_count, -1) from rewards.exam_attempts") == 1);
+    CHECK(h.query_number("select coalesce(correct_count, -1) from rewards.exam_attempts") == 1);
     CHECK(h.page_contains(anna, "Time ran out"));
 }
 
@@ -276,7 +276,7 @@ TEST_CASE("a failed attempt names the lessons to review, and an open one does no
     h.gateway.post(h.clara, editor,
         {{"once", grain}, {"kind", "text"}, {"text", "Grain"}, {"options", "barley"}, {"lesson_id", "52"}});
     CHECK(review() == R"([{"lesson_id":52,"title":"Lesson 2"},{"lesson_id":53,"title":"Lesson 3"}])");
-    CHECK(h.query_number("select count(*) from rewards.questions where changed_at > created_at") == 0);
+    CHECK(h.query_number("select count(*) from rewards.questions where updated_at > created_at") == 0);
 }
 
 TEST_CASE("the home page offers an exam only while it can be taken", "[library]")

@@ -31,14 +31,14 @@ struct exam_authoring_fixture : tests::school
     // `picks` has the chosen option for each question, and '-' for none. The first option is the correct one.
     void insert_finished_attempt(const site::visitor& who, const std::string& picks, bool is_trial = false)
     {
-        sql("with s as (insert into rewards.exam_attempts (sitting_id, exam_id, user_id, questions, pass_percent, ends_at,"
-            " handed_in_at, right_count, is_passed, is_trial) select gen_random_uuid(), '" +
+        sql("with s as (insert into rewards.exam_attempts (attempt_id, exam_id, user_id, questions, pass_percent, ends_at,"
+            " submitted_at, correct_count, is_passed, is_trial) select gen_random_uuid(), '" +
             id + "', " + sql_quoted(who.user_id) +
             ", jsonb_agg(to_jsonb(q) order by position), 70, now(), now(), " +
             std::to_string(std::ranges::count(picks, '0')) + ", false, " + (is_trial ? "true" : "false") +
-            " from rewards.questions q returning sitting_id, questions)"
-            " insert into rewards.answers (sitting_id, nth, question_id, given, is_right)"
-            " select sitting_id, n::int - 1, (questions -> n::int - 1 ->> 'question_id')::uuid, jsonb_build_array(p::int),"
+            " from rewards.questions q returning attempt_id, questions)"
+            " insert into rewards.answers (attempt_id, nth, question_id, given, is_correct)"
+            " select attempt_id, n::int - 1, (questions -> n::int - 1 ->> 'question_id')::uuid, jsonb_build_array(p::int),"
             " p = '0' from s, string_to_table('" +
             picks + "', null) with ordinality as t (p, n) where p <> '-'");
     }
@@ -54,15 +54,15 @@ TEST_CASE("only a course's own staff write and read its questions, and no studen
     CHECK(dry["questions"][0]["state"] == "new");
     CHECK(dry["questions"][1]["line"] == 3);
     CHECK(s.call_api("GET", s.api)["question_count"] == 0);
-    const json design{{"courses", json::array({5})}, {"exam_id", s.id}, {"is_on", true}};
+    const json design{{"courses", json::array({5})}, {"exam_id", s.id}, {"is_enabled", true}};
     const auto design_api = "/v1/certificate-templates/" + base::to_string(base::new_uuid());
     CHECK(s.call_api("PUT", design_api, design)["field"] == "exam_id");
 
     const auto question =
         s.api + "/questions/" + s.import_questions(text)["questions"][0].value("question_id", "");
     CHECK(s.import_questions(text)["added"] == 0);
-    CHECK(s.call_api("PATCH", s.api, {{"draw", 0}})["field"] == "draw");
-    CHECK(s.call_api("PATCH", s.api, {{"minutes", 5}})["tries"] == 3);
+    CHECK(s.call_api("PATCH", s.api, {{"questions_per_attempt", 0}})["field"] == "questions_per_attempt");
+    CHECK(s.call_api("PATCH", s.api, {{"minutes", 5}})["attempt_count"] == 3);
     json desired{{"kind", "number"}, {"text", "Pi"}, {"options", json::array({{{"text", "x"}}})}};
     CHECK(s.call_api("POST", s.api + "/questions", desired)["field"] == "options");
     desired["options"][0]["text"] = "3,14";
@@ -129,15 +129,15 @@ TEST_CASE("the author sees problem questions first, and grants a student an extr
         {{"kind", "one"}, {"text", "mended"}, {"options", fixed["options"]}});
     CHECK_THAT(verdicts(), Catch::EndsWith("mended 0/0 too_few; "));
 
-    const auto takers = s.call_api("GET", s.api + "/participants?q=failing")["takers"];
-    REQUIRE(takers.size() == 1);
-    CHECK(takers[0]["best_percent"] == 100);
-    CHECK(takers[0]["tries_left"] == 1);
-    const auto tries = "/participants/" + base::to_string(anna.user_id) + "/extra-attempts";
+    const auto participants = s.call_api("GET", s.api + "/participants?q=failing")["participants"];
+    REQUIRE(participants.size() == 1);
+    CHECK(participants[0]["best_percent"] == 100);
+    CHECK(participants[0]["attempts_left"] == 1);
+    const auto attempt_count = "/participants/" + base::to_string(anna.user_id) + "/extra-attempts";
     const auto once = base::to_string(base::new_uuid());
     for (int click = 0; click < 2; ++click)
-        CHECK(s.gateway.post(s.clara, s.page + tries, {{"once", once}}).status == 303);
-    CHECK(s.call_api("POST", s.api + tries)["tries_left"] == 3);
+        CHECK(s.gateway.post(s.clara, s.page + attempt_count, {{"once", once}}).status == 303);
+    CHECK(s.call_api("POST", s.api + attempt_count)["attempts_left"] == 3);
     CHECK(s.count_events("notification_requested") == 2);
     CHECK(s.call_api("POST", s.api + "/participants/" + base::to_string(s.add_student().user_id) +
                                  "/extra-attempts")["error"] == "not_found");

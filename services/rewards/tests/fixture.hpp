@@ -32,7 +32,7 @@ public:
 
     school() : database(testkit::test_schema{test_goods_sql})
     {
-        sql("insert into catalog.courses (course_id, title, source, stepik_client_id, stepik_client_secret_box)"
+        sql("insert into catalog.courses (course_id, title, source, stepik_client_id, stepik_client_secret_ciphertext)"
             " select n, 'Course ' || n, 'admin', 'x', 'x' from unnest('{5,6}'::int[]) n;"
             "insert into learning.stepik_modules (course_id, module_id, position, title)"
             " select n, m, m, 'Module ' || m from unnest('{5,6}'::int[]) n, generate_series(1, 2) m;"
@@ -117,13 +117,13 @@ public:
     base::uuid add_design(const std::string& changes = "")
     {
         const auto id = base::new_uuid();
-        sql("insert into rewards.certificate_templates (design_id, courses, language, title, text, signer, signer_role, is_on,"
+        sql("insert into rewards.certificate_templates (template_id, courses, language, title, text, signer, signer_role, is_enabled,"
             " since) values (" +
             sql_quoted(id) +
             ", '{5}', 'en', 'Python from scratch', 'finished the course', 'Clara Author', 'Teacher', true,"
             " now() - interval '1 day')");
         if (!changes.empty())
-            sql("update rewards.certificate_templates set " + changes + " where design_id = " + sql_quoted(id));
+            sql("update rewards.certificate_templates set " + changes + " where template_id = " + sql_quoted(id));
         return id;
     }
     // A paid order, and its event. Returns the order's id.

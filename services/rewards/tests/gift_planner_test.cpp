@@ -51,8 +51,8 @@ TEST_CASE("the planner names each reason with the values that it compared, at th
         {[](planner_fixture& g) { g.r.stopped_by = "unknown"; }, {"rule_stopped"}},
         {[](planner_fixture& g) { g.o.at = g.r.since; }, {}},
         {[](planner_fixture& g) { g.o.at = g.r.since - 1us; }, {"before_rule"}},
-        {[](planner_fixture& g) { g.r.asks_first = false; g.o.failed_at = noon - 24h; }, {}},
-        {[](planner_fixture& g) { g.r.asks_first = false; g.o.failed_at = noon - 24h + 1us; }, {"tried_recently"}},
+        {[](planner_fixture& g) { g.r.requires_approval = false; g.o.failed_at = noon - 24h; }, {}},
+        {[](planner_fixture& g) { g.r.requires_approval = false; g.o.failed_at = noon - 24h + 1us; }, {"tried_recently"}},
         {[](planner_fixture& g) { g.w.catalog.clear(); }, {"catalogue_unknown"}},
         {[](planner_fixture& g) { g.r.gift_id = "bear"; }, {"gone"}},
         {[](planner_fixture& g) { g.r.stars_from = g.r.stars_to = 15; }, {}},
@@ -63,25 +63,25 @@ TEST_CASE("the planner names each reason with the values that it compared, at th
         {[](planner_fixture& g) { g.r.channel = "@school"; g.w.catalog[0].total = 9; }, {"limited_for_channel"}},
         {[](planner_fixture& g) { g.w.catalog[0].remaining = 1; g.add_past_gift({}); }, {"sold_out"}},
         {[](planner_fixture& g) { g.add_past_gift({}); }, {"earlier_unsettled"}},
-        {[](planner_fixture& g) { g.r.gifts_a_person = 1; g.add_past_gift(noon - 999h); }, {"over_person_limit", 2, 1}},
-        {[](planner_fixture& g) { g.r.stars_in_all = 30; g.add_past_gift(noon - 999h); }, {}},
-        {[](planner_fixture& g) { g.r.stars_in_all = 29; g.add_past_gift(noon - 999h); }, {"over_total_limit", 30, 29}},
-        {[](planner_fixture& g) { g.r.stars_a_day = 29; g.add_past_gift(noon - 24h); g.add_past_gift(noon, 2); }, {}},
-        {[](planner_fixture& g) { g.r.stars_a_day = 29; g.add_past_gift(noon - 24h + 1us); }, {"over_day_limit", 30, 29}},
-        {[](planner_fixture& g) { g.r.stars_a_day = 29; g.add_past_gift({}); }, {"over_day_limit", 30, 29}},
-        {[](planner_fixture& g) { g.w.stars_a_day = 15; g.add_past_gift(noon - 24h, 2); }, {}},
-        {[](planner_fixture& g) { g.w.stars_a_day = 15; g.add_past_gift(noon - 24h + 1us, 2); }, {"over_limit", 30, 15}},
+        {[](planner_fixture& g) { g.r.max_gifts_per_person = 1; g.add_past_gift(noon - 999h); }, {"over_person_limit", 2, 1}},
+        {[](planner_fixture& g) { g.r.max_total_stars = 30; g.add_past_gift(noon - 999h); }, {}},
+        {[](planner_fixture& g) { g.r.max_total_stars = 29; g.add_past_gift(noon - 999h); }, {"over_total_limit", 30, 29}},
+        {[](planner_fixture& g) { g.r.max_stars_per_day = 29; g.add_past_gift(noon - 24h); g.add_past_gift(noon, 2); }, {}},
+        {[](planner_fixture& g) { g.r.max_stars_per_day = 29; g.add_past_gift(noon - 24h + 1us); }, {"over_day_limit", 30, 29}},
+        {[](planner_fixture& g) { g.r.max_stars_per_day = 29; g.add_past_gift({}); }, {"over_day_limit", 30, 29}},
+        {[](planner_fixture& g) { g.w.max_stars_per_day = 15; g.add_past_gift(noon - 24h, 2); }, {}},
+        {[](planner_fixture& g) { g.w.max_stars_per_day = 15; g.add_past_gift(noon - 24h + 1us, 2); }, {"over_limit", 30, 15}},
         {[](planner_fixture& g) { g.w.balance.reset(); }, {"balance_unknown"}},
         {[](planner_fixture& g) { g.w.balance = 29; g.add_past_gift({}); }, {"not_enough_stars", 15, 14}},
         {[](planner_fixture& g) { g.w.balance = 15; g.w.reserve = 15; }, {}},
-        {[](planner_fixture& g) { g.r.asks_first = false; g.w.reserve = 86; }, {"kept_for_refunds", 15, 14}},
-        {[](planner_fixture& g) { g.o.has_met = false; }, {"never_met"}},
+        {[](planner_fixture& g) { g.r.requires_approval = false; g.w.reserve = 86; }, {"kept_for_refunds", 15, 14}},
+        {[](planner_fixture& g) { g.o.has_met = false; }, {"no_chat_with_bot"}},
     };
     // clang-format on
     for (const auto& [arrange, expected] : table) {
         planner_fixture g;
         arrange(g);
-        const auto why = plan_gifts(g.w, g.spent, {g.r}, {g.o}).decisions.at(0).why_not.value_or(reason{});
+        const auto why = plan_gifts(g.w, g.spent, {g.r}, {g.o}).decisions.at(0).skip_reason.value_or(reason{});
         CAPTURE(expected.code, why.code);
         CHECK(why == expected);
         CHECK((why.code.empty() || std::ranges::count(reason_codes(), why.code) == 1));
@@ -118,10 +118,10 @@ TEST_CASE("in 10,000 random scenarios no plan exceeds a limit, and the same inpu
         for (int n = 0; n < 2; ++n)
             rules.push_back({.rule_id = make_test_id(n),
                 .stars_to = maybe(60),
-                .stars_a_day = maybe(150),
-                .gifts_a_person = maybe(3),
-                .stars_in_all = maybe(200),
-                .asks_first = upto(1) == 0});
+                .max_stars_per_day = maybe(150),
+                .max_gifts_per_person = maybe(3),
+                .max_total_stars = maybe(200),
+                .requires_approval = upto(1) == 0});
         std::vector<expense> all;
         ledger spent;
         for (int hours = 40; hours > 0; hours -= 1 + upto(23)) {
@@ -139,7 +139,7 @@ TEST_CASE("in 10,000 random scenarios no plan exceeds a limit, and the same inpu
         const auto made = plan_gifts(w, spent, rules, occasions).decisions;
         std::set<std::size_t> served;
         for (const auto& d : made) {
-            if (d.why_not)
+            if (d.skip_reason)
                 continue;
             const auto& r = rules[d.rule];
             const auto person = base::to_string(*occasions[d.occasion].user_id);
@@ -156,9 +156,9 @@ TEST_CASE("in 10,000 random scenarios no plan exceeds a limit, and the same inpu
             }
             ++bought;
             errors += !served.insert(d.occasion).second ||
-                      open > w.balance.value_or(0) - (r.asks_first ? 0 : w.reserve) ||
-                      today > w.stars_a_day || rule_today > r.stars_a_day.value_or(999) ||
-                      rule_all > r.stars_in_all.value_or(999) || of_person > r.gifts_a_person.value_or(999) ||
+                      open > w.balance.value_or(0) - (r.requires_approval ? 0 : w.reserve) ||
+                      today > w.max_stars_per_day || rule_today > r.max_stars_per_day.value_or(999) ||
+                      rule_all > r.max_total_stars.value_or(999) || of_person > r.max_gifts_per_person.value_or(999) ||
                       of_gift > d.chosen_gift->remaining.value_or(999) ||
                       d.chosen_gift->stars > r.stars_to.value_or(999);
         }
@@ -182,7 +182,7 @@ TEST_CASE("a backtest uses historical prices, and catches up on gifts delayed by
         completion_occasion(3, noon - 600h), completion_occasion(4, noon - 50h),
         completion_occasion(5, noon - 1h)};
     const auto past =
-        run_backtest({.gift_id = "heart", .stars_a_day = 25, .since = noon}, occasions, history, 500, noon);
+        run_backtest({.gift_id = "heart", .max_stars_per_day = 25, .since = noon}, occasions, history, 500, noon);
     CHECK(std::vector{past.occasions, past.gifts, past.stars} == std::vector<std::int64_t>{4, 3, 55});
     CHECK(past.not_given.at(0).why.code == "gone");
 }
@@ -197,7 +197,7 @@ TEST_CASE("a day of history is back-tested within a second", "[.long]")
     for (int n = 0; n < 10'000; ++n)
         occasions.push_back(completion_occasion(n, noon - std::chrono::seconds(8 * n)));
     const auto began = std::chrono::steady_clock::now();
-    CHECK(run_backtest({.gifts_a_person = 1}, occasions, history, 1'000'000, noon).stars == 150'000);
+    CHECK(run_backtest({.max_gifts_per_person = 1}, occasions, history, 1'000'000, noon).stars == 150'000);
     CHECK(run_backtest({}, occasions, history, 500, noon).stars == 495); // nearly all wait
     const std::chrono::duration<double> took = std::chrono::steady_clock::now() - began;
     WARN("10,000 finishers and 14,500 sightings: " << took.count() << " s");

@@ -51,7 +51,7 @@ struct gift_fixture : tests::school
         const auto id = std::to_string(who.stepik_user_id);
         if (has_met)
             sql("update accounts.users set telegram_id = " + id +
-                ", telegram_proved_at = now() where stepik_user_id = " + id +
+                ", telegram_verified_at = now() where stepik_user_id = " + id +
                 "; insert into telegram.chats (bot, chat_id) values ('own', " + id + ")");
         finish_course(who, 5, at);
         return who;
@@ -87,7 +87,7 @@ TEST_CASE("a manual gift is sent once per student, at the displayed price, from 
     s.add_graduate(true, "now() - interval '31 days'");
     const auto veteran = s.add_graduate(); // found by the course's first sweep
     s.sql("update learning.lesson_progress set backfill = true where stepik_user_id = " +
-          std::to_string(veteran.stepik_user_id) + "; update rewards.certificates set is_earlier = true");
+          std::to_string(veteran.stepik_user_id) + "; update rewards.certificates set is_past_graduate = true");
     s.run_gift_worker();
     CHECK(s.query_number(
               "select sum(amount) from rewards.v_today where kind = 'gift_finishers' and courses = '{5}'") ==
@@ -118,7 +118,7 @@ TEST_CASE("a manual gift is sent once per student, at the displayed price, from 
     // Unknown counts as spent, and the page and the API say so in the same words.
     s.set_pending_purchase_outcomes("unknown", "unknown");
     const auto why =
-        nlohmann::json::parse(s.gateway.get(s.clara, "/v1/gifts/plan").text)["decisions"][0]["why_not"];
+        nlohmann::json::parse(s.gateway.get(s.clara, "/v1/gifts/plan").text)["decisions"][0]["skip_reason"];
     CHECK(why["code"] == "not_enough_stars");
     CHECK(why["allowed"] == 14);
     CHECK_THAT(s.gifts_page_html(), Contains(why["message"].get<std::string>()));
@@ -145,7 +145,7 @@ TEST_CASE("a manual gift is sent once per student, at the displayed price, from 
 
     // Two instances give to different students at once, and the balance has room for one.
     s.sql(
-        "update telegram.gift_lists set balance = 15; update rewards.certificate_templates set is_on = false where design_id = " +
+        "update telegram.gift_lists set balance = 15; update rewards.certificate_templates set is_enabled = false where template_id = " +
         s.sql_quoted(second_design));
     std::atomic<int> inside = 0, refusals = 0;
     const auto press = [&](const base::uuid& certificate_id) {
@@ -208,7 +208,7 @@ TEST_CASE("an automatic rule gives one gift at a time, keeps the reserve, and st
     CHECK(s.gateway.post(s.clara, path, form).status == 303);
     CHECK_THAT(automatic("1").text, Contains("requires both a daily limit") &&
                                         Contains("1 course completion in the last 30 days: 15 ⭐"));
-    form.insert(form.end(), {{"stars_a_day", "200"}, {"stars_in_all", "200"}});
+    form.insert(form.end(), {{"max_stars_per_day", "200"}, {"max_total_stars", "200"}});
     s.gateway.post(s.clara, path, form);
     CHECK_THAT(automatic("1").text, Contains("has changed since you opened it"));
     for (int n = 0; n < 6; ++n)
@@ -224,7 +224,7 @@ TEST_CASE("an automatic rule gives one gift at a time, keeps the reserve, and st
     CHECK_THAT(s.gateway.get(s.clara, path).text,
         Contains("can spend only 10 ⭐. The rest is reserved") && Contains("before the rule"));
     CHECK(s.count_notifications("is running low") == 1);
-    s.sql("update accounts.users set telegram_id = 1, telegram_proved_at = now() where id = " +
+    s.sql("update accounts.users set telegram_id = 1, telegram_verified_at = now() where id = " +
           s.sql_quoted(s.clara.user_id));
     for (int pass = 0; pass < 2; ++pass)
         s.run_gift_worker();
@@ -251,7 +251,7 @@ TEST_CASE("an automatic rule gives one gift at a time, keeps the reserve, and st
 
     // A request that never reaches the bot does not stay in progress, and is not made again.
     s.sql("delete from telegram.gift_calls; update rewards.gift_purchases set state = 'asked',"
-          " asked_at = now() - interval '49 hours' where state = 'unknown'");
+          " requested_at = now() - interval '49 hours' where state = 'unknown'");
     s.run_gift_worker();
     CHECK(s.count_rows("gift_purchases where state = 'not_done' and holds_occasion") == 1);
 }
@@ -262,16 +262,16 @@ TEST_CASE("a gift counts as new only once: not in the first catalog, after a fai
     gift_fixture s;
     const auto saved = s.gateway.call(s.clara, "PUT", "/v1/gifts/rules/" + base::to_string(base::new_uuid()),
         R"({"occasion": "new_gift", "channel": "t.me/School", "stars_to": 30})");
-    CHECK_THAT(saved.text, Contains(R"("asks_first":true)") && Contains("@school"));
+    CHECK_THAT(saved.text, Contains(R"("requires_approval":true)") && Contains("@school"));
     s.set_catalog({{"1", 15}, {"3", 99}});
     CHECK(s.count_notifications("New Telegram gift") == 0);
-    s.gateway.post(s.clara, "/admin/gifts/watch", {{"bot", "own"}, {"is_on", "on"}});
+    s.gateway.post(s.clara, "/admin/gifts/watch", {{"bot", "own"}, {"is_enabled", "on"}});
     s.sql("update telegram.gift_lists set gifts = null");
     s.run_gift_worker();
     for (int pass = 0; pass < 2; ++pass)
         s.set_catalog({{"1", 15}, {"2", 50}, {"3", 99}, {"4", 25}});
-    CHECK(s.count_rows("sightings") == 6);
-    CHECK(s.count_rows("sightings where is_new") == 2);
+    CHECK(s.count_rows("catalog_changes") == 6);
+    CHECK(s.count_rows("catalog_changes where is_new") == 2);
     CHECK(s.count_notifications("New Telegram gift") == 1);
     CHECK(s.query_number("select sum(amount) from rewards.v_today where kind = 'gift_news'") == 25);
     const auto rule_id = nlohmann::json::parse(saved.text)["rule_id"].get<std::string>();
@@ -283,7 +283,7 @@ TEST_CASE("a gift counts as new only once: not in the first catalog, after a fai
     using namespace events::gift_reason;
     std::set<std::string> sentences;
     for (const auto code : {not_enough_stars, sold_out, bot_limit_reached, gone, receiver_declines,
-             not_in_their_country, never_met, not_in_channel, price_changed, text_refused,
+             not_in_their_country, no_chat_with_bot, not_in_channel, price_changed, text_refused,
              refused_by_telegram, over_limit, unknown, not_sent})
     {
         s.sql("update rewards.gift_purchases set state = 'refused', reason = '" + std::string(code) + "'");

@@ -62,7 +62,7 @@ TEST_CASE("a draw has no question twice, and any question and option can come fi
     for (int seed = 0; seed < 200; ++seed) {
         const auto drawn = pick_random_questions(all, 2, std::to_string(seed));
         REQUIRE((drawn.size() == 2 && drawn[0].text != drawn[1].text));
-        REQUIRE(drawn[0].options[0].is_right == (drawn[0].options[0].text == "a"));
+        REQUIRE(drawn[0].options[0].is_correct == (drawn[0].options[0].text == "a"));
         firsts.insert(drawn[0].text + drawn[0].options[0].text);
     }
     CHECK(firsts.size() == 8);

@@ -23,13 +23,13 @@ class leaderboard_fixture : public tests::school
 public:
     leaderboard_fixture()
     {
-        sql("insert into rewards.exams (exam_id, course_id, title, draw, minutes, pass_percent, tries, pause_minutes)"
+        sql("insert into rewards.exams (exam_id, course_id, title, questions_per_attempt, minutes, pass_percent, attempt_count, pause_minutes)"
             " values (gen_random_uuid(), 5, 'Final', 1, 1, 50, 1, 0)");
     }
     void insert_finished_attempt(const tests::student& who, bool is_passed, const std::string& at = "now()")
     {
         sql(fmt::format(
-            "insert into rewards.exam_attempts (sitting_id, exam_id, user_id, questions, pass_percent, ends_at, handed_in_at,"
+            "insert into rewards.exam_attempts (attempt_id, exam_id, user_id, questions, pass_percent, ends_at, submitted_at,"
             " is_passed) select gen_random_uuid(), exam_id, {}, '[]', 50, now(), {}, {} from rewards.exams",
             sql_quoted(who.user_id), at, is_passed));
     }
@@ -40,7 +40,7 @@ public:
     }
     nlohmann::json ranks_of(const site::visitor& who)
     {
-        return nlohmann::json::parse(gateway.get(who, "/v1/me/leaderboards").text)["places"];
+        return nlohmann::json::parse(gateway.get(who, "/v1/me/leaderboards").text)["leaderboards"];
     }
 };
 
@@ -103,7 +103,7 @@ void simulate_random_histories(int count)
 
 } // namespace
 
-TEST_CASE("a student sees points, rank and anonymous neighbours, and can opt out", "[places]")
+TEST_CASE("a student sees points, rank and anonymous neighbours, and can opt out", "[leaderboards]")
 {
     leaderboard_fixture s;
     testkit::avoid_midnight();
@@ -135,8 +135,8 @@ TEST_CASE("a student sees points, rank and anonymous neighbours, and can opt out
         Catch::Contains("13 students ranked this month"));
     const auto around = s.ranks_of(me)[0]["around"];
     REQUIRE(around.size() == 11);
-    CHECK(around[0] == nlohmann::json{{"place", 2}, {"points", 10}, {"is_me", false}});
-    CHECK(around[5] == nlohmann::json{{"place", 7}, {"points", 10}, {"is_me", true}});
+    CHECK(around[0] == nlohmann::json{{"rank", 2}, {"points", 10}, {"is_me", false}});
+    CHECK(around[5] == nlohmann::json{{"rank", 7}, {"points", 10}, {"is_me", true}});
 
     // No event triggers a recount for an exam, and only a passed one counts, once.
     s.insert_finished_attempt(me, false);
@@ -144,11 +144,11 @@ TEST_CASE("a student sees points, rank and anonymous neighbours, and can opt out
     s.insert_finished_attempt(all[13], true);
     s.refresh_scores();
     CHECK(
-        s.ranks_of(all[13])[0]["around"][0] == nlohmann::json{{"place", 1}, {"points", 60}, {"is_me", true}});
-    CHECK(s.ranks_of(me)[0]["place"] == 8);
+        s.ranks_of(all[13])[0]["around"][0] == nlohmann::json{{"rank", 1}, {"points", 60}, {"is_me", true}});
+    CHECK(s.ranks_of(me)[0]["rank"] == 8);
 
     CHECK(s.gateway.call(all[13], "PUT", "/v1/me/leaderboards/5", R"({"is_hidden": true})").status == 200);
-    CHECK(s.ranks_of(me)[0]["place"] == 7);
+    CHECK(s.ranks_of(me)[0]["rank"] == 7);
     for (const auto& who : all)
         CHECK(s.ranks_of(who).dump().find(R"("points":60})") == std::string::npos);
     CHECK(s.ranks_of(all[13])[0]["around"].empty());
@@ -162,19 +162,19 @@ TEST_CASE("a student sees points, rank and anonymous neighbours, and can opt out
 
     // Passes that the course's first sync found belong to no month. A lesson that goes finishes its module.
     s.sql("update learning.lesson_progress set backfill = true;"
-          "update learning.stepik_lessons set vanished_at = now() where lesson_id = 52");
+          "update learning.stepik_lessons set removed_at = now() where lesson_id = 52");
     s.transact([](db::transaction& tx) { invalidate_scores(tx, 5); });
     s.refresh_scores();
     const auto mine = s.ranks_of(me)[0];
     CHECK(mine["points"] == 60);
-    CHECK(mine["place"].is_null());
+    CHECK(mine["rank"].is_null());
     CHECK(mine["medals"] == nlohmann::json{"Module 1"});
 
-    CHECK(s.gateway.call(s.clara, "PUT", "/v1/leaderboards/5", R"({"is_on": false})").status == 200);
+    CHECK(s.gateway.call(s.clara, "PUT", "/v1/leaderboards/5", R"({"is_enabled": false})").status == 200);
     CHECK(s.query_number("select count(*) from rewards.leaderboard_entries") == 0);
 }
 
-TEST_CASE("points that follow duplicate and shuffled events equal a recount", "[places]")
+TEST_CASE("points that follow duplicate and shuffled events equal a recount", "[leaderboards]")
 {
     simulate_random_histories(30);
 }

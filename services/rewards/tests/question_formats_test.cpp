@@ -16,7 +16,7 @@ std::string format_draft_summary(const question_draft& d)
         return std::to_string(d.line) + "! " + d.error.text.substr(0, 20); // bytes
     auto out = std::string(to_string(d.parsed.kind)) + " " + d.parsed.text;
     for (const auto& o : d.parsed.options)
-        out += (o.is_right ? " =" : " ~") + o.text + (o.tolerance.empty() ? "" : "±" + o.tolerance);
+        out += (o.is_correct ? " =" : " ~") + o.text + (o.tolerance.empty() ? "" : "±" + o.tolerance);
     if (d.parsed.order != option_order::shuffled)
         out += " @" + std::string(to_string(d.parsed.order));
     return out + (d.parsed.is_case_sensitive ? " @case" : "");

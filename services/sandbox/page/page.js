@@ -84,7 +84,7 @@ const presets = {
 
 const kinds = ['latency', 'status_401', 'status_403', 'status_404', 'status_429', 'status_500', 'bad_gateway_html',
   'timeout_before', 'timeout_after', 'drop', 'drop_after', 'truncated', 'failed_200', 'empty_body',
-  'notice_doubled', 'notice_delayed', 'notice_lost', 'notice_forged', 'notice_truncated', 'notice_reordered'];
+  'webhook_doubled', 'notification_delayed', 'webhook_lost', 'notification_forged', 'notification_truncated', 'webhook_reordered'];
 
 const state = {
   language: initialLanguage,
@@ -322,7 +322,7 @@ async function loadGameDay() {
   const day = await call('GET', 'game-day');
   byId('game-day').hidden = !day.sabotages;
   if (!day.sabotages) return;
-  byId('begin-game-day').disabled = day.is_on;
+  byId('begin-game-day').disabled = day.is_enabled;
   byId('status-page').href = day.status_page;
   replace(byId('sabotages'), day.sabotages.map((s) => element('li', {},
     element('strong', {}, t('sabotages')[s.what] ?? s.what),

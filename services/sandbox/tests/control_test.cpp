@@ -477,7 +477,7 @@ TEST_CASE("a game day request is delivered to its runner once")
     sandbox_fixture p;
     CHECK(p.call_control("GET", "game-day").value.empty());
     CHECK(p.call_control("POST", "game-day").status == 202);
-    const json published{{"is_on", false}};
+    const json published{{"is_enabled", false}};
     CHECK(p.call_control("PUT", "game-day", published).value["is_wanted"] == true);
     CHECK(p.call_control("PUT", "game-day", published).value["is_wanted"] == false);
     CHECK(p.call_control("GET", "game-day").value == published);

@@ -37,9 +37,9 @@ struct shop_fixture : sandbox_fixture
     {
         testkit::run(loop, [this]() -> async::task<void> { co_await hook.start(); });
         const auto address = "http://127.0.0.1:" + std::to_string(hook.port()) + "/";
-        call_control("PUT", "payments/yookassa", {{"notice_url", address + "yookassa"}});
-        call_control("PUT", "payments/crypto-pay", {{"notice_url", address + "crypto-pay"}});
-        call_control("PUT", "settings", {{"notice_retry_ms", 1}});
+        call_control("PUT", "payments/yookassa", {{"webhook_url", address + "yookassa"}});
+        call_control("PUT", "payments/crypto-pay", {{"webhook_url", address + "crypto-pay"}});
+        call_control("PUT", "settings", {{"notification_retry_ms", 1}});
     }
     ~shop_fixture()
     {

@@ -206,7 +206,7 @@ bool ran_out_of_resources(const process_result& run)
 concat_result concat_failure(const process_result& run)
 {
     return {
-        ran_out_of_disk(run) ? "no_room" : "broken", fmt::format("exit code {}: {}", run.status, run.errors)};
+        ran_out_of_disk(run) ? "storage_full" : "broken", fmt::format("exit code {}: {}", run.status, run.errors)};
 }
 
 // Processor time follows the input's size, because a few bytes can claim to be hours of video.
@@ -278,7 +278,7 @@ async::task<join_attempt> join_and_check(
     }
     const auto list = stem.parent_path() / "list.txt";
     if (listed.empty() || !(std::ofstream(list) << listed << std::flush)) {
-        out.problem = listed.empty() ? "nothing" : "no_room";
+        out.problem = listed.empty() ? "nothing" : "storage_full";
         co_return join_attempt{out};
     }
     const auto run = co_await run_ffmpeg_command(concat_command(list, stem.string()), bytes);

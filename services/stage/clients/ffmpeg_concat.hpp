@@ -22,7 +22,7 @@ struct concat_input
 
 struct concat_result
 {
-    std::string problem; // empty, "nothing" (no input has video), "no_room" or "broken"
+    std::string problem; // empty, "nothing" (no input has video), "storage_full" or "broken"
     std::string detail;  // ffmpeg's error output, for the log
     int seconds = 0;
     int skipped = 0;

@@ -9,8 +9,8 @@ namespace coursegate::stage {
 nlohmann::json event_header_data(const context& ctx, const visitor& who, const stream& s, const char* tab)
 {
     const auto sales = site::rights_of(who, site::right::sales);
-    const bool has_venue = !s.place.empty();
-    return {{"path", "/admin" + s.show_page_path()}, {"title", s.title}, {"place", s.place},
+    const bool has_venue = !s.venue.empty();
+    return {{"path", "/admin" + s.show_page_path()}, {"title", s.title}, {"venue", s.venue},
         {"tab", {{tab, true}}},
         {"when",
             site::page_translator(ctx.pages, who).format_event_time(s.starts_at, {s.time_zone, has_venue})},

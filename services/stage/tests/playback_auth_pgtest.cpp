@@ -151,7 +151,7 @@ TEST_CASE("authorize_edge_requests authorises requests and counts the seconds wa
     testkit::check_sql_cases(stream, "stage", "select state from stage.streams",
         {
             {"viewers begin at “Go live”",
-                insert_viewing_sql() + "update stage.streams set began_at = to_timestamp(1800000000.0005)",
+                insert_viewing_sql() + "update stage.streams set started_at = to_timestamp(1800000000.0005)",
                 first_segment, "(1800000000001)", "(live)"},
             {"a preview that is ended shows no last seconds",
                 insert_viewing_sql() + rehearsal + ";update stage.streams set state = 'over'", first_segment,

@@ -156,7 +156,7 @@ phrase missing_steps_message(const std::vector<absent_step>& steps)
 
 void add_content_problems(const connection_facts& f, std::vector<problem>& out)
 {
-    if (f.doubted_absences > 0)
+    if (f.unconfirmed_absences > 0)
         out.push_back({"students_missing",
             {say("{n} student is missing from the Stepik gradebook, but the enrollment count has not "
                  "dropped. No one has been unenrolled, and no progress is lost. Check on Stepik that the "
@@ -164,7 +164,7 @@ void add_content_problems(const connection_facts& f, std::vector<problem>& out)
                 say("{n} students are missing from the Stepik gradebook, but the enrollment count has not "
                     "dropped. No one has been unenrolled, and no progress is lost. Check on Stepik that the "
                     "application owner is still an author or teacher of the course."),
-                f.doubted_absences}});
+                f.unconfirmed_absences}});
     if (f.unreadable_lessons > 0)
         out.push_back({"lessons_not_visible",
             {say("The owner of the Stepik application cannot view the steps of {n} lesson, so we cannot "

@@ -49,8 +49,8 @@ health_update health_update_for(const base::error& e)
 base::result<application> decrypt_credentials(const base::keyring& keys, const course_row& course)
 {
     const std::string row = std::to_string(course.course_id);
-    const base::encryption_context owner{"catalog.courses", "stepik_client_secret_box", row};
-    auto secret = keys.decrypt(owner, course.secret_box);
+    const base::encryption_context owner{"catalog.courses", "stepik_client_secret_ciphertext", row};
+    auto secret = keys.decrypt(owner, course.secret_ciphertext);
     if (!secret.has_value())
         return base::fail(stepik_errc::unreadable_key,
             "could not decrypt the client secret: " + secret.error().code.message());

@@ -169,8 +169,8 @@ async::task<absence> lookups::resolve_absence(const lookup_claim& claim, const p
         co_await students_.record_rejection(claim);
         co_return saved.events.empty() ? absence::remembered : absence::left;
     }
-    const auto asked_at = result.read_at();
-    auto out = co_await students_.record_absent(claim, asked_at);
+    const auto requested_at = result.read_at();
+    auto out = co_await students_.record_absent(claim, requested_at);
     if (out != absence::doubted)
         co_return out;
     const auto app = decrypt_credentials(keys_, claim.course).value(); // the sync has just used it
@@ -182,7 +182,7 @@ async::task<absence> lookups::resolve_absence(const lookup_claim& claim, const p
             co_await watch_.record_course_info(app.course_id, *course);
             co_await structure_.save_course_info(
                 app.course_id, course->learners_count, course->learners_group, course->version_tag);
-            out = co_await students_.record_absent(claim, asked_at);
+            out = co_await students_.record_absent(claim, requested_at);
         }
     }
     if (out != absence::doubted)

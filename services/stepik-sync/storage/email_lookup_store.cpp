@@ -16,14 +16,14 @@ namespace {
 // its lookup starts over.
 constexpr db::statement enqueue_accounts{"learning.list_accounts", R"(
     insert into email_lookups as l (user_id, course_id, account_as_of)
-    select a.user_id, v.course_id, a.changed_at
+    select a.user_id, v.course_id, a.updated_at
     from accounts.v_without_stepik a join catalog.v_courses v
       on a.in_any_course or v.course_id = any (a.courses)
     where v.state = 'connected'
-      and case when $1::bigint is null then a.changed_at > now() - interval '5 minutes'
+      and case when $1::bigint is null then a.updated_at > now() - interval '5 minutes'
         else v.course_id = $1::bigint end
       and not exists (select from email_lookups k where k.user_id = a.user_id and k.course_id = v.course_id
-        and k.account_as_of >= a.changed_at)
+        and k.account_as_of >= a.updated_at)
     order by a.user_id, v.course_id
     on conflict (user_id, course_id) do update set account_as_of = excluded.account_as_of, due_at = now(),
       absences = 0
@@ -32,17 +32,17 @@ constexpr db::statement enqueue_accounts{"learning.list_accounts", R"(
 // Newest first, so that a student who has just registered does not wait behind a large import.
 constexpr db::statement claim_email{"learning.claim_email", R"(
     with next as (
-      select l.user_id, l.course_id, a.email, a.changed_at, c.learners_group
+      select l.user_id, l.course_id, a.email, a.updated_at, c.learners_group
       from email_lookups l join catalog.v_courses v using (course_id) join courses c using (course_id)
       join accounts.v_without_stepik a using (user_id)
       where v.state = 'connected' and c.learners_group is not null and l.due_at <= now()
         and coalesce(l.claimed_until < now(), true)
       order by l.absences, l.due_at desc limit 1 for update of l skip locked),
       claimed as (
-      update email_lookups l set claimed_until = now() + interval '2 minutes', account_as_of = n.changed_at
+      update email_lookups l set claimed_until = now() + interval '2 minutes', account_as_of = n.updated_at
       from next n where l.user_id = n.user_id and l.course_id = n.course_id returning l.absences)
-    select n.course_id, n.user_id, n.email, n.changed_at as account_as_of, n.learners_group, c.absences,
-      v.state, v.stepik_client_id, v.stepik_client_secret_box, v.sweep_seconds, v.changed_at
+    select n.course_id, n.user_id, n.email, n.updated_at as account_as_of, n.learners_group, c.absences,
+      v.state, v.stepik_client_id, v.stepik_client_secret_ciphertext, v.sweep_seconds, v.updated_at
     from next n cross join claimed c join catalog.v_courses v using (course_id))"};
 
 // If the account has changed since its email was read ($6), the lookup is already due and stays due.

@@ -9,7 +9,7 @@ namespace coursegate::stepik_sync {
 BOOST_DESCRIBE_STRUCT(connection_facts, (),
     (uses_student_tokens, needed_plan, token_failures, token_error, course_found, can_view_grades,
         has_learners_group, failed_calls, failing_since, rate_limited_until, last_error, connected_at,
-        sweep_running, lessons, unreadable_lessons, skipped_rows, doubted_absences))
+        sweep_running, lessons, unreadable_lessons, skipped_rows, unconfirmed_absences))
 
 namespace {
 
@@ -20,7 +20,7 @@ constexpr db::statement upsert_health{"learning.upsert_health", R"(
       case when $6::text = 'failed' then 1 else 0 end, case when $6::text = 'failed' then now() end,
       $7::text, case when $7::text is not null then now() end, '-infinity'
     where not exists (select from catalog.v_courses v where v.course_id = $1::bigint
-      and v.changed_at > $8::timestamptz)
+      and v.updated_at > $8::timestamptz)
     on conflict (course_id) do update set
       token_state = coalesce($2::text, h.token_state),
       course_found = coalesce($3::boolean, h.course_found),
@@ -43,8 +43,8 @@ constexpr db::statement read_facts{"learning.health_facts", R"(
       (select paused_until from call_budgets where provider = 'stepik' and paused_until > now()) as rate_limited_until,
       coalesce(h.last_error, '') as last_error,
       c.progress_source = 'student_tokens' as uses_student_tokens, c.needed_plan, c.token_failures, c.token_error,
-      c.good_sweep_ended_at, c.structure_read_at, c.unreadable_lessons, c.skipped_rows, c.doubted_absences,
-      (select count(*) from stepik_lessons l where l.course_id = c.course_id and l.vanished_at is null)::int
+      c.good_sweep_ended_at, c.structure_read_at, c.unreadable_lessons, c.skipped_rows, c.unconfirmed_absences,
+      (select count(*) from stepik_lessons l where l.course_id = c.course_id and l.removed_at is null)::int
       as lessons,
       coalesce(absent.lessons, '{}') as absent_lessons, coalesce(absent.positions, '{}') as absent_positions,
       exists (select from sweeps w where w.course_id = c.course_id and w.finished_at is null
@@ -57,7 +57,7 @@ constexpr db::statement read_facts{"learning.health_facts", R"(
         array_agg(s.position::bigint order by l.title, s.position) as positions
       from stepik_steps s join stepik_lessons l using (course_id, lesson_id)
       where c.absent_steps <> '{}' and s.course_id = c.course_id and s.step_id = any (c.absent_steps)
-        and s.vanished_at is null) absent
+        and s.removed_at is null) absent
     where $1::bigint is null or c.course_id = $1)"};
 
 constexpr db::statement store_verdict{"learning.store_health", R"(

@@ -11,14 +11,14 @@ namespace {
 
 // A new course's first sweep waits a while for the structure.
 constexpr db::statement select_polled_courses{"learning.polled_courses", R"(
-    select v.course_id, v.state, v.stepik_client_id, v.stepik_client_secret_box, v.sweep_seconds, v.changed_at,
+    select v.course_id, v.state, v.stepik_client_id, v.stepik_client_secret_ciphertext, v.sweep_seconds, v.updated_at,
       extract(epoch from now() - greatest(v.connected_at, (select max(results_changed_at) from enrolments e
         where e.course_id = v.course_id)))::double precision as idle_for,
       extract(epoch from now() - (select max(started_at) from sweeps s
         where s.course_id = v.course_id))::double precision as swept_ago,
       c.sweep_due_at <= now() as is_requested,
       (c.structure_read_at is not null or c.structure_failures > 0
-        or c.structure_asked_at < now() - interval '30 seconds') is true
+        or c.structure_requested_at < now() - interval '30 seconds') is true
         and not exists (select from sweeps s where s.course_id = v.course_id and s.finished_at is null) as may_sweep
     from catalog.v_courses v join courses c using (course_id) where v.state = 'connected')"};
 
@@ -26,10 +26,10 @@ constexpr db::statement select_polled_courses{"learning.polled_courses", R"(
 // lost message does not hold up other calls. A pause that ends before the next plan is ignored.
 constexpr db::statement select_page_demand{"learning.page_demand", R"(
     select case when b.paused_until > now() + interval '1 second' then 0 else budget_share(b, now()) end as share,
-      d.course_id, d.due, d.under_way
+      d.course_id, d.due, d.in_progress
     from call_budgets b left join (
       select s.course_id, count(*) filter (where p.retry_at <= now())::int as due,
-        count(*) filter (where p.retry_at is null and p.sent_at > now() - interval '20 seconds')::int as under_way
+        count(*) filter (where p.retry_at is null and p.sent_at > now() - interval '20 seconds')::int as in_progress
       from sweeps s join sweep_pages p using (sweep_id)
       where s.finished_at is null and p.done_at is null and p.page <= coalesce(s.last_page, p.page)
       group by s.course_id) d on true
@@ -107,7 +107,7 @@ polling_demand read_polling_demand(db::transaction& tx, const polled_courses& co
         out.budget.calls_per_second = configured.calls_per_second * db::get<double>(row, "share");
         if (const auto id = db::get_optional<std::int64_t>(row, "course_id")) {
             by_id[*id].due_pages = db::get<int>(row, "due");
-            out.budget.pages_in_flight += db::get<int>(row, "under_way");
+            out.budget.pages_in_flight += db::get<int>(row, "in_progress");
         }
     }
     const int readings = out.budget.available_polls();

@@ -18,8 +18,8 @@ BOOST_DESCRIBE_STRUCT(known_step, (), (lesson_id, position, block, gradable, van
 namespace {
 
 constexpr db::statement connect_course{"learning.connect_course", R"(
-    insert into courses as c (course_id, structure_asked_at) values ($1::bigint, now())
-    on conflict (course_id) do update set structure_due_at = now(), structure_asked_at = now(),
+    insert into courses as c (course_id, structure_requested_at) values ($1::bigint, now())
+    on conflict (course_id) do update set structure_due_at = now(), structure_requested_at = now(),
       announce_structure = true, sweep_due_at = now())"};
 
 constexpr db::statement upsert_cover{"learning.upsert_cover", R"(
@@ -38,7 +38,7 @@ constexpr db::statement claim_structure{"learning.claim_structure", R"(
         and (structure_claimed_until is null or structure_claimed_until < now()
           or structure_claimed_by = $2::uuid)
       returning course_id)
-    select v.state, v.stepik_client_id, v.stepik_client_secret_box, v.sweep_seconds, v.changed_at, now() as claimed_at,
+    select v.state, v.stepik_client_id, v.stepik_client_secret_ciphertext, v.sweep_seconds, v.updated_at, now() as claimed_at,
       coalesce((select url from covers where course_id = $1), '') as cover
     from claimed c left join catalog.v_courses v using (course_id))"};
 
@@ -49,13 +49,13 @@ constexpr db::statement lock_course{"learning.lock_course", R"(
       announce_structure from courses where course_id = $1::bigint for update)"};
 constexpr db::statement read_modules{"learning.read_modules",
     "select module_id, position, title from stepik_modules where course_id = "
-    "$1::bigint and vanished_at is null"};
+    "$1::bigint and removed_at is null"};
 constexpr db::statement read_lessons{"learning.read_lessons", R"(
     select lesson_id, module_id, position, title, steps_amount, gradable_steps,
-      vanished_at is not null as vanished
+      removed_at is not null as vanished
     from stepik_lessons where course_id = $1::bigint)"};
 constexpr db::statement read_steps{"learning.read_steps",
-    "select step_id, lesson_id, position, block, gradable, vanished_at is not null as vanished "
+    "select step_id, lesson_id, position, block, gradable, removed_at is not null as vanished "
     "from stepik_steps where course_id = $1::bigint"};
 constexpr db::statement read_graded_steps{"learning.read_graded_steps",
     "select distinct unnest(step_ids) as step_id from row_layouts where course_id = $1::bigint"};
@@ -64,9 +64,9 @@ constexpr db::statement upsert_modules{"learning.upsert_modules", R"(
     insert into stepik_modules as m (course_id, module_id, position, title)
     select $1::bigint, t.* from unnest($2::bigint[], $3::int[], $4::text[]) as t
     on conflict (course_id, module_id) do update set position = excluded.position, title = excluded.title,
-      vanished_at = null
+      removed_at = null
     where (m.position, m.title) is distinct from (excluded.position, excluded.title)
-      or m.vanished_at is not null)"};
+      or m.removed_at is not null)"};
 constexpr db::statement upsert_lessons{"learning.upsert_lessons", R"(
     insert into stepik_lessons as l (course_id, lesson_id, module_id, position, title, steps_amount,
         gradable_steps,
@@ -76,10 +76,10 @@ constexpr db::statement upsert_lessons{"learning.upsert_lessons", R"(
     on conflict (course_id, lesson_id) do update set module_id = excluded.module_id,
       position = excluded.position,
       title = excluded.title, steps_amount = excluded.steps_amount, gradable_steps = excluded.gradable_steps,
-      vanished_at = null
+      removed_at = null
     where (l.module_id, l.position, l.title, l.steps_amount, l.gradable_steps) is distinct from
       (excluded.module_id, excluded.position, excluded.title, excluded.steps_amount, excluded.gradable_steps)
-      or l.vanished_at is not null)"};
+      or l.removed_at is not null)"};
 // A step that comes back, or becomes gradable, is recent again.
 constexpr db::statement upsert_steps{"learning.upsert_steps", R"(
     insert into stepik_steps as s (course_id, step_id, lesson_id, position, block, gradable, first_seen_at)
@@ -87,19 +87,19 @@ constexpr db::statement upsert_steps{"learning.upsert_steps", R"(
     from unnest($2::bigint[], $3::bigint[], $4::int[], $5::text[], $6::boolean[]) as t
     on conflict (course_id, step_id) do update set lesson_id = excluded.lesson_id,
       position = excluded.position,
-      block = excluded.block, gradable = excluded.gradable, vanished_at = null,
-      first_seen_at = case when s.vanished_at is not null or (excluded.gradable and not s.gradable)
+      block = excluded.block, gradable = excluded.gradable, removed_at = null,
+      first_seen_at = case when s.removed_at is not null or (excluded.gradable and not s.gradable)
       then excluded.first_seen_at else s.first_seen_at end
     where (s.lesson_id, s.position, s.block, s.gradable) is distinct from
-      (excluded.lesson_id, excluded.position, excluded.block, excluded.gradable) or s.vanished_at is not null)"};
+      (excluded.lesson_id, excluded.position, excluded.block, excluded.gradable) or s.removed_at is not null)"};
 constexpr db::statement mark_modules_removed{"learning.mark_modules_removed",
-    "update stepik_modules set vanished_at = now() where course_id = $1::bigint "
+    "update stepik_modules set removed_at = now() where course_id = $1::bigint "
     "and module_id = any ($2::bigint[])"};
 constexpr db::statement mark_lessons_removed{"learning.mark_lessons_removed",
-    "update stepik_lessons set vanished_at = now() where course_id = $1::bigint "
+    "update stepik_lessons set removed_at = now() where course_id = $1::bigint "
     "and lesson_id = any ($2::bigint[])"};
 constexpr db::statement mark_steps_removed{"learning.mark_steps_removed",
-    "update stepik_steps set vanished_at = now() where course_id = $1::bigint and "
+    "update stepik_steps set removed_at = now() where course_id = $1::bigint and "
     "step_id = any ($2::bigint[])"};
 
 constexpr db::statement lessons_read{"learning.lessons_read",
@@ -110,18 +110,18 @@ constexpr db::statement lessons_read{"learning.lessons_read",
 // request for another sync that came during this sync stays due. structure_read_at is the version of what this
 // transaction wrote: web-gateway caches the structure while v_course_health shows the same time.
 constexpr db::statement structure_done{"learning.structure_done", R"(
-    update courses set structure_read_at = $2::timestamptz, structure_failures = 0, structure_mark = $3::text,
+    update courses set structure_read_at = $2::timestamptz, structure_failures = 0, structure_fingerprint = $3::text,
       learners_count = coalesce($4::int, learners_count), unreadable_lessons = $5::int,
       announce_structure = false, learners_group = $7::bigint, steps_gone = steps_gone || $8::bigint[],
       sweep_due_at = case when $8::bigint[] = '{}' then sweep_due_at else least(sweep_due_at, now()) end,
       structure_due_at = case when structure_due_at > $2::timestamptz then structure_due_at
       else now() + $6::bigint * interval '1 second' end,
-      structure_asked_at = null, structure_claimed_by = null, structure_claimed_until = null
+      structure_requested_at = null, structure_claimed_by = null, structure_claimed_until = null
     where course_id = $1::bigint)"};
 constexpr db::statement record_rating{"learning.record_rating",
     "update courses set rating = $2::float8, reviews = $3::int where course_id = $1::bigint"};
 constexpr db::statement count_failure{"learning.structure_failed", R"(
-    update courses set structure_failures = structure_failures + 1, structure_asked_at = null,
+    update courses set structure_failures = structure_failures + 1, structure_requested_at = null,
       structure_claimed_by = null, structure_claimed_until = null
     where course_id = $1::bigint returning structure_failures,
       structure_due_at > $2::timestamptz as asked_again)"};
@@ -131,10 +131,10 @@ constexpr db::statement postpone_structure{"learning.postpone_structure",
 
 constexpr db::statement update_course_info{"learning.course_seen", R"(
     update courses set learners_count = coalesce($2::int, learners_count), learners_group = $4::bigint,
-      structure_due_at = case when structure_read_at is not null and structure_mark <> $3::text
+      structure_due_at = case when structure_read_at is not null and structure_fingerprint <> $3::text
       then least(structure_due_at, now()) else structure_due_at end
     where course_id = $1::bigint
-      and (learners_count is distinct from coalesce($2::int, learners_count) or structure_mark <> $3::text
+      and (learners_count is distinct from coalesce($2::int, learners_count) or structure_fingerprint <> $3::text
         or learners_group is distinct from $4::bigint))"};
 
 known_structure load_stored_structure(db::transaction& tx, std::int64_t course_id)

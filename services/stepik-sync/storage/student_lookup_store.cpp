@@ -33,7 +33,7 @@ constexpr db::statement enqueue_linked{"learning.list_linked", R"(
         and not e.is_teacher)
     order by s.stepik_user_id on conflict do nothing)"};
 constexpr db::statement clear_doubted_absences{"learning.clear_doubted_absences",
-    "update courses set doubted_absences = 0 where course_id = $1::bigint and doubted_absences > 0"};
+    "update courses set unconfirmed_absences = 0 where course_id = $1::bigint and unconfirmed_absences > 0"};
 
 constexpr db::statement claim_lookup{"learning.claim_lookup", R"(
     with next as (
@@ -45,7 +45,7 @@ constexpr db::statement claim_lookup{"learning.claim_lookup", R"(
       where l.course_id = n.course_id and l.stepik_user_id = n.stepik_user_id
       returning l.course_id, l.stepik_user_id, l.absences)
     select c.course_id, c.stepik_user_id, c.absences,
-      v.state, v.stepik_client_id, v.stepik_client_secret_box, v.sweep_seconds, v.changed_at
+      v.state, v.stepik_client_id, v.stepik_client_secret_ciphertext, v.sweep_seconds, v.updated_at
     from claimed c join catalog.v_courses v using (course_id))"};
 
 constexpr db::statement delete_lookup{"learning.delete_lookup",
@@ -85,7 +85,7 @@ constexpr db::statement mark_left{"learning.leave", R"(
       and (e.is_teacher or e.last_read_at < c.good_sweep_started_at)
     returning true as has_left)"};
 constexpr db::statement doubt_absences{"learning.doubt_absences", R"(
-    update courses c set doubted_absences = (select count(*) from enrolments e where e.course_id = c.course_id
+    update courses c set unconfirmed_absences = (select count(*) from enrolments e where e.course_id = c.course_id
       and e.left_at is null and not e.is_teacher and e.last_read_at < c.good_sweep_started_at)
     where c.course_id = $1::bigint)"};
 
@@ -141,7 +141,7 @@ async::task<rows_saved> lookup_store::record_enrolled(
     co_return co_await pool_.transact(body);
 }
 
-async::task<absence> lookup_store::record_absent(const lookup_claim& claim, base::time_point asked_at)
+async::task<absence> lookup_store::record_absent(const lookup_claim& claim, base::time_point requested_at)
 {
     const auto course_id = claim.course.course_id;
     const auto every = claim.course.sweep_every.count() > 0 ? claim.course.sweep_every : sweep_every_;
@@ -155,14 +155,14 @@ async::task<absence> lookup_store::record_absent(const lookup_claim& claim, base
                 return absence::doubted;
             }
             tx.exec(clear_doubted_absences, course_id);
-            if (tx.exec(mark_left, course_id, claim.stepik_user_id, asked_at).empty()) {
+            if (tx.exec(mark_left, course_id, claim.stepik_user_id, requested_at).empty()) {
                 tx.exec(delete_lookup, course_id, claim.stepik_user_id);
                 return absence::remembered;
             }
             events::student_left e;
             e.course_id = course_id;
             e.stepik_user_id = claim.stepik_user_id;
-            e.left_at = asked_at;
+            e.left_at = requested_at;
             outbox::add(tx, "stepik-sync", e);
             out = absence::left;
         }

@@ -32,7 +32,7 @@ constexpr db::statement find_due{"learning.find_due", R"(
     select 'structure' as kind, v.course_id, null::uuid as id, 0 as stuck_seconds
     from catalog.v_courses v left join courses c using (course_id)
     where v.state = 'connected' and (c.course_id is null or (c.structure_due_at <= now()
-          and coalesce(c.structure_asked_at < now() - interval '2 minutes', true)
+          and coalesce(c.structure_requested_at < now() - interval '2 minutes', true)
           and coalesce(c.structure_claimed_until < now(), true)))
     union all
     select 'stuck', s.course_id, s.sweep_id,
@@ -45,8 +45,8 @@ constexpr db::statement find_due{"learning.find_due", R"(
     where r.finished_at is null and r.requested_at < now() - interval '15 minutes')"};
 
 constexpr db::statement mark_structure_requested{"learning.mark_structure_requested",
-    "insert into courses (course_id, structure_asked_at) values ($1::bigint, now()) "
-    "on conflict (course_id) do update set structure_asked_at = now()"};
+    "insert into courses (course_id, structure_requested_at) values ($1::bigint, now()) "
+    "on conflict (course_id) do update set structure_requested_at = now()"};
 
 constexpr db::statement begin_sweep{"learning.begin_sweep", R"(
     update courses c set sweep_due_at = 'infinity' where c.course_id = $1::bigint
@@ -112,7 +112,7 @@ constexpr db::statement purge_sweeps{"learning.purge_sweeps",
 constexpr db::statement purge_requests{
     "learning.purge_requests", "delete from sync_requests where finished_at < now() - interval '90 days'"};
 constexpr db::statement purge_checks{
-    "learning.purge_checks", "delete from student_checks where asked_at < now() - interval '1 day'"};
+    "learning.purge_checks", "delete from student_checks where requested_at < now() - interval '1 day'"};
 
 // ---- pages ------------------------------------------------------------------------------------------------
 
@@ -129,7 +129,7 @@ constexpr db::statement claim_page{"learning.claim_page", R"(
       returning s.course_id, s.is_first)
     select c.course_id, c.is_first, clock_timestamp() as claimed_at,
       coalesce(h.failed_calls > 0 or h.token_state <> 'ok' or not h.can_view_grades, true) as unwell,
-      v.state, v.stepik_client_id, v.stepik_client_secret_box, v.sweep_seconds, v.changed_at
+      v.state, v.stepik_client_id, v.stepik_client_secret_ciphertext, v.sweep_seconds, v.updated_at
     from claimed c left join catalog.v_courses v using (course_id) left join course_health h using (course_id))"};
 
 // Counts the page once, even if two transactions finish it. The sweep's row is locked last, and briefly.
@@ -174,7 +174,7 @@ constexpr db::statement mark_sweep_succeeded{"learning.good_sweep", R"(
       else structure_due_at end,
       absent_steps = case when not exists (select from seen) then '{}' else array(
       select s.step_id from stepik_steps s join stepik_lessons l using (course_id, lesson_id)
-      where s.course_id = $1::bigint and s.gradable and s.vanished_at is null and l.vanished_at is null
+      where s.course_id = $1::bigint and s.gradable and s.removed_at is null and l.removed_at is null
         and s.first_seen_at < $2::timestamptz and not exists (select from seen where seen.step_id = s.step_id)
       order by s.step_id) end
     where course_id = $1::bigint)"};

@@ -16,20 +16,20 @@ constexpr db::statement open_request{"learning.open_request", R"(
       insert into sync_requests (request_id, course_id, stepik_user_id, requested_by)
       values ($1::uuid, $2::bigint, $3::bigint, $4::text) on conflict (request_id) do nothing)
     select coalesce(r.finished_at is not null, false) as answered,
-      v.state, v.stepik_client_id, v.stepik_client_secret_box, v.sweep_seconds, v.changed_at
+      v.state, v.stepik_client_id, v.stepik_client_secret_ciphertext, v.sweep_seconds, v.updated_at
     from (select 1) one left join sync_requests r on r.request_id = $1::uuid
     left join catalog.v_courses v on v.course_id = $2::bigint)"};
 
 // One row per student. A request may call Stepik only if this returns the row. The same request gets the row
 // again after a redelivery or a crash.
 constexpr db::statement start_check{"learning.start_check", R"(
-    insert into student_checks as c (course_id, stepik_user_id, request_id, asked_at)
+    insert into student_checks as c (course_id, stepik_user_id, request_id, requested_at)
     values ($1::bigint, $2::bigint, $3::uuid, now())
-    on conflict (course_id, stepik_user_id) do update set request_id = excluded.request_id, asked_at = now()
-    where c.request_id = excluded.request_id or c.asked_at < now() - $4::bigint * interval '1 second'
+    on conflict (course_id, stepik_user_id) do update set request_id = excluded.request_id, requested_at = now()
+    where c.request_id = excluded.request_id or c.requested_at < now() - $4::bigint * interval '1 second'
     returning true as may)"};
 constexpr db::statement read_check{"learning.read_check", R"(
-    select ceil(extract(epoch from asked_at + $3::bigint * interval '1 second' - now()))::int as seconds_left
+    select ceil(extract(epoch from requested_at + $3::bigint * interval '1 second' - now()))::int as seconds_left
     from student_checks where course_id = $1::bigint and stepik_user_id = $2::bigint)"};
 
 // A failed check does not start the cooldown.

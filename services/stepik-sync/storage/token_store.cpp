@@ -20,7 +20,7 @@ constexpr db::statement insert_connections{"learning.adopt_connections", R"(
         where k.stepik_user_id = g.stepik_user_id and k.connection_id = g.connection_id)
       order by stepik_user_id
       on conflict (stepik_user_id) do update set connection_id = excluded.connection_id,
-        connected_at = excluded.connected_at, refreshes = 0, access_token_box = null, refresh_token_box = null,
+        connected_at = excluded.connected_at, refreshes = 0, access_token_ciphertext = null, refresh_token_ciphertext = null,
         expires_at = null, refresh_claimed_until = null, lost_at = null
       where t.connected_at < excluded.connected_at
       returning stepik_user_id)
@@ -29,8 +29,8 @@ constexpr db::statement insert_connections{"learning.adopt_connections", R"(
 
 constexpr db::statement select_tokens{"learning.find_tokens", R"(
     select stepik_user_id, connection_id, t.refreshes,
-      coalesce(t.access_token_box, g.access_token_box) as access_token_box,
-      coalesce(t.refresh_token_box, g.refresh_token_box) as refresh_token_box,
+      coalesce(t.access_token_ciphertext, g.access_token_ciphertext) as access_token_ciphertext,
+      coalesce(t.refresh_token_ciphertext, g.refresh_token_ciphertext) as refresh_token_ciphertext,
       coalesce(t.expires_at, g.expires_at) < now() + interval '1 minute' as is_expiring
     from student_tokens t join accounts.v_stepik_tokens g using (stepik_user_id, connection_id)
     where stepik_user_id = $1::bigint and t.lost_at is null)"};
@@ -44,14 +44,14 @@ constexpr db::statement release_tokens{"learning.release_refresh", R"(
     where stepik_user_id = $1 and connection_id = $2 and refreshes = $3)"};
 // Clears lost_at: if this instance outlasted its claim, another one may have been rejected the used token.
 constexpr db::statement replace_tokens{"learning.save_refreshed", R"(
-    update student_tokens set refreshes = refreshes + 1, access_token_box = $4, refresh_token_box = $5,
+    update student_tokens set refreshes = refreshes + 1, access_token_ciphertext = $4, refresh_token_ciphertext = $5,
       expires_at = now() + $6::bigint * interval '1 second', refresh_claimed_until = null, lost_at = null
     where stepik_user_id = $1 and connection_id = $2 and refreshes = $3)"};
 
 // Returns the account and one of its courses, if any course depends on the tokens.
 constexpr db::statement discard_tokens{"learning.mark_tokens_lost", R"(
     with lost as (
-      update student_tokens set lost_at = now(), access_token_box = null, refresh_token_box = null
+      update student_tokens set lost_at = now(), access_token_ciphertext = null, refresh_token_ciphertext = null
       where stepik_user_id = $1 and connection_id = $2 and refreshes = $3 and lost_at is null
       returning stepik_user_id, connection_id)
     select g.user_id, e.course_id from lost join accounts.v_stepik_tokens g using (stepik_user_id, connection_id)
@@ -87,8 +87,8 @@ async::task<std::optional<stored_tokens>> token_store::find(std::int64_t stepik_
             out->is_unreadable |= !token.has_value();
             return token.has_value() ? *token : base::secret();
         };
-        out->access = decrypt("access_token_box");
-        out->refresh = decrypt("refresh_token_box");
+        out->access = decrypt("access_token_ciphertext");
+        out->refresh = decrypt("refresh_token_ciphertext");
         return out;
     };
     co_return co_await pool_.transact(body);
@@ -117,8 +117,8 @@ async::task<void> token_store::save_refreshed(const stored_tokens& tokens, std::
     const auto id = std::to_string(tokens.stepik_user_id);
     const auto body = [&](db::transaction& tx) {
         tx.exec(replace_tokens, tokens.stepik_user_id, tokens.connection_id, tokens.refreshes,
-            db::bytea_param(keys_.encrypt({refreshed_table, "access_token_box", id}, tokens.access)),
-            db::bytea_param(keys_.encrypt({refreshed_table, "refresh_token_box", id}, tokens.refresh)),
+            db::bytea_param(keys_.encrypt({refreshed_table, "access_token_ciphertext", id}, tokens.access)),
+            db::bytea_param(keys_.encrypt({refreshed_table, "refresh_token_ciphertext", id}, tokens.refresh)),
             lifetime.count());
     };
     co_await pool_.transact(body);

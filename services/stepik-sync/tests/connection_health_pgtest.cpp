@@ -103,9 +103,9 @@ TEST_CASE_METHOD(health_world, "a secret encrypted with another key")
     const base::keyring others(base::secret(base::to_base64(std::string(32, 'x'))));
     const std::string row = std::to_string(stub_stepik::course_id);
     const auto box =
-        others.encrypt({"catalog.courses", "stepik_client_secret_box", row}, base::secret("secret"));
+        others.encrypt({"catalog.courses", "stepik_client_secret_ciphertext", row}, base::secret("secret"));
     static constexpr db::statement update{
-        "test.box", "update catalog.courses set stepik_client_secret_box = $1"};
+        "test.box", "update catalog.courses set stepik_client_secret_ciphertext = $1"};
     database.owner().transact([&](db::transaction& tx) { tx.exec(update, db::bytea_param(box)); });
     deliver_course_connected();
     CHECK(problem_names() == "unreadable_key");

@@ -74,7 +74,7 @@ TEST_CASE("each problem has its message")
             "lesson “Loops”, step 3.",
             false, [](auto& f) { f.absent_steps = {{"Loops", 3}}; }},
         {"rows_skipped", "3 rows", false, [](auto& f) { f.skipped_rows = 3; }},
-        {"students_missing", "30 students are missing", true, [](auto& f) { f.doubted_absences = 30; }},
+        {"students_missing", "30 students are missing", true, [](auto& f) { f.unconfirmed_absences = 30; }},
     };
     for (const auto& c : cases) {
         INFO(c.name << ": " << c.expected_text);

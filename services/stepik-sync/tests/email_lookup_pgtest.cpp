@@ -63,7 +63,7 @@ TEST_CASE_METHOD(roster_world, "email lookups publish matches and remember misse
     sql("update email_lookups set due_at = now() where outcome = 'not_found'");
     run_lookups();
     CHECK(take_events({"stepik_account_found"}).size() == 1);
-    sql("update accounts.users set email = 'cat.ben.a@example.org', changed_at = clock_timestamp() where email = "
+    sql("update accounts.users set email = 'cat.ben.a@example.org', updated_at = clock_timestamp() where email = "
         "'ben.a@example.org'");
     enqueue_and_look_up();
     CHECK(take_events({"stepik_account_found"}).size() == 1);
@@ -100,7 +100,7 @@ TEST_CASE_METHOD(roster_world, "an account that changes during its lookup is loo
     run_on_loop([&]() { return one->emails.enqueue_new_accounts(); });
     const auto claim = run_on_loop([&]() { return one->emails.claim_next_lookup(); });
     REQUIRE(claim);
-    sql("update accounts.users set email = 'ann@example.org', changed_at = clock_timestamp()");
+    sql("update accounts.users set email = 'ann@example.org', updated_at = clock_timestamp()");
     run_on_loop([&]() { return one->emails.enqueue_new_accounts(); });
     const email_search nobody;
     run_on_loop([&]() { return one->emails.save_search_result(*claim, nobody); });

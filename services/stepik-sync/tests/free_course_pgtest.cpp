@@ -18,7 +18,7 @@ struct free_course : world
         stub.is_free = true;
         stub.can_view_grades = false;
         stub.add_student(vera);
-        sql("insert into accounts.users (id, email, stepik_user_id, stepik_proved_at) "
+        sql("insert into accounts.users (id, email, stepik_user_id, stepik_verified_at) "
             "values (gen_random_uuid(), 'vera@example.org', 900000101, now())");
         sign_in();
         initial_sync();
@@ -37,7 +37,7 @@ struct free_course : world
         };
         sql("delete from accounts.stepik_connections");
         database.owner().transact([&](db::transaction& tx) {
-            tx.exec(insert, vera, box("access_token_box"), box("refresh_token_box"));
+            tx.exec(insert, vera, box("access_token_ciphertext"), box("refresh_token_ciphertext"));
         });
     }
 
@@ -89,7 +89,7 @@ TEST_CASE_METHOD(
     CHECK(found[0]["backfill"] == false);
     CHECK(query_value("select missing_steps from lesson_progress where lesson_id = 21") == "{212}");
 
-    sql("update stepik_steps set vanished_at = now() where step_id = 212");
+    sql("update stepik_steps set removed_at = now() where step_id = 212");
     CHECK_FALSE(poll_student());
     CHECK(take_pass_events().at(0)["lesson_id"] == 21);
 }
@@ -147,7 +147,7 @@ TEST_CASE_METHOD(free_course, "two instances refresh a student's token once", "[
     });
     CHECK_FALSE(poll_student());
     CHECK(stub.calls["/oauth2/token/"] == 1);
-    CHECK(query_value("select position('refresh-' in refresh_token_box) from student_tokens") == "0");
+    CHECK(query_value("select position('refresh-' in refresh_token_ciphertext) from student_tokens") == "0");
 
     // The claim of a crashed instance holds the next refresh back until it expires.
     sql("update student_tokens set expires_at = now(), refresh_claimed_until = 'infinity'");
@@ -156,7 +156,7 @@ TEST_CASE_METHOD(free_course, "two instances refresh a student's token once", "[
     CHECK_FALSE(poll_student());
     CHECK(stub.calls["/oauth2/token/"] == 2);
 
-    sql("update accounts.users set stepik_user_id = null, stepik_proved_at = null");
+    sql("update accounts.users set stepik_user_id = null, stepik_verified_at = null");
     CHECK(poll_student() == stepik_errc::not_connected);
     run_on_loop([&] { return one->tokens.delete_unlinked(); });
     CHECK(query_value("select count(*) from student_tokens") == "0");

@@ -21,8 +21,8 @@ public:
         : random_(seed), students_(students), has_grade_book_(has_grade_book)
     {
         for (auto& s : students_) {
-            s.changed_at = -active_seconds - random_exponential(between_visits);
-            s.backoff = inactive_backoff(-s.changed_at);
+            s.updated_at = -active_seconds - random_exponential(between_visits);
+            s.backoff = inactive_backoff(-s.updated_at);
             s.read_at = -random_uniform() * s.backoff * sweep_interval({}, 0);
             add_random_visits(s);
         }
@@ -57,7 +57,7 @@ private:
     {
         std::vector<solved_task> tasks;
         std::size_t seen = 0;
-        double read_at = 0, changed_at = 0, backoff = 1;
+        double read_at = 0, updated_at = 0, backoff = 1;
         bool has_one_task_left = false, is_active = false, is_queued = false;
     };
 
@@ -121,7 +121,7 @@ private:
             auto& s = all[list[n].stepik_user_id];
             list[n].read_ago = s.is_queued ? 0 : now_ - s.read_at;
             list[n].has_one_task_left = s.has_one_task_left;
-            if (now_ - s.changed_at >= active_seconds) {
+            if (now_ - s.updated_at >= active_seconds) {
                 s.is_active = false;
                 list[n] = course.watched.back();
                 course.watched.pop_back();
@@ -162,7 +162,7 @@ private:
             --budget_.polls_in_flight;
             auto& s = sync_student(static_cast<std::size_t>(id), at);
             s.is_queued = false;
-            s.backoff = inactive_backoff(at - s.changed_at);
+            s.backoff = inactive_backoff(at - s.updated_at);
         }
     }
 
@@ -178,7 +178,7 @@ private:
                 courses_.front().watched.push_back({static_cast<std::int64_t>(id)});
             s.is_active = true;
             s.has_one_task_left = task.leaves_one_task;
-            s.changed_at = changed_at_ = at;
+            s.updated_at = changed_at_ = at;
         }
         return s;
     }

@@ -51,10 +51,10 @@ TEST_CASE_METHOD(world, "a new course's first sweep waits for its structure, but
     CHECK(take_events({"structure_sync_due"}).size() == 1);
     run_schedule_tick();
     CHECK(take_events({"sweep_page_due", "structure_sync_due"}).empty());
-    sql("update courses set structure_asked_at = now() - interval '31 seconds'");
+    sql("update courses set structure_requested_at = now() - interval '31 seconds'");
     run_schedule_tick();
     CHECK(take_events({"sweep_page_due"}).size() == 1);
-    sql("update courses set structure_asked_at = now() - interval '3 minutes'"); // its message was lost
+    sql("update courses set structure_requested_at = now() - interval '3 minutes'"); // its message was lost
     run_schedule_tick();
     CHECK(take_events({"structure_sync_due"}).size() == 1);
 }

@@ -94,7 +94,7 @@ TEST_CASE_METHOD(request_world, "within the cooldown a student is not fetched ag
     CHECK(stub.total_calls() == 0);
     CHECK(deliver_request(make_request(ann + 1))["outcome"] ==
           "checked"); // another student has a separate cooldown
-    sql("update student_checks set asked_at = asked_at - interval '31 seconds'");
+    sql("update student_checks set requested_at = requested_at - interval '31 seconds'");
     CHECK(deliver_request(make_request())["outcome"] == "checked");
 }
 

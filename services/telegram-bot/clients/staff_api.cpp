@@ -51,7 +51,7 @@ failure_group parse_failure_group(const nlohmann::json& j)
     failure_group out;
     out.course_id = integer_field(j, "course_id");
     out.reason = string_field(j, "provider_reason");
-    out.for_person = j.value("for_person", false);
+    out.needs_manual_action = j.value("needs_manual_action", false);
     out.videos = integer_field(j, "grants");
     out.people = integer_field(j, "people");
     out.since = time_field(j, "since");
@@ -97,7 +97,7 @@ lesson_grant parse_grant(const nlohmann::json& j)
     out.subscription = string_field(j, "subscription_code");
     out.state = string_field(j, "state");
     out.provider_reason = string_field(j, "provider_reason");
-    out.next_try_at = time_field(j, "next_try_at");
+    out.next_attempt_at = time_field(j, "next_attempt_at");
     out.confirmed_at = time_field(j, "confirmed_at");
     out.revoked_by = string_field(j, "revoked_by");
     out.revoke_reason = string_field(j, "revoke_reason");
@@ -162,7 +162,7 @@ auto list_parser(const char* name, Read read)
 
 std::string failure_group::short_id() const
 {
-    return short_hash(std::to_string(course_id) + (for_person ? "/person/" : "/itself/") + reason);
+    return short_hash(std::to_string(course_id) + (needs_manual_action ? "/person/" : "/itself/") + reason);
 }
 
 std::string dead_letter_queue::short_id() const
@@ -214,9 +214,9 @@ async::task<gateway_result<std::vector<failure_group>>> staff_api::list_failures
 
 async::task<gateway_result<std::vector<dead_letter_queue>>> staff_api::list_dead_letters()
 {
-    const auto a = co_await get("/v1/dead-letters");
+    const auto a = co_await get("/v1/dead-messages");
     const auto read = [](const nlohmann::json& j) {
-        return dead_letter_queue{string_field(j, "queue"), integer_field(j, "parked")};
+        return dead_letter_queue{string_field(j, "queue"), integer_field(j, "dead_letter_count")};
     };
     co_return parse_response<std::vector<dead_letter_queue>>(
         a, list_parser<dead_letter_queue>("queues", read));
@@ -255,7 +255,7 @@ async::task<gateway_result<lesson_trail>> staff_api::explain_access(
 }
 
 async::task<gateway_result<base::uuid>> staff_api::request_lock_or_unlock(bool open, base::uuid id,
-    std::int64_t course_id, std::int64_t lesson_id, std::string reason, std::string for_student,
+    std::int64_t course_id, std::int64_t lesson_id, std::string reason, std::string message_to_student,
     std::string key)
 {
     nlohmann::json body;
@@ -263,8 +263,8 @@ async::task<gateway_result<base::uuid>> staff_api::request_lock_or_unlock(bool o
     body["course"] = course_id;
     body["lesson"] = lesson_id;
     body["reason"] = std::move(reason);
-    if (!for_student.empty())
-        body["for_student"] = std::move(for_student);
+    if (!message_to_student.empty())
+        body["message_to_student"] = std::move(message_to_student);
     const auto a = co_await post(open ? "/v1/grants" : "/v1/revocations", std::move(body), std::move(key));
     co_return parse_response<base::uuid>(
         a, [](const nlohmann::json& j) { return uuid_field(j, "request_id").value_or(base::uuid{}); });
@@ -282,7 +282,7 @@ async::task<gateway_result<std::int64_t>> staff_api::retry_failures(
     nlohmann::json body;
     body["course"] = what.course_id;
     body["provider_reason"] = what.reason;
-    body["for_person"] = what.for_person;
+    body["needs_manual_action"] = what.needs_manual_action;
     body["reason"] = std::move(reason);
     const auto a = co_await post("/v1/failures/retry", std::move(body), std::move(key));
     co_return parse_response<std::int64_t>(
@@ -295,7 +295,7 @@ async::task<gateway_result<bool>> staff_api::redrive_dead_letters(
     nlohmann::json body;
     body["reason"] = std::move(reason);
     const auto a =
-        co_await post("/v1/dead-letters/" + base::percent_encode(queue), std::move(body), std::move(key));
+        co_await post("/v1/dead-messages/" + base::percent_encode(queue), std::move(body), std::move(key));
     co_return parse_response<bool>(a, [](const nlohmann::json&) { return true; });
 }
 

@@ -45,7 +45,7 @@ struct failure_group
 {
     std::int64_t course_id = 0;
     std::string reason;      // Boomstream's response; may be empty
-    bool for_person = false; // false: retried automatically
+    bool needs_manual_action = false; // false: retried automatically
     std::int64_t videos = 0;
     std::int64_t people = 0;
     std::optional<base::time_point> since{};
@@ -92,7 +92,7 @@ struct lesson_grant
     std::string subscription;
     std::string state; // wanted, asked, confirmed, failed, revoked
     std::string provider_reason;
-    std::optional<base::time_point> next_try_at{};
+    std::optional<base::time_point> next_attempt_at{};
     std::optional<base::time_point> confirmed_at{};
     std::string revoked_by;
     std::string revoke_reason;
@@ -149,9 +149,9 @@ public:
         base::uuid id, std::int64_t course_id, std::int64_t lesson_id, std::string language);
 
     // Returns the request to watch.
-    // `for_student` may be empty: a neutral sentence.
+    // `message_to_student` may be empty: a neutral sentence.
     async::task<gateway_result<base::uuid>> request_lock_or_unlock(bool open, base::uuid id,
-        std::int64_t course_id, std::int64_t lesson_id, std::string reason, std::string for_student,
+        std::int64_t course_id, std::int64_t lesson_id, std::string reason, std::string message_to_student,
         std::string key);
     async::task<gateway_result<request_state>> fetch_request_state(base::uuid request_id);
 

@@ -7,29 +7,29 @@
 
 namespace coursegate::telegram_bot {
 
-BOOST_DESCRIBE_STRUCT(automated_message, (), (course_id, is_on, subject, text, is_offer, changed_by))
+BOOST_DESCRIBE_STRUCT(automated_message, (), (course_id, is_enabled, subject, text, is_offer, changed_by))
 
 namespace {
 
 constexpr db::statement select_automatic{"telegram.select_automatic", R"(
-    select course_id, is_on, subject, body as text, is_offer, changed_by from telegram.automated_messages
+    select course_id, is_enabled, subject, body as text, is_offer, changed_by from telegram.automated_messages
     where course_id = $1 and audience = $2)"};
 
 constexpr db::statement upsert_automatic{"telegram.upsert_automatic", R"(
-    insert into telegram.automated_messages (course_id, audience, is_on, subject, body, is_offer, changed_by)
+    insert into telegram.automated_messages (course_id, audience, is_enabled, subject, body, is_offer, changed_by)
     values ($1, $2, $3, $4, $5, $6, $7)
     on conflict (course_id, audience) do update
-    set is_on = $3, subject = $4, body = $5, is_offer = $6, changed_by = $7, checked_at = '-infinity')"};
+    set is_enabled = $3, subject = $4, body = $5, is_offer = $6, changed_by = $7, checked_at = '-infinity')"};
 
 constexpr db::statement take_due_automatic{"telegram.take_due_automatic", R"(
     update telegram.automated_messages set checked_at = now() where (course_id, audience) = (
       select course_id, audience from telegram.automated_messages
-      where is_on and checked_at < now() - interval '10 minutes' order by checked_at limit 1 for update skip locked)
-    returning course_id, audience, is_on, subject, body as text, is_offer, changed_by)"};
+      where is_enabled and checked_at < now() - interval '10 minutes' order by checked_at limit 1 for update skip locked)
+    returning course_id, audience, is_enabled, subject, body as text, is_offer, changed_by)"};
 
 nlohmann::json audit_log_json(const automated_message& a)
 {
-    return {{"is_on", a.is_on}, {"subject", a.subject.value_or("")}, {"text", a.text.value_or("")},
+    return {{"is_enabled", a.is_enabled}, {"subject", a.subject.value_or("")}, {"text", a.text.value_or("")},
         {"is_offer", a.is_offer}};
 }
 
@@ -50,7 +50,7 @@ void save_automated_message(db::transaction& tx, const site::actor& by, const au
     const auto before = audit_log_json(load_automated_message(tx, a.course_id, a.who));
     if (before == audit_log_json(a))
         return;
-    tx.exec(upsert_automatic, a.course_id, audience_kind_name(a.who), a.is_on, a.subject, a.text, a.is_offer,
+    tx.exec(upsert_automatic, a.course_id, audience_kind_name(a.who), a.is_enabled, a.subject, a.text, a.is_offer,
         a.changed_by);
     const auto target =
         "course/" + std::to_string(a.course_id) + "/automatic-letter/" + audience_kind_name(a.who);

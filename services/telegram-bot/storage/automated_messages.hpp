@@ -16,7 +16,7 @@ struct automated_message
 {
     std::int64_t course_id = 0;
     audience::kind who = audience::kind::stuck;
-    bool is_on = false;
+    bool is_enabled = false;
     std::optional<std::string> subject{}, text{}; // nullopt: the default, in each recipient's language
     bool is_offer = false;
     base::uuid changed_by{}; // counts as the author

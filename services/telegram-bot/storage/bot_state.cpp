@@ -10,7 +10,7 @@ constexpr db::statement select_bots{"telegram.bots", "select name, bot_id, usern
 constexpr db::statement upsert_bot{"telegram.upsert_bot", R"(
     insert into bots (name, bot_id, username, profile) values ($1, $2, $3, $4)
     on conflict (name) do update set bot_id = excluded.bot_id, username = excluded.username,
-      profile = excluded.profile, named_at = now(),
+      profile = excluded.profile, last_configured_at = now(),
       -- Another bot under the same name counts its updates and its payments by itself.
       next_offset = case when bots.bot_id = excluded.bot_id then bots.next_offset else 0 end,
       stars_read = case when bots.bot_id = excluded.bot_id then bots.stars_read when bots.stars_read is not null then 0 end)"};
@@ -18,12 +18,12 @@ constexpr db::statement upsert_bot{"telegram.upsert_bot", R"(
 constexpr db::statement mark_bots_configured{"telegram.name_bots", R"(
     insert into bots (name, bot_id, username, profile) select name, id, username, ''
     from unnest($1::text[], $2::bigint[], $3::text[]) as b (name, id, username) where id <> 0
-    on conflict (name) do update set named_at = now())"};
+    on conflict (name) do update set last_configured_at = now())"};
 
 // Wait three days: other instances may run with newer or older settings, and all may have been down for a
 // night.
 constexpr db::statement delete_unconfigured{
-    "telegram.delete_unconfigured", "delete from bots where named_at < now() - interval '3 days'"};
+    "telegram.delete_unconfigured", "delete from bots where last_configured_at < now() - interval '3 days'"};
 
 constexpr db::statement drop_messages{"telegram.drop_messages_of_gone_bots", R"(
     update messages set state = 'dropped', done_at = now(), failure = 'the bot is gone'

@@ -8,9 +8,9 @@
 
 namespace coursegate::telegram_bot {
 
-BOOST_DESCRIBE_STRUCT(recipient_counts, (), (by_telegram, by_email, unreachable, limited, told_before))
+BOOST_DESCRIBE_STRUCT(recipient_counts, (), (by_telegram, by_email, unreachable, limited, notified_before))
 BOOST_DESCRIBE_STRUCT(recipient, (),
-    (user_id, bot, chat_id, letter_id, token, locale, time_zone, quiet_from, quiet_to, first_name,
+    (user_id, bot, chat_id, email_id, token, locale, time_zone, quiet_from, quiet_to, first_name,
         course_title, contact, reply_to, lesson_id, lesson_title))
 BOOST_DESCRIBE_STRUCT(recipient_profile, (), (course_id, name, need))
 BOOST_DESCRIBE_STRUCT(email_headers, (), (email, reply_to, token))
@@ -29,7 +29,7 @@ constexpr db::statement select_preview{"telegram.preview_broadcast", R"(
         count(*) filter (where outcome is null and bot = '')::int as by_email,
         count(*) filter (where outcome = 'declined')::int as unreachable,
         count(*) filter (where outcome = 'limited')::int as limited,
-        count(*) filter (where outcome is null and was_told)::int as told_before from found) n
+        count(*) filter (where outcome is null and was_notified)::int as notified_before from found) n
     left join example e on true
     cross join lateral telegram.personalization_data(case when not e.is_stranger or $5::uuid = '00000000-0000-0000-0000-000000000000'
         or exists (select from accounts.v_roles where user_id = $5::uuid and role = 'admin')
@@ -43,7 +43,7 @@ constexpr db::statement select_recipient{"telegram.select_recipient", R"(
         or exists (select from accounts.contacts_among(array[$1::uuid], false, $2::bigint[], 'user/' || $3::uuid))
         then nullif(concat_ws(' ', nullif(r.first_name, ''), nullif(r.last_name, '')), '') end, n.email) as name,
       coalesce(p.need, '') as need
-    from accounts.v_readers r join accounts.v_notice_settings n using (user_id)
+    from accounts.v_readers r join accounts.v_notification_settings n using (user_id)
     cross join unnest($2::bigint[]) as c (course_id)
     left join accounts.v_user_enrolments e on e.user_id = $1 and e.course_id = c.course_id
     left join accounts.v_at_risk_students p on p.need in ('stuck', 'away') and p.course_id = c.course_id
@@ -77,7 +77,7 @@ constexpr db::statement insert_recipients{"telegram.fix_recipients", R"(
         with ordinality as g (user_id, course_id, chat_id, is_stranger, outcome, occasion, nth)),
       told as (insert into telegram.automated_message_deliveries select user_id, course_id, occasion from given
         where outcome = '' and occasion <> '' on conflict do nothing)
-    insert into telegram.broadcast_recipients (broadcast_id, place, chat_id, user_id, course_id, is_stranger, outcome)
+    insert into telegram.broadcast_recipients (broadcast_id, ordinal, chat_id, user_id, course_id, is_stranger, outcome)
     select $1::uuid, $2::int + nth, chat_id, user_id, course_id, is_stranger, nullif(outcome, '') from given)"};
 
 constexpr db::statement begin_sending{"telegram.begin_sending", R"(
@@ -88,29 +88,29 @@ constexpr db::statement begin_sending{"telegram.begin_sending", R"(
 // A recipient has one token for all messages of a course, so the link of an old message keeps working.
 constexpr db::statement update_routes{"telegram.route_recipients", R"(
     with found as materialized (
-      select r.place, r.user_id, coalesce(r.course_id, $3) as course_id, w.bot from telegram.broadcast_recipients r
+      select r.ordinal, r.user_id, coalesce(r.course_id, $3) as course_id, w.bot from telegram.broadcast_recipients r
       cross join lateral telegram.delivery_route(r.user_id, coalesce(r.course_id, $3), $4, $5, $6, $7) w
-      where r.broadcast_id = $1 and r.place = any ($2::bigint[]::int[]) and r.outcome is null),
+      where r.broadcast_id = $1 and r.ordinal = any ($2::bigint[]::int[]) and r.outcome is null),
     routed as (
       update telegram.broadcast_recipients r set bot = f.bot, outcome = case when f.bot is null then $8 end,
-        letter_id = case when f.bot = '' then gen_random_uuid() end,
-        chat_id = coalesce((select telegram_id from accounts.v_notice_settings n where n.user_id = f.user_id), 0)
-      from found f where r.broadcast_id = $1 and r.place = any ($2::bigint[]::int[]) and r.place = f.place
-      returning r.place, r.chat_id, r.letter_id),
+        email_id = case when f.bot = '' then gen_random_uuid() end,
+        chat_id = coalesce((select telegram_id from accounts.v_notification_settings n where n.user_id = f.user_id), 0)
+      from found f where r.broadcast_id = $1 and r.ordinal = any ($2::bigint[]::int[]) and r.ordinal = f.ordinal
+      returning r.ordinal, r.chat_id, r.email_id),
     tokens as (
       insert into telegram.unsolicited_notifications (user_id, fact, course_id, senders, is_offer, is_counted)
       select user_id, 'letters/' || course_id, course_id, array(select 'user/' || a.user_id from accounts.v_roles a
           where a.role = 'author' and a.course_id = f.course_id order by 1) || ('course/' || course_id), false, false
       from found f where bot is not null
       on conflict (user_id, fact) do update set senders = excluded.senders returning user_id, token)
-    select f.user_id, f.bot, r.chat_id, r.letter_id, t.token, n.locale, n.time_zone,
+    select f.user_id, f.bot, r.chat_id, r.email_id, t.token, n.locale, n.time_zone,
       (date_part('epoch', n.quiet_from) / 60)::int as quiet_from, (date_part('epoch', n.quiet_to) / 60)::int as quiet_to,
       x.*, l.lesson_id, coalesce(l.title, '') as lesson_title
-    from found f join routed r using (place) left join tokens t using (user_id)
-    left join lateral (select * from accounts.v_notice_settings s where s.user_id = f.user_id limit 1) n on true
+    from found f join routed r using (ordinal) left join tokens t using (user_id)
+    left join lateral (select * from accounts.v_notification_settings s where s.user_id = f.user_id limit 1) n on true
     cross join lateral telegram.personalization_data(f.user_id, f.course_id, $4) x
     left join lateral (select * from telegram.next_lesson_of(f.user_id, f.course_id) where $9) l on true
-    order by f.place)",
+    order by f.ordinal)",
     db::plan_each_call};
 
 // The first conditions only spare most recipients the call of delivery_route().
@@ -118,29 +118,29 @@ constexpr db::statement withdraw_unwanted{"telegram.withdraw_unwanted", R"(
     with doubtful as materialized (select r.* from telegram.broadcast_recipients r
       where r.broadcast_id = $1 and r.outcome is null and r.bot <> '' and r.user_id in (
         select user_id from accounts.v_blocked_senders
-        union all select user_id from accounts.v_notice_settings where 'news' = any (muted_topics))),
+        union all select user_id from accounts.v_notification_settings where 'news' = any (muted_topics))),
     dropped as (update telegram.messages m set state = 'dropped', done_at = now()
       from doubtful d cross join lateral telegram.delivery_route(d.user_id, d.course_id, $2, false, $3, true) w
       where w.bot is null and m.bot = d.bot and m.key = 'broadcast/' || $1::uuid || '/' || d.chat_id
-        and m.state = 'waiting' and m.taken_by is null returning d.place)
+        and m.state = 'waiting' and m.claimed_by is null returning d.ordinal)
     update telegram.broadcast_recipients set outcome = 'declined'
-    where broadcast_id = $1 and place = any (array(select place from dropped)))",
+    where broadcast_id = $1 and ordinal = any (array(select ordinal from dropped)))",
     db::plan_each_call};
 
 constexpr db::statement select_headers{"telegram.select_headers", R"(
     select n.email, f.reply_to, u.token
     from telegram.broadcast_recipients r join telegram.broadcasts b using (broadcast_id)
     cross join lateral (select coalesce(r.course_id, b.course_id) as id) course
-    join accounts.v_notice_settings n on n.user_id = $1
+    join accounts.v_notification_settings n on n.user_id = $1
     join telegram.unsolicited_notifications u on u.user_id = $1 and u.fact = 'letters/' || course.id
     cross join lateral telegram.delivery_route($1, course.id, b.written_by, b.is_offer, '{}', true) w
     cross join lateral telegram.personalization_data($1, course.id, b.written_by) f
-    where r.user_id = $1 and r.letter_id = $2 and w.bot is not null)"};
+    where r.user_id = $1 and r.email_id = $2 and w.bot is not null)"};
 
 constexpr db::statement select_outcomes{"telegram.outcomes_of_broadcast", R"(
     select v.user_id, v.outcome, coalesce(n.email, '') as email from telegram.v_broadcast_recipients v
-    left join accounts.v_notice_settings n using (user_id)
-    where v.broadcast_id = $1 and v.place > $2 and v.place <= $2::int + $3::int order by v.place)"};
+    left join accounts.v_notification_settings n using (user_id)
+    where v.broadcast_id = $1 and v.ordinal > $2 and v.ordinal <= $2::int + $3::int order by v.ordinal)"};
 
 // A message that is still pending is not moved: the account that stays may be a recipient too.
 constexpr db::statement move_recipient{"telegram.join_readers", R"(

@@ -30,7 +30,7 @@ struct recipient_counts
     int unreachable =
         0; // no address, notifications off, no consent to offers, or the sender is blocked: never distinguished
     int limited = 0;     // over daily_cold_message_limit
-    int told_before = 0; // have had a message for the same trigger
+    int notified_before = 0; // have had a message for the same trigger
 
     int reachable() const { return by_telegram + by_email; }
     int total() const { return reachable() + unreachable + limited; }
@@ -42,7 +42,7 @@ struct recipient
     base::uuid user_id{};
     std::string bot; // empty: by email
     std::int64_t chat_id = 0;
-    std::optional<base::uuid> letter_id{}; // by email: the id for the mail queue
+    std::optional<base::uuid> email_id{}; // by email: the id for the mail queue
     std::optional<base::uuid> token{};     // for the unsubscribe link; nullopt in a preview
     std::string locale;
     std::string time_zone;
@@ -86,7 +86,7 @@ void snapshot_recipients(db::transaction& tx, const broadcast& b, const transpor
 
 // Chooses the transport for the recipients at `positions`, and returns those that have one. The others are settled as
 // `outcome` ("declined" or "gone"), and counted in `b`. The caller must queue the messages in the same transaction:
-// Telegram messages under broadcast_message_key, emails under `letter_id`.
+// Telegram messages under broadcast_message_key, emails under `email_id`.
 std::vector<recipient> assign_recipient_transports(db::transaction& tx, broadcast& b,
     const std::vector<std::int64_t>& positions, const transports& by, std::string_view outcome);
 

@@ -12,7 +12,7 @@ namespace coursegate::telegram_bot {
 BOOST_DESCRIBE_STRUCT(broadcast, (),
     (course_title, student, subject, is_offer, is_automatic, written_by, author, bot, chat_id, message_id,
         recipients, queued, sent, by_mail, gone, declined, limited, failed, withdrawn, created_at, send_at,
-        has_lost_rights))
+        has_lost_permissions))
 
 namespace {
 
@@ -55,20 +55,20 @@ constexpr db::statement stop{"telegram.stop_broadcast", R"(
     returning bot, queued)"};
 
 constexpr db::statement stop_without_rights{"telegram.stop_without_rights", R"(
-    update telegram.broadcasts set state = 'stopping', has_lost_rights = true
+    update telegram.broadcasts set state = 'stopping', has_lost_permissions = true
     where broadcast_id = $1 and state in ('accepted', 'sending') and not telegram.has_rights(written_by, required))"};
 
 constexpr db::statement upsert_mail_setup{"telegram.upsert_mail_setup",
-    "insert into telegram.mail_setup (has_server) values ($1) on conflict (only_one) do update set has_server = $1"};
+    "insert into telegram.mail_setup (has_server) values ($1) on conflict (is_singleton) do update set has_server = $1"};
 
 // Skips messages that a sender has claimed: they may already be in flight.
 constexpr db::statement withdraw{"telegram.withdraw_broadcast", R"(
-    with open as materialized (select coalesce(bot, $2) as bot, chat_id, letter_id from telegram.broadcast_recipients
-      where broadcast_id = $1 and outcome is null and place <= $3),
+    with open as materialized (select coalesce(bot, $2) as bot, chat_id, email_id from telegram.broadcast_recipients
+      where broadcast_id = $1 and outcome is null and ordinal <= $3),
     mails as (update telegram.mail_queue set state = 'failed', problem = 'withdrawn', subject = '', body = ''
-      where state = 'waiting' and letter_id = any (array(select letter_id from open)))
+      where state = 'waiting' and email_id = any (array(select email_id from open)))
     update telegram.messages m set state = 'dropped', done_at = now()
-    where m.state = 'waiting' and m.taken_by is null and m.bot = any (array(select distinct bot from open))
+    where m.state = 'waiting' and m.claimed_by is null and m.bot = any (array(select distinct bot from open))
       and m.key = any (array(select 'broadcast/' || $1::uuid || '/' || chat_id from open)))",
     db::plan_each_call};
 
@@ -87,26 +87,26 @@ constexpr db::statement lock_broadcast{
 // expecting a large part of them here.) A message that is missing from its queue ended long ago, but its outcome was
 // never recorded.
 constexpr db::statement select_open{"telegram.open_messages_of_broadcast", R"(
-    select r.place, coalesce(m.state, q.state, 'unsure') as state, r.letter_id is not null as by_mail,
+    select r.ordinal, coalesce(m.state, q.state, 'unsure') as state, r.email_id is not null as by_mail,
       coalesce(c.gone and m.state in ('refused', 'dropped'), false) as gone, coalesce(m.due and c.takes, q.due, false) as ready
-    from (select array_agg(place) as places, array_agg(chat_id) as chats, array_agg(coalesce(bot, $3)) as bots,
-        array_agg(letter_id) as letters
-      from telegram.broadcast_recipients where broadcast_id = $1 and outcome is null and place > $4 and place <= $2) o
-    cross join lateral unnest(o.places, o.chats, o.bots, o.letters) as r (place, chat_id, bot, letter_id)
+    from (select array_agg(ordinal) as places, array_agg(chat_id) as chats, array_agg(coalesce(bot, $3)) as bots,
+        array_agg(email_id) as letters
+      from telegram.broadcast_recipients where broadcast_id = $1 and outcome is null and ordinal > $4 and ordinal <= $2) o
+    cross join lateral unnest(o.places, o.chats, o.bots, o.letters) as r (ordinal, chat_id, bot, email_id)
     left join lateral (select state, not_before <= now() as due from telegram.messages
       where bot = r.bot and key = 'broadcast/' || $1::uuid || '/' || r.chat_id limit 1) m on true
     left join lateral (select gone_at is not null as gone, closed_until <= now() as takes
       from telegram.chats where bot = r.bot and chat_id = r.chat_id limit 1) c on true
     left join lateral (select case when problem = 'withdrawn' then 'dropped' else state end as state,
-        due_at <= now() or tries > 0 as due
-      from telegram.mail_queue where letter_id = r.letter_id limit 1) q on true)",
+        due_at <= now() or attempt_count > 0 as due
+      from telegram.mail_queue where email_id = r.email_id limit 1) q on true)",
     db::plan_each_call};
 
 // ANY finds the rows by their positions; the join alone would read the whole list.
 constexpr db::statement update_recipient_outcomes{"telegram.update_recipient_outcomes", R"(
     update telegram.broadcast_recipients r set outcome = o.outcome
-    from unnest($2::bigint[], $3::text[]) as o (place, outcome)
-    where r.broadcast_id = $1 and r.place = any ($2::bigint[]::int[]) and r.place = o.place::int)",
+    from unnest($2::bigint[], $3::text[]) as o (ordinal, outcome)
+    where r.broadcast_id = $1 and r.ordinal = any ($2::bigint[]::int[]) and r.ordinal = o.ordinal::int)",
     db::plan_each_call};
 
 constexpr db::statement update_progress{"telegram.update_progress", R"(
@@ -115,12 +115,12 @@ constexpr db::statement update_progress{"telegram.update_progress", R"(
       finished_at = case when $2 in ('done', 'stopped') then now() end where broadcast_id = $1)"};
 
 constexpr db::statement update_reported{"telegram.update_reported",
-    "update telegram.broadcasts set told = told + 1, told_at = now()"
-    " where broadcast_id = $1 and ($2 or told_at < now() - interval '3 seconds') returning told"};
+    "update telegram.broadcasts set told = told + 1, notified_at = now()"
+    " where broadcast_id = $1 and ($2 or notified_at < now() - interval '3 seconds') returning told"};
 
 constexpr db::statement delete_old_recipients{"telegram.delete_old_recipients", R"(
-    delete from telegram.broadcast_recipients where (broadcast_id, place) in (
-      select r.broadcast_id, r.place from telegram.broadcasts b
+    delete from telegram.broadcast_recipients where (broadcast_id, ordinal) in (
+      select r.broadcast_id, r.ordinal from telegram.broadcasts b
       join telegram.broadcast_recipients r on r.broadcast_id = b.broadcast_id
       where b.created_at < now() - interval '1 year' and b.state in ('done', 'stopped') limit 5000))"};
 
@@ -249,7 +249,7 @@ queue_status collect_broadcast_outcomes(db::transaction& tx, broadcast& b)
     std::vector<std::int64_t> positions;
     std::vector<std::string> outcomes;
     const auto settled = [&](const pqxx::row& r, const char* outcome, int& counted) {
-        positions.push_back(db::get<int>(r, "place"));
+        positions.push_back(db::get<int>(r, "ordinal"));
         outcomes.emplace_back(outcome);
         ++counted;
     };
@@ -258,7 +258,7 @@ queue_status collect_broadcast_outcomes(db::transaction& tx, broadcast& b)
         const auto state = db::get<std::string>(r, "state");
         if (state == "waiting" || state == "sending") {
             ++out.waiting;
-            first_open = std::min(first_open, db::get<int>(r, "place"));
+            first_open = std::min(first_open, db::get<int>(r, "ordinal"));
             out.ready += db::get<bool>(r, "ready") ? 1 : 0;
         }
         else if (state == "sent") {
@@ -266,8 +266,8 @@ queue_status collect_broadcast_outcomes(db::transaction& tx, broadcast& b)
             b.by_mail += db::get<bool>(r, "by_mail") ? 1 : 0;
         }
         else if (db::get<bool>(r, "gone") && b.state == "sending") {
-            out.blocked.push_back(db::get<int>(r, "place"));
-            first_open = std::min(first_open, db::get<int>(r, "place"));
+            out.blocked.push_back(db::get<int>(r, "ordinal"));
+            first_open = std::min(first_open, db::get<int>(r, "ordinal"));
         }
         else if (db::get<bool>(r, "gone"))
             settled(r, "gone", b.gone);

@@ -39,7 +39,7 @@ struct broadcast
     std::optional<base::time_point> send_at{}; // nullopt: at once
 
     std::string state = "draft";  // scheduled, accepted, sending, stopping, done, stopped
-    bool has_lost_rights = false; // it was stopped because its writer may no longer send it
+    bool has_lost_permissions = false; // it was stopped because its writer may no longer send it
     int recipients = 0;
     int queued = 0;      // the first N recipients are in a queue or were skipped
     int all_settled = 0; // the first N recipients have a known outcome

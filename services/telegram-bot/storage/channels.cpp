@@ -55,10 +55,10 @@ constexpr db::statement delete_unused_channels{"telegram.delete_unused_channels"
 constexpr db::statement select_channel_views{"telegram.channel_views", R"(
     select c.channel_id, c.bot, c.kind, c.title, c.username, case when is_own then c.course_id end as course_id,
       case when c.admin_since is null then 'removed' when is_own and c.held_rights is not null then 'held'
-        else 'administrator' end as bot_is,
+        else 'administrator' end as bot_status,
       array(select name from (values ('post', c.can_post), ('invite', c.can_invite), ('restrict', c.can_restrict)) r (name, has)
-        where not has and name <> all (coalesce(c.held_rights, '{}'))) as missing_rights,
-      exists (select from v_goods_terms t where t.item_id = c.channel_id and not t.is_paused) as is_goods,
+        where not has and name <> all (coalesce(c.held_rights, '{}'))) as missing_permissions,
+      exists (select from v_goods_terms t where t.item_id = c.channel_id and not t.is_paused) as is_sellable,
       is_own and c.with_course as with_course,
       array(select show_id::text from channel_shows g where is_own and g.channel_id = c.channel_id order by 1) as show_ids,
       case when is_own then channel_buyers(c) else 0 end as buyers
@@ -100,7 +100,7 @@ constexpr db::statement select_channel_products{"telegram.is_channel_on_sale",
 constexpr db::statement select_admitted_member{"telegram.select_admitted_member",
     "select from channel_members where channel_id = $1 and is_managed and status = 'inside' limit 1"};
 
-constexpr db::statement select_proved_telegram{"telegram.has_proved_telegram",
+constexpr db::statement select_proved_telegram{"telegram.has_verified_telegram",
     "select from accounts.v_students where user_id = $1 and telegram_id is not null"};
 
 std::optional<std::vector<std::string>> permission_names(const membership& m)
@@ -254,7 +254,7 @@ void disconnect_channel(
     db::transaction& tx, const site::actor& by, const site::visitor& who, const channel_view& c)
 {
     const auto course_id = require_channel_course(c);
-    if (c.buyers > 0 && c.bot_is == "administrator")
+    if (c.buyers > 0 && c.bot_status == "administrator")
         throw site::validation_error(
             "channel_id", texts::say("This channel has paying members and cannot be disconnected."));
     if (!tx.exec(select_admitted_member, c.channel_id).empty()) // nobody would ever remove them

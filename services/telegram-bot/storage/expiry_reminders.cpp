@@ -4,7 +4,7 @@
 
 namespace coursegate::telegram_bot {
 
-BOOST_DESCRIBE_STRUCT(expiry_reminder, (), (user_id, course_id, title, notice_id))
+BOOST_DESCRIBE_STRUCT(expiry_reminder, (), (user_id, course_id, title, notification_id))
 
 namespace {
 
@@ -24,7 +24,7 @@ constexpr db::statement select_page{"telegram.select_page", R"(
 // lessons open beyond the student's own end.
 constexpr db::statement select_unnotified{"telegram.untold_closings", R"(
     select s.user_id, c.course_id, coalesce(nullif(c.title, ''), c.course_id::text) as title, ends.access_until,
-      first.state = 'failed' as tried, case when first.state = 'failed' then ids.by_mail else ids.by_bot end as notice_id
+      first.state = 'failed' as tried, case when first.state = 'failed' then ids.by_mail else ids.by_bot end as notification_id
     from (select e.course_id, e.access_until, s.user_id, false as is_own from catalog.v_access_expiries e, accounts.v_students s
       union all select o.course_id, o.access_until, o.user_id, true from accounts.v_student_expiries o where not exists (
         select from catalog.v_access_expiries e where e.course_id = o.course_id and e.access_until <= o.access_until)) ends
@@ -33,9 +33,9 @@ constexpr db::statement select_unnotified{"telegram.untold_closings", R"(
     left join accounts.v_student_expiries own on own.user_id = s.user_id and own.course_id = c.course_id
     cross join lateral (select md5(concat_ws('/', 'closing', s.user_id, c.course_id, date_part('epoch', ends.access_until)))::uuid as by_bot,
         md5(concat_ws('/', 'closing by mail', s.user_id, c.course_id, date_part('epoch', ends.access_until)))::uuid as by_mail) ids
-    left join telegram.notifications first on first.notice_id = ids.by_bot
+    left join telegram.notifications first on first.notification_id = ids.by_bot
     where ends.access_until between now() and now() + interval '7 days' and coalesce(first.state = 'failed', true)
-      and not exists (select from telegram.notifications n where n.notice_id = ids.by_mail)
+      and not exists (select from telegram.notifications n where n.notification_id = ids.by_mail)
       and exists (select from access.v_grants g
         where g.user_id = s.user_id and g.course_id = c.course_id and g.state = 'confirmed'
           and case when ends.is_own or own.access_until < ends.access_until then ends.is_own <> exists (
@@ -48,7 +48,7 @@ constexpr db::statement select_unnotified{"telegram.untold_closings", R"(
     order by s.user_id, c.course_id)"};
 
 constexpr db::statement insert_unreachable{"telegram.insert_unreachable", R"(
-    insert into telegram.notifications (notice_id, user_id, channel, state, problem)
+    insert into telegram.notifications (notification_id, user_id, channel, state, problem)
     values ($1, $2, 'email', 'failed', 'student is unreachable') on conflict do nothing)"};
 
 } // namespace
@@ -74,7 +74,7 @@ expiry_reminder_page find_due_expiry_reminders(db::transaction& tx, const std::o
 
 void record_unreachable(db::transaction& tx, const expiry_reminder& c)
 {
-    tx.exec(insert_unreachable, c.notice_id, c.user_id);
+    tx.exec(insert_unreachable, c.notification_id, c.user_id);
 }
 
 } // namespace coursegate::telegram_bot

@@ -19,7 +19,7 @@ struct expiry_reminder
     std::int64_t course_id = 0;
     std::string title; // the course's id if it has no title
     base::time_point closes_at{};
-    base::uuid notice_id{};
+    base::uuid notification_id{};
     bool tried_telegram = false; // Telegram did not deliver the notification: send it by email
 };
 

@@ -26,7 +26,7 @@ std::vector<free_lesson> read_free_lessons(db::transaction& tx)
 bool is_unlocked_by_purchase(db::transaction& tx, const events::grant_issued& e)
 {
     return e.cause != "manual" &&
-           !tx.exec(select_with_purchase, e.user_id, e.course_id, e.lesson_id, e.wanted_at, e.seen_at)
+           !tx.exec(select_with_purchase, e.user_id, e.course_id, e.lesson_id, e.queued_at, e.seen_at)
                 .empty();
 }
 

@@ -4,7 +4,7 @@
 
 namespace coursegate::telegram_bot {
 
-BOOST_DESCRIBE_STRUCT(incident, (), (incident_id, course_id, kind, began_at, well_since, told))
+BOOST_DESCRIBE_STRUCT(incident, (), (incident_id, course_id, kind, started_at, recovered_at, told))
 
 namespace {
 
@@ -13,43 +13,43 @@ constexpr db::statement upsert_active{"telegram.upsert_active", R"(
     insert into telegram.incidents as i (course_id, kind, detail, affected)
     select * from unnest($1::bigint[], $2::text[], $3::text[], $4::bigint[])
     on conflict (course_id, kind) where ended_at is null
-      do update set detail = excluded.detail, affected = excluded.affected, well_since = null
+      do update set detail = excluded.detail, affected = excluded.affected, recovered_at = null
     where (i.detail, i.affected) is distinct from (excluded.detail, excluded.affected)
-      or i.well_since is not null)"};
+      or i.recovered_at is not null)"};
 
 constexpr db::statement update_recovered{"telegram.update_recovered", R"(
-    update telegram.incidents set well_since = now() where ended_at is null and well_since is null
+    update telegram.incidents set recovered_at = now() where ended_at is null and recovered_at is null
       and (course_id, kind) not in (select * from unnest($1::bigint[], $2::text[])))"};
 
 constexpr db::statement delete_unreported{"telegram.delete_unreported",
-    "delete from telegram.incidents where ended_at is null and told_at is null and well_since is not null"};
+    "delete from telegram.incidents where ended_at is null and notified_at is null and recovered_at is not null"};
 
 constexpr db::statement claim_new{"telegram.claim_new", R"(
-    update telegram.incidents set told = told + 1, told_at = now(), told_detail = detail, told_affected = affected
-    where ended_at is null and told_at is null and well_since is null and began_at <= now() - interval '1 minute'
-    returning incident_id, course_id, kind, began_at, now() as well_since, told)"};
+    update telegram.incidents set told = told + 1, notified_at = now(), notified_detail = detail, notified_affected = affected
+    where ended_at is null and notified_at is null and recovered_at is null and started_at <= now() - interval '1 minute'
+    returning incident_id, course_id, kind, started_at, now() as recovered_at, told)"};
 
 constexpr db::statement claim_changed{"telegram.incidents_that_changed", R"(
-    update telegram.incidents set told = told + 1, told_at = now(), told_detail = detail, told_affected = affected
-    where ended_at is null and told_at <= now() - interval '1 minute' and well_since is null
-      and (detail, affected) is distinct from (told_detail, told_affected)
-    returning incident_id, course_id, kind, began_at, now() as well_since, told)"};
+    update telegram.incidents set told = told + 1, notified_at = now(), notified_detail = detail, notified_affected = affected
+    where ended_at is null and notified_at <= now() - interval '1 minute' and recovered_at is null
+      and (detail, affected) is distinct from (notified_detail, notified_affected)
+    returning incident_id, course_id, kind, started_at, now() as recovered_at, told)"};
 
 constexpr db::statement claim_resolved{"telegram.incidents_that_ended", R"(
     update telegram.incidents set ended_at = now(), told = told + 1
-    where ended_at is null and told_at is not null and well_since <= now() - interval '2 minutes'
-    returning incident_id, course_id, kind, began_at, well_since, told)"};
+    where ended_at is null and notified_at is not null and recovered_at <= now() - interval '2 minutes'
+    returning incident_id, course_id, kind, started_at, recovered_at, told)"};
 
 constexpr db::statement select_staff{"telegram.staff_of_course", R"(
     select distinct c.bot, c.chat_id, n.locale, n.time_zone from accounts.v_roles r
-    join accounts.v_notice_settings n on n.user_id = r.user_id and n.by_telegram
+    join accounts.v_notification_settings n on n.user_id = r.user_id and n.by_telegram
     join telegram.chats c on c.chat_id = n.telegram_id and not c.is_group and c.gone_at is null
     where (r.role = 'author' and r.course_id = $1) or r.role in ('admin', 'ops')
     order by c.chat_id, c.bot)"};
 
 constexpr db::statement select_chatless{"telegram.authors_without_chat", R"(
     select distinct r.user_id from accounts.v_roles r
-    where r.role = 'author' and r.course_id = $1 and not exists (select from accounts.v_notice_settings n
+    where r.role = 'author' and r.course_id = $1 and not exists (select from accounts.v_notification_settings n
       join telegram.chats c on c.chat_id = n.telegram_id and not c.is_group and c.gone_at is null
       where n.user_id = r.user_id and n.by_telegram))"};
 
@@ -59,7 +59,7 @@ constexpr db::statement insert_chat{"telegram.insert_chat",
 
 constexpr db::statement select_chats{"telegram.chats_of_incident", R"(
     select i.bot, i.chat_id, coalesce(n.locale, 'ru') as locale, coalesce(n.time_zone, 'UTC') as time_zone
-    from telegram.incident_chats i left join accounts.v_notice_settings n on n.telegram_id = i.chat_id
+    from telegram.incident_chats i left join accounts.v_notification_settings n on n.telegram_id = i.chat_id
     where i.incident_id = $1 order by i.chat_id)"};
 
 constexpr db::statement update_reply_target{"telegram.answer_in_thread", R"(

@@ -23,8 +23,8 @@ struct incident
     std::int64_t incident_id = 0;
     std::int64_t course_id = 0; // 0: the whole installation
     std::string kind;           // the problem's kind
-    base::time_point began_at{};
-    base::time_point well_since{}; // when the problem went away; only for an ended incident
+    base::time_point started_at{};
+    base::time_point recovered_at{}; // when the problem went away; only for an ended incident
     int told = 0;                  // the number of messages and edits, including this one
 };
 

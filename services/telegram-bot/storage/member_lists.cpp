@@ -13,7 +13,7 @@ constexpr db::statement select_own_channels{"telegram.own_channels", R"(
     select c.channel_id, c.title, c.course_id, coalesce(h.title, '') as course_title,
       case when paid is null then r.until else upper(paid) end as until,
       case when m.status in ('inside', 'manager') then 'inside' when m.status = 'banned' then 'banned'
-        when m.asked_at is not null then 'asked' else 'outside' end as status,
+        when m.requested_at is not null then 'asked' else 'outside' end as status,
       coalesce('https://t.me/' || c.username, case when c.can_invite then d.invite_link end) as link
     from (select channel_id, nullif(max(coalesce(until, 'infinity')), 'infinity') as until, bool_and(why = 'staff') as is_staff
       from telegram.channel_rights() where user_id = $1 group by channel_id) r
@@ -37,16 +37,16 @@ constexpr db::statement select_member_counts{"telegram.count_members", R"(
     select c.title, c.course_id, n.*,
       case when d.member_count is not null then greatest(d.member_count - 1 - n.inside, 0) end as unknown
     from channels c left join channel_invite_links d using (channel_id), lateral (
-      select count(*) filter (where status in ('inside', 'manager'))::int as inside, count(asked_at)::int as asking,
+      select count(*) filter (where status in ('inside', 'manager'))::int as inside, count(requested_at)::int as asking,
         count(*) filter (where is_held and is_managed and status = 'inside')::int as held
       from channel_members where channel_id = c.channel_id) n
     where c.channel_id = $1 and c.course_id is not null)"};
 
 constexpr db::statement select_listed_members{"telegram.list_members", R"(
-    select telegram_id, name, username, case when asked_at is not null then 'asked' else status end as status,
-      has_right, is_managed, is_held and is_managed as is_held, checked_at, user_id
-    from channel_members where channel_id = $1 and (asked_at is not null or status in ('inside', 'manager', 'banned'))
-    order by has_right, status <> 'inside', name, telegram_id offset $2 limit $3)"};
+    select telegram_id, name, username, case when requested_at is not null then 'asked' else status end as status,
+      has_access, is_managed, is_held and is_managed as is_held, checked_at, user_id
+    from channel_members where channel_id = $1 and (requested_at is not null or status in ('inside', 'manager', 'banned'))
+    order by has_access, status <> 'inside', name, telegram_id offset $2 limit $3)"};
 
 // The author's approval confirms a loss of access.
 constexpr db::statement update_managed{"telegram.set_managed", R"(

@@ -51,14 +51,14 @@ struct listed_member
     std::string name;
     std::string username;
     std::string status; // inside, manager, asked or banned
-    bool has_right = false;
+    bool has_access = false;
     bool is_managed = false; // is removed when access ends
     bool is_held = false;
     std::optional<base::time_point> checked_at{};
     std::optional<base::uuid> user_id{}; // not in the API
 };
 BOOST_DESCRIBE_STRUCT(
-    listed_member, (), (telegram_id, name, username, status, has_right, is_managed, is_held, checked_at))
+    listed_member, (), (telegram_id, name, username, status, has_access, is_managed, is_held, checked_at))
 
 // Members without access come first.
 std::vector<listed_member> list_members(

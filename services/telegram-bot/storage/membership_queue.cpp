@@ -14,16 +14,16 @@ namespace {
 // Anybody can add the bot to a busy chat, so the people of a chat without a course cost neither rows nor calls.
 // Here and below: a held channel may have a new owner, so the course's staff learn of no new person in it.
 constexpr db::statement upsert_join_request{"telegram.upsert_join_request", R"(
-    insert into channel_members as m (channel_id, telegram_id, name, username, language_code, status, asked_at,
+    insert into channel_members as m (channel_id, telegram_id, name, username, language_code, status, requested_at,
         by_our_link, due_at)
     select c.channel_id, $3, btrim($4), $5, $6, 'left', clock_timestamp(), coalesce(d.invite_link = $7, false), now()
     from channels c left join channel_invite_links d using (channel_id)
     where c.bot = $1 and c.chat_id = $2 and c.course_id is not null and (c.held_rights is null
       or exists (select from channel_members where channel_id = c.channel_id and telegram_id = $3))
     on conflict (channel_id, telegram_id) do update set name = excluded.name, username = excluded.username,
-      language_code = excluded.language_code, asked_at = excluded.asked_at, by_our_link = excluded.by_our_link,
-      seen_at = now(), tries = 0, loss = case when m.is_managed or m.is_leaving then m.loss end,
-      doubted_at = case when m.status = 'left' then m.doubted_at else clock_timestamp() end,
+      language_code = excluded.language_code, requested_at = excluded.requested_at, by_our_link = excluded.by_our_link,
+      seen_at = now(), attempt_count = 0, loss = case when m.is_managed or m.is_leaving then m.loss end,
+      stale_since = case when m.status = 'left' then m.stale_since else clock_timestamp() end,
       due_at = case when m.claimed_at is null then now() else m.due_at end)"};
 
 // Updates may be old, so getChatMember is authoritative. A member who has left is no longer managed by the bot: the
@@ -36,14 +36,14 @@ constexpr db::statement upsert_membership{"telegram.upsert_membership", R"(
     where c.bot = $1 and c.chat_id = $2
       and ((c.course_id is not null and c.held_rights is null and c.username is null and $7 in ('inside', 'manager'))
       or exists (select from channel_members where channel_id = c.channel_id and telegram_id = $3))
-    on conflict (channel_id, telegram_id) do update set seen_at = now(), asked_at = null, doubted_at = clock_timestamp(),
+    on conflict (channel_id, telegram_id) do update set seen_at = now(), requested_at = null, stale_since = clock_timestamp(),
       is_managed = m.is_managed and excluded.status in ('inside', 'manager'),
       due_at = case when m.claimed_at is null then now() else m.due_at end)"};
 
 // An approval may take effect after its call has timed out and a check has found the person outside, or be
 // followed by an older update that says "left".
 constexpr db::statement update_late_approval{"telegram.update_late_approval", R"(
-    update channel_members m set is_managed = true, doubted_at = clock_timestamp(),
+    update channel_members m set is_managed = true, stale_since = clock_timestamp(),
       due_at = case when m.claimed_at is null then now() else m.due_at end
     from channels c where c.bot = $1 and c.chat_id = $2 and m.channel_id = c.channel_id and m.telegram_id = $3
       and not m.is_managed)"};

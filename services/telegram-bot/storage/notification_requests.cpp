@@ -11,45 +11,45 @@ namespace {
 // The request may arrive after the erasure of the person whom it is about.
 constexpr db::statement insert_request{"telegram.insert_request", R"(
     insert into telegram.notification_requests (user_id, fact, wanted, about_user_id) select $1::uuid, $2, $3, $4::uuid
-    where not exists (select from accounts.v_closed_accounts where user_id = $4 and joined_to is null)
+    where not exists (select from accounts.v_closed_accounts where user_id = $4 and merged_into is null)
     on conflict do nothing)"};
 
 constexpr db::statement move_requests_about{"telegram.move_requests_about",
     "update telegram.notification_requests set about_user_id = $2 where about_user_id = $1"};
 
 constexpr db::statement delete_requests_about{"telegram.delete_requests_about",
-    "delete from telegram.notification_requests where about_user_id = $1 returning notice_id"};
+    "delete from telegram.notification_requests where about_user_id = $1 returning notification_id"};
 
 constexpr db::statement delete_queued_notification{"telegram.delete_queued_notification", R"(
-    with notice as (delete from telegram.notifications where notice_id = $1 returning bot, notice_id),
-    email as (delete from telegram.mail_queue where letter_id = $1)
-    delete from telegram.messages m using notice n where m.bot = n.bot and m.key = 'notice/' || n.notice_id)"};
+    with notice as (delete from telegram.notifications where notification_id = $1 returning bot, notification_id),
+    email as (delete from telegram.mail_queue where email_id = $1)
+    delete from telegram.messages m using notice n where m.bot = n.bot and m.key = 'notice/' || n.notification_id)"};
 
 constexpr db::statement select_waiting{"telegram.waiting_wanted", R"(
     select wanted, tried_telegram from telegram.notification_requests
-    where user_id = $1 and notice_id is null and dropped is null order by known_at, fact)"};
+    where user_id = $1 and notification_id is null and dropped is null order by known_at, fact)"};
 
 constexpr db::statement update_dropped{"telegram.drop_wanted",
     "update telegram.notification_requests set dropped = $3, wanted = null where user_id = $1 and fact = $2"};
 
 constexpr db::statement update_notified{"telegram.update_notified",
-    "update telegram.notification_requests set notice_id = $3 where user_id = $1 and fact = $2"};
+    "update telegram.notification_requests set notification_id = $3 where user_id = $1 and fact = $2"};
 
 constexpr db::statement update_erased{"telegram.update_erased",
-    "update telegram.notification_requests set wanted = null where notice_id = any ($1::uuid[])"};
+    "update telegram.notification_requests set wanted = null where notification_id = any ($1::uuid[])"};
 
 constexpr db::statement update_undelivered{"telegram.tell_wanted_anew", R"(
-    update telegram.notification_requests set notice_id = null,
-      tried_telegram = tried_telegram or notice_id = any ($2::uuid[])
-    where notice_id = any ($1::uuid[]))"};
+    update telegram.notification_requests set notification_id = null,
+      tried_telegram = tried_telegram or notification_id = any ($2::uuid[])
+    where notification_id = any ($1::uuid[]))"};
 
 constexpr db::statement select_request_of{"telegram.select_request_of",
-    "select wanted from telegram.notification_requests where notice_id = $1 and wanted is not null"};
+    "select wanted from telegram.notification_requests where notification_id = $1 and wanted is not null"};
 
 constexpr db::statement erase_abandoned{"telegram.erase_abandoned_requests", R"(
     update telegram.notification_requests w set wanted = null from telegram.notifications n
-    where n.notice_id = w.notice_id and n.channel = 'email' and n.state = 'waiting' and w.wanted is not null
-      and not exists (select from telegram.mail_queue where letter_id = n.notice_id))"};
+    where n.notification_id = w.notification_id and n.channel = 'email' and n.state = 'waiting' and w.wanted is not null
+      and not exists (select from telegram.mail_queue where email_id = n.notification_id))"};
 
 events::notification_requested read_requested_event(const pqxx::row& r)
 {
@@ -116,7 +116,7 @@ void merge_notifications_about(db::transaction& tx, const base::uuid& from, cons
 void erase_notifications_about(db::transaction& tx, const base::uuid& user_id)
 {
     for (const auto& r : tx.exec(delete_requests_about, user_id))
-        tx.exec(delete_queued_notification, db::get_optional<base::uuid>(r, "notice_id"));
+        tx.exec(delete_queued_notification, db::get_optional<base::uuid>(r, "notification_id"));
 }
 
 } // namespace coursegate::telegram_bot

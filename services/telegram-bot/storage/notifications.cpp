@@ -29,10 +29,10 @@ constexpr db::statement upsert_unlock{"telegram.upsert_unlock", R"(
     values ($1, $2, $3, $4, $5) on conflict (user_id, course_id, lesson_id) do update
     set confirmed_at = greatest(o.confirmed_at, excluded.confirmed_at),
       is_backfill = o.is_backfill and excluded.is_backfill
-    where o.notice_id is null and o.dropped is null)"};
+    where o.notification_id is null and o.dropped is null)"};
 
 constexpr db::statement lock_due_subscriber{"telegram.lock_due_subscriber",
-    "select user_id, told_at, now() as now from telegram.notification_recipients where due_at <= now()"
+    "select user_id, notified_at, now() as now from telegram.notification_recipients where due_at <= now()"
     " order by is_urgent desc, due_at limit 1 for update skip locked"};
 
 constexpr db::statement select_settings{"telegram.select_settings", R"(
@@ -40,7 +40,7 @@ constexpr db::statement select_settings{"telegram.select_settings", R"(
       by_email and email <> '' as by_email, email <> '' as has_email, muted_topics,
       (date_part('epoch', quiet_from) / 60)::int as quiet_from,
       (date_part('epoch', quiet_to) / 60)::int as quiet_to
-    from accounts.v_notice_settings where user_id = $1)"};
+    from accounts.v_notification_settings where user_id = $1)"};
 
 constexpr db::statement select_next_due{"telegram.next_listener",
     // greatest() ignores NULL, so the query must return no row when there is no subscriber
@@ -50,74 +50,74 @@ constexpr db::statement select_next_due{"telegram.next_listener",
 constexpr db::statement select_waiting{"telegram.waiting_openings", R"(
     select course_id, lesson_id, is_backfill, known_at, tried_telegram,
       is_backfill and exists (select from telegram.unlocked_lessons told where told.user_id = o.user_id
-        and told.course_id = o.course_id and told.is_backfill and told.notice_id is not null) as is_summed_up
-    from telegram.unlocked_lessons o where user_id = $1 and notice_id is null and dropped is null
+        and told.course_id = o.course_id and told.is_backfill and told.notification_id is not null) as is_summed_up
+    from telegram.unlocked_lessons o where user_id = $1 and notification_id is null and dropped is null
     order by course_id, lesson_id)"};
 
 constexpr db::statement update_dropped{"telegram.drop_opening",
     "update telegram.unlocked_lessons set dropped = $4 where user_id = $1 and course_id = $2 and lesson_id = $3"};
 
 constexpr db::statement update_subscriber{"telegram.update_subscriber", R"(
-    update telegram.notification_recipients set due_at = $2, is_urgent = $3, told_at = case when $4 then now() else told_at
+    update telegram.notification_recipients set due_at = $2, is_urgent = $3, notified_at = case when $4 then now() else notified_at
       end where user_id = $1)"};
 
 constexpr db::statement select_bots{"telegram.bots_that_reach",
     "select bot from telegram.chats where bot = any($1::text[]) and chat_id = $2 and gone_at is null"};
 
 constexpr db::statement insert_notification{"telegram.insert_notification", R"(
-    insert into telegram.notifications (notice_id, user_id, channel, bot, is_urgent, until)
+    insert into telegram.notifications (notification_id, user_id, channel, bot, is_urgent, until)
     values ($1, $2, case when $3 = '' then 'email' else 'telegram' end, nullif($3, ''), $4, $5)
     on conflict do nothing)"};
 
 constexpr db::statement update_notified_unlocks{"telegram.update_notified_unlocks", R"(
-    update telegram.unlocked_lessons o set notice_id = $1
+    update telegram.unlocked_lessons o set notification_id = $1
     from unnest($3::bigint[], $4::bigint[]) as t (course_id, lesson_id)
     where o.user_id = $2 and o.course_id = t.course_id and o.lesson_id = t.lesson_id)"};
 
 constexpr db::statement update_settled{"telegram.update_settled", R"(
     with done as (
-      select n.notice_id, m.state, m.done_at, m.unsure_at, m.failure from telegram.notifications n
-      left join telegram.messages m on m.bot = n.bot and m.key = 'notice/' || n.notice_id
+      select n.notification_id, m.state, m.done_at, m.unconfirmed_at, m.failure from telegram.notifications n
+      left join telegram.messages m on m.bot = n.bot and m.key = 'notice/' || n.notification_id
       where n.channel = 'telegram' and n.state = 'waiting'
         and (m.state is null or m.state not in ('waiting', 'sending'))
-      order by n.notice_id limit 500 for update of n skip locked)
+      order by n.notification_id limit 500 for update of n skip locked)
     update telegram.notifications n set problem = done.failure,
-      unsure_at = coalesce(done.unsure_at, case when done.state = 'unsure' then now() end),
+      unconfirmed_at = coalesce(done.unconfirmed_at, case when done.state = 'unsure' then now() end),
       state = case when done.state = 'sent' then 'told' else 'failed' end,
-      told_at = case when done.state = 'sent' then coalesce(done.done_at, now()) end
-    from done where n.notice_id = done.notice_id
-    returning n.notice_id, n.user_id, n.state, coalesce(done.state = 'dropped', false) as chat_is_gone)"};
+      notified_at = case when done.state = 'sent' then coalesce(done.done_at, now()) end
+    from done where n.notification_id = done.notification_id
+    returning n.notification_id, n.user_id, n.state, coalesce(done.state = 'dropped', false) as chat_is_gone)"};
 
 constexpr db::statement wake_subscribers{"telegram.wake_listeners",
-    "update telegram.notification_recipients set due_at = now(), told_at = null, is_urgent = true"
+    "update telegram.notification_recipients set due_at = now(), notified_at = null, is_urgent = true"
     " where user_id = any($1::uuid[])"};
 
 // $2: the notifications that Telegram rejected although the chat exists. A gone chat is marked as such, and another
 // bot may still reach the person.
 constexpr db::statement update_undelivered{"telegram.tell_again",
-    "update telegram.unlocked_lessons set notice_id = null,"
-    "   tried_telegram = tried_telegram or notice_id = any($2::uuid[]) where notice_id = any($1::uuid[])"};
+    "update telegram.unlocked_lessons set notification_id = null,"
+    "   tried_telegram = tried_telegram or notification_id = any($2::uuid[]) where notification_id = any($1::uuid[])"};
 
 constexpr db::statement select_delivered{"telegram.select_delivered", R"(
-    select n.notice_id, n.user_id, n.channel, n.told_at, o.course_id,
+    select n.notification_id, n.user_id, n.channel, n.notified_at, o.course_id,
       array_agg(o.lesson_id order by o.lesson_id) as lesson_ids,
-      array_agg((date_part('epoch', n.told_at - o.confirmed_at) * 1000000)::bigint)
+      array_agg((date_part('epoch', n.notified_at - o.confirmed_at) * 1000000)::bigint)
       filter (where not o.is_backfill) as delays
-    from telegram.notifications n join telegram.unlocked_lessons o using (notice_id) where n.notice_id = any($1::uuid[])
-    group by n.notice_id, o.course_id order by n.told_at, o.course_id)"};
+    from telegram.notifications n join telegram.unlocked_lessons o using (notification_id) where n.notification_id = any($1::uuid[])
+    group by n.notification_id, o.course_id order by n.notified_at, o.course_id)"};
 
 constexpr db::statement select_address{"telegram.address_for", R"(
-    select email from telegram.notifications n join accounts.v_notice_settings s using (user_id)
-    where notice_id = $1 and (s.by_email or n.is_urgent) and email <> '')"};
+    select email from telegram.notifications n join accounts.v_notification_settings s using (user_id)
+    where notification_id = $1 and (s.by_email or n.is_urgent) and email <> '')"};
 
 constexpr db::statement update_email_outcome{"telegram.update_email_outcome", R"(
-    update telegram.notifications set state = $2, told_at = case when $2 = 'told' then now() end,
-      problem = (select nullif(problem, '') from telegram.mail_queue where letter_id = notice_id)
-    where notice_id = $1 and state = 'waiting')"};
+    update telegram.notifications set state = $2, notified_at = case when $2 = 'told' then now() end,
+      problem = (select nullif(problem, '') from telegram.mail_queue where email_id = notification_id)
+    where notification_id = $1 and state = 'waiting')"};
 
 constexpr db::statement count_waiting{"telegram.count_waiting",
-    "select (select count(*) from telegram.unlocked_lessons where notice_id is null and dropped is null) as openings,"
-    " (select count(*) from telegram.notifications where state in ('waiting', 'sending')) as notices"};
+    "select (select count(*) from telegram.unlocked_lessons where notification_id is null and dropped is null) as openings,"
+    " (select count(*) from telegram.notifications where state in ('waiting', 'sending')) as notifications"};
 
 // Publishes notification_sent for these notifications, in the transaction that marks them as delivered.
 std::vector<notification_delays> publish_sent_events(
@@ -127,12 +127,12 @@ std::vector<notification_delays> publish_sent_events(
     std::vector<events::envelope> all;
     for (const auto& r : tx.exec(select_delivered, notifications)) {
         events::notification_sent e;
-        e.notice_id = get<base::uuid>(r, "notice_id");
+        e.notification_id = get<base::uuid>(r, "notification_id");
         e.user_id = get<base::uuid>(r, "user_id");
         e.channel = get<std::string>(r, "channel");
         e.course_id = get<std::int64_t>(r, "course_id");
         e.lesson_ids = get<std::vector<std::int64_t>>(r, "lesson_ids");
-        e.told_at = get<base::time_point>(r, "told_at");
+        e.notified_at = get<base::time_point>(r, "notified_at");
         all.push_back(events::wrap("telegram-bot", e));
         auto& delivered = out.emplace_back();
         delivered.channel = e.channel;
@@ -173,7 +173,7 @@ std::optional<subscriber> claim_due_subscriber(db::transaction& tx)
         return std::nullopt;
     auto out = load_subscriber(tx, get<base::uuid>(due[0], "user_id"));
     out.now = get<base::time_point>(due[0], "now");
-    out.notified_at = get_optional<base::time_point>(due[0], "told_at");
+    out.notified_at = get_optional<base::time_point>(due[0], "notified_at");
     return out;
 }
 
@@ -268,7 +268,7 @@ delivery_results collect_delivery_results(db::transaction& tx)
     std::vector<base::uuid> delivered, not_taken, refused, listeners;
     for (const auto& r : tx.exec(update_settled)) {
         ++out.count;
-        const auto id = get<base::uuid>(r, "notice_id");
+        const auto id = get<base::uuid>(r, "notification_id");
         if (get<std::string>(r, "state") == "told") {
             delivered.push_back(id);
             continue;
@@ -313,7 +313,7 @@ std::vector<notification_delays> record_email_outcome(
 notification_backlog count_notification_backlog(db::transaction& tx)
 {
     const auto rows = tx.exec(count_waiting);
-    return {get<std::int64_t>(rows[0], "openings"), get<std::int64_t>(rows[0], "notices")};
+    return {get<std::int64_t>(rows[0], "openings"), get<std::int64_t>(rows[0], "notifications")};
 }
 
 } // namespace coursegate::telegram_bot

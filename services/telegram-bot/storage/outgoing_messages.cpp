@@ -14,18 +14,18 @@ namespace {
 // A message to a gone chat is dropped at once, and a message to a moved group goes to the new chat. An edit of a
 // message that is still waiting queues behind it, in its priority.
 constexpr db::statement insert_messages{"telegram.insert_messages", R"(
-    insert into messages (bot, key, chat_id, lane, body, edits_message, edits_key, twice_if_unsure,
-        not_before, secret_box, state, done_at)
-    select g.bot, g.key, coalesce(c.moved_to, g.chat_id), greatest(g.lane, t.lane), g.body,
-      nullif(g.edits_message, 0), nullif(g.edits_key, ''), g.twice, greatest(g.not_before, now()), nullif(g.secret_box, ''::bytea),
+    insert into messages (bot, key, chat_id, priority, body, edits_message, edits_key, resend_if_unconfirmed,
+        not_before, secret_ciphertext, state, done_at)
+    select g.bot, g.key, coalesce(c.moved_to, g.chat_id), greatest(g.priority, t.priority), g.body,
+      nullif(g.edits_message, 0), nullif(g.edits_key, ''), g.twice, greatest(g.not_before, now()), nullif(g.secret_ciphertext, ''::bytea),
       case when c.gone_at is null then 'waiting' else 'dropped' end,
       case when c.gone_at is not null then now() end
     from unnest($1::text[], $2::text[], $3::bigint[], $4::bigint[], $5::text[], $6::bigint[], $7::text[],
         $8::boolean[], $9::timestamptz[], $10::bytea[]) with ordinality
-      as g (bot, key, chat_id, lane, body, edits_message, edits_key, twice, not_before, secret_box, place)
+      as g (bot, key, chat_id, priority, body, edits_message, edits_key, twice, not_before, secret_ciphertext, place)
     left join lateral (select moved_to, gone_at from chats
       where bot = g.bot and chat_id = g.chat_id limit 1) c on true
-    left join lateral (select lane from messages where g.edits_key <> '' and bot = g.bot
+    left join lateral (select priority from messages where g.edits_key <> '' and bot = g.bot
         and key = g.edits_key and state in ('waiting', 'sending') limit 1) t on true
     order by g.place
     on conflict (bot, key) do nothing)",
@@ -123,9 +123,9 @@ std::string to_json(const message& m)
 
 // A ciphertext copied to another message cannot be decrypted.
 std::optional<std::string> decrypt_secret(
-    const base::keyring& keys, const std::string& row, const std::string& secret_box)
+    const base::keyring& keys, const std::string& row, const std::string& secret_ciphertext)
 {
-    const auto address = keys.decrypt({"telegram.messages", "secret_box", row}, secret_box);
+    const auto address = keys.decrypt({"telegram.messages", "secret_ciphertext", row}, secret_ciphertext);
     return address.has_value() ? std::optional(address->expose()) : std::nullopt;
 }
 
@@ -137,16 +137,16 @@ void encrypt_message_secret(new_message& m, const base::keyring* keys)
     if (url == nullptr || keys == nullptr)
         return;
     const auto row = m.bot + "/" + m.key;
-    m.secret_box = keys->encrypt({"telegram.messages", "secret_box", row}, base::secret(*url));
+    m.secret_ciphertext = keys->encrypt({"telegram.messages", "secret_ciphertext", row}, base::secret(*url));
     *url = placeholder_url;
 }
 
 std::optional<std::string> decrypt_message_secret(const base::keyring* keys, const std::string& bot,
-    const std::string& key, const std::string& secret_box, std::string body)
+    const std::string& key, const std::string& secret_ciphertext, std::string body)
 {
-    if (secret_box.empty())
+    if (secret_ciphertext.empty())
         return body;
-    const auto address = keys == nullptr ? std::nullopt : decrypt_secret(*keys, bot + "/" + key, secret_box);
+    const auto address = keys == nullptr ? std::nullopt : decrypt_secret(*keys, bot + "/" + key, secret_ciphertext);
     const auto mark = nlohmann::json(placeholder_url).dump();
     const auto at = body.find(mark);
     if (!address || at == body.npos)
@@ -185,9 +185,9 @@ void enqueue_messages(db::transaction& tx, const std::vector<new_message>& all)
         const bool is_change = (m.edits != 0 || !m.edits_key.empty()) && !has_contact_button(m.content);
         edits.push_back(is_change ? m.edits : 0);
         edits_keys.push_back(is_change ? m.edits_key : "");
-        twice.push_back(m.twice_if_unsure);
+        twice.push_back(m.resend_if_unconfirmed);
         not_before.push_back(m.not_before);
-        boxes.push_back(m.secret_box);
+        boxes.push_back(m.secret_ciphertext);
         if (is_change) {
             change_bots.push_back(m.bot);
             change_keys.push_back(m.key);

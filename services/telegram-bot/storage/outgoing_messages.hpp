@@ -37,17 +37,17 @@ struct new_message
     std::string edits_key;
     // Telegram can't be asked whether a message arrived. For a notification, a duplicate is better than a loss; for a
     // broadcast, a loss is better.
-    bool twice_if_unsure = true;
+    bool resend_if_unconfirmed = true;
     std::optional<base::time_point> not_before{};
-    std::string secret_box{}; // see encrypt_message_secret
+    std::string secret_ciphertext{}; // see encrypt_message_secret
 };
 
-// Moves the URL of a QR code or a secret button into `secret_box`; a message with neither is unchanged.
+// Moves the URL of a QR code or a secret button into `secret_ciphertext`; a message with neither is unchanged.
 // Set `bot` and `key` first: decryption requires them.
 void encrypt_message_secret(new_message& m, const base::keyring* keys);
 // The message's JSON as Telegram gets it. Returns nullopt if the secret can't be decrypted because its key is gone.
 std::optional<std::string> decrypt_message_secret(const base::keyring* keys, const std::string& bot,
-    const std::string& key, const std::string& secret_box, std::string body);
+    const std::string& key, const std::string& secret_ciphertext, std::string body);
 
 // Adds messages to the send queue in the caller's transaction; the commit wakes the sender. An edit replaces earlier
 // edits of the same message that are still waiting. Throws std::logic_error for a secret that is not encrypted.

@@ -8,7 +8,7 @@
 namespace coursegate::telegram_bot {
 
 BOOST_DESCRIBE_STRUCT(
-    outgoing_message, (), (id, chat_id, lane, body, edits, by_key, twice_if_unsure, tries, was_unsure))
+    outgoing_message, (), (id, chat_id, priority, body, edits, by_key, resend_if_unconfirmed, attempt_count, was_unsure))
 
 namespace {
 
@@ -19,7 +19,7 @@ constexpr db::statement add_bot{
 
 // This lock keeps other instances away from the same chats until our claim is visible.
 constexpr db::statement lock_bot{"telegram.lock_pace", R"(
-    select (extract(epoch from greatest(paced_until - clock_timestamp(), interval '0')) * 1000000)::bigint
+    select (extract(epoch from greatest(throttled_until - clock_timestamp(), interval '0')) * 1000000)::bigint
       as ahead,
       (extract(epoch from greatest(closed_until - clock_timestamp(), interval '0')) * 1000000)::bigint
       as closed
@@ -28,50 +28,50 @@ constexpr db::statement lock_bot{"telegram.lock_pace", R"(
 // Claims each chat's first due message, if the chat is not paused and has no message in flight. An edit of an
 // unsent message waits for that message. (Written like claim_pending_updates, for the same reason.)
 constexpr db::statement claim_messages{"telegram.claim_messages", R"(
-    update messages m set state = 'sending', taken_by = $2, taken_until = now() + $7 * interval '1 second'
+    update messages m set state = 'sending', claimed_by = $2, claimed_until = now() + $7 * interval '1 second'
     where m.state = 'waiting' and m.ctid = any (array(select d.place from (
-          select m.ctid as place, m.lane, row_number() over (order by m.lane, m.id) as number from (
-            select m.ctid, m.lane, m.id from messages m
-            left join lateral (select closed_until, paced_until from chats
+          select m.ctid as place, m.priority, row_number() over (order by m.priority, m.id) as number from (
+            select m.ctid, m.priority, m.id from messages m
+            left join lateral (select closed_until, throttled_until from chats
               where bot = m.bot and chat_id = m.chat_id limit 1) c on true
-            where m.bot = $1 and m.done_at is null and m.lane >= 0 and m.state = 'waiting'
+            where m.bot = $1 and m.done_at is null and m.priority >= 0 and m.state = 'waiting'
               and m.not_before <= now()
-              and (c.closed_until is null or (c.closed_until <= clock_timestamp() and c.paced_until
+              and (c.closed_until is null or (c.closed_until <= clock_timestamp() and c.throttled_until
                   <= clock_timestamp() + case when m.chat_id < 0 then $6::bigint else $5::bigint end
                   * interval '1 microsecond'))
               and (select true from messages o where o.bot = m.bot and o.chat_id = m.chat_id
                 and o.done_at is null and (o.state = 'sending'
-                  or ((o.lane, o.id) < (m.lane, m.id) and o.not_before <= now())) limit 1) is null
+                  or ((o.priority, o.id) < (m.priority, m.id) and o.not_before <= now())) limit 1) is null
               and (m.edits_key is null or (select true from messages t
                 where t.bot = m.bot and t.key = m.edits_key and t.state in ('waiting', 'sending')) is null)
-            order by m.lane, m.id limit $3) m) d where d.lane = 0 or d.number <= $4))
-    returning m.id, m.chat_id, m.lane, m.body, m.twice_if_unsure, m.tries, m.edits_key is not null as by_key,
-      m.unsure_at is not null as was_unsure, m.key, coalesce(m.secret_box, ''::bytea) as secret_box,
+            order by m.priority, m.id limit $3) m) d where d.priority = 0 or d.number <= $4))
+    returning m.id, m.chat_id, m.priority, m.body, m.resend_if_unconfirmed, m.attempt_count, m.edits_key is not null as by_key,
+      m.unconfirmed_at is not null as was_unsure, m.key, coalesce(m.secret_ciphertext, ''::bytea) as secret_ciphertext,
       coalesce(m.edits_message,
         (select t.message_id from messages t where t.bot = m.bot and t.key = m.edits_key), 0) as edits)",
     db::plan_each_call};
 
 constexpr db::statement pace_chats{"telegram.pace_chats", R"(
-    insert into chats as c (bot, chat_id, is_group, paced_until)
+    insert into chats as c (bot, chat_id, is_group, throttled_until)
     select $1, i.chat_id, i.chat_id < 0, clock_timestamp()
       + case when i.chat_id < 0 then $4::bigint else $3::bigint end * interval '1 microsecond'
     from unnest($2::bigint[]) as i (chat_id) order by i.chat_id
-    on conflict (bot, chat_id) do update set paced_until = greatest(c.paced_until, clock_timestamp())
+    on conflict (bot, chat_id) do update set throttled_until = greatest(c.throttled_until, clock_timestamp())
       + case when c.chat_id < 0 then $4::bigint else $3::bigint end * interval '1 microsecond')"};
 
 constexpr db::statement pace_bot{"telegram.pace_bot",
-    "update bot_rate_limits set paced_until = greatest(paced_until, clock_timestamp())"
+    "update bot_rate_limits set throttled_until = greatest(throttled_until, clock_timestamp())"
     "  + $2::bigint * interval '1 microsecond' where bot = $1"};
 
 // When the next message may go out. The first 200 waiting messages are enough to tell.
 constexpr db::statement select_next{"telegram.next_message", R"(
-    select (extract(epoch from min(greatest(m.not_before, c.closed_until, c.paced_until
+    select (extract(epoch from min(greatest(m.not_before, c.closed_until, c.throttled_until
               - case when m.chat_id < 0 then $3::bigint else $2::bigint end * interval '1 microsecond')) -
           clock_timestamp())
         * 1000000)::bigint as pause
     from (select bot, chat_id, not_before from messages
-      where bot = $1 and done_at is null and lane >= 0 and state = 'waiting' order by lane, id limit 200) m
-    left join lateral (select closed_until, paced_until from chats
+      where bot = $1 and done_at is null and priority >= 0 and state = 'waiting' order by priority, id limit 200) m
+    left join lateral (select closed_until, throttled_until from chats
       where bot = m.bot and chat_id = m.chat_id limit 1) c on true
     where (select true from messages o where o.bot = m.bot and o.chat_id = m.chat_id
         and o.done_at is null and o.state = 'sending' limit 1) is null)", // the end of that call wakes us
@@ -79,15 +79,15 @@ constexpr db::statement select_next{"telegram.next_message", R"(
 
 constexpr db::statement update_outcomes{"telegram.update_outcomes", R"(
     update messages m set state = g.state, message_id = coalesce(nullif(g.message_id, 0), m.message_id),
-      failure = nullif(g.failure, ''), tries = m.tries + g.has_failed::int, taken_by = null,
-      taken_until = null, unsure_at = case when g.is_unsure then now() else m.unsure_at end,
+      failure = nullif(g.failure, ''), attempt_count = m.attempt_count + g.has_failed::int, claimed_by = null,
+      claimed_until = null, unconfirmed_at = case when g.is_unsure then now() else m.unconfirmed_at end,
       edits_message = case when g.is_new then 0 else m.edits_message end,
       chat_id = coalesce(nullif(g.chat_id, 0), m.chat_id),
       done_at = case when g.state = 'waiting' then null else now() end
     from unnest($2::bigint[], $3::text[], $4::bigint[], $5::text[], $6::boolean[], $7::boolean[],
         $8::boolean[], $9::bigint[])
       as g (id, state, message_id, failure, has_failed, is_unsure, is_new, chat_id)
-    where m.id = g.id and m.taken_by = $1 and m.state = 'sending')",
+    where m.id = g.id and m.claimed_by = $1 and m.state = 'sending')",
     db::plan_each_call};
 
 // If an edit was sent as a new message, later edits apply to the new message.
@@ -106,38 +106,38 @@ constexpr db::statement pause_bot_until{"telegram.close_bot",
     "  greatest(closed_until, clock_timestamp() + $2::bigint * interval '1 millisecond') where bot = $1"};
 
 constexpr db::statement release_claimed{"telegram.release_claimed", R"(
-    update messages set state = 'waiting', taken_by = null, taken_until = null
-    where bot = $1 and done_at is null and state = 'sending' and taken_by = $2 and not id = any ($3::bigint[]))",
+    update messages set state = 'waiting', claimed_by = null, claimed_until = null
+    where bot = $1 and done_at is null and state = 'sending' and claimed_by = $2 and not id = any ($3::bigint[]))",
     db::plan_each_call};
 
 // An edit is idempotent, so it is simply retried and never counts as unsure.
 constexpr db::statement update_orphaned{"telegram.settle_lost_messages", R"(
-    update messages m set taken_by = null, taken_until = null,
-      unsure_at = case when l.is_change then m.unsure_at else now() end,
+    update messages m set claimed_by = null, claimed_until = null,
+      unconfirmed_at = case when l.is_change then m.unconfirmed_at else now() end,
       state = case when l.is_change or l.is_repeated then 'waiting' else 'unsure' end,
       done_at = case when l.is_change or l.is_repeated then null else now() end
-    from (select o.id, o.twice_if_unsure and o.unsure_at is null as is_repeated,
+    from (select o.id, o.resend_if_unconfirmed and o.unconfirmed_at is null as is_repeated,
         coalesce(o.edits_message, (select t.message_id from messages t
           where t.bot = o.bot and t.key = o.edits_key), 0) <> 0 as is_change
-      from messages o where o.done_at is null and o.state = 'sending' and o.taken_until < now()) l
-    where m.id = l.id and m.state = 'sending' and m.taken_until < now())",
+      from messages o where o.done_at is null and o.state = 'sending' and o.claimed_until < now()) l
+    where m.id = l.id and m.state = 'sending' and m.claimed_until < now())",
     db::plan_each_call};
 
 constexpr db::statement postpone_for_quiet_hours{"telegram.postpone_for_quiet_hours",
-    "update messages set not_before = quiet_until where done_at is null and lane = 1 and state = 'waiting'"
+    "update messages set not_before = quiet_until where done_at is null and priority = 1 and state = 'waiting'"
     " and quiet_from <= now() and quiet_until > greatest(now(), not_before)",
     db::plan_each_call};
 
 constexpr db::statement drop_late{"telegram.drop_late_messages",
     "update messages set state = 'dropped', done_at = now(), failure = 'notification expired'"
-    " where done_at is null and lane = 1 and state = 'waiting' and until <= now()",
+    " where done_at is null and priority = 1 and state = 'waiting' and until <= now()",
     db::plan_each_call};
 
 constexpr db::statement count_by_priority{"telegram.count_messages", R"(
-    select lane, count(*) as waiting,
+    select priority, count(*) as waiting,
       coalesce(extract(epoch from now() - min(greatest(not_before, created_at))), 0)::bigint as oldest
     from messages where done_at is null and not exists
-      (select from bots b where b.name = bot and b.named_at < now() - interval '25 minutes') group by lane)",
+      (select from bots b where b.name = bot and b.last_configured_at < now() - interval '25 minutes') group by priority)",
     db::plan_each_call};
 
 constexpr db::statement delete_old_messages{"telegram.delete_old_messages",
@@ -202,17 +202,17 @@ claimed_batch claim_due_messages(db::transaction& tx, const std::string& bot, co
              of_chat.burst_window().count(), of_group.burst_window().count(), send_claim_duration.count()))
     {
         out.messages.push_back(db::read<outgoing_message>(r));
-        if (auto box = db::get_bytes(r, "secret_box"); !box.empty()) {
+        if (auto box = db::get_bytes(r, "secret_ciphertext"); !box.empty()) {
             out.messages.back().key = db::get<std::string>(r, "key");
-            out.messages.back().secret_box = std::move(box);
+            out.messages.back().secret_ciphertext = std::move(box);
         }
     }
-    std::ranges::sort(out.messages, {}, [](const outgoing_message& m) { return std::pair(m.lane, m.id); });
+    std::ranges::sort(out.messages, {}, [](const outgoing_message& m) { return std::pair(m.priority, m.id); });
 
     if (!out.messages.empty() && of_bot.interval.count() > 0) {
         auto slot = ahead;
         for (auto& m : out.messages) {
-            m.after = m.lane == 0 ? microseconds(0) : slot;
+            m.after = m.priority == 0 ? microseconds(0) : slot;
             slot += of_bot.interval;
         }
         consume_bot_capacity(tx, bot, l, out.messages.size());
@@ -294,7 +294,7 @@ std::vector<queue_size> queue_sizes_by_priority(db::transaction& tx)
 {
     std::vector<queue_size> out;
     for (const auto& r : tx.exec(count_by_priority))
-        out.push_back({db::get<int>(r, "lane"), db::get<std::int64_t>(r, "waiting"),
+        out.push_back({db::get<int>(r, "priority"), db::get<std::int64_t>(r, "waiting"),
             std::chrono::seconds(db::get<std::int64_t>(r, "oldest"))});
     return out;
 }

@@ -20,16 +20,16 @@ struct outgoing_message
 {
     std::int64_t id = 0;
     std::int64_t chat_id = 0;
-    int lane = 0;
+    int priority = 0;
     std::string body;       // JSON, without chat and message
     std::int64_t edits = 0; // Telegram's id of the message to edit; 0: a new message
     bool by_key = false;    // the message to edit was named by our key
-    bool twice_if_unsure = false;
-    int tries = 0;
+    bool resend_if_unconfirmed = false;
+    int attempt_count = 0;
     bool was_unsure = false;            // an earlier try may have arrived
     std::chrono::microseconds after{0}; // delay until its slot in the bot's rate limit
-    std::string key{};                  // our key; set only with a secret_box
-    std::string secret_box{};           // see decrypt_message_secret
+    std::string key{};                  // our key; set only with a secret_ciphertext
+    std::string secret_ciphertext{};           // see decrypt_message_secret
 };
 
 struct claimed_batch

@@ -34,7 +34,7 @@ constexpr db::statement upsert_people{"telegram.upsert_people", R"(
     order by telegram_id
     on conflict (telegram_id) do update set first_name = excluded.first_name,
       last_name = excluded.last_name, username = excluded.username,
-      language_code = excluded.language_code, changed_at = now())"};
+      language_code = excluded.language_code, updated_at = now())"};
 
 constexpr db::statement upsert_chats{"telegram.upsert_chats", R"(
     insert into chats (bot, chat_id, is_group)
@@ -83,7 +83,7 @@ constexpr db::statement delete_dialogues_about{"telegram.delete_dialogues_about"
 
 constexpr db::statement delete_names{"telegram.delete_names", R"(
     delete from telegram_users p using accounts.v_unlinked_chats l
-    where p.telegram_id = l.telegram_id and p.changed_at <= l.left_at)"};
+    where p.telegram_id = l.telegram_id and p.updated_at <= l.left_at)"};
 
 constexpr db::statement delete_unmatched_user_gifts{"telegram.delete_unmatched_user_gifts", R"(
     delete from unmatched_gifts g using accounts.v_unlinked_chats l
@@ -99,12 +99,12 @@ constexpr db::statement update_gift_receivers{"telegram.update_gift_receivers", 
       and not exists (select from accounts.v_students s where s.user_id = c.user_id))",
     db::plan_each_call};
 
-// Every message to a person advances their chat's paced_until, so that column shows the last contact.
+// Every message to a person advances their chat's throttled_until, so that column shows the last contact.
 constexpr db::statement delete_unlinked_users{"telegram.delete_unlinked_users", R"(
-    delete from telegram_users p where changed_at < now() - interval '30 days'
+    delete from telegram_users p where updated_at < now() - interval '30 days'
       and not exists (select from accounts.v_students s where s.telegram_id = p.telegram_id)
       and not exists (select from bots b join chats c on c.bot = b.name and c.chat_id = p.telegram_id
-      where c.paced_until > now() - interval '30 days'))",
+      where c.throttled_until > now() - interval '30 days'))",
     db::plan_each_call};
 
 // As find_student_by_telegram does it, for many at once.

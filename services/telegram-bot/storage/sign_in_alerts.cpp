@@ -12,10 +12,10 @@ BOOST_DESCRIBE_STRUCT(recent_link, (), (telegram_id, first_name, linked_at))
 namespace {
 
 constexpr db::statement select_unnotified{"telegram.untold_ways_in", R"(
-    select 'ways_in/' || n.notice_id as key, n.telegram_id, n.language, n.changes::text as changes
+    select 'sign_in_methods/' || n.notification_id as key, n.telegram_id, n.language, n.changes::text as changes
     from accounts.v_security_alerts n
-    where not exists (select from messages m where m.bot = any ($1) and m.key = 'ways_in/' || n.notice_id)
-    order by n.told_at limit 100)"};
+    where not exists (select from messages m where m.bot = any ($1) and m.key = 'sign_in_methods/' || n.notification_id)
+    order by n.notified_at limit 100)"};
 
 constexpr db::statement select_new_link{"telegram.find_new_link",
     "select telegram_id, first_name, linked_at from accounts.v_new_telegram_links where user_id = $1"};

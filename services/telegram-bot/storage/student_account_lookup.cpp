@@ -26,7 +26,7 @@ constexpr db::statement select_finisher{"students.finisher", R"(
 
 constexpr db::statement upsert_language{"students.upsert_language",
     "insert into telegram_users (telegram_id, language) values ($1, $2)"
-    " on conflict (telegram_id) do update set language = excluded.language, changed_at = now()"};
+    " on conflict (telegram_id) do update set language = excluded.language, updated_at = now()"};
 
 std::optional<student> read_student_row(const pqxx::result& rows)
 {

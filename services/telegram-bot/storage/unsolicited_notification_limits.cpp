@@ -19,7 +19,7 @@ constexpr db::statement select_senders{"telegram.senders_of", R"(
         where s.user_id = $1 and e.course_id in (select course_id from theirs)
           and not exists (select from accounts.v_unverified_stepik_ids n where n.user_id = $1
             and $3 and s.telegram_id is null and not exists (
-              select from accounts.v_emails p where p.user_id = $1 and p.proved_at is not null)))
+              select from accounts.v_emails p where p.user_id = $1 and p.verified_at is not null)))
       or telegram.has_accepted_course($1, array(table theirs))
       or exists (select from accounts.v_buyers where user_id = $1 and course_id in (select course_id from theirs))
       as is_student)"};
@@ -32,7 +32,7 @@ constexpr db::statement select_sender_status{"telegram.select_sender_status", R"
     select (select token from telegram.unsolicited_notifications where user_id = $1 and fact = $2) as token,
       exists (select from telegram.unsolicited_notifications where user_id = $1 and course_id = $3 and is_offer) as had_offer,
       exists (select from accounts.v_students where user_id = $1 and telegram_id is not null)
-        or exists (select from accounts.v_emails where user_id = $1 and proved_at is not null) as has_signed_in,
+        or exists (select from accounts.v_emails where user_id = $1 and verified_at is not null) as has_signed_in,
       (select count(*)::int from telegram.unsolicited_notifications where user_id = $1 and senders && $4::text[]
         and not is_counted and admitted_at > now() - interval '1 day') as follow_ups,
       (select coalesce(max(n), 0)::int from (select count(*) as n from telegram.unsolicited_notifications, unnest(senders) sender
@@ -44,7 +44,7 @@ constexpr db::statement insert_admitted{"telegram.insert_admitted", R"(
     values ($1, $2, $3, $4::text[], $5, $6) returning token)"};
 
 constexpr db::statement select_block_token{"telegram.select_block_token", R"(
-    select token from telegram.notification_requests join telegram.unsolicited_notifications using (user_id, fact) where notice_id = $1)"};
+    select token from telegram.notification_requests join telegram.unsolicited_notifications using (user_id, fact) where notification_id = $1)"};
 
 constexpr db::statement select_block{"telegram.select_block", R"(
     select from accounts.v_blocked_senders where user_id = $1 and sender in (select 'course/' || $2::bigint

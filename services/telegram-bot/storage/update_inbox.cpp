@@ -9,14 +9,14 @@ namespace coursegate::telegram_bot {
 namespace {
 
 constexpr db::statement insert_updates{"telegram.store_updates", R"(
-    insert into updates (bot, update_id, chat_id, body, taken_by, taken_until)
+    insert into updates (bot, update_id, chat_id, body, claimed_by, claimed_until)
     select $1, g.update_id, g.chat_id, g.body, f.taker,
       case when f.taker is not null then now() + $6 * interval '1 second' end
     from unnest($2::bigint[], $3::bigint[], $4::text[]) as g (update_id, chat_id, body)
     cross join lateral (select case when $5 <> '' and not exists (select from updates w
         where w.bot = $1 and w.chat_id = g.chat_id and w.handled_at is null) then $5 end as taker) f
     on conflict (bot, update_id) do nothing
-    returning update_id, taken_by is not null as is_taken)",
+    returning update_id, claimed_by is not null as is_taken)",
     db::plan_each_call};
 
 // Claims are serialised, so that each sees the earlier ones and two instances never hold updates of the same
@@ -30,42 +30,42 @@ constexpr db::statement lock_claims{
 // waiting updates to return a hundred.
 constexpr const char* never_sort = "set local enable_sort = off";
 constexpr db::statement claim_updates{"telegram.claim_updates", R"(
-    update updates set taken_by = $1, taken_until = now() + $6 * interval '1 second'
+    update updates set claimed_by = $1, claimed_until = now() + $6 * interval '1 second'
     where handled_at is null and ctid = any (array(
         select u.ctid from updates u where u.handled_at is null and (u.bot, u.chat_id) > ($3, $4::bigint)
           and array_position($2::text[], u.bot) is not null
           and (select true from updates o where o.bot = u.bot and o.chat_id = u.chat_id
-            and o.handled_at is null and o.taken_until > now() limit 1) is null
+            and o.handled_at is null and o.claimed_until > now() limit 1) is null
         order by u.bot, u.chat_id, u.update_id limit $5))
-    returning bot, update_id, chat_id, body, tries, received_at)",
+    returning bot, update_id, chat_id, body, attempt_count, received_at)",
     db::plan_each_call};
 
 // Here and below the condition on `chat_id` is redundant, but it lets the query use the index of waiting
 // updates.
 constexpr db::statement renew_claims{"telegram.renew_claims", R"(
-    update updates u set taken_until = now() + $4 * interval '1 second'
+    update updates u set claimed_until = now() + $4 * interval '1 second'
     from unnest($2::text[], $3::bigint[], $5::bigint[]) as g (bot, update_id, chat_id)
-    where u.bot = g.bot and u.chat_id = g.chat_id and u.update_id = g.update_id and u.taken_by = $1
+    where u.bot = g.bot and u.chat_id = g.chat_id and u.update_id = g.update_id and u.claimed_by = $1
       and u.handled_at is null)"};
 
 // Also releases the chat's later updates, so that the chat keeps its order.
 constexpr db::statement postpone{"telegram.postpone_update", R"(
-    update updates set tries = tries + (update_id = $3)::int, taken_by = null,
-      taken_until = case when update_id = $3 then now() + $5::bigint * interval '1 millisecond' end
-    where bot = $2 and chat_id = $4 and taken_by = $1 and handled_at is null)"};
+    update updates set attempt_count = attempt_count + (update_id = $3)::int, claimed_by = null,
+      claimed_until = case when update_id = $3 then now() + $5::bigint * interval '1 millisecond' end
+    where bot = $2 and chat_id = $4 and claimed_by = $1 and handled_at is null)"};
 
 constexpr db::statement release{"telegram.release_updates",
-    "update updates set taken_by = null, taken_until = null where taken_by = $1 and handled_at is null"};
+    "update updates set claimed_by = null, claimed_until = null where claimed_by = $1 and handled_at is null"};
 
 // An update that was given up keeps its text, but without invitation tokens, which may still be valid.
 constexpr db::statement finish{"telegram.finish_updates", R"(
     update updates u set handled_at = now(), failure = nullif(g.failure, ''),
       body = case when g.failure = '' then '' else regexp_replace(u.body, 'link_[0-9a-f]+', 'link_', 'g') end
     from unnest($2::text[], $3::bigint[], $4::text[], $5::bigint[]) as g (bot, update_id, failure, chat_id)
-    where u.bot = g.bot and u.chat_id = g.chat_id and u.update_id = g.update_id and u.taken_by = $1
+    where u.bot = g.bot and u.chat_id = g.chat_id and u.update_id = g.update_id and u.claimed_by = $1
       and u.handled_at is null
     returning u.bot, u.update_id, exists (select from updates n where n.bot = u.bot
-        and n.chat_id = u.chat_id and n.handled_at is null and n.taken_by is null) as more)",
+        and n.chat_id = u.chat_id and n.handled_at is null and n.claimed_by is null) as more)",
     db::plan_each_call};
 
 constexpr db::statement count_waiting{"telegram.count_updates", R"(
@@ -114,7 +114,7 @@ std::vector<pending_update> claim_pending_updates(db::transaction& tx, const std
     for (const auto& r : tx.exec(claim_updates, claim_owner, bots, after.bot, after.chat_id, limit,
              update_claim_duration.count()))
         out.push_back({db::get<std::string>(r, "bot"), db::get<std::int64_t>(r, "update_id"),
-            db::get<std::int64_t>(r, "chat_id"), db::get<std::string>(r, "body"), db::get<int>(r, "tries"),
+            db::get<std::int64_t>(r, "chat_id"), db::get<std::string>(r, "body"), db::get<int>(r, "attempt_count"),
             db::get<base::time_point>(r, "received_at")});
     std::ranges::sort(out, {}, [](const pending_update& u) { return std::tie(u.bot, u.chat_id, u.id); });
     return out;

@@ -46,7 +46,7 @@ struct pending_update
     std::int64_t id = 0;
     std::int64_t chat_id = 0;
     std::string body;
-    int tries = 0; // failed tries
+    int attempt_count = 0; // failed tries
     base::time_point received_at{};
 };
 

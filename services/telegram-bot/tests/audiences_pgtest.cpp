@@ -30,7 +30,7 @@ struct webinar_fixture : staff_fixture
         sql(R"(
     create function pg_temp.id(n text) returns uuid language sql
       return ('00000000-0000-4000-8000-' || lpad(n, 12, '0'))::uuid;
-    insert into accounts.users (id, email, email_proved_at)
+    insert into accounts.users (id, email, email_verified_at)
       select pg_temp.id(n::text), n || '@example.org', now() - interval '1 day' from generate_series(2001, 2005) n;
     insert into billing.sellers (seller_id, name) values (pg_temp.id('5'), 'Ours'), (pg_temp.id('6'), 'Theirs');
     insert into billing.seller_courses (course_id, seller_id) values (5, pg_temp.id('5')), (6, pg_temp.id('6'));
@@ -46,13 +46,13 @@ struct webinar_fixture : staff_fixture
         union all values (2001, 5, 'b5', 100, null), (2002, 6, 'b6', 100, 'yes')) o (who, course, product, total, consent);
     insert into tickets.shows (show_id, course_id, title, starts_at, ends_at, time_zone, is_online, state)
       values (pg_temp.id('e1'), 5, 'Webinar', now(), now() + interval '1 hour', 'UTC', false, 'announced');
-    insert into tickets.ticket_types (kind_id, show_id, course_id, number, title, currency, amount)
+    insert into tickets.ticket_types (ticket_type_id, show_id, course_id, number, title, currency, amount)
       values (pg_temp.id('b0'), pg_temp.id('e1'), 5, 1, 'Free', 'RUB', 0);
-    insert into tickets.tickets (ticket_id, show_id, kind_id, order_id, nth, buyer_id, holder_id)
+    insert into tickets.tickets (ticket_id, show_id, ticket_type_id, order_id, nth, buyer_id, holder_id)
       select user_id, pg_temp.id('e1'), product_id, order_id, 1, user_id, user_id from billing.orders where total = 0;
-    insert into tickets.entrances (door_id, show_id, title, secret_hash, shows_names)
+    insert into tickets.entrances (entrance_id, show_id, title, secret_hash, shows_names)
       values (pg_temp.id('d1'), pg_temp.id('e1'), 'Door', 'x', true);
-    insert into tickets.scans (scan_id, door_id, ticket_id, is_let_in, scanned_at)
+    insert into tickets.scans (scan_id, entrance_id, ticket_id, is_admitted, scanned_at)
       select ticket_id, pg_temp.id('d1'), ticket_id, ticket_id <> pg_temp.id('2005'), now() from tickets.tickets)");
     }
 
@@ -224,8 +224,8 @@ TEST_CASE("a scheduled message goes to those who match when it is due, unless it
         CHECK(early.empty());
 
         w.sql(R"(
-    update accounts.team_members set rights = '{students}';
-    update tickets.scans set is_let_in = true;
+    update accounts.team_members set permissions = '{students}';
+    update tickets.scans set is_admitted = true;
     insert into accounts.blocked_senders select id, 'course/5' from accounts.users where email = '2004@example.org';
     update telegram.broadcasts set send_at = now())");
         co_await w.pool.transact(list); // and then this instance dies

@@ -27,7 +27,7 @@ void simulate_sending(staff_fixture& w, int limit, const std::string& state = "s
 {
     w.sql("update telegram.messages set state = '" + state +
           "', message_id = id, done_at = now() where id in (select id"
-          " from telegram.messages where lane = 2 and state = 'waiting' order by id limit " +
+          " from telegram.messages where priority = 2 and state = 'waiting' order by id limit " +
           std::to_string(limit) + ")");
 }
 
@@ -46,7 +46,7 @@ TEST_CASE("an author previews a broadcast, and each student gets it once")
     w.add_students(3000, 3010, 6); // another course
     w.sql(R"(
     update telegram.chats set gone_at = now() where chat_id = 1000;
-    update accounts.users set notice_telegram = false where telegram_id = 1001;
+    update accounts.users set notify_by_telegram = false where telegram_id = 1001;
     delete from telegram.chats where chat_id = 1002;
     update telegram.chats set is_group = true where chat_id = 1003;
     update accounts.users set time_zone = 'UTC', quiet_from = (now() at time zone 'UTC' - interval '2 hours')::time,
@@ -70,14 +70,14 @@ TEST_CASE("an author previews a broadcast, and each student gets it once")
                             " where type = 'audit_entry_created'") == "broadcast.send");
         // One has blocked the bot meanwhile, one can't be reached for another reason.
         const bool began = co_await testkit::eventually_async(
-            10s, [&] { return w.query_number("select count(*) from telegram.messages where lane = 2") > 1; });
+            10s, [&] { return w.query_number("select count(*) from telegram.messages where priority = 2") > 1; });
         REQUIRE(began);
-        CHECK(w.query_value("select body from telegram.messages where lane = 2 limit 1")
+        CHECK(w.query_value("select body from telegram.messages where priority = 2 limit 1")
                   .find("new&lt;/b&gt; lesson") != std::string::npos);
         simulate_sending(w, 1, "refused");
         w.sql(
             "update telegram.chats set gone_at = now() where chat_id = (select chat_id from telegram.messages"
-            " where lane = 2 and state = 'waiting' order by id limit 1)");
+            " where priority = 2 and state = 'waiting' order by id limit 1)");
         simulate_sending(w, 1, "refused");
         const bool done = co_await testkit::eventually_async(30s, [&] {
             simulate_sending(w, 50);
@@ -89,10 +89,10 @@ TEST_CASE("an author previews a broadcast, and each student gets it once")
         CHECK(
             w.query_value("select concat_ws(' ', recipients, sent, gone, failed) from telegram.broadcasts") ==
             "200 194 1 1");
-        CHECK(w.query_number("select count(*) from telegram.messages where lane = 2") == 196);
-        CHECK(w.query_number("select count(distinct chat_id) from telegram.messages where lane = 2") == 196);
+        CHECK(w.query_number("select count(*) from telegram.messages where priority = 2") == 196);
+        CHECK(w.query_number("select count(distinct chat_id) from telegram.messages where priority = 2") == 196);
         CHECK(
-            w.query_number("select count(*) from telegram.messages where lane = 2 and twice_if_unsure") == 0);
+            w.query_number("select count(*) from telegram.messages where priority = 2 and resend_if_unconfirmed") == 0);
         CHECK(
             w.query_value(
                 "select string_agg(chat_id::text, ' ') from telegram.messages where not_before > now() + interval '1 hour'") ==
@@ -100,7 +100,7 @@ TEST_CASE("an author previews a broadcast, and each student gets it once")
         // The confirmation message is edited to show the result.
         CHECK(
             w.query_value(
-                 "select body from telegram.messages where lane = 0 and key like '%/progress/%' order by id "
+                 "select body from telegram.messages where priority = 0 and key like '%/progress/%' order by id "
                  "desc limit 1")
                 .find("Sent: 194 via Telegram, 5 unreachable, 1 failed or unconfirmed") != std::string::npos);
         const auto last = co_await w.press_button(author, "cast_list");
@@ -139,7 +139,7 @@ TEST_CASE("another instance resumes an interrupted broadcast without duplicates"
         CHECK(done);
         co_await second.stop();
         CHECK(w.query_value("select concat_ws(' ', recipients, sent) from telegram.broadcasts") == "500 500");
-        CHECK(w.query_number("select count(*) from telegram.messages where lane = 2") == 500);
+        CHECK(w.query_number("select count(*) from telegram.messages where priority = 2") == 500);
     });
 }
 
@@ -154,16 +154,16 @@ TEST_CASE("a broadcast that is stopped sends nothing more")
         co_await b.start();
         const auto in_progress = co_await w.press_button(author, staff_fixture::button_data(ask, "Send"));
         const bool some = co_await testkit::eventually_async(10s,
-            [&] { return w.query_number("select count(*) from telegram.messages where lane = 2") > 20; });
+            [&] { return w.query_number("select count(*) from telegram.messages where priority = 2") > 20; });
         REQUIRE(some);
         // Nothing is sent, so at most two seconds' worth is queued.
-        CHECK(w.query_number("select count(*) from telegram.messages where lane = 2") <= 60);
+        CHECK(w.query_number("select count(*) from telegram.messages where priority = 2") <= 60);
         simulate_sending(w, 20);
         w.sql(R"(
     update telegram.messages set state = 'sending' where id in (select id from telegram.messages where
-        lane = 2 and state = 'waiting' order by id limit 2))");
+        priority = 2 and state = 'waiting' order by id limit 2))");
         co_await w.press_button(author, staff_fixture::button_data(in_progress, "Stop"));
-        CHECK(w.query_number("select count(*) from telegram.messages where lane = 2 and state = 'waiting'") ==
+        CHECK(w.query_number("select count(*) from telegram.messages where priority = 2 and state = 'waiting'") ==
               0);
         // The two in flight cannot be cancelled. One arrives and is counted; the other is rate limited and not
         // retried.
@@ -175,7 +175,7 @@ TEST_CASE("a broadcast that is stopped sends nothing more")
         CHECK(stopped);
         co_await b.stop();
         CHECK(w.query_number("select sent from telegram.broadcasts") == 21);
-        CHECK(w.query_number("select count(*) from telegram.messages where lane = 2 and state in ('waiting', "
+        CHECK(w.query_number("select count(*) from telegram.messages where priority = 2 and state in ('waiting', "
                              "'sending')") == 0);
     });
 }
@@ -205,7 +205,7 @@ TEST_CASE("a broadcast can be stopped while its recipients are being chosen")
             co_await testkit::eventually_async(30s, [&] { return count_in_state(w, "stopped") == 1; });
         CHECK(stopped);
         co_await b.stop();
-        CHECK(w.query_number("select count(*) from telegram.messages where lane = 2") == 0);
+        CHECK(w.query_number("select count(*) from telegram.messages where priority = 2") == 0);
     });
 }
 
@@ -447,7 +447,7 @@ TEST_CASE("an automated message is sent once for each trigger, within the daily 
     // An author made the accounts 2000 to 2059, and nobody has signed in to them. 2059 was last seen a year ago.
     w.add_students(2000, 2060);
     w.sql(R"(
-    update accounts.users set telegram_id = null, telegram_proved_at = null, stepik_courses = '{5}' where stepik_user_id >= 2000;
+    update accounts.users set telegram_id = null, telegram_verified_at = null, stepik_courses = '{5}' where stepik_user_id >= 2000;
     update learning.enrolments set last_viewed = now() - interval '15 days' where stepik_user_id >= 2000;
     update learning.enrolments set last_viewed = now() - interval '1 year' where stepik_user_id = 2059;
     insert into accounts.at_risk_students select 'away', 5, n, now() from generate_series(2000, 2059) n)");
@@ -458,12 +458,12 @@ TEST_CASE("an automated message is sent once for each trigger, within the daily 
     };
     w.run_scenario([&]() -> async::task<void> {
         w.ctx->has_mail = true;
-        bool is_on = false;
+        bool is_enabled = false;
         auto switch_all = [&](db::transaction& tx) {
             site::actor by;
             by.who = "user/" + base::to_string(writer);
             for (const auto who : automation_triggers)
-                set_automated_message(tx, *w.ctx, by, {5, who, is_on, {}, {}, false, writer},
+                set_automated_message(tx, *w.ctx, by, {5, who, is_enabled, {}, {}, false, writer},
                     default_message(w.catalogue, who, "uk"));
         };
         auto poll_again = [&](std::string change) -> async::task<void> {
@@ -473,7 +473,7 @@ TEST_CASE("an automated message is sent once for each trigger, within the daily 
         co_await w.pool.transact(switch_all);
         co_await poll_again("select 1");
         CHECK(w.query_number("select count(*) from telegram.broadcasts") == 0);
-        is_on = true;
+        is_enabled = true;
         co_await w.pool.transact(switch_all);
         co_await poll_again("select 1");
         CHECK(w.query_number(

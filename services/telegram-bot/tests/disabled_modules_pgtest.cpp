@@ -29,7 +29,7 @@ std::string entitled_members(student_fixture& s)
         reconcile_channel_members(tx);
     });
     return s.query_value(
-        "select string_agg(telegram_id::text, ' ') from telegram.channel_members where has_right");
+        "select string_agg(telegram_id::text, ' ') from telegram.channel_members where has_access");
 }
 
 } // namespace
@@ -60,7 +60,7 @@ TEST_CASE("without modules a channel admits students, and offers help to unlinke
     s.ctx->bots = {s.main};
     add_course_channel(s);
     s.sql(R"(
-    insert into telegram.channel_members (channel_id, telegram_id, asked_at, by_our_link, due_at)
+    insert into telegram.channel_members (channel_id, telegram_id, requested_at, by_our_link, due_at)
     select channel_id, unnest(array[700, 701]), now(), true, now() from telegram.channels)");
     CHECK(entitled_members(s) == "700");
     db::session(s.settings_as("telegram-bot")).transact([&](db::transaction& tx) {
@@ -78,14 +78,14 @@ TEST_CASE("omitting billing from MODULES neither removes a buyer nor admits a st
     student_fixture s;
     add_course_channel(s);
     s.sql(R"(
-    insert into accounts.users (id, email, telegram_id, telegram_proved_at)
+    insert into accounts.users (id, email, telegram_id, telegram_verified_at)
       values (gen_random_uuid(), 'buyer@example.org', 702, now());
     insert into telegram.channel_members (channel_id, telegram_id)
       select channel_id, unnest(array[700, 702]) from telegram.channels)");
     REQUIRE(entitled_members(s) == "700");
     s.sql(R"(
     with s as (insert into billing.sellers (seller_id, name) values (gen_random_uuid(), 'School') returning seller_id),
-      c as (insert into billing.seller_courses (seller_id, course_id, for_buyers_since)
+      c as (insert into billing.seller_courses (seller_id, course_id, purchase_required_since)
         select seller_id, 5, '2000-01-01' from s)
     insert into billing.products (product_id, seller_id, title, term) select seller_id, seller_id, 'Club', 'forever' from s;
     insert into billing.orders (order_id, seller_id, product_id, user_id, email, title, term, contents, currency,

@@ -40,7 +40,7 @@ TEST_CASE("an update whose instance has ended is handled by another, once")
     sandbox_fixture p;
     // What a crash leaves between storing and committing.
     p.sql(R"(
-    insert into telegram.updates (bot, update_id, chat_id, body, taken_by, taken_until) values
+    insert into telegram.updates (bot, update_id, chat_id, body, claimed_by, claimed_until) values
       ('main', 1, 7000000001,
         '{"update_id":1,"message":{"message_id":1,"text":"hello","from":{"id":7000000001,"first_name":"A"},"chat":{"id":7000000001,"type":"private"}}}',
         'a dead one', now() + interval '1 second'))");
@@ -99,7 +99,7 @@ TEST_CASE("a failing handler is retried, then the user is notified and the chat 
         const auto kept = p.query_value("select body from telegram.updates where failure is not null");
         CHECK(kept.find("/fail link_") != std::string::npos);
         CHECK(kept.find("0123456789abcdef") == std::string::npos); // an invitation would still be good
-        CHECK(p.query_number("select max(tries) from telegram.updates") == 4);
+        CHECK(p.query_number("select max(attempt_count) from telegram.updates") == 4);
     });
 }
 
@@ -112,7 +112,7 @@ TEST_CASE("an unavailable dependency is waited for, and the user is notified onc
     p.add_instance(w);
     p.run_scenario([&]() -> async::task<void> {
         p.send_text_as_user(ann, "/miss");
-        co_await p.wait_until([&] { return p.query_number("select max(tries) from telegram.updates") > 5; });
+        co_await p.wait_until([&] { return p.query_number("select max(attempt_count) from telegram.updates") > 5; });
         p.sql("update telegram.updates set received_at = received_at - interval '1 hour'");
         co_await p.wait_until([&] { return p.received_texts(ann).size() == 2; });
         const auto received = p.received_texts(ann);

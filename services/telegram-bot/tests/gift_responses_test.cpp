@@ -26,7 +26,7 @@ TEST_CASE(
         {401, "Unauthorized", kind::later, ""}, {400, "STARGIFT_USAGE_LIMITED", kind::refused, "sold_out"},
         {400, "STARGIFT_USER_USAGE_LIMITED", kind::refused, "bot_limit_reached"},
         {400, "STARGIFT_NOT_FOUND", kind::refused, "gone"},
-        {400, "PEER_ID_INVALID", kind::refused, "never_met"},
+        {400, "PEER_ID_INVALID", kind::refused, "no_chat_with_bot"},
         {400, "STARS_FORM_AMOUNT_MISMATCH", kind::refused, "price_changed"},
         {400, "MESSAGE_TOO_LONG", kind::refused, "text_refused"},
         {400, "NEW", kind::refused, "refused_by_telegram"}};

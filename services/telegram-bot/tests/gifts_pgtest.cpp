@@ -21,7 +21,7 @@ struct gift_fixture : sandbox_fixture
         : first(add_instance({.polls = false, .handles = false})),
           second(add_instance({.polls = false, .handles = false}))
     {
-        sql("insert into accounts.users (id, email, telegram_id, telegram_proved_at)"
+        sql("insert into accounts.users (id, email, telegram_id, telegram_verified_at)"
             " select gen_random_uuid(), n || '@example.org', 7000000000 + n, now() from generate_series(1, 3) n");
         for (const auto who : {ann, bob})
             send_text_as_user(who, "/start");
@@ -81,7 +81,7 @@ struct gift_fixture : sandbox_fixture
     }
     void run_timers(const std::string& later = "0")
     {
-        sql("update telegram.gift_calls set asked_at = asked_at - interval '" + later +
+        sql("update telegram.gift_calls set requested_at = requested_at - interval '" + later +
             "', not_before = now()");
         const gift_context ctx{first.ctx, first.telegram, ceiling};
         testkit::run(loop, [&] { return process_pending_gifts(ctx); });
@@ -148,7 +148,7 @@ TEST_CASE("a gift is paid for once, and an unknown outcome is settled by the lis
     CHECK(s.send_gift(hasty) == "waiting");
     CHECK(s.send_gift(died) == "waiting");
     s.sql(
-        "update telegram.gift_calls set state = 'asked', asked_at = now(), bot_id = 8090000001, chat_id = 7000000001"
+        "update telegram.gift_calls set state = 'asked', requested_at = now(), bot_id = 8090000001, chat_id = 7000000001"
         " where purchase_id = '" +
         base::to_string(died.purchase_id) + "'");
     s.run_timers();
@@ -213,7 +213,7 @@ TEST_CASE("lists, stickers and the reasons why a gift is rejected", "[gifts][wit
     s.add_to_catalog("9", {{"stars", 16}});
     CHECK(s.send_gift(s.make_gift_request(ann, "9")) == "refused price_changed");
     CHECK(s.query_value("select gifts->7->>'stars' from telegram.v_gift_lists") == "16");
-    CHECK(s.send_gift(s.make_gift_request(joe)) == "refused never_met");
+    CHECK(s.send_gift(s.make_gift_request(joe)) == "refused no_chat_with_bot");
     s.call_sandbox_control("POST", "telegram/users", {{"user", bob}, {"gifts", "declined"}});
     CHECK(s.send_gift(s.make_gift_request(bob)) == "refused receiver_declines");
     s.call_sandbox_control("POST", "telegram/users", {{"user", bob}, {"gifts", "unavailable"}});
@@ -232,7 +232,7 @@ TEST_CASE("lists, stickers and the reasons why a gift is rejected", "[gifts][wit
     auto orphan = s.make_gift_request(ann);
     orphan.bot = "gone";
     CHECK(s.send_gift(orphan) == "waiting");
-    s.sql("update telegram.gift_calls set wanted_at = now() - interval '25 hours'");
+    s.sql("update telegram.gift_calls set queued_at = now() - interval '25 hours'");
     s.run_timers();
     CHECK(s.gift_call_state(orphan) == "not_done not_sent");
     CHECK(s.stars_spent() == 30);

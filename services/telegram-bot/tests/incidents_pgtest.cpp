@@ -18,8 +18,8 @@ std::int64_t count_messages(staff_fixture& w, const std::string& where = "true")
 void advance_time(staff_fixture& w, const std::string& interval)
 {
     const auto older = " - interval '" + interval + "'";
-    w.sql("update telegram.incidents set began_at = began_at" + older + ", told_at = told_at" + older +
-          ", well_since = well_since" + older);
+    w.sql("update telegram.incidents set started_at = started_at" + older + ", notified_at = notified_at" + older +
+          ", recovered_at = recovered_at" + older);
 }
 
 } // namespace
@@ -38,7 +38,7 @@ TEST_CASE("course staff are notified once of a problem and once of its resolutio
       (6, true, null);
     insert into access.grants (grant_id, user_id, course_id, lesson_id, subscription_code, boom_media, state,
         cause,
-        lane) select gen_random_uuid(), gen_random_uuid(), 5, 501, 's', 'm', 'wanted', 'on_pass', 'fresh'
+        priority) select gen_random_uuid(), gen_random_uuid(), 5, 501, 's', 'm', 'wanted', 'on_pass', 'fresh'
     from generate_series(1, 3))");
     w.run_scenario([&]() -> async::task<void> {
         co_await watch_incidents(*w.ctx);
@@ -110,13 +110,13 @@ TEST_CASE("authors are notified once of students without devices and of external
     staff_fixture w;
     w.add_staff(11, "author", 5);
     w.sql(R"(
-    insert into access.buyers (buyer_id, user_id, course_id, subscription_code, boom_media, state, lane,
-        hash_box, ends_at, used_up_at) values ('00000000-0000-7000-8000-000000000001',
+    insert into access.buyers (buyer_id, user_id, course_id, subscription_code, boom_media, state, priority,
+        hash_ciphertext, ends_at, used_up_at) values ('00000000-0000-7000-8000-000000000001',
       '00000000-0000-7000-8000-000000000002', 5, 's', 'm', 'live', 'fresh', 'x', now(), now());
     insert into access.grants (grant_id, user_id, course_id, lesson_id, subscription_code, boom_media, state,
-        cause, lane) values (gen_random_uuid(), '00000000-0000-7000-8000-000000000002', 5, 501, 's', 'm',
+        cause, priority) values (gen_random_uuid(), '00000000-0000-7000-8000-000000000002', 5, 501, 's', 'm',
       'confirmed', 'on_pass', 'fresh');
-    insert into access.external_buyers (foreign_id, course_id, subscription_code, hash_hmac, hash_box, email)
+    insert into access.external_buyers (external_buyer_id, course_id, subscription_code, hash_hmac, hash_ciphertext, email)
     select gen_random_uuid(), 5, 's', n::text::bytea, 'x', n || '@example.org' from generate_series(1, 12) n)");
     w.run_scenario([&]() -> async::task<void> {
         co_await watch_incidents(*w.ctx);
@@ -131,7 +131,7 @@ TEST_CASE("authors are notified once of students without devices and of external
         CHECK(count_messages(w,
                   "body like '%12 buyers created outside Coursegate%' and body like '%import them%'") == 1);
         w.sql(
-            "update access.buyers set used_up_at = null; update access.external_buyers set left_alone = true");
+            "update access.buyers set used_up_at = null; update access.external_buyers set is_ignored = true");
         co_await watch_incidents(*w.ctx);
         advance_time(w, "121 seconds");
         co_await watch_incidents(*w.ctx);
@@ -157,7 +157,7 @@ TEST_CASE("a brief problem is not reported, and each kind of problem is a separa
         w.sql(R"(
     update learning.course_health set ok = false, problems = '{"The key is refused."}';
     insert into access.grants (grant_id, user_id, course_id, lesson_id, subscription_code, boom_media, state,
-        cause, lane, provider_reason) values (gen_random_uuid(), gen_random_uuid(), 5, 501, 's', 'm',
+        cause, priority, provider_reason) values (gen_random_uuid(), gen_random_uuid(), 5, 501, 's', 'm',
         'failed',
         'on_pass', 'fresh', 'No such subscription'))");
         co_await watch_incidents(*w.ctx);
@@ -176,7 +176,7 @@ TEST_CASE("a student whose grants failed for two reasons counts as one waiting p
     w.add_staff(11, "author", 5);
     w.sql(R"(
     insert into access.grants (grant_id, user_id, course_id, lesson_id, subscription_code, boom_media, state,
-        cause, lane, provider_reason)
+        cause, priority, provider_reason)
     select gen_random_uuid(), md5(student)::uuid, 5, lesson, 's', 'm', 'failed', 'on_pass', 'fresh', reason
     from (values ('ann', 501, 'No such video'), ('ann', 502, 'No such subscription'),
       ('bob', 501, 'No such video')) as refusals (student, lesson, reason))");

@@ -15,7 +15,7 @@ struct private_channel : testkit::database
 {
     private_channel()
     {
-        sql("insert into accounts.users (id, email, telegram_id, telegram_proved_at)"
+        sql("insert into accounts.users (id, email, telegram_id, telegram_verified_at)"
             " values (gen_random_uuid(), 'anna@example.org', 7, now());"
             "insert into telegram.channels (bot, chat_id, kind, title, course_id, can_invite, can_restrict)"
             " values ('main', -1, 'channel', 'Club', 5, true, true);"
@@ -47,14 +47,14 @@ TEST_CASE("claim_member_steps chooses a member's next step and stores the intent
     const std::string entitled =
         "insert into accounts.user_roles (user_id, role) select id, 'admin' from accounts.users;";
     const auto asks =
-        update_member_sql("status = 'left', is_managed = false, asked_at = now(), by_our_link = true");
+        update_member_sql("status = 'left', is_managed = false, requested_at = now(), by_our_link = true");
     const auto refunded = update_member_sql("loss = 'refunded', is_sure = true, checked_at = now()");
     const auto unexplained =
         update_member_sql("loss = 'revoked', lost_at = now() - interval '21 s', checked_at = now()");
 
     testkit::check_sql_cases(channel, "telegram-bot",
         "select concat_ws('+', case when is_managed then 'managed' else 'unmanaged' end,"
-        " case when doubted_at is not null then 'doubted' end, case when is_leaving then 'leaving' end)"
+        " case when stale_since is not null then 'doubted' end, case when is_leaving then 'leaving' end)"
         " from telegram.channel_members where telegram_id = 7",
         {
             {"nothing to do", "", claim, "", "(managed)"},
@@ -66,7 +66,7 @@ TEST_CASE("claim_member_steps chooses a member's next step and stores the intent
                     " select channel_id, 8, 'banned', id from telegram.channels, accounts.users",
                 claim, "", "(unmanaged)"},
             {"a join request without a right", asks, claim, "(tell_wait)", "(unmanaged)"},
-            {"a stale right", asks + update_member_sql("has_right = true"), claim, "(tell_wait)",
+            {"a stale right", asks + update_member_sql("has_access = true"), claim, "(tell_wait)",
                 "(unmanaged)"},
             {"one notification for a request", asks + claim, claim, "", "(unmanaged)"},
             {"a request by the author's own link", asks + update_member_sql("by_our_link = false"), claim, "",
@@ -126,7 +126,7 @@ TEST_CASE("end_member_call stores Telegram's response", "[members]")
 {
     private_channel channel;
     const auto claimed = update_member_sql(
-        "status = 'unknown', claimed_at = now(), doubted_at = now(), asked_at = now(), ban_until = to_timestamp(1000)");
+        "status = 'unknown', claimed_at = now(), stale_since = now(), requested_at = now(), ban_until = to_timestamp(1000)");
     const auto approved = end_call_sql("approveChatJoinRequest", "'true'");
     const auto timed_out = end_call_sql("banChatMember", "null");
     const auto found = [](const std::string& json) {
@@ -134,8 +134,8 @@ TEST_CASE("end_member_call stores Telegram's response", "[members]")
     };
 
     testkit::check_sql_cases(channel, "telegram-bot",
-        "select concat_ws('+', status, case when doubted_at is not null then 'doubted' end,"
-        " case when asked_at is not null then 'asking' end) from telegram.channel_members",
+        "select concat_ws('+', status, case when stale_since is not null then 'doubted' end,"
+        " case when requested_at is not null then 'asking' end) from telegram.channel_members",
         {
             {"an approval", claimed, approved, "()", "(inside)"},
             {"a ban", claimed, end_call_sql("banChatMember", "'true'"), "()", "(ejected+asking)"},
@@ -159,12 +159,12 @@ TEST_CASE("end_member_call stores Telegram's response", "[members]")
                 "(unknown+doubted+asking)"},
             {"updates during the call are kept",
                 claimed + update_member_sql(
-                              "asked_at = now() + interval '1 s', doubted_at = now() + interval '1 s'"),
+                              "requested_at = now() + interval '1 s', stale_since = now() + interval '1 s'"),
                 approved, "()", "(inside+doubted+asking)"},
         });
-    const auto failing = claimed + update_member_sql("tries = 20");
+    const auto failing = claimed + update_member_sql("attempt_count = 20");
     testkit::check_sql_cases(channel, "telegram-bot",
-        "select tries, due_at - now() from telegram.channel_members",
+        "select attempt_count, due_at - now() from telegram.channel_members",
         {
             {"the first retry is immediate", claimed, timed_out, "()", "(1,00:00:00)"},
             {"the longest backoff without a response", failing, timed_out, "()", "(21,00:00:05)"},

@@ -232,7 +232,7 @@ TEST_CASE("a button from last year works, or says why not and where to go on", "
     CHECK_THAT(
         render_as_text(s.press_button("sec_5_50_9")), Contains("(lesson_5_504)")); // it had more pages then
 
-    s.sql("update learning.stepik_lessons set vanished_at = now() where lesson_id in (501, 504)");
+    s.sql("update learning.stepik_lessons set removed_at = now() where lesson_id in (501, 504)");
     s.record_sync(5);
     CHECK_THAT(render_as_text(s.press_button("lesson_5_501")), Contains("▶️")); // what is open stays open
     CHECK(render_as_text(s.press_button("lesson_5_504")) ==
@@ -380,9 +380,9 @@ TEST_CASE("/why lists lessons separately when the author's messages differ", "[t
     s.sql(
         "delete from access.grants;"
         "insert into access.lesson_decisions (user_id, course_id, lesson_id, open, reason, detail)"
-        " select id, 5, lesson, false, 'closed_by_hand', 'refund' from accounts.users, unnest(array[501, 502]) lesson;"
+        " select id, 5, lesson, false, 'locked_manually', 'refund' from accounts.users, unnest(array[501, 502]) lesson;"
         "insert into access.requests (request_id, kind, user_id, course_id, lesson_id, actor, reason, requested_at,"
-        " state, for_student) select gen_random_uuid(), 'revoke', id, 5, 502, 'x', 'refund', now(), 'done',"
+        " state, message_to_student) select gen_random_uuid(), 'revoke', id, 5, 502, 'x', 'refund', now(), 'done',"
         " 'The payment came back.' from accounts.users");
     const auto locked = render_as_text(s.run_command(show_locked_lessons));
     CHECK_THAT(locked, Contains("The video for “Hello” is locked."));

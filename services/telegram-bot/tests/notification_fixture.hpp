@@ -33,7 +33,7 @@ public:
         : pool(loop.get_executor(), settings_as("telegram-bot")), web(loop.get_executor(), {})
     {
         sql(R"(
-    insert into catalog.courses (course_id, title, source, stepik_client_id, stepik_client_secret_box,
+    insert into catalog.courses (course_id, title, source, stepik_client_id, stepik_client_secret_ciphertext,
         default_subscription) values (5, 'C++ & more', 'admin', 'x', 'x', 'GROUP');
     insert into learning.stepik_modules (course_id, module_id, position, title) values (5, 50, 1, 'm');
     insert into learning.stepik_lessons (course_id, lesson_id, module_id, position, title, steps_amount,
@@ -53,7 +53,7 @@ public:
     {
         const auto id = base::new_uuid();
         const auto n = std::to_string(number);
-        sql("insert into accounts.users (id, email, stepik_user_id, telegram_id, telegram_proved_at, locale) values ('" +
+        sql("insert into accounts.users (id, email, stepik_user_id, telegram_id, telegram_verified_at, locale) values ('" +
             base::to_string(id) + "', 's" + n + "@example.org', " + n + ", " + n + ", now(), '" + language +
             "'); insert into telegram.chats (bot, chat_id) values ('main', " + n + ")");
         return id;
@@ -63,27 +63,27 @@ public:
 
     // As boomstream-grant does it: the grant's row, and its event.
     void unlock_lesson(
-        std::int64_t lesson, const std::string& lane = "fresh", const std::string& subscription = "GROUP")
+        std::int64_t lesson, const std::string& priority = "fresh", const std::string& subscription = "GROUP")
     {
-        unlock_lesson_for(anna, lesson, lane, subscription);
+        unlock_lesson_for(anna, lesson, priority, subscription);
     }
-    void unlock_lesson_for(const base::uuid& who, std::int64_t lesson, const std::string& lane = "fresh",
+    void unlock_lesson_for(const base::uuid& who, std::int64_t lesson, const std::string& priority = "fresh",
         const std::string& subscription = "GROUP")
     {
-        add_grant(who, lesson, lane, subscription);
-        deliver_grant_event(who, lesson, lane);
+        add_grant(who, lesson, priority, subscription);
+        deliver_grant_event(who, lesson, priority);
     }
-    void add_grant(const base::uuid& who, std::int64_t lesson, const std::string& lane = "fresh",
+    void add_grant(const base::uuid& who, std::int64_t lesson, const std::string& priority = "fresh",
         const std::string& subscription = "GROUP")
     {
         sql(R"(
     insert into access.grants (grant_id, user_id, course_id, lesson_id, subscription_code, boom_media,
-        state, cause, lane, confirmed_at) values (gen_random_uuid(), ')" +
+        state, cause, priority, confirmed_at) values (gen_random_uuid(), ')" +
             base::to_string(who) + "', 5, " + std::to_string(lesson) + ", '" + subscription +
-            "', 'x', 'confirmed', 'on_pass', '" + lane + "', now())");
+            "', 'x', 'confirmed', 'on_pass', '" + priority + "', now())");
     }
 
-    void deliver_grant_event(const base::uuid& who, std::int64_t lesson, const std::string& lane = "fresh")
+    void deliver_grant_event(const base::uuid& who, std::int64_t lesson, const std::string& priority = "fresh")
     {
         events::grant_issued e;
         e.grant_id = base::new_uuid();
@@ -92,8 +92,8 @@ public:
         e.lesson_id = lesson;
         e.subscription_code = "GROUP";
         e.cause = "on_pass";
-        e.lane = lane;
-        e.wanted_at = e.confirmed_at = base::now();
+        e.priority = priority;
+        e.queued_at = e.confirmed_at = base::now();
         events::subscriptions subs;
         subscribe_notifications(subs, ctx);
         const auto* entry = subs.find("telegram-bot.notifications", "grant_issued", 1);
@@ -111,7 +111,7 @@ public:
     {
         const auto i = " - interval '" + std::to_string(s.count()) + " s'";
         sql("update telegram.unlocked_lessons set known_at = known_at" + i +
-            ";update telegram.notification_recipients set due_at = due_at" + i + ", told_at = told_at" + i +
+            ";update telegram.notification_recipients set due_at = due_at" + i + ", notified_at = notified_at" + i +
             ";update telegram.mail_queue set due_at = due_at" + i + ", created_at = created_at" + i);
     }
 
@@ -133,7 +133,7 @@ public:
     void simulate_send_outcome(const std::string& state)
     {
         sql("update telegram.messages set state = '" + state +
-            "', done_at = now() where state = 'waiting' and lane = 1");
+            "', done_at = now() where state = 'waiting' and priority = 1");
         run_on_loop([&]() -> async::task<void> {
             auto body = [](db::transaction& tx) { return collect_delivery_results(tx); };
             const auto done = co_await pool.transact(body);

@@ -63,7 +63,7 @@ struct request_fixture : notification_fixture
     std::int64_t count_copies_of(const std::string& marker)
     {
         std::int64_t out = 0;
-        for (const std::string name : {"notification_requests", "notices", "messages", "mail_queue"})
+        for (const std::string name : {"notification_requests", "notifications", "messages", "mail_queue"})
             out += count_rows("telegram." + name + " t where t::text like '%" + marker + "%'");
         return out;
     }
@@ -95,7 +95,7 @@ TEST_CASE("a notification requested twice is sent once", "[with-all]")
     request_fixture d;
     d.request_notification(d.make_event());
     d.request_notification(d.make_event());
-    REQUIRE(d.count_rows("telegram.messages where bot = 'main' and chat_id = 900 and lane = 1") == 1);
+    REQUIRE(d.count_rows("telegram.messages where bot = 'main' and chat_id = 900 and priority = 1") == 1);
     CHECK(
         d.last_message() ==
         "🔔 <b>Your webhook was disabled</b>\n\n" + escape_html("https://a.example.org/<x>") +
@@ -131,7 +131,7 @@ TEST_CASE("erasure leaves nothing in a notification to another reader, at any st
 
     mention("queued message");
     d.request_notification(d.make_event("about nobody"));
-    d.sql("update accounts.users set notice_telegram = false");
+    d.sql("update accounts.users set notify_by_telegram = false");
     mention("queued email");
     d.start_quiet_hours();
     mention("postponed");
@@ -156,7 +156,7 @@ TEST_CASE("a QR code is never stored in a readable form", "[with-all]")
     CHECK_THAT(d.deliver_event(n), Catch::StartsWith("qr_codes:"));
     n.qr_codes["Ticket"] = events::encrypt_attachment(keys, "/T/0123");
     d.request_notification(n);
-    CHECK(d.count_rows("telegram.messages where secret_box is not null") == 1);
+    CHECK(d.count_rows("telegram.messages where secret_ciphertext is not null") == 1);
     CHECK(d.count_copies_of("/T/0123") == 0);
 }
 
@@ -354,7 +354,7 @@ TEST_CASE("an expired notification is sent neither by Telegram nor by email", "[
 TEST_CASE("a user who disabled notifications gets only urgent ones", "[with-all]")
 {
     request_fixture d;
-    d.sql("update accounts.users set notice_telegram = false, notice_email = false");
+    d.sql("update accounts.users set notify_by_telegram = false, notify_by_email = false");
     d.request_notification(d.make_event());
     CHECK(d.count_rows("telegram.notifications") == 0);
     CHECK(d.query_value("select dropped from telegram.notification_requests") == "recipient is unreachable");
@@ -385,7 +385,7 @@ TEST_CASE("a topic that is off silences both channels, and nothing silences a re
     d.sql("update accounts.users set muted_topics = '{events}'");
     CHECK(count_after("events") == 0);
     CHECK(count_after("streams") == 1);
-    d.sql("update accounts.users set notice_telegram = false, notice_email = false");
+    d.sql("update accounts.users set notify_by_telegram = false, notify_by_email = false");
     CHECK(count_after("homework") == 1);
     CHECK(count_after("purchases") == 2);
 }
@@ -440,9 +440,9 @@ TEST_CASE("messages of a bot that is no longer configured are dropped after thre
 {
     request_fixture d;
     d.sql(
-        "insert into telegram.bots (name, bot_id, username, profile, named_at) values"
+        "insert into telegram.bots (name, bot_id, username, profile, last_configured_at) values"
         " ('kept', 1, 'kept_bot', '', now() - interval '4 days'), ('gone', 2, 'gone_bot', '', now() - interval '4 days');"
-        "insert into telegram.messages (bot, key, chat_id, lane, body, twice_if_unsure) select name, 'x', 42, 0, '{}', true from telegram.bots");
+        "insert into telegram.messages (bot, key, chat_id, priority, body, resend_if_unconfirmed) select name, 'x', 42, 0, '{}', true from telegram.bots");
     bot kept;
     kept.name = "kept";
     kept.id = 1;
@@ -652,7 +652,7 @@ TEST_CASE("a support reply goes to the chat of the question regardless of settin
 {
     request_fixture d;
     d.sql(R"(
-    update accounts.users set notice_telegram = false, notice_email = true;
+    update accounts.users set notify_by_telegram = false, notify_by_email = true;
     insert into accounts.questions (question_id, user_id, bot) select id, id, 'main' from accounts.users;
     insert into accounts.question_messages (message_id, question_id, nth, is_answer, text)
     select gen_random_uuid(), question_id, n, n = 2, (array['Why a.test?', '<See> https://a.test'])[n]

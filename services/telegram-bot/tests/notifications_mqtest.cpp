@@ -42,8 +42,8 @@ TEST_CASE("duplicate events produce one notification, which is reported to other
         e.lesson_id = 501;
         e.subscription_code = "GROUP";
         e.cause = "on_pass";
-        e.lane = "fresh";
-        e.wanted_at = e.confirmed_at = base::now();
+        e.priority = "fresh";
+        e.queued_at = e.confirmed_at = base::now();
         s.add_grant(e.user_id, e.lesson_id);
         messages.insert(messages.end(), 2, to_outgoing_event(events::wrap("boomstream-grant", e)));
     }
@@ -77,7 +77,7 @@ TEST_CASE("duplicate events produce one notification, which is reported to other
         CHECK_THAT(staff.peek(dead, 1).at(0).reason(), Catch::StartsWith("heading: "));
         s.sql("update telegram.messages set state = 'sent', done_at = now()");
         const bool notified = co_await testkit::eventually_async(30s, [&] {
-            return s.count_rows("telegram.v_notices") == students && s.count_rows("telegram.outbox") == 0;
+            return s.count_rows("telegram.v_notifications") == students && s.count_rows("telegram.outbox") == 0;
         });
         CHECK(notified);
 

@@ -33,15 +33,15 @@ TEST_CASE("an unlocked video is announced once, however often its grants and eve
     CHECK(s.count_rows("telegram.messages") == 0); // waits to batch other unlocks
     s.advance_time(3s);
     s.notify_due_students();
-    REQUIRE(s.count_rows("telegram.messages where bot = 'main' and chat_id = 900 and lane = 1") == 1);
+    REQUIRE(s.count_rows("telegram.messages where bot = 'main' and chat_id = 900 and priority = 1") == 1);
     CHECK(s.last_message() == "🎬 <b>The video for “Lesson &lt;501&gt;” is unlocked</b>\n\n"
                               "Unlocked in 9 seconds.");
     CHECK(s.query_value("select body from telegram.messages").find("https://example.org/app/watch/501/1") !=
           std::string::npos);
-    CHECK(s.count_rows("telegram.v_notices") == 0);
+    CHECK(s.count_rows("telegram.v_notifications") == 0);
 
     s.simulate_send_outcome("sent");
-    CHECK(s.query_value("select lesson_id || ' ' || channel from telegram.v_notices") == "501 telegram");
+    CHECK(s.query_value("select lesson_id || ' ' || channel from telegram.v_notifications") == "501 telegram");
     REQUIRE(s.count_rows("telegram.outbox where type = 'notification_sent'") == 1);
     const auto event = nlohmann::json::parse(s.query_value("select body from telegram.outbox"));
     CHECK(event["data"]["user_id"] == base::to_string(s.anna));
@@ -249,7 +249,7 @@ TEST_CASE("a user who has blocked the bot is notified by email, once")
     CHECK(email.find("To: <s900@example.org>") != std::string::npos);
     CHECK(email.find("https://example.org/lessons/501") != std::string::npos);
     CHECK(email.find("https://example.org/profile") != std::string::npos); // how to switch it off
-    CHECK(s.query_value("select string_agg(channel, ' ') from telegram.v_notices") == "email");
+    CHECK(s.query_value("select string_agg(channel, ' ') from telegram.v_notifications") == "email");
 
     // The bot is not tried again.
     s.unlock_lesson(502);
@@ -289,14 +289,14 @@ TEST_CASE("without a bot users are notified by email, unless they opted out")
     s.ctx.bots.clear();
     s.unlock_lesson(501);
     const auto boris = s.add_student(901);
-    s.sql("update accounts.users set notice_email = false where stepik_user_id = 901");
+    s.sql("update accounts.users set notify_by_email = false where stepik_user_id = 901");
     s.unlock_lesson_for(boris, 501);
     s.advance_time(3s);
     s.notify_due_students();
     CHECK(s.query_value("select string_agg(user_id::text, ' ') from telegram.notifications") ==
           base::to_string(s.anna));
     // Somebody changes their mind before it is sent.
-    s.sql("update accounts.users set notice_email = false");
+    s.sql("update accounts.users set notify_by_email = false");
     const mail_server server;
     s.send_next_email(server);
     CHECK(server.emails().empty());
@@ -349,7 +349,7 @@ TEST_CASE("data of deleted accounts is erased, and other accounts are kept")
     s.unlock_lesson(501);
     s.advance_time(3s);
     s.notify_due_students();
-    s.sql("insert into telegram.telegram_users (telegram_id, first_name, changed_at) values"
+    s.sql("insert into telegram.telegram_users (telegram_id, first_name, updated_at) values"
           " (1, 'Silent', now() - interval '31 days'), (2, 'New', now())");
     const auto put_away_all = [&] {
         s.run_on_loop([&]() -> async::task<void> { co_await purge_old_data(s.ctx); });
@@ -421,7 +421,7 @@ TEST_CASE("several instances notify each student once")
         CHECK(written);
         s.sql("update telegram.messages set state = 'sent', done_at = now()");
         const bool notified = co_await testkit::eventually_async(
-            30s, [&] { return s.count_rows("telegram.v_notices") == 2 * students; });
+            30s, [&] { return s.count_rows("telegram.v_notifications") == 2 * students; });
         CHECK(notified);
         CHECK(one.check().ok);
         co_await one.stop();
@@ -455,7 +455,7 @@ TEST_CASE("one student who can't be notified does not keep the others waiting")
 TEST_CASE("the account owner is notified immediately and once when staff create a sign-in link")
 {
     notification_fixture s;
-    s.sql("update accounts.users set notice_telegram = false, quiet_from = '00:00', quiet_to = '23:59'");
+    s.sql("update accounts.users set notify_by_telegram = false, quiet_from = '00:00', quiet_to = '23:59'");
     events::sign_in_link_issued e;
     e.user_id = s.anna;
     events::subscriptions subs;
@@ -477,7 +477,7 @@ TEST_CASE("the bot announces a changed sign-in method once if email cannot reach
 {
     notification_fixture s;
     s.sql(R"(
-    insert into accounts.security_alerts (notice_id, user_id, telegram_id, language, changes, due_at, told_at, by_telegram)
+    insert into accounts.security_alerts (notification_id, user_id, telegram_id, language, changes, due_at, notified_at, by_telegram)
     select gen_random_uuid(), id, 900, 'en',
       '[{"text": "API key created: {name}", "with": {"name": "a <key>"}}]', now(), now(), by_telegram
     from accounts.users, (values (true), (false)) as v (by_telegram) where telegram_id = 900)");

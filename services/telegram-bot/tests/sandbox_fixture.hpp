@@ -68,7 +68,7 @@ struct instance_options
     std::chrono::seconds dependency_timeout = 600s;
     bool polls = true;
     bool handles = true;
-    int tries = 8; // to send a message
+    int attempt_count = 8; // to send a message
 };
 
 // One process: its own connections and name.
@@ -108,7 +108,7 @@ struct instance
         sender_settings s;
         s.instance = name;
         s.limits = w.limits;
-        s.max_attempts = w.tries;
+        s.max_attempts = w.attempt_count;
         return s;
     }
     static dispatcher_settings make_dispatcher_settings(const std::string& name, const instance_options& w)
@@ -272,7 +272,7 @@ inline new_message make_broadcast_message(std::int64_t chat, const std::string& 
 {
     auto m = make_notification_message(chat, key, text);
     m.priority = message_priority::broadcast;
-    m.twice_if_unsure = false;
+    m.resend_if_unconfirmed = false;
     return m;
 }
 // Puts messages directly into the send queue, without an update.

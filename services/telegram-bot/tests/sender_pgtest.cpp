@@ -131,13 +131,13 @@ TEST_CASE("a message that may have arrived is marked, and repeated only where th
         p, {make_notification_message(ann, "notice", "notice"), make_broadcast_message(bob, "cast", "cast"),
                make_broadcast_message(joe, "lost", "lost")});
     // Its sender has ended in the middle of the call.
-    p.sql("update telegram.messages set state = 'sending', taken_by = 'a dead one', taken_until = now()"
+    p.sql("update telegram.messages set state = 'sending', claimed_by = 'a dead one', claimed_until = now()"
           " where key = 'lost'");
     drain_send_queue(p);
     CHECK(p.received_texts(ann) == text_list{"notice", "notice"});
     CHECK(p.received_texts(bob) == text_list{"cast"});
     CHECK(p.query_value("select string_agg(key || ' ' || state, ', ' order by key) from telegram.messages"
-                        " where unsure_at is not null") == "cast unsure, lost unsure, notice sent");
+                        " where unconfirmed_at is not null") == "cast unsure, lost unsure, notice sent");
 }
 
 TEST_CASE("a message that may have arrived twice is not sent a third time")
@@ -164,7 +164,7 @@ TEST_CASE("a Telegram outage loses no message")
                make_notification_message(joe, "3", "three")});
     instance_options w;
     w.polls = false;
-    w.tries = 3;
+    w.attempt_count = 3;
     p.add_instance(w);
     p.run_scenario([&]() -> async::task<void> {
         co_await p.wait_until(
@@ -273,12 +273,12 @@ TEST_CASE("a sign-in link is encrypted while queued, arrives intact, and is then
     add_to_send_queue(p, {m});
     const std::string all = "select string_agg(m::text, '') from telegram.messages m";
     CHECK(p.query_value(all).find("0123456789") == std::string::npos);
-    CHECK(p.query_number("select count(*) from telegram.messages where secret_box is not null") == 1);
+    CHECK(p.query_number("select count(*) from telegram.messages where secret_ciphertext is not null") == 1);
 
     drain_send_queue(p);
     CHECK(p.call_sandbox_control("GET", "telegram/chat?user=" + std::to_string(ann))
               .dump()
               .find("https://site.example/login/link?token=0123456789") != std::string::npos);
-    CHECK(p.query_number("select count(*) from telegram.messages where secret_box is not null") == 0);
+    CHECK(p.query_number("select count(*) from telegram.messages where secret_ciphertext is not null") == 0);
     CHECK(p.query_number("select count(*) from telegram.messages where state = 'sent'") == 1);
 }

@@ -12,7 +12,7 @@ http::response account_response(
     const std::string& notifications, const std::string& time_zone = "Europe/Kyiv")
 {
     return http::response::json(
-        200, {{"time_zone", time_zone}, {"notices", nlohmann::json::parse(notifications)}});
+        200, {{"time_zone", time_zone}, {"notifications", nlohmann::json::parse(notifications)}});
 }
 
 } // namespace
@@ -71,13 +71,13 @@ TEST_CASE("/notify shows and changes the notification settings", "[telegram][wit
     s.responses.push_back(account_response(
         R"({"by_telegram": true, "by_email": false, "quiet_from": null, "quiet_to": null})"));
     CHECK_THAT(render_as_text(s.press_button("notify_quiet_none")), Contains("[✓ No quiet hours]"));
-    CHECK(s.calls.back().body == R"({"notices":{"quiet_from":null,"quiet_to":null}})");
+    CHECK(s.calls.back().body == R"({"notifications":{"quiet_from":null,"quiet_to":null}})");
 
     s.responses.push_back(account_response(R"({"topics": {"streams": false, "events": true}})"));
     CHECK_THAT(render_as_text(s.press_button("notify_topic_0_streams")),
         Contains("[🔕 Live streams and recordings](notify_topic_1_streams)") &&
             Contains("[✅ Event reminders](notify_topic_0_events)"));
-    CHECK(s.calls.back().body == R"({"notices":{"topics":{"streams":false}}})");
+    CHECK(s.calls.back().body == R"({"notifications":{"topics":{"streams":false}}})");
 }
 
 TEST_CASE("enabling quiet hours without a time zone prompts for one", "[telegram]")
@@ -116,7 +116,7 @@ TEST_CASE(
           "[✉️ Turn off emails too](notify_email_0)\n"
           "[🔔 Turn notifications back on](notify_telegram_1)\n"
           "[← Home](courses)");
-    CHECK(s.calls.back().body == R"({"notices":{"by_telegram":false}})");
+    CHECK(s.calls.back().body == R"({"notifications":{"by_telegram":false}})");
 
     s.responses.push_back(account_response(R"({"by_telegram": false, "by_email": false})"));
     const auto silent = render_as_text(s.run_command(disable_notifications));

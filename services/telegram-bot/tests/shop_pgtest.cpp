@@ -18,7 +18,7 @@ void seed_star_shop(student_fixture& s)
     s.sql(R"(
     with s as (insert into billing.sellers (seller_id, name, contact)
         values (gen_random_uuid(), 'A & B', 'help@example.org') returning seller_id),
-      a as (insert into billing.provider_accounts (account_id, seller_id, provider, settings, currencies, waits, notice_token)
+      a as (insert into billing.provider_accounts (account_id, seller_id, provider, settings, currencies, waits, webhook_token)
         select gen_random_uuid(), seller_id, 'stars', '{}', '{XTR}', '30 min', 'x' from s),
       p as (insert into billing.products (product_id, seller_id, title, term, state)
         select '0197a1b2-7088-7008-8033-200000000000', seller_id, 'All of it', 'forever', 'on_sale' from s returning product_id),
@@ -41,16 +41,16 @@ TEST_CASE("a new user is greeted with the offers, also after opening the Mini Ap
     for (const auto* data : {"courses", "back_5", "lesson_5_504"})
         CHECK_THAT(render_as_text(s.press_button(data, s.make_update(unlinked_user))), Contains(buy_it));
     CHECK_THAT(render_as_text(s.run_command(handle_start)), !Contains("⭐"));
-    s.sql("update billing.products set places = 3");
+    s.sql("update billing.products set capacity = 3");
     CHECK_THAT(render_as_text(s.run_command(handle_start, s.make_update(unlinked_user))),
         Contains("All of it · 250 ⭐ · 3 seats left"));
-    s.sql("update billing.products set places = 0");
+    s.sql("update billing.products set capacity = 0");
     CHECK_THAT(render_as_text(s.press_button("lesson_5_504", s.make_update(unlinked_user))),
         Contains("[Buy for 250 ⭐ · Sold out]"));
-    s.sql("update billing.products set places = null");
+    s.sql("update billing.products set capacity = null");
 
     s.sql(
-        "insert into accounts.users (id, email, created_by, telegram_id, telegram_proved_at, locale)"
+        "insert into accounts.users (id, email, created_by, telegram_id, telegram_verified_at, locale)"
         " values (gen_random_uuid(), 'telegram-701@no-mail.invalid', 'sign-in/mini_app', 701, now(), 'en')");
     CHECK(render_as_text(s.run_command(handle_start, s.make_update(unlinked_user))) == hello);
     s.sql(
@@ -106,7 +106,7 @@ TEST_CASE(
     const auto link_through = [&](const std::string& daemon) {
         s.sql(
             "insert into accounts.audit_log (who, what, target, after, request_id, through) select 'user/' || id,"
-            " 'identity.link', 'user/' || id, '{\"way\": \"telegram\"}', 'r', " +
+            " 'identity.link', 'user/' || id, '{\"method\": \"telegram\"}', 'r', " +
             daemon + " from accounts.users");
     };
     s.sql("insert into telegram.chats (bot, chat_id) values ('main', 700)");

@@ -42,7 +42,7 @@ public:
     {
         bots.push_back({"main", 1, "school_bot", {}});
         sql(R"(
-    insert into catalog.courses (course_id, title, source, stepik_client_id, stepik_client_secret_box)
+    insert into catalog.courses (course_id, title, source, stepik_client_id, stepik_client_secret_ciphertext)
     values (5, 'Python <3', 'admin', 'x', 'x'), (6, 'Another', 'admin', 'x', 'x'))");
     }
 
@@ -81,7 +81,7 @@ public:
         std::int64_t telegram_id, const std::string& email, const std::string& language = "en")
     {
         const auto id = base::new_uuid();
-        sql("insert into accounts.users (id, email, telegram_id, telegram_proved_at, stepik_user_id, locale) values ('" +
+        sql("insert into accounts.users (id, email, telegram_id, telegram_verified_at, stepik_user_id, locale) values ('" +
             base::to_string(id) + "', '" + email + "', " + std::to_string(telegram_id) + ", now(), " +
             std::to_string(telegram_id) + ", '" + language +
             "');"
@@ -94,11 +94,11 @@ public:
     {
         const auto id =
             add_person(telegram_id, role + std::to_string(telegram_id) + "@example.org", language);
-        sql("insert into accounts.user_roles (user_id, role, course_id, bot_until) values ('" +
+        sql("insert into accounts.user_roles (user_id, role, course_id, bot_unlocked_until) values ('" +
             base::to_string(id) + "', '" + role + "', " +
             (course_id == 0 ? "null" : std::to_string(course_id)) + ", 'infinity')");
         if (role == "admin") // has enabled the commands on the site
-            sql("insert into accounts.second_factors (user_id, secret_box, confirmed_at, bot_until) values ('" +
+            sql("insert into accounts.second_factors (user_id, secret_ciphertext, confirmed_at, bot_unlocked_until) values ('" +
                 base::to_string(id) + "', '', now(), 'infinity')");
         return id;
     }
@@ -107,7 +107,7 @@ public:
     {
         const auto range =
             "generate_series(" + std::to_string(from) + ", " + std::to_string(to - 1) + ") AS n";
-        sql("insert into accounts.users (id, email, telegram_id, telegram_proved_at, stepik_user_id) select gen_random_uuid(),"
+        sql("insert into accounts.users (id, email, telegram_id, telegram_verified_at, stepik_user_id) select gen_random_uuid(),"
             " 's' || n || '@example.org', n, now(), n from " +
             range +
             ";"

@@ -22,12 +22,12 @@ void stub_responses(staff_fixture& w)
         {"sentence": "Anna <K> is stuck", "facts": "", "is_news": false, "actions": [{"label": "Help", "page": "/admin/x"}]}]})");
     w.responses["GET /v1/failures"] = nlohmann::json::parse(
         R"({"next_cursor": null, "failures": [
-            {"course_id": 5, "provider_reason": "No such <subscription>", "for_person": true, "grants": 3, "people": 2,
-             "since": "2026-01-02T03:04:05Z", "next_try_at": null},
-            {"course_id": 6, "provider_reason": "", "for_person": false, "grants": 1, "people": 1,
-             "since": "2026-01-02T03:04:05Z", "next_try_at": "2026-01-02T04:04:05Z"}]})");
+            {"course_id": 5, "provider_reason": "No such <subscription>", "needs_manual_action": true, "grants": 3, "people": 2,
+             "since": "2026-01-02T03:04:05Z", "next_attempt_at": null},
+            {"course_id": 6, "provider_reason": "", "needs_manual_action": false, "grants": 1, "people": 1,
+             "since": "2026-01-02T03:04:05Z", "next_attempt_at": "2026-01-02T04:04:05Z"}]})");
     w.responses["GET /v1/dead-letters"] =
-        nlohmann::json::parse(R"({"queues": [{"queue": "boomstream-grant.passes", "parked": 2}]})");
+        nlohmann::json::parse(R"({"queues": [{"queue": "boomstream-grant.passes", "dead_letter_count": 2}]})");
     const auto student = nlohmann::json::parse(R"({"id": ")" + anna + R"(", "email": "anna@example.org",
         "first_name": "Anna", "last_name": "<K>", "stepik_user_id": 900, "telegram_id": null, "role": "student",
         "locale": "ru", "has_boom_code": true, "code_version": 1, "created_at": "2026-01-02T03:04:05Z",
@@ -45,7 +45,7 @@ void stub_responses(staff_fixture& w)
         "trail": {"rule": {"rule": "on_pass", "scope": "default", "scope_id": null},
             "progress": {"steps_passed": 1, "steps_total": 2, "passed_before": null},
             "stepik": {"last_viewed": null, "last_read_at": null}, "media": [], "opens_on": null, "decision": null,
-            "grants": [{"subscription_code": "S", "state": "revoked", "provider_reason": null, "next_try_at": null,
+            "grants": [{"subscription_code": "S", "state": "revoked", "provider_reason": null, "next_attempt_at": null,
                 "confirmed_at": null, "revoked_by": "Ivan", "revoke_reason": "cheated & lied"}]},
         "student": {"sentence": "A person has closed this lesson.", "action": "", "link": null, "language": "en"},
         "ops": {"queues": [], "events": [], "course_problems": ["The key is refused."], "provider_problems": []}})");
@@ -104,7 +104,7 @@ TEST_CASE("an author finds a student, sees why a lesson is locked, and unlocks i
         CHECK(sent.actor_id == base::to_string(me));
         CHECK(sent.key == w.last_key);
         CHECK(sent.body == nlohmann::json({{"user", anna}, {"course", 5}, {"lesson", 502},
-                               {"reason", "was right"}, {"for_student", "Well done."}}));
+                               {"reason", "was right"}, {"message_to_student", "Well done."}}));
         CHECK(w.query_number("select count(*) from telegram.dialogues") == 0);
 
         const auto became =
@@ -127,7 +127,7 @@ TEST_CASE("an unlock request that cannot complete immediately says what it is wa
         const auto text_prompt = co_await w.send_text(11, "was ill");
         const auto reply =
             co_await w.press_button(11, staff_fixture::button_data(text_prompt, "Use default message"));
-        CHECK_FALSE(last_gateway_call(w, "POST /v1/grants").body.contains("for_student"));
+        CHECK_FALSE(last_gateway_call(w, "POST /v1/grants").body.contains("message_to_student"));
         CHECK(staff_fixture::text_of(reply) == "👌 Request submitted. " + requested + "\n");
         const auto later = co_await w.press_button(11, staff_fixture::button_data(reply, "Check status"));
         CHECK(staff_fixture::text_of(later) == "⏳ " + asked_later + "\n");
@@ -167,7 +167,7 @@ TEST_CASE("authorized staff retry failed grants with a reason")
         co_await w.send_text(11, "the subscription is there now");
         const auto& sent = last_gateway_call(w, "POST /v1/failures/retry");
         CHECK(sent.body.at("provider_reason") == "No such <subscription>");
-        CHECK(sent.body.at("for_person") == true);
+        CHECK(sent.body.at("needs_manual_action") == true);
 
         const auto support = co_await w.press_button(12, "staff_trouble");
         CHECK(!staff_fixture::has_button(support, "Retry"));
@@ -214,7 +214,7 @@ TEST_CASE("staff commands are unavailable until they are enabled on the site")
     stub_responses(w);
     w.run_scenario([&]() -> async::task<void> {
         CHECK(contains(staff_fixture::text_of(co_await w.send_text(13, "/admin")), "Today"));
-        w.sql("update accounts.second_factors set bot_until = now() where user_id = '" + me + "'");
+        w.sql("update accounts.second_factors set bot_unlocked_until = now() where user_id = '" + me + "'");
         const auto asked = w.calls.size();
         for (const auto* pressed : {"staff_today", "staff_find", "cast_new"}) {
             const auto closed = co_await w.press_button(13, pressed);
@@ -225,7 +225,7 @@ TEST_CASE("staff commands are unavailable until they are enabled on the site")
         CHECK(w.calls.size() == asked);
         CHECK(contains(
             staff_fixture::text_of(co_await w.send_text(12, "/admin")), "Today")); // has no second factor
-        w.sql("update accounts.user_roles set bot_until = null");
+        w.sql("update accounts.user_roles set bot_unlocked_until = null");
         CHECK(contains(
             staff_fixture::text_of(co_await w.send_text(12, "/admin")), "Verify your identity on the site"));
     });
@@ -252,11 +252,11 @@ TEST_CASE("each staff command and button checks the team member's permission", "
             const std::string name(slices::to_string(held));
             INFO(name);
             const auto user = base::to_string(w.add_person(++who, name + "@example.org"));
-            w.sql("insert into accounts.team_members (course_id, user_id, rights) values (5, '" + user +
+            w.sql("insert into accounts.team_members (course_id, user_id, permissions) values (5, '" + user +
                   "', '{" + name + "}')");
             const auto locked = co_await w.send_text(who, "/admin");
             CHECK(staff_fixture::has_button(locked, "Verify on the site"));
-            w.sql("update accounts.user_roles set bot_until = 'infinity'");
+            w.sql("update accounts.user_roles set bot_unlocked_until = 'infinity'");
 
             const bool helps = held == site::right::students;
             const auto menu = co_await w.send_text(who, "/admin");
@@ -276,7 +276,7 @@ TEST_CASE("each staff command and button checks the team member's permission", "
 
         // The permission is revoked while the prompt is active.
         co_await w.press_button(101, "staff_open_" + lesson);
-        w.sql("update accounts.team_members set rights = '{homework}'");
+        w.sql("update accounts.team_members set permissions = '{homework}'");
         const auto late = co_await w.send_text(101, "a reason");
         CHECK(is_refused(late));
     });

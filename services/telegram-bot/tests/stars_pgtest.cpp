@@ -18,14 +18,14 @@ struct payment_fixture : sandbox_fixture
     payment_fixture()
     {
         sql(R"(
-    insert into accounts.users (id, email, telegram_id, telegram_proved_at, locale) values
+    insert into accounts.users (id, email, telegram_id, telegram_verified_at, locale) values
       ('0197a1b2-7088-7008-8033-000000000001', 'ann@example.org', 7000000001, now(), 'en'),
       ('0197a1b2-7088-7008-8033-000000000002', 'bob@example.org', 7000000002, now(), 'ru'),
       ('0197a1b2-7088-7008-8033-000000000003', 'joe@example.org', null, null, 'en');
     insert into billing.sellers (seller_id, name) values ('0197a1b2-7088-7008-8033-100000000000', 'School');
     insert into billing.products (product_id, seller_id, title, term)
       values ('0197a1b2-7088-7008-8033-200000000000', '0197a1b2-7088-7008-8033-100000000000', 'Drawing', 'forever');
-    insert into billing.provider_accounts (account_id, seller_id, provider, settings, currencies, waits, notice_token)
+    insert into billing.provider_accounts (account_id, seller_id, provider, settings, currencies, waits, webhook_token)
       values ('0197a1b2-7088-7008-8033-300000000000', '0197a1b2-7088-7008-8033-100000000000', 'stars', '{}', '{XTR}', '30 min', 'x');
     insert into billing.orders (order_id, seller_id, product_id, user_id, email, title, term, contents, currency, full_price, total,
         expires_at)

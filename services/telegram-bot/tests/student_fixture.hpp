@@ -82,7 +82,7 @@ public:
     {
         const auto c = std::to_string(id);
         sql(R"(
-    insert into catalog.courses (course_id, title, source, stepik_client_id, stepik_client_secret_box,
+    insert into catalog.courses (course_id, title, source, stepik_client_id, stepik_client_secret_ciphertext,
         default_subscription) values ()" +
             c + ", '" + title +
             "', 'admin', 'x', 'x', 'SUB');"
@@ -140,7 +140,7 @@ public:
     {
         sql(R"(
     insert into access.grants (grant_id, user_id, course_id, lesson_id, subscription_code, boom_media,
-        state, cause, lane, confirmed_at) values (gen_random_uuid(), ')" +
+        state, cause, priority, confirmed_at) values (gen_random_uuid(), ')" +
             base::to_string(anna_id) + "', " + std::to_string(course) + ", " + std::to_string(lesson) +
             ", 'SUB', 'x', '" + state + "', 'on_pass', 'fresh', CASE WHEN '" + state +
             "' = 'confirmed' THEN now() - interval '" + ago + "' END)");
@@ -272,8 +272,8 @@ private:
     {
         anna_id = base::new_uuid();
         sql(R"(
-    insert into accounts.users (id, email, first_name, boom_code_box, boom_code_hmac, stepik_user_id,
-        telegram_id, telegram_proved_at, locale) values (')" +
+    insert into accounts.users (id, email, first_name, boom_code_ciphertext, boom_code_hmac, stepik_user_id,
+        telegram_id, telegram_verified_at, locale) values (')" +
             base::to_string(anna_id) + "', 'anna@example.org', 'Anna', 'x', 'x', 900, 700, now(), '" +
             language + "')");
         enrol(5);

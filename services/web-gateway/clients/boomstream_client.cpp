@@ -47,7 +47,7 @@ struct parsed_response
 parsed_response parse_response(const base::result<http::client_response>& response)
 {
     parsed_response out;
-    out.error = credential_problem::boomstream_away;
+    out.error = credential_problem::boomstream_unavailable;
     if (!response.has_value())
         return out;
     out.content = json::parse(response->body, nullptr, false);
@@ -197,7 +197,7 @@ async::task<std::optional<credential_problem>> boomstream_client::check_buyer_pe
     for (const auto* path : paths) {
         const auto response = co_await call(path, api_key, nobody, call_deadline);
         if (!response.has_value() || response->status == 429 || response->status >= 500)
-            co_return credential_problem::boomstream_away;
+            co_return credential_problem::boomstream_unavailable;
         const auto got = parse_response(response);
         if (got.error == credential_problem::wrong_api_key ||
             (got.error && !boomstream::is_parameter_error(string_member(got.content, "message"))))
@@ -249,7 +249,7 @@ async::task<std::optional<credential_problem>> boomstream_client::add_video(
     json body{{"code", subscription}, {"media", code}};
     const auto added =
         parse_response(co_await call(std::move(path), api_key, std::move(body), call_deadline));
-    if (!added.error || added.error == credential_problem::boomstream_away)
+    if (!added.error || added.error == credential_problem::boomstream_unavailable)
         co_return added.error;
     const auto listed = co_await list_videos(std::move(api_key), std::move(subscription), call_deadline);
     for (const auto& video : listed.videos.value_or(std::vector<boomstream_video>()))

@@ -32,7 +32,7 @@ credential_problem classify_token_error(const http::client_response& response)
     const bool is_refused =
         response.status == 401 ||
         (response.status == 400 && (text == "invalid_client" || text == "unauthorized_client"));
-    return is_refused ? credential_problem::wrong_secret : credential_problem::stepik_away;
+    return is_refused ? credential_problem::wrong_secret : credential_problem::stepik_unavailable;
 }
 
 std::optional<std::int64_t> integer_member(const nlohmann::json& j, const char* name)
@@ -61,7 +61,7 @@ credential_problem classify_call_error(
     const base::result<http::client_response>& response, credential_problem refusal)
 {
     if (!response.has_value() || response->status >= 500)
-        return credential_problem::stepik_away;
+        return credential_problem::stepik_unavailable;
     return response->status == 429 ? credential_problem::stepik_busy : refusal;
 }
 
@@ -76,12 +76,12 @@ stepik_course_view parse_course_response(const http::client_response& response, 
     const auto j = nlohmann::json::parse(response.body, nullptr, false);
     const auto list = j.is_object() ? j.find("courses") : j.end();
     if (response.status != 200 || !j.is_object() || list == j.end() || !list->is_array())
-        return failed_course_view(credential_problem::stepik_away);
+        return failed_course_view(credential_problem::stepik_unavailable);
     if (list->empty())
         return failed_course_view(credential_problem::course_not_found);
     const auto& course = list->front();
     if (!course.is_object() || !course.contains("id") || course.at("id") != course_id)
-        return failed_course_view(credential_problem::stepik_away);
+        return failed_course_view(credential_problem::stepik_unavailable);
     stepik_course_view out;
     out.title = string_or_empty(course, "title");
     // In a free course, manage_permissions is disabled even for the owner.
@@ -125,7 +125,7 @@ std::optional<credential_problem> classify_gradebook_error(
             .has_value()) // a page of a large course exceeds our size limit; an error response never does
         return response.error().code == http::errc::too_large
                    ? std::nullopt
-                   : std::optional(credential_problem::stepik_away);
+                   : std::optional(credential_problem::stepik_unavailable);
     if (response->status == 403 && course.needs_plan)
         return credential_problem::grade_book_needs_plan;
     if (response->status == 403)
@@ -134,7 +134,7 @@ std::optional<credential_problem> classify_gradebook_error(
     if (response->status == 429)
         return credential_problem::stepik_busy;
     return parse_list_response(response, "course-grades") ? std::nullopt
-                                                          : std::optional(credential_problem::stepik_away);
+                                                          : std::optional(credential_problem::stepik_unavailable);
 }
 
 } // namespace
@@ -186,7 +186,7 @@ async::task<stepik_course_view> stepik_course_client::check_course_access(stepik
         co_return failed_course_view(given.error);
     const auto response = co_await get("/api/courses/" + std::to_string(app.course_id), given.token);
     if (!response.has_value())
-        co_return failed_course_view(credential_problem::stepik_away);
+        co_return failed_course_view(credential_problem::stepik_unavailable);
     auto view = parse_course_response(*response, app.course_id);
     if (!may_be_saved(view.errors, false))
         co_return view;
@@ -245,7 +245,7 @@ async::task<stepik_search_result> stepik_course_client::find_students_by_email(
         co_return failed_search(given.error);
     const auto course = co_await get("/api/courses/" + std::to_string(app.course_id), given.token);
     if (!course.has_value())
-        co_return failed_search(credential_problem::stepik_away);
+        co_return failed_search(credential_problem::stepik_unavailable);
     const auto view = parse_course_response(*course, app.course_id);
     if (!view.learners_group)
         co_return failed_search(view.errors.back());
@@ -254,7 +254,7 @@ async::task<stepik_search_result> stepik_course_client::find_students_by_email(
     const auto learners =
         found.has_value() && found->status == 200 ? stepik::parse_student_ids(found->body) : std::nullopt;
     if (!learners)
-        co_return failed_search(credential_problem::stepik_away);
+        co_return failed_search(credential_problem::stepik_unavailable);
     std::string ids;
     stepik_search_result out;
     for (const auto id : *learners)
@@ -267,7 +267,7 @@ async::task<stepik_search_result> stepik_course_client::find_students_by_email(
 
     const auto users = parse_list_response(co_await get("/api/users" + ids, given.token), "users");
     if (!users)
-        co_return failed_search(credential_problem::stepik_away);
+        co_return failed_search(credential_problem::stepik_unavailable);
     for (auto& person : out.people)
         for (const auto& u : *users)
             if (integer_member(u, "id") == person.id)

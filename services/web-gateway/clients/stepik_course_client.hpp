@@ -62,7 +62,7 @@ private:
     struct token_result
     {
         base::secret token;
-        credential_problem error = credential_problem::stepik_away; // why `token` is empty
+        credential_problem error = credential_problem::stepik_unavailable; // why `token` is empty
     };
     async::task<token_result> fetch_token(const stepik_application& app);
     async::task<base::result<http::client_response>> get(std::string path, const base::secret& token);

@@ -24,7 +24,7 @@ struct course : courses::course
     bool has_boomstream_key = false;
     std::optional<int> sweep_seconds{}; // empty: stepik-sync's configured interval
     base::time_point connected_at{};
-    base::time_point changed_at{};
+    base::time_point updated_at{};
     std::optional<base::time_point> stepik_keys_at{};    // when entered; empty: before this was stored
     std::optional<base::time_point> boomstream_key_at{}; // the same
     std::optional<std::string> free_subscription{};      // in which visitors watch free lessons
@@ -42,7 +42,7 @@ struct course_settings
     std::optional<std::optional<base::secret>> boomstream_api_key{};
     std::optional<std::optional<std::string>> default_subscription{};
     std::optional<std::optional<base::time_point>> access_until{};
-    std::int64_t closes_earlier_for = 0; // how many people lose access earlier, as the author was told
+    std::int64_t students_losing_access = 0; // how many people lose access earlier, as the author was told
     std::optional<std::optional<int>> sweep_seconds{};
     std::optional<std::string> contact{}; // in the form of domain/catalog/author_contact.hpp
 };

@@ -18,7 +18,7 @@ namespace slug {
 using namespace site::slug;
 
 inline constexpr std::string_view course_ambiguous = "course_ambiguous";
-inline constexpr std::string_view given_by_environment = "given_by_environment";
+inline constexpr std::string_view set_by_environment = "set_by_environment";
 inline constexpr std::string_view has_another_account = "has_another_account";
 inline constexpr std::string_view lesson_not_found = "lesson_not_found";
 inline constexpr std::string_view module_not_found = "module_not_found";
@@ -31,7 +31,7 @@ inline constexpr std::string_view too_many_keys = "too_many_keys";
 inline constexpr std::string_view user_not_found = "user_not_found";
 inline constexpr std::string_view wrong_code = "wrong_code";
 
-inline constexpr std::array own{course_ambiguous, given_by_environment, has_another_account, lesson_not_found,
+inline constexpr std::array own{course_ambiguous, set_by_environment, has_another_account, lesson_not_found,
     module_not_found, no_stepik_account, proof_not_found, request_not_found, rule_not_found,
     structure_unknown, too_many_keys, user_not_found, wrong_code};
 } // namespace slug

@@ -28,10 +28,10 @@ constexpr db::statement select_grants_of_lesson{"access.grants_of_lesson", R"(
 
 constexpr db::statement select_decision{"access.lesson_decision", R"(
     select d.open, d.reason, coalesce(w.email, d.closed_by, d.granted_by) as by,
-      coalesce(d.close_reason, d.grant_reason) as because, d.decided_at, (select r.for_student from access.v_requests r
+      coalesce(d.close_reason, d.grant_reason) as because, d.decided_at, (select r.message_to_student from access.v_requests r
         where r.user_id = d.user_id and r.course_id = d.course_id and r.lesson_id = d.lesson_id
-          and r.kind = case d.reason when 'closed_by_hand' then 'revoke' when 'granted_by_hand' then 'grant' end
-        order by r.requested_at desc, r.request_id desc limit 1) as for_student
+          and r.kind = case d.reason when 'locked_manually' then 'revoke' when 'granted_manually' then 'grant' end
+        order by r.requested_at desc, r.request_id desc limit 1) as message_to_student
     from access.v_lesson_decision d
     left join accounts.users w on 'user/' || w.id = coalesce(d.closed_by, d.granted_by)
     where d.user_id = $1 and d.course_id = $2 and d.lesson_id = $3)"};
@@ -41,11 +41,11 @@ constexpr db::statement select_manual_decisions{"access.select_manual_decisions"
       coalesce(d.close_reason, d.grant_reason, '') as because
     from access.v_lesson_decision d
     left join accounts.users w on 'user/' || w.id = coalesce(d.closed_by, d.granted_by)
-    where d.user_id = $1 and d.reason in ('closed_by_hand', 'granted_by_hand'))"};
+    where d.user_id = $1 and d.reason in ('locked_manually', 'granted_manually'))"};
 
 constexpr db::statement select_provider_health{"access.provider_health", R"(
     select course_id, ok, coalesce(reasons, to_jsonb(array_remove(array[problem], null))) as problems, last_ok_at,
-      circuit, rate_per_second, waiting_fresh, waiting_backfill, coalesce(e.waiting, 0) as ends_to_follow
+      circuit, rate_per_second, waiting_fresh, waiting_backfill, coalesce(e.waiting, 0) as pending_expiry_updates
     from access.v_provider_health left join access.v_pending_expiry_updates e using (course_id)
     where $1::bigint is null or course_id = $1)"};
 
@@ -56,15 +56,15 @@ constexpr db::statement select_buyer_request{
     "access.buyer_request", "select state, detail, at from access.v_buyer_requests where request_id = $1"};
 
 constexpr db::statement select_audit{"access.audit",
-    "select dry_run, state, missing, extra, wrong_end, repaired, started_at, finished_at, findings, detail"
+    "select dry_run, state, missing, extra, wrong_expiry, repaired, started_at, finished_at, findings, detail"
     " from access.v_audits where request_id = $1"};
 
 constexpr db::statement select_audits{"access.audits_of", R"(
-    select course_id, dry_run, state, missing, extra, wrong_end, repaired, started_at, finished_at, null as findings, detail
+    select course_id, dry_run, state, missing, extra, wrong_expiry, repaired, started_at, finished_at, null as findings, detail
     from access.v_audits where course_id = $1 order by started_at desc nulls first, finished_at desc offset $2 limit $3)"};
 
 constexpr db::statement select_last_audits{"access.last_audits", R"(
-    select course_id, dry_run, state, missing, extra, wrong_end, repaired, started_at, finished_at, null as findings, detail
+    select course_id, dry_run, state, missing, extra, wrong_expiry, repaired, started_at, finished_at, null as findings, detail
     from (select *, row_number() over (partition by course_id order by started_at desc nulls first) as nth
       from access.v_audits where $1::bigint[] is null or course_id = any ($1)) a
     where nth <= 3 order by course_id, nth)"};
@@ -76,12 +76,12 @@ trail_grant read_grant(const pqxx::row& r)
     out.subscription_code = db::get<std::string>(r, "subscription_code");
     out.state = db::get<std::string>(r, "state");
     out.cause = db::get_optional<std::string>(r, "cause").value_or("");
-    out.lane = db::get_optional<std::string>(r, "lane").value_or("");
+    out.priority = db::get_optional<std::string>(r, "priority").value_or("");
     out.attempts = db::get_optional<int>(r, "attempts").value_or(0);
     out.provider_reason = db::get_optional<std::string>(r, "provider_reason");
-    out.next_try_at = db::get_optional<base::time_point>(r, "next_try_at");
-    out.wanted_at = db::get_optional<base::time_point>(r, "wanted_at");
-    out.asked_at = db::get_optional<base::time_point>(r, "asked_at");
+    out.next_attempt_at = db::get_optional<base::time_point>(r, "next_attempt_at");
+    out.queued_at = db::get_optional<base::time_point>(r, "queued_at");
+    out.requested_at = db::get_optional<base::time_point>(r, "requested_at");
     out.confirmed_at = db::get_optional<base::time_point>(r, "confirmed_at");
     out.revoked_at = db::get_optional<base::time_point>(r, "revoked_at");
     out.revoked_by = db::get_optional<std::string>(r, "revoked_by");
@@ -104,7 +104,7 @@ provider_health read_provider_health(const pqxx::row& r)
     out.rate_per_second = db::get_optional<double>(r, "rate_per_second").value_or(0);
     out.waiting_fresh = db::get_optional<int>(r, "waiting_fresh").value_or(0);
     out.waiting_backfill = db::get_optional<int>(r, "waiting_backfill").value_or(0);
-    out.ends_to_follow = db::get<int>(r, "ends_to_follow");
+    out.pending_expiry_updates = db::get<int>(r, "pending_expiry_updates");
     return out;
 }
 
@@ -113,7 +113,7 @@ audit_state read_audit(const pqxx::row& r)
     auto out = db::read<audit_state>(r);
     out.missing = db::get_optional<int>(r, "missing").value_or(0);
     out.extra = db::get_optional<int>(r, "extra").value_or(0);
-    out.wrong_end = db::get_optional<int>(r, "wrong_end").value_or(0);
+    out.wrong_expiry = db::get_optional<int>(r, "wrong_expiry").value_or(0);
     out.repaired = db::get_optional<int>(r, "repaired").value_or(0);
     out.findings = db::get_optional<std::string>(r, "findings").value_or("null");
     return out;
@@ -156,7 +156,7 @@ std::optional<trail_decision> find_access_decision(
     out.reason = db::get_optional<std::string>(rows[0], "reason").value_or("");
     out.by = db::get_optional<std::string>(rows[0], "by");
     out.because = db::get_optional<std::string>(rows[0], "because");
-    out.for_student = db::get_optional<std::string>(rows[0], "for_student");
+    out.message_to_student = db::get_optional<std::string>(rows[0], "message_to_student");
     out.decided_at = db::get_optional<base::time_point>(rows[0], "decided_at");
     return out;
 }

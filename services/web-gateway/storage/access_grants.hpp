@@ -30,11 +30,11 @@ struct listed_grant
     std::optional<base::time_point> passed_after{};
     std::optional<base::time_point> passed_before{};
     std::optional<base::time_point> seen_at{};
-    std::optional<base::time_point> changed_at{};
+    std::optional<base::time_point> updated_at{};
 };
 // Its database columns and API response fields.
 BOOST_DESCRIBE_STRUCT(
-    listed_grant, (), (user_id, course_id, lesson_id, passed_after, passed_before, seen_at, changed_at))
+    listed_grant, (), (user_id, course_id, lesson_id, passed_after, passed_before, seen_at, updated_at))
 
 struct grant_filter
 {
@@ -78,7 +78,7 @@ struct provider_health
     double rate_per_second = 0;
     int waiting_fresh = 0;
     int waiting_backfill = 0;
-    int ends_to_follow = 0; // buyers whose new access expiry is not yet sent to Boomstream
+    int pending_expiry_updates = 0; // buyers whose new access expiry is not yet sent to Boomstream
 };
 std::map<std::int64_t, provider_health> provider_health_of_courses(db::transaction& tx);
 std::optional<provider_health> provider_health_of(db::transaction& tx, std::int64_t course_id);
@@ -100,7 +100,7 @@ struct audit_state
     std::string state;
     int missing = 0;
     int extra = 0;
-    int wrong_end = 0;
+    int wrong_expiry = 0;
     int repaired = 0;
     std::optional<base::time_point> started_at{};
     std::optional<base::time_point> finished_at{};

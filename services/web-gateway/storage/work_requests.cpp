@@ -19,7 +19,7 @@ namespace {
 
 constexpr db::statement insert_request{"accounts.insert_request",
     "insert into accounts.requests (request_id, kind, course_id, lesson_id, user_id, stepik_user_id, actor,"
-    " reason, for_student) values ($1, $2, $3, $4, $5, $6, $7, $8, $9)"};
+    " reason, message_to_student) values ($1, $2, $3, $4, $5, $6, $7, $8, $9)"};
 
 constexpr db::statement select_request{"accounts.request",
     "select request_id, kind, course_id, lesson_id, user_id, stepik_user_id, actor, requested_at"
@@ -49,10 +49,10 @@ work_request new_request(const actor& by, const char* kind, std::int64_t course_
 }
 
 void write_request(db::transaction& tx, const work_request& o, const std::string& reason = {},
-    const std::optional<std::string>& for_student = {})
+    const std::optional<std::string>& message_to_student = {})
 {
     tx.exec(insert_request, o.request_id, o.kind, o.course_id, o.lesson_id, o.user_id, o.stepik_user_id,
-        o.actor, reason, for_student);
+        o.actor, reason, message_to_student);
 }
 
 std::string course_audit_target(std::int64_t course_id)
@@ -74,11 +74,11 @@ base::uuid create_lesson_request(db::transaction& tx, const actor& by, const cha
     auto o = new_request(by, kind, course_id);
     o.lesson_id = lesson_id;
     o.user_id = user_id;
-    write_request(tx, o, by.why.value_or(""), by.for_student);
+    write_request(tx, o, by.why.value_or(""), by.message_to_student);
     nlohmann::json after;
     after["request_id"] = base::to_string(o.request_id);
-    if (by.for_student)
-        after["for_student"] = *by.for_student;
+    if (by.message_to_student)
+        after["message_to_student"] = *by.message_to_student;
     write_audit(tx, by, std::string("grant.") + kind, lesson_audit_target(user_id, course_id, lesson_id),
         nullptr, after);
     Event e;
@@ -88,7 +88,7 @@ base::uuid create_lesson_request(db::transaction& tx, const actor& by, const cha
     e.lesson_id = lesson_id;
     e.actor = o.actor;
     e.reason = by.why.value_or("");
-    e.for_student = by.for_student;
+    e.message_to_student = by.message_to_student;
     outbox::add(tx, service_name, e, cause_of(by));
     return o.request_id;
 }

@@ -177,7 +177,7 @@ TEST_CASE("a code alone cannot sign in to an account with a role or with courses
         auto b = s.new_browser();
         CHECK(s.sign_in("stepik", b, "900").header("Location") == "/login");
         CHECK(sign_in_by_code(b, "123456789").status == 303);
-        CHECK(s.g.query_value("select stepik_proved_at is not null from accounts.users where id = '" + anna +
+        CHECK(s.g.query_value("select stepik_verified_at is not null from accounts.users where id = '" + anna +
                               "'") == "t");
         CHECK(s.sign_in("stepik", b, "900").header("Location") == (has_role ? "/admin" : "/dashboard"));
     }
@@ -187,9 +187,9 @@ TEST_CASE("an access code works only for accounts without another verified sign-
 {
     access_codes_fixture s;
     const std::map<std::string, std::string> kinds{{"only-code", ""}, {"google", ", google_sub = 'g-1'"},
-        {"stepik", ", stepik_user_id = 901, stepik_proved_at = now()"},
+        {"stepik", ", stepik_user_id = 901, stepik_verified_at = now()"},
         {"stepik-noted", ", stepik_user_id = 902"},
-        {"telegram", ", telegram_id = 71, telegram_proved_at = now()"},
+        {"telegram", ", telegram_id = 71, telegram_verified_at = now()"},
         {"telegram-noted", ", telegram_id = 72"}, {"telegram-noted-used", ", telegram_id = 74"}};
     int number = 0;
     for (const auto& [kind, is] : kinds) {

@@ -78,19 +78,19 @@ TEST_CASE("an earlier expiry date must confirm the number of affected students, 
     const auto put = [&](const std::string& body) { return c.g.call("PUT", "/v1/courses/5", body); };
     const auto before = c.g.database_snapshot();
     const auto refused = put(R"({"access_until": "2090-01-01T00:00:00Z"})");
-    CHECK(refused.error_summary() == "400 invalid_value closes_earlier_for");
-    CHECK(has(refused.at("/message"), "\"closes_earlier_for\": 1"));
+    CHECK(refused.error_summary() == "400 invalid_value students_losing_access");
+    CHECK(has(refused.at("/message"), "\"students_losing_access\": 1"));
     const auto tried = put(R"({"access_until": "2090-01-01T00:00:00Z", "dry_run": true})");
     CHECK(tried.status == 200);
-    CHECK(tried.at("/closes_earlier_for") == "1");
+    CHECK(tried.at("/students_losing_access") == "1");
     CHECK(tried.at("/access_until") == "2090-01-01T00:00:00.000000Z");
     CHECK(c.g.database_snapshot() == before);
 
-    CHECK(put(R"({"access_until": "2090-01-01T00:00:00Z", "closes_earlier_for": 1})").status == 200);
+    CHECK(put(R"({"access_until": "2090-01-01T00:00:00Z", "students_losing_access": 1})").status == 200);
     CHECK(put(R"({"access_until": "2090-01-01T00:00:00Z"})").status == 200); // as it is
     CHECK(put(R"({"access_until": "2091-01-01T00:00:00Z"})").status == 200);
     CHECK(put(R"({"access_until": "2090-06-01T00:00:00Z"})").error_summary() ==
-          "400 invalid_value closes_earlier_for");
+          "400 invalid_value students_losing_access");
     CHECK(put(R"({"access_until": null})").status == 200);
     c.g.sql("delete from fixture.v_grants where state = 'confirmed'"); // nobody has anything to lose
     CHECK(put(R"({"access_until": "2090-01-01T00:00:00Z"})").status == 200);
@@ -174,7 +174,7 @@ TEST_CASE("an expiry follows an unverified Stepik ID, in the courses where the I
     const auto first = base::parse_uuid(c.anna).value();
     const auto second = c.add_member("second@example.org", "555555555");
     c.g.sql(R"(
-    update accounts.users set stepik_user_id = 77, stepik_proved_at = null, stepik_courses = '{5}' where first_name = 'Anna';
+    update accounts.users set stepik_user_id = 77, stepik_verified_at = null, stepik_courses = '{5}' where first_name = 'Anna';
     insert into accounts.student_expiries select id, generate_series(5, 6), '2026-01-05' from accounts.users where stepik_user_id = 77)");
     if (change == "corrected by staff")
         REQUIRE(c.g.call("PATCH", "/v1/users/" + c.anna, R"({"stepik_user_id": 78})").status == 200);

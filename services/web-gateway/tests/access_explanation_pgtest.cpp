@@ -41,7 +41,7 @@ struct explain_fixture
     {
         g.sql(R"(
     delete from fixture.v_grants; insert into fixture.v_grants (grant_id, user_id, course_id, lesson_id,
-        subscription_code, boom_media, state, cause, lane, attempts, wanted_at, asked_at)" +
+        subscription_code, boom_media, state, cause, priority, attempts, queued_at, requested_at)" +
               more_columns + ") values (gen_random_uuid(), '" + anna + "', 5, 501, 'SBX1', 'AAAAAAAA', '" +
               state + "', 'on_pass', 'fresh', 2, '2026-01-07', '2026-01-07 00:00:01'" + more_values + ")");
     }
@@ -106,13 +106,13 @@ TEST_CASE("the explanation follows a grant through its states")
     CHECK(why().at("/ops/provider_problems/0") == "The key is not accepted.");
     s.set_grant_state("asked");
     CHECK(why().at("/stage") == "asked");
-    CHECK(why().at("/trail/grants/0/asked_at") == "2026-01-07T00:00:01.000000Z");
+    CHECK(why().at("/trail/grants/0/requested_at") == "2026-01-07T00:00:01.000000Z");
     s.set_grant_state(
-        "failed", ", provider_reason, next_try_at", ", 'Buyer limit reached', now() + interval '90 s'");
+        "failed", ", provider_reason, next_attempt_at", ", 'Buyer limit reached', now() + interval '90 s'");
     auto w = why();
     CHECK(w.at("/stage") == "retrying");
     CHECK(w.at("/trail/grants/0/provider_reason") == "Buyer limit reached");
-    CHECK(w.at("/trail/grants/0/next_try_at") != "null");
+    CHECK(w.at("/trail/grants/0/next_attempt_at") != "null");
     CHECK(w.at("/student/sentence").find("in 2 min") != std::string::npos);
     s.set_grant_state("failed", ", provider_reason", ", 'No such subscription'");
     CHECK(why().at("/stage") == "needs_author");
@@ -151,7 +151,7 @@ TEST_CASE("staff see who revoked a lesson and why, in one sentence")
 {
     explain_fixture s;
     s.g.sql("insert into fixture.v_lesson_decision values ('" + s.anna +
-            "', 5, 501, false, 'closed_by_hand', '', now(), 'olga', 'not paid: twice')");
+            "', 5, 501, false, 'locked_manually', '', now(), 'olga', 'not paid: twice')");
     const auto w = s.explain_access("user=" + s.anna + "&lesson=501&lang=en");
     CHECK(w.at("/stage") == "revoked");
     CHECK(w.at("/trail/decision/detail") == "revoked by olga: not paid: twice");

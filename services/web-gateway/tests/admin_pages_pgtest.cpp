@@ -48,7 +48,7 @@ struct admin_fixture : classroom
         const auto id = base::to_string(base::new_uuid());
         g.sql(R"(
     insert into fixture.v_grants (grant_id, user_id, course_id, lesson_id, subscription_code, state, cause,
-        lane, attempts, passed_after, passed_before, seen_at, wanted_at, asked_at, confirmed_at, changed_at)
+        priority, attempts, passed_after, passed_before, seen_at, queued_at, requested_at, confirmed_at, updated_at)
     select ')" +
               id + "', '" + user + "', " + std::to_string(course) + ", " + std::to_string(lesson) +
               ", coalesce((select min(subscription_code) from catalog.lesson_media where course_id = " +
@@ -80,8 +80,8 @@ struct admin_fixture : classroom
         e.lesson_id = 501;
         e.subscription_code = "S";
         e.cause = "on_pass";
-        e.lane = "fresh";
-        e.wanted_at = e.confirmed_at = at;
+        e.priority = "fresh";
+        e.queued_at = e.confirmed_at = at;
         e.passed_after = e.confirmed_at - took;
         return events::wrap("boomstream-grant", e);
     }
@@ -140,7 +140,7 @@ TEST_CASE("the grant list has all timestamps, filters and pagination, and author
     s.g.sql("update fixture.v_grants set provider_reason = 'user <not> found', cause = 'manual' where state "
             "= 'failed'");
     const auto boriss = s.add_grant(s.boris, 6, 501, "confirmed", "3 days");
-    s.g.sql("insert into fixture.v_notices select user_id, course_id, lesson_id, 'telegram', confirmed_at + "
+    s.g.sql("insert into fixture.v_notifications select user_id, course_id, lesson_id, 'telegram', confirmed_at + "
             "interval '17 s' from fixture.v_grants where grant_id = '" +
             annas + "'");
     const auto all = s.support.get("/admin/grants");
@@ -201,7 +201,7 @@ TEST_CASE("the grant list has all timestamps, filters and pagination, and author
 
     s.g.sql(R"(
     insert into fixture.v_grants (grant_id, user_id, course_id, lesson_id, subscription_code, state, cause,
-        lane) select ('ffffffff-0000-7000-8000-' || lpad(n::text, 12, '0'))::uuid, user_id, 6, 504, 'S',
+        priority) select ('ffffffff-0000-7000-8000-' || lpad(n::text, 12, '0'))::uuid, user_id, 6, 504, 'S',
       'wanted', 'on_pass',
       'fresh' from fixture.v_grants, generate_series(1, 58) n where grant_id = ')" +
             boriss + "'");
@@ -228,7 +228,7 @@ TEST_CASE("today's unlock latency is shown in percentiles and by hour, to author
             .contains("No videos have been unlocked yet for lessons passed today."));
     // One statement, or an hour could begin among them. The last rows waited longer, but not today.
     s.g.sql(R"(
-    insert into fixture.v_grants (grant_id, user_id, course_id, lesson_id, state, lane, passed_after, confirmed_at)
+    insert into fixture.v_grants (grant_id, user_id, course_id, lesson_id, state, priority, passed_after, confirmed_at)
     select gen_random_uuid(), gen_random_uuid(), course, 501, 'confirmed', 'fresh', at - took * interval '1 s', at
     from (select 5 as course, n as took, now() as at from generate_series(1, 100) n
       union all values (6, 500, now()), (5, 600, now() - interval '10 days'), (5, 1200, now() - interval '40 days')) g)");
@@ -252,7 +252,7 @@ TEST_CASE("today's unlock latency is shown in percentiles and by hour, to author
     CHECK_FALSE(s.author.get("/admin/grants").contains("95th percentile"));
     CHECK(s.author.get("/admin/problems").contains("1 video. Median unlock time: 8 min."));
     CHECK(s.author.get("/admin/analytics?days=1").contains("<strong>8 min</strong>"));
-    s.g.sql("update fixture.v_grants set lane = 'backfill' where course_id = 6");
+    s.g.sql("update fixture.v_grants set priority = 'backfill' where course_id = 6");
     CHECK(s.author.get("/admin/problems")
             .contains("No videos have been unlocked yet for lessons passed today."));
 }
@@ -296,12 +296,12 @@ TEST_CASE("the grant stream continues from its page's cursor, respects permissio
 
         // So does the notification that tells the student of it.
         events::notification_sent notification;
-        notification.notice_id = base::new_uuid();
+        notification.notification_id = base::new_uuid();
         notification.user_id = base::parse_uuid(s.boris).value();
         notification.channel = "telegram";
         notification.course_id = 6;
         notification.lesson_ids = {501};
-        notification.told_at = base::now();
+        notification.notified_at = base::now();
         const auto notification_event = events::wrap("telegram-bot", notification);
         co_await s.append_event(notification_event);
         seen = co_await stream.next_event(20s);

@@ -31,7 +31,7 @@ struct api_keys_fixture : classroom
         g.sql(R"(
     insert into fixture.v_enrolments values (6, 901, now(), null, now(), now(), false);
     insert into fixture.v_grants (grant_id, user_id, course_id, lesson_id, subscription_code, state,
-        cause, lane, attempts) values (gen_random_uuid(), ')" +
+        cause, priority, attempts) values (gen_random_uuid(), ')" +
               boris + "', 6, 501, 'SIX', 'confirmed', 'on_pass', 'fresh', 1)");
     }
 };
@@ -529,7 +529,7 @@ TEST_CASE("the example of every write works, and is done once under its Idempote
                 once.emplace_back("X-Actor", o.anna);
             }
             if (name == "resetSecondFactor")
-                o.g.sql("insert into accounts.second_factors (user_id, secret_box, confirmed_at) values ('" +
+                o.g.sql("insert into accounts.second_factors (user_id, secret_ciphertext, confirmed_at) values ('" +
                         o.anna + "', 'x', now())");
             const auto first = o.call_with_key(key, method, target, body, once);
             INFO(method << " " << target << " " << body << " -> " << first.status << " " << first.text);
@@ -542,7 +542,7 @@ TEST_CASE("the example of every write works, and is done once under its Idempote
             CHECK(o.g.database_snapshot() == before);
             if (is_own && !by_key) // else her code would not let her in again
                 o.g.sql(
-                    "update accounts.users set telegram_id = null, telegram_proved_at = null where id = '" +
+                    "update accounts.users set telegram_id = null, telegram_verified_at = null where id = '" +
                     o.anna + "'");
             ++seen;
         }

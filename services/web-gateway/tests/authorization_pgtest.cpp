@@ -51,7 +51,7 @@ struct authorization_fixture : classroom
         g.sql("update accounts.users set last_name = 'Geheimnis' where id = '" + anna +
               "'; update catalog.courses set title = 'Geheimkurs' where course_id = 5");
         set_grant(504, "failed");
-        g.sql("update fixture.v_grants set provider_reason = 'geheimer Grund', changed_at = now() where "
+        g.sql("update fixture.v_grants set provider_reason = 'geheimer Grund', updated_at = now() where "
               "state = 'failed'");
         sign_in();
         g.sql(R"(
@@ -264,7 +264,7 @@ struct authorization_fixture : classroom
             {"GET /admin/courses/{course_id}/former-students", {"/admin/courses/5/former-students", resource_owner::course_5}},
             {"POST /admin/courses/{course_id}/former-students", {"/admin/courses/5/former-students", resource_owner::course_5,
                                                          {{"once", new_idempotency_key()}, {"people", anna},
-                                                             {"reason", reason}, {"for_student", ""}}}},
+                                                             {"reason", reason}, {"message_to_student", ""}}}},
             {"POST /admin/courses/{course_id}/contact",
                 {"/admin/courses/5/contact", resource_owner::course_5, {{"contact", "@geheim"}}}},
             {"GET /admin/courses/{course_id}/probe", {"/admin/courses/5/probe", resource_owner::course_5}},
@@ -328,7 +328,7 @@ struct authorization_fixture : classroom
             "GET /admin/updates", "GET /login/link", "POST /login/link", "GET /login/google",
             "GET /login/google/callback", "GET /login/telegram", "GET /login/telegram/callback",
             "GET /login/stepik", "GET /login/stepik/callback", "GET /login/telegram/widget",
-            "POST /profile/identities/{way}/link", "POST /profile/identities/{way}/unlink",
+            "POST /profile/identities/{method}/link", "POST /profile/identities/{method}/unlink",
             "GET /admin/problems/dead-letters", "POST /admin/problems/dead-letters",
             "GET /admin/problems/redrives/{redrive_id}", "POST /admin/students/import", "GET /login/password",
             "POST /login/password", "GET /login/password/email", "POST /login/password/email",

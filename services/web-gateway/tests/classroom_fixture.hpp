@@ -64,7 +64,7 @@ struct classroom
               ";"
               "insert into fixture.v_grants (grant_id, user_id, course_id, lesson_id, subscription_code, "
               "state, "
-              "cause, lane, attempts, confirmed_at)"
+              "cause, priority, attempts, confirmed_at)"
               " select gen_random_uuid(), '" +
               anna + "', 5, " + id + ", subscription_code, '" + state + "', 'on_pass', 'fresh', 1, " +
               confirmed_at + " from catalog.lesson_media where course_id = 5 and lesson_id = " + id);
@@ -79,7 +79,7 @@ struct classroom
         const std::string& code, const std::string& subscription, const std::string& video = {})
     {
         const auto buyer = base::to_string(base::new_uuid());
-        const auto box = g.keys().encrypt({"access.buyers", "hash_box", buyer}, base::secret(code));
+        const auto box = g.keys().encrypt({"access.buyers", "hash_ciphertext", buyer}, base::secret(code));
         g.sql("delete from fixture.v_buyer_hashes where subscription_code = '" + subscription +
               "' and coalesce(boom_media, '') = '" + video +
               "'; insert into fixture.v_buyer_hashes values ('" + anna + "', '" + subscription + "', '" +
@@ -126,7 +126,7 @@ struct classroom
     {
         g.sql(
             "update accounts.users set telegram_id = (select coalesce(max(telegram_id), 0) + 7000 from accounts.users),"
-            " telegram_proved_at = now() where telegram_proved_at is null and id = '" +
+            " telegram_verified_at = now() where telegram_verified_at is null and id = '" +
             user + "'");
     }
     browser signed_in_browser(const std::string& email, const std::string& code)

@@ -34,19 +34,19 @@ struct contact_fixture : classroom
     insert into billing.sellers (seller_id, name) select id, title from fixture.shops;
     insert into billing.seller_courses (course_id, seller_id) select course, id from fixture.shops;
     insert into billing.products (product_id, seller_id, title, term) select id, id, title, 'forever' from fixture.shops;
-    insert into billing.provider_accounts (account_id, seller_id, provider, settings, currencies, waits, notice_token)
+    insert into billing.provider_accounts (account_id, seller_id, provider, settings, currencies, waits, webhook_token)
       select id, id, 'transfer', '{}', '{RUB}', '1 day', id from fixture.shops;
     insert into tickets.shows (show_id, course_id, title, starts_at, ends_at, time_zone, is_online, state)
       select id, course, title, now() - interval '3 h', now() - interval '1 h', 'UTC', false, 'announced' from fixture.shops;
-    insert into tickets.ticket_types (kind_id, show_id, course_id, number, title, currency, amount)
+    insert into tickets.ticket_types (ticket_type_id, show_id, course_id, number, title, currency, amount)
       select id, id, course, 1, 'Stalls', 'RUB', 0 from fixture.shops;
-    insert into tickets.entrances (door_id, show_id, title, secret_hash, shows_names) select id, id, '', uuid_send(id), true from fixture.shops;
-    insert into fulfilment.packages (package_id, course_id, title, units_a_day, lease_seconds, most_tries, retry_seconds)
+    insert into tickets.entrances (entrance_id, show_id, title, secret_hash, shows_names) select id, id, '', uuid_send(id), true from fixture.shops;
+    insert into fulfilment.packages (package_id, course_id, title, submissions_per_day, lease_seconds, max_attempts, retry_seconds)
       select id, course, title, 1, 60, 1, 0 from fixture.shops;
     insert into telegram.channels (channel_id, bot, chat_id, kind, title, course_id) select id, 'main', -course, 'channel', title, course from fixture.shops;
-    insert into rewards.certificate_templates (design_id, courses, language, title, text, signer, signer_role)
+    insert into rewards.certificate_templates (template_id, courses, language, title, text, signer, signer_role)
       select id, array[course], 'en', title, '', '', '' from fixture.shops;
-    insert into rewards.exams (exam_id, course_id, title, draw, minutes, pass_percent, tries, pause_minutes)
+    insert into rewards.exams (exam_id, course_id, title, draw, minutes, pass_percent, attempt_count, pause_minutes)
       select id, course, title, 1, 1, 1, 1, 0 from fixture.shops;
     insert into rewards.gift_bots (bot, courses) select 'bot' || course, array[course] from fixture.shops;
     insert into telegram.broadcasts (broadcast_id, bot, course_id, audience, body, written_by, chat_id, state, started_at)
@@ -75,7 +75,7 @@ struct contact_fixture : classroom
     void add_ticket(const std::string& holder, int course, const std::string& buyer)
     {
         add(holder, course,
-            "insert into tickets.tickets (ticket_id, show_id, kind_id, order_id, nth, buyer_id, holder_id)"
+            "insert into tickets.tickets (ticket_id, show_id, ticket_type_id, order_id, nth, buyer_id, holder_id)"
             " select gen_random_uuid(), id, id, gen_random_uuid(), 1, '" +
                 buyer + "', :person from :shop");
     }
@@ -93,8 +93,8 @@ struct contact_fixture : classroom
     insert into billing.waitlist_entries (product_id, user_id, quantity, currency) select id, :person, 1, 'RUB' from :shop;
     insert into fulfilment.tasks (task_id, package_id, order_id, user_id, day) select id, id, id, :person, current_date from :shop;
     insert into guests.guests (guest_id, course_id, email, user_id) select id, course, 'anna@example.org', :person from :shop;
-    insert into rewards.certificates (certificate_id, design_id, user_id, code, state, earned_at) select id, id, :person, id, 'issued', now() from :shop;
-    insert into rewards.exam_attempts (sitting_id, exam_id, user_id, questions, pass_percent, ends_at) select id, id, :person, '[]', 1, now() from :shop;
+    insert into rewards.certificates (certificate_id, template_id, user_id, code, state, earned_at) select id, id, :person, id, 'issued', now() from :shop;
+    insert into rewards.exam_attempts (attempt_id, exam_id, user_id, questions, pass_percent, ends_at) select id, id, :person, '[]', 1, now() from :shop;
     insert into rewards.gift_purchases (purchase_id, bot, user_id, courses, occasion_at, gift_id, emoji, stars, state)
       select id, 'bot' || course, :person, array[course], now(), '1', title, 15, 'done' from :shop;
     insert into telegram.broadcast_recipients (broadcast_id, place, chat_id, user_id, outcome) select id, 1, 0, :person, 'sent' from :shop;
@@ -168,7 +168,7 @@ TEST_CASE("authors and members read only their own sections of a shared contact"
 
     // The Orders page needs `sales` in all courses of the seller.
     c.g.sql(
-        "update accounts.team_members set rights = '{sales}';"
+        "update accounts.team_members set permissions = '{sales}';"
         "insert into billing.seller_courses (course_id, seller_id) select 7, id from fixture.shops where course = 5");
     CHECK(sections_of(member.get(path)) == std::set<std::string>{"channel"});
 
@@ -188,8 +188,8 @@ TEST_CASE("a person's own action makes a contact, and gives the author no power 
     c.add_order(c.nina, 5, "('RUB', 0, 'paid', 'user/x')");
     c.add_ticket(c.nina, 5, c.nina);
     c.add(c.nina, 5, R"(
-    insert into tickets.scans (scan_id, door_id, ticket_id, is_let_in, scanned_at) select id, id, ticket_id, true, now() from :shop, tickets.tickets;
-    insert into fixture.v_grants (grant_id, user_id, course_id, lesson_id, subscription_code, state, cause, lane, attempts, entitled_by)
+    insert into tickets.scans (scan_id, entrance_id, ticket_id, is_admitted, scanned_at) select id, id, ticket_id, true, now() from :shop, tickets.tickets;
+    insert into fixture.v_grants (grant_id, user_id, course_id, lesson_id, subscription_code, state, cause, priority, attempts, entitled_by)
       values (gen_random_uuid(), :person, 5, 501, 'SAAAAAAAA', 'confirmed', 'entitled', 'fresh', 1, 'billing'))");
     CHECK(c.clara.get(path).status == 404);
     const auto unlocks = c.clara.get("/admin/grants");
@@ -289,7 +289,7 @@ TEST_CASE("notes are audited, exported, merged and erased", "[contacts][with-all
     c.sign_in();
     CHECK(c.b.get("/profile/data").contains("Pays late"));
     c.g.sql(
-        "update accounts.sessions set lent_by = 'user/" + c.clara_id + "' where user_id = '" + c.anna + "'");
+        "update accounts.sessions set delegated_by = 'user/" + c.clara_id + "' where user_id = '" + c.anna + "'");
     const auto by_clara = c.b.get("/profile/data");
     CHECK((by_clara.contains("staff_notes") && !by_clara.contains("Pays late")));
 

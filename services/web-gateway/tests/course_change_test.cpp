@@ -91,8 +91,8 @@ TEST_CASE("invalid credentials block saving, unverified ones need confirmation, 
     using f = credential_problem;
     CHECK(may_be_saved({}, false));
     CHECK(may_be_saved({f::learners_not_visible}, false));
-    CHECK_FALSE(may_be_saved({f::stepik_away}, false));
-    CHECK(may_be_saved({f::stepik_away, f::boomstream_unclear, f::stepik_busy, f::boomstream_away}, true));
+    CHECK_FALSE(may_be_saved({f::stepik_unavailable}, false));
+    CHECK(may_be_saved({f::stepik_unavailable, f::boomstream_unclear, f::stepik_busy, f::boomstream_unavailable}, true));
     for (const auto wrong : {f::wrong_secret, f::course_not_found, f::grade_book_not_visible,
              f::wrong_api_key, f::subscription_not_found})
         CHECK_FALSE(may_be_saved({wrong}, true));

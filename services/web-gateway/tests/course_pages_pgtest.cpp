@@ -612,7 +612,7 @@ TEST_CASE("the course page shows lessons, sync status and request rates, and sav
                               const std::string& people = "0") {
         return o.at.post("/admin/courses/5",
             {{"csrf", o.csrf}, {"title", "New name"}, {"sweep_seconds", seconds}, {"access_until", until},
-                {"paused", "on"}, {"closes_earlier_for", people}});
+                {"paused", "on"}, {"students_losing_access", people}});
     };
     const auto before = o.g.database_snapshot();
     CHECK(settings("5", "").status == 422);
@@ -625,7 +625,7 @@ TEST_CASE("the course page shows lessons, sync status and request rates, and sav
     CHECK(asked.hidden_field("sweep_seconds") == "30");
     CHECK(asked.hidden_field("paused") == "on");
     CHECK(o.g.database_snapshot() == before);
-    CHECK(settings("30", "2080-06-30", asked.hidden_field("closes_earlier_for")).header("Location") ==
+    CHECK(settings("30", "2080-06-30", asked.hidden_field("students_losing_access")).header("Location") ==
           "/admin/courses/5?done=settings");
     o.g.sql("insert into fixture.v_pending_expiry_updates values (5, 90000)");
     const auto follows = o.at.get("/admin/courses/5");

@@ -56,8 +56,8 @@ TEST_CASE("a course is connected with encrypted keys that no response and no tab
     CHECK(made.at("/has_boomstream_key") == "true");
     CHECK(made.at("/access_until") == "2089-12-31T21:00:00.000000Z");
     CHECK(made.at("/sweep_seconds") == "60");
-    CHECK(decrypt_column(g, "stepik_client_secret_box", "247644") == "hush-stepik");
-    CHECK(decrypt_column(g, "boomstream_api_key_box", "247644") == "hush-boomstream");
+    CHECK(decrypt_column(g, "stepik_client_secret_ciphertext", "247644") == "hush-stepik");
+    CHECK(decrypt_column(g, "boomstream_api_key_ciphertext", "247644") == "hush-boomstream");
     CHECK(g.database_snapshot().find("hush") == std::string::npos);
     CHECK(g.last_event("course_connected").at("/data") == R"({"course_id":247644,"source":"admin"})");
     CHECK(g.last_audit().at("/what") == "course.connect");
@@ -77,7 +77,7 @@ TEST_CASE("a course is connected with encrypted keys that no response and no tab
         CHECK(changed.at("/state") == "paused");
         CHECK(changed.at("/title") == "Основы");
         CHECK(changed.at("/default_subscription") == "SBXGROUP");
-        CHECK(decrypt_column(g, "stepik_client_secret_box", "247644") == "hush-stepik");
+        CHECK(decrypt_column(g, "stepik_client_secret_ciphertext", "247644") == "hush-stepik");
         CHECK(g.count_events("course_connected") == 2);
     }
     SECTION("null clears a field")
@@ -88,13 +88,13 @@ TEST_CASE("a course is connected with encrypted keys that no response and no tab
         CHECK(changed.at("/default_subscription") == "null");
         CHECK(changed.at("/access_until") == "null");
         CHECK(changed.at("/sweep_seconds") == "null");
-        CHECK(decrypt_column(g, "boomstream_api_key_box", "247644") == "(none)");
+        CHECK(decrypt_column(g, "boomstream_api_key_ciphertext", "247644") == "(none)");
         CHECK(g.query_value("select access_until from catalog.v_courses") == "(none)");
     }
     SECTION("a new secret is reported as changed, not shown")
     {
         CHECK(g.call("PUT", "/v1/courses/247644", R"({"stepik_client_secret": "hush-other"})").status == 200);
-        CHECK(decrypt_column(g, "stepik_client_secret_box", "247644") == "hush-other");
+        CHECK(decrypt_column(g, "stepik_client_secret_ciphertext", "247644") == "hush-other");
         CHECK(g.last_audit().at("/after/stepik_client_secret") == "changed");
         CHECK(g.database_snapshot().find("hush") == std::string::npos);
         CHECK(g.count_events("course_connected") == 2);
@@ -153,7 +153,7 @@ TEST_CASE("the course in the environment is connected at startup and takes prece
 {
     running_gateway g(env_course_settings());
     CHECK(g.query_value("select source from catalog.v_courses where course_id = 7") == "environment");
-    CHECK(decrypt_column(g, "stepik_client_secret_box", "7") == "env-secret");
+    CHECK(decrypt_column(g, "stepik_client_secret_ciphertext", "7") == "env-secret");
     CHECK(g.last_event("course_connected").at("/data/source") == "environment");
     CHECK(g.last_audit().at("/who") == "environment");
 
@@ -168,23 +168,23 @@ TEST_CASE("the course in the environment is connected at startup and takes prece
         auto given = env_course_settings();
         given.stepik_client_secret = base::secret("env-secret-2");
         g.restart_with(given);
-        CHECK(decrypt_column(g, "stepik_client_secret_box", "7") == "env-secret-2");
+        CHECK(decrypt_column(g, "stepik_client_secret_ciphertext", "7") == "env-secret-2");
         CHECK(g.count_events("course_connected") == 2);
     }
     SECTION("an author can edit only the fields that the environment does not set")
     {
         const auto before = g.database_snapshot();
         CHECK(g.call("PUT", "/v1/courses/7", R"({"stepik_client_secret": "mine"})").error_summary() ==
-              "409 given_by_environment stepik_client_secret");
+              "409 set_by_environment stepik_client_secret");
         CHECK(g.call("PUT", "/v1/courses/7", R"({"default_subscription": "MINE"})").error_summary() ==
-              "409 given_by_environment default_subscription");
+              "409 set_by_environment default_subscription");
         CHECK(g.database_snapshot() == before);
         const auto mine =
             g.call("PUT", "/v1/courses/7", R"({"title": "Mine", "boomstream_api_key": "my-key"})");
         CHECK(mine.status == 200);
         CHECK(mine.at("/source") == "environment");
         g.restart_with(env_course_settings());
-        CHECK(decrypt_column(g, "boomstream_api_key_box", "7") == "my-key");
+        CHECK(decrypt_column(g, "boomstream_api_key_ciphertext", "7") == "my-key");
         CHECK(g.query_value("select title from catalog.v_courses") == "Mine");
     }
     SECTION("another course is the author's own")

@@ -80,7 +80,7 @@ TEST_CASE("the dashboard shows each lesson's state, the reason and the next step
     CHECK(has(tasks, "data-state=\"locked\""));
     CHECK(has(tasks, "Solve all tasks to unlock the video: 1 of 2 so far."));
     CHECK(has(tasks, "<a href=\"https://stepik.org/lesson/504/step/4\">Solve on Stepik</a>"));
-    CHECK(page.contains("data-moves=\"true\""));
+    CHECK(page.contains("data-updating=\"true\""));
 }
 
 TEST_CASE("the next action is on top, and only the current module is expanded")
@@ -332,7 +332,7 @@ TEST_CASE("the live fragment is served separately, and resent only when it has c
     const auto part = c.b.get("/dashboard/courses");
     CHECK(part.status == 200);
     CHECK_FALSE(part.contains("<html"));
-    CHECK(part.contains("data-moves=\"true\""));
+    CHECK(part.contains("data-updating=\"true\""));
     CHECK(part.header("ETag").starts_with("W/")); // it came in gzip, which this client reads
     const header_list known{{"If-None-Match", part.header("ETag")}};
     CHECK(c.b.get("/dashboard/courses", known).status == 304);
@@ -343,7 +343,7 @@ TEST_CASE("the live fragment is served separately, and resent only when it has c
     const auto later = c.b.get("/dashboard/courses", known);
     CHECK(later.status == 200);
     CHECK(has(lesson_html(later, 502), "data-state=\"open\""));
-    CHECK(later.contains("data-moves=\"false\"")); // nothing is in progress any more
+    CHECK(later.contains("data-updating=\"false\"")); // nothing is in progress any more
 }
 
 TEST_CASE("a student refreshes progress, and sees a time estimate and the result")
@@ -365,7 +365,7 @@ TEST_CASE("a student refreshes progress, and sees a time estimate and the result
 
     const auto waiting = c.dashboard();
     CHECK(waiting.contains("Refreshing your progress. About 2 seconds left."));
-    CHECK(waiting.contains("data-moves=\"true\""));
+    CHECK(waiting.contains("data-updating=\"true\""));
     CHECK_FALSE(waiting.contains("action=\"/dashboard/check\""));
     CHECK(c.b.post("/dashboard/check", ask).status == 303);
     CHECK(c.g.count_events("sync_requested") == 1); // asking twice is asking once
@@ -455,7 +455,7 @@ TEST_CASE("students see their own courses and nobody else's")
     const auto empty = boris.get("/dashboard");
     CHECK(empty.contains("You are not enrolled in any of our courses on Stepik yet."));
     CHECK_FALSE(empty.contains("Course 5"));
-    CHECK(empty.contains("data-moves=\"false\""));
+    CHECK(empty.contains("data-updating=\"false\""));
 
     REQUIRE(c.g.call("PATCH", "/v1/users/" + boris.id, R"({"stepik_user_id": null})").status == 200);
     const auto unknown = boris.get("/dashboard");
@@ -488,7 +488,7 @@ TEST_CASE("the dashboard in JSON says what the page says")
     c.sign_in();
     const auto got = own_dashboard(c.b);
     CHECK(got["language"] == language);
-    CHECK(got["moves"] == true);
+    CHECK(got["updating"] == true);
     REQUIRE(got["courses"].size() == 1);
     const auto& course = got["courses"][0];
     CHECK(course["passed"] == 2);
@@ -525,7 +525,7 @@ TEST_CASE("the JSON dashboard shows only the caller's data")
     const auto empty = own_dashboard(boris);
     CHECK(empty["courses"].empty());
     CHECK(empty["next"].is_null());
-    CHECK(empty["moves"] == false);
+    CHECK(empty["updating"] == false);
     CHECK(empty["sentence"] == "You are not enrolled in any of our courses on Stepik yet.");
 }
 
@@ -591,11 +591,11 @@ TEST_CASE("a lesson revoked before it was unlocked says so, with the message for
     c.g.sql("insert into fixture.v_requests values (gen_random_uuid(), 'revoke', '" + c.anna +
             "', 5, 504, 'done', '', now());"
             "insert into fixture.v_lesson_decision values ('" +
-            c.anna + "', 5, 504, false, 'closed_by_hand', '', now(), 'user/018f', 'copied the answers')");
+            c.anna + "', 5, 504, false, 'locked_manually', '', now(), 'user/018f', 'copied the answers')");
     c.sign_in();
     CHECK(has(lesson_html(c.dashboard(), 504), "The video for “Tasks” is locked."));
     CHECK_FALSE(c.dashboard().contains("copied the answers"));
-    c.g.sql("update fixture.v_requests set for_student = 'write to me'");
+    c.g.sql("update fixture.v_requests set message_to_student = 'write to me'");
     CHECK(has(lesson_html(c.dashboard(), 504), "was revoked: write to me"));
     CHECK_FALSE(c.dashboard().contains("copied the answers"));
 }

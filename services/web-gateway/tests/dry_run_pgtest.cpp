@@ -22,7 +22,7 @@ TEST_CASE("a dry run returns the audit rows of a write and changes nothing")
         {"POST", "/v1/grants",
             R"("user": "anna@example.org", "course": 5, "lesson": 501, "reason": "was ill")"},
         {"POST", "/v1/syncs", R"("user": "anna@example.org", "course": 5)"},
-        {"POST", "/v1/courses/5/sweeps", R"("reason": "rights are there now")"},
+        {"POST", "/v1/courses/5/sweeps", R"("reason": "permissions are there now")"},
         {"PUT", "/v1/boomstream/writes", R"("paused": true, "reason": "they move")"},
     };
     for (const auto& [method, target, body] : writes) {

@@ -80,8 +80,8 @@ TEST_CASE("an event is recorded in full, with its lookup keys")
     issued.lesson_id = 501;
     issued.subscription_code = "SBX1";
     issued.cause = "on_pass";
-    issued.lane = "fresh";
-    issued.wanted_at = issued.confirmed_at = base::now();
+    issued.priority = "fresh";
+    issued.queued_at = issued.confirmed_at = base::now();
     const auto e = events::wrap("boomstream-grant", issued);
     CHECK(r.deliver({e}) == std::vector<std::string>{"ack"});
     const auto event = nlohmann::json::parse(r.query_value("select event::text from accounts.v_event_log"));

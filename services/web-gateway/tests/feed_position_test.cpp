@@ -23,7 +23,7 @@ TEST_CASE("a cursor remembers which transactions ran when the stream began, unti
 {
     feed_cursor p;
     p.after = {10, 0};
-    p.began_at = 14;
+    p.started_at = 14;
     p.running = {10, 12};
     CHECK(to_string(p) == "10.0.14.10.12");
     auto back = parse_feed_cursor(to_string(p));

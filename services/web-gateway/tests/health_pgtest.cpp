@@ -13,8 +13,8 @@ struct failed_grants_fixture : classroom
         set_grant(502, "failed");
         set_grant(504, "failed");
         g.sql(R"(
-    update fixture.v_grants set provider_reason = 'user <not> found', changed_at = now();
-    update fixture.v_grants set next_try_at = now() + interval '5 minutes'
+    update fixture.v_grants set provider_reason = 'user <not> found', updated_at = now();
+    update fixture.v_grants set next_attempt_at = now() + interval '5 minutes'
     where lesson_id = 502;insert into fixture.v_audits
     values (gen_random_uuid(), 5, true, 'done', 3, 1, 2, 0, now(), now(), '[]'))");
     }
@@ -86,8 +86,8 @@ TEST_CASE("the device limit is shown to the student and staff, and one button ra
     const auto page = c.b.get("/admin/problems");
     CHECK(page.contains("Anna has reached the Boomstream device limit and cannot watch on a new device"));
     const auto reported = c.call_with_key(key, "GET", "/v1/problems");
-    CHECK(reported.at("/trouble/0/kind") == "devices");
-    CHECK(reported.at("/trouble/0/email") == "anna@example.org");
+    CHECK(reported.at("/problems/0/kind") == "devices");
+    CHECK(reported.at("/problems/0/email") == "anna@example.org");
     const auto pressed = c.b.post(
         "/admin/problems/devices", {{"csrf", page.hidden_field("csrf")}, {"user", c.anna}, {"course", "5"}});
     CHECK(pressed.header("Location") == "/admin/problems?done=devices");
@@ -192,8 +192,8 @@ TEST_CASE("authorized staff retry all grants of a cause, with a reason")
     // The lesson failed in a second subscription, too: it is requested once.
     c.g.sql(R"(
     insert into fixture.v_grants (grant_id, user_id, course_id, lesson_id, subscription_code, state, cause,
-        lane, attempts, provider_reason, changed_at) select gen_random_uuid(), user_id, course_id, lesson_id,
-      'other', state, cause, lane, attempts, provider_reason, changed_at from fixture.v_grants
+        priority, attempts, provider_reason, updated_at) select gen_random_uuid(), user_id, course_id, lesson_id,
+      'other', state, cause, priority, attempts, provider_reason, updated_at from fixture.v_grants
     where lesson_id = 504)");
     auto with_reason = form;
     with_reason.emplace_back("reason", "the account is there now");
@@ -236,11 +236,11 @@ TEST_CASE("an API client lists failures by cause and retries them")
     const auto second =
         c.call_with_key(key, "GET", "/v1/failures?limit=1&cursor=" + first.at("/next_cursor"));
     CHECK(second.at("/next_cursor") == "null");
-    CHECK(first.at("/failures/0/for_person") != second.at("/failures/0/for_person"));
+    CHECK(first.at("/failures/0/needs_manual_action") != second.at("/failures/0/needs_manual_action"));
     CHECK(first.at("/failures/0/provider_reason") == "user <not> found");
     CHECK(c.call_with_key(key, "GET", "/v1/grants?state=failed&provider_reason=user%20%3Cnot%3E%20found")
               .size("/grants") == 2);
-    const std::string cause = R"({"course": 5, "provider_reason": "user <not> found", "for_person": true)";
+    const std::string cause = R"({"course": 5, "provider_reason": "user <not> found", "needs_manual_action": true)";
     const auto before = c.g.database_snapshot();
     CHECK(c.call_with_key(key, "POST", "/v1/failures/retry", cause + "}").error_summary() ==
           "400 missing_field reason");

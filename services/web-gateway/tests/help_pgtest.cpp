@@ -18,7 +18,7 @@ struct help_desk : classroom
 
     help_desk()
     {
-        g.sql("insert into accounts.team_members (course_id, user_id, rights) values (5, '" + dora +
+        g.sql("insert into accounts.team_members (course_id, user_id, permissions) values (5, '" + dora +
               "', '{students}'), (5, '" + emil + "', '{homework}')");
         sign_in();
     }

@@ -159,7 +159,7 @@ TEST_CASE("another user's identity cannot be linked, and nothing changes")
     w.add_account("anna@example.org", "123456789");
     w.add_account("boris@example.org", "223456789");
     w.g.sql(
-        "update accounts.users set stepik_user_id = 777, stepik_proved_at = now() where email like 'boris%'");
+        "update accounts.users set stepik_user_id = 777, stepik_verified_at = now() where email like 'boris%'");
     auto b = w.new_browser();
     b.sign_in("anna@example.org", "123456789");
     auto before = w.g.database_snapshot();
@@ -302,7 +302,7 @@ TEST_CASE("a user without a Stepik account is directed to the linking page")
                 .status == 200);
     w.g.sql(
         "insert into fixture.v_grants (grant_id, user_id, course_id, lesson_id, subscription_code, state, "
-        "cause, lane, attempts) values (gen_random_uuid(), '" +
+        "cause, priority, attempts) values (gen_random_uuid(), '" +
         id + "', 5, 501, 'S', 'confirmed', 'manual', 'fresh', 1)");
     CHECK(b.get("/lessons/502")
             .contains("/profile/identities?next=%2Fgo%2F5%2F502\">Link Stepik in your profile.</a>"));

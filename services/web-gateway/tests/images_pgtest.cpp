@@ -69,7 +69,7 @@ std::string form_with_file(const std::string& csrf, const std::string& accent, c
     field("csrf", csrf);
     field("name", "Школа Анны");
     field("accent", accent);
-    field("mark", file, "; filename=\"mark.png\"");
+    field("logo", file, "; filename=\"logo.png\"");
     return out + "--x--\r\n";
 }
 
@@ -182,7 +182,7 @@ TEST_CASE("every page has the school's name, logo and color, with readable contr
     CHECK(c.g.call("GET", "/v1/school").at("/accent") == "#ffd166");
     CHECK(c.g.call("PUT", "/v1/school", R"({"accent": "yellow"})").error_summary() ==
           "400 invalid_value accent");
-    CHECK(c.g.call("PUT", "/v1/school", R"({"name": "Python", "mark": null})").at("/mark") == "null");
+    CHECK(c.g.call("PUT", "/v1/school", R"({"name": "Python", "logo": null})").at("/logo") == "null");
     second_gateway other(c.g);
     c.g.run([&]() -> async::task<void> { co_await refresh_branding(other.wiring()); });
     CHECK(c.b.get("/dashboard").contains("Python"));

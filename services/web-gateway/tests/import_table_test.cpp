@@ -76,8 +76,8 @@ TEST_CASE("each row is a student or says which column is wrong")
     CHECK(t.rows[4].error->detail.in_english().starts_with("The code has 8 digits"));
     CHECK(row_error_text(t.rows[5]) == "stepik_user_id invalid_value");
     CHECK(row_error_text(t.rows[6]) == "locale invalid_value");
-    CHECK(row_error_text(t.rows[7]) == "email twice_in_file");
-    CHECK(row_error_text(t.rows[8]) == "stepik_user_id twice_in_file");
+    CHECK(row_error_text(t.rows[7]) == "email duplicate_in_file");
+    CHECK(row_error_text(t.rows[8]) == "stepik_user_id duplicate_in_file");
     CHECK(row_error_text(t.rows[9]).empty()); // two people may have the same code, and nobody is told
     CHECK(row_error_text(t.rows[10]).empty());
 }

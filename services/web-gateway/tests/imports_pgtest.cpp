@@ -114,7 +114,7 @@ TEST_CASE("an upload previews the outcome of each row and creates no accounts")
     CHECK(page.header("Refresh").empty());
     CHECK(o.author.get("/admin/students/import").contains(path)); // found again
     // The codes of the table are in the database, and can't be read there.
-    CHECK(o.g.count_rows("accounts.import_rows where code_box is not null") == 1);
+    CHECK(o.g.count_rows("accounts.import_rows where code_ciphertext is not null") == 1);
     CHECK(o.g.count_rows("accounts.import_rows r where r::text like '%111222333%'") == 0);
 }
 
@@ -124,7 +124,7 @@ TEST_CASE("an import reveals nothing about other users' codes, and is audited")
     const auto path = o.preview("email,boom_code\nx1@example.org,123456789\nx2@example.org,123456780\n"
                                 "x3@example.org,123456789\n"); // the first is Anna's
     CHECK(o.author.get(path).contains("Create 3 students"));
-    CHECK(o.g.count_rows("accounts.import_rows where outcome = 'new' and fault_reason = ''") == 3);
+    CHECK(o.g.count_rows("accounts.import_rows where outcome = 'new' and error_reason = ''") == 3);
     for (int i = 0; i < 7; ++i)
         o.preview("email\nx" + std::to_string(i) + "@example.org\n");
     CHECK(o.g.count_rows("accounts.imports") == max_import_previews);
@@ -202,7 +202,7 @@ TEST_CASE("a started import creates new students once and reports the other rows
     CHECK(file.header("Cache-Control") == "no-store");
     CHECK(file.header("Content-Disposition") == "attachment; filename=\"students.csv\"");
     const auto made = o.g.query_value(
-        "select count(*) from accounts.import_rows where outcome = 'created' and code_box is not null");
+        "select count(*) from accounts.import_rows where outcome = 'created' and code_ciphertext is not null");
     CHECK(made == "1"); // new4 had no code; the one that was given is not repeated
     CHECK_FALSE(file.contains("111222333"));
     CHECK(file.contains("\"'=HYPERLINK(\"\"x\"\")\"")); // no formula
@@ -293,7 +293,7 @@ TEST_CASE("an API client uploads an import, previews its rows and starts it")
     CHECK(bad.at("/rows/1/message") == "Stepik ID: already in use.");
     const auto rest =
         o.call_with_key(key, "GET", path + "/rows?outcome=refused&cursor=" + bad.at("/next_cursor"));
-    CHECK(rest.pluck("/rows", "error") == std::vector<std::string>{"twice_in_file"});
+    CHECK(rest.pluck("/rows", "error") == std::vector<std::string>{"duplicate_in_file"});
     CHECK(o.call_with_key(key, "GET", path + "/rows?outcome=lost").error_summary() ==
           "400 invalid_value outcome");
 
@@ -460,7 +460,7 @@ TEST_CASE("an import shows the Stepik search result for each unlinked student")
     insert into fixture.v_email_lookups select id, c, now(), o from accounts.users, (values (5, 'several'), (6, 'not_found'))
       as t (c, o) where email = 'b@example.org';
     insert into accounts.stepik_matches (user_id, course_id, stepik_user_id, outcome)
-    select id, 5, 900, 'somebody_elses' from accounts.users where email = 'c@example.org';
+    select id, 5, 900, 'linked_to_other_user' from accounts.users where email = 'c@example.org';
     insert into fixture.v_email_lookups select id, 5, null, null from accounts.users where email = 'd@example.org')");
     const auto page = o.author.get(path);
     INFO(page.text);
@@ -469,7 +469,7 @@ TEST_CASE("an import shows the Stepik search result for each unlinked student")
     CHECK(page.contains("is already linked to another account."));
     CHECK(page.contains("Searching Stepik by email."));
     // With another email the search begins again.
-    o.g.sql("update accounts.users set changed_at = clock_timestamp() where email < 'd'");
+    o.g.sql("update accounts.users set updated_at = clock_timestamp() where email < 'd'");
     CHECK_FALSE(o.author.get(path).contains("No student in your Stepik courses"));
 }
 
@@ -526,7 +526,7 @@ TEST_CASE("an import is private to its author, and support cannot import")
     CHECK(emil.get(path).status == 404);
     CHECK(emil.get(path + "/csv").status == 404);
     CHECK(emil.post(path, {{"csrf", emil.csrf()}}).status == 404);
-    CHECK(o.g.query_value("select state from accounts.imports") == "looked_at");
+    CHECK(o.g.query_value("select state from accounts.imports") == "previewed");
 
     o.start_import(path);
     o.process_all();

@@ -93,7 +93,7 @@ TEST_CASE("the lesson page has the lesson list, the next video and the homework"
     CHECK_FALSE(page.contains("id=\"homework\""));
 
     c.g.sql(R"(
-    insert into fulfilment.packages (package_id, course_id, title, units_a_day, lease_seconds, most_tries, retry_seconds)
+    insert into fulfilment.packages (package_id, course_id, title, submissions_per_day, lease_seconds, max_attempts, retry_seconds)
       values ('00000000-0000-7000-8000-000000000001', 5, 'Reviews', 1, 60, 1, 0);
     create table fixture.v_bought_goods (like billing.v_bought_goods);
     create or replace view billing.v_bought_goods as table fixture.v_bought_goods;
@@ -315,8 +315,8 @@ TEST_CASE("a locked lesson gives the same explanation as GET /v1/why")
 {
     classroom c;
     c.sign_in();
-    CHECK(c.b.get("/lessons/502").contains("data-moves=\"true\"")); // the page waits with the reader
-    CHECK(c.b.get("/lessons/504").contains("data-moves=\"false\""));
+    CHECK(c.b.get("/lessons/502").contains("data-updating=\"true\"")); // the page waits with the reader
+    CHECK(c.b.get("/lessons/504").contains("data-updating=\"false\""));
     for (const int lesson : {502, 504}) {
         const auto id = std::to_string(lesson);
         const auto why = c.g.call("GET", "/v1/why?user=" + c.anna + "&course=5&lang=en&lesson=" + id);
@@ -334,7 +334,7 @@ TEST_CASE("a lesson that was closed does not say when it was asked for")
 {
     classroom c;
     c.sign_in();
-    c.g.sql("update fixture.v_grants set asked_at = now()");
+    c.g.sql("update fixture.v_grants set requested_at = now()");
     CHECK(c.b.get("/lessons/502").contains("Video access requested"));
     c.g.sql("update fixture.v_grants set state = 'revoked', revoked_at = now() where lesson_id = 502");
     const auto closed = c.b.get("/lessons/502");

@@ -29,13 +29,13 @@ struct author_fixture : classroom
     {
         const auto id = std::to_string(lesson);
         const auto e = g.last_event("grant_revoke_requested");
-        const auto text = e.at("/data/for_student");
+        const auto text = e.at("/data/message_to_student");
         g.sql("insert into fixture.v_requests values ('" + e.at("/data/request_id") + "', 'revoke', '" +
               anna + "', 5, " + id + ", 'done', '', now(), now(), " +
               (text == "(nothing)" ? "null" : "'" + text + "'") +
               ");"
               "insert into fixture.v_lesson_decision values ('" +
-              anna + "', 5, " + id + ", false, 'closed_by_hand', '', now(), 'user/" + claras_id + "', '" +
+              anna + "', 5, " + id + ", false, 'locked_manually', '', now(), 'user/" + claras_id + "', '" +
               e.at("/data/reason") +
               "');"
               "update fixture.v_grants set state = 'revoked', revoked_at = now(), revoked_by = 'user/" +
@@ -85,7 +85,7 @@ TEST_CASE("an internal note never appears in the student's pages, API responses 
     c.g.sql("delete from fixture.v_requests; delete from fixture.v_lesson_decision");
     REQUIRE(c.clara
                 .post(c.student_path("/lessons"),
-                    c.action_form("close", {{"lesson-501", "on"}, {"for_student", " Please write to me "}}))
+                    c.action_form("close", {{"lesson-501", "on"}, {"message_to_student", " Please write to me "}}))
                 .status == 303);
     c.publish_closed(501);
     CHECK(reported("cheated") == std::vector<std::string>());
@@ -175,7 +175,7 @@ TEST_CASE("an author sees unenrolled students who still have access, and revokes
     CHECK(page.contains("Anna"));
     CHECK(page.contains("Lock 2 lessons"));
     fields form{{"csrf", c.clara.csrf()}, {"once", base::to_string(base::new_uuid())},
-        {"people", page.hidden_field("people")}, {"reason", "refunded"}, {"for_student", ""}};
+        {"people", page.hidden_field("people")}, {"reason", "refunded"}, {"message_to_student", ""}};
     CHECK(c.clara.post("/admin/courses/5/former-students", form).status == 303);
     CHECK(c.clara.post("/admin/courses/5/former-students", form).status == 303);
     CHECK(c.g.count_events("grant_revoke_requested") == 2);

@@ -50,7 +50,7 @@ TEST_CASE("authors and support restore access for their own students, who are no
     CHECK(s.g.last_audit().at("/who") == "user/" + s.clara);
     CHECK(s.g.last_event("sign_in_link_issued").at("/data/user_id") == s.anna);
     CHECK(s.g.query_value("select kind || ' ' || email from accounts.mail_queue") ==
-          "let_in_again anna@example.org");
+          "restore_access anna@example.org");
     s.g.sql("update accounts.sign_in_links set expires_at = expires_at - interval '23 hours 50 minutes'");
     browser b(s.g);
     const auto page = b.get(path);
@@ -69,7 +69,7 @@ TEST_CASE("authors and support restore access for their own students, who are no
     extract_sign_in_link(merge_fixture::restore_access(emil, s.anna));
 
     const auto made =
-        s.g.call("POST", "/v1/sign-in-links", R"({"user": "anna@example.org", "let_in_again": true})");
+        s.g.call("POST", "/v1/sign-in-links", R"({"user": "anna@example.org", "restore_access": true})");
     CHECK(made.status == 201);
     CHECK(s.g.count_rows("accounts.sign_in_links where expires_at > now() + interval '23 hours'") >= 2);
 }
@@ -122,10 +122,10 @@ TEST_CASE("two accounts are merged after a preview, and no unlocked lesson is lo
         s.anna + "'");
     const auto id = s.add_member("x@example.net", "777777777");
     s.g.sql("update accounts.users set email = 'stepik-900@no-mail.invalid', first_name = 'Anna', "
-            "stepik_user_id = 900, stepik_proved_at = now(), telegram_id = 43 where id = '" +
+            "stepik_user_id = 900, stepik_verified_at = now(), telegram_id = 43 where id = '" +
             id + "'");
     s.g.sql("insert into fixture.v_lesson_decision (user_id, course_id, lesson_id, open, reason) values ('" +
-            s.anna + "', 5, 504, false, 'closed_by_hand')");
+            s.anna + "', 5, 504, false, 'locked_manually')");
     s.sign_in();
     auto clara = s.signed_in_browser("clara@example.net", "333333333");
     const auto page = clara.get("/admin/students/" + id + "/merge?from=Anna%40example.org");
@@ -137,7 +137,7 @@ TEST_CASE("two accounts are merged after a preview, and no unlocked lesson is lo
         R"({"from": "anna@example.org", "dry_run": true, "reason": "x"})");
     CHECK(looked.at("/lessons_opened") == "2");
     CHECK(looked.at("/lessons_closed") == "1");
-    CHECK(looked.at("/moves") == R"(["email","phone"])");
+    CHECK(looked.at("/moved_fields") == R"(["email","phone"])");
     CHECK(s.g.query_value("select email from accounts.users where id = '" + s.anna + "'") ==
           "anna@example.org");
 
@@ -165,7 +165,7 @@ TEST_CASE("two accounts are merged after a preview, and no unlocked lesson is lo
     CHECK(asked("revoke", s.anna) == "501 502");
     CHECK(s.g.count_rows("accounts.audit_log where what = 'user.merge'") == 2);
     CHECK(s.g.query_value(
-              "select joined_to from accounts.v_merged_accounts where user_id = '" + s.anna + "'") == id);
+              "select merged_into from accounts.v_merged_accounts where user_id = '" + s.anna + "'") == id);
     CHECK(
         s.g.query_value("select string_agg(plays_of_stayed || '+' || plays_of_joined, ' ' order by lesson_id)"
                         " from accounts.v_merged_plays") == "2+3 0+4");

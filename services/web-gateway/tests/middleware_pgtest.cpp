@@ -79,7 +79,7 @@ TEST_CASE("a write with an idempotency key happens once and both callers get the
     CHECK(g.count_events("account_linked") == 1);
     // The stored response holds a code: it is encrypted.
     CHECK(g.query_value("select position(convert_to('" + first.at("/boom_code") +
-                        "', 'UTF8') in answer_box) from accounts.idempotency_keys") == "0");
+                        "', 'UTF8') in response_ciphertext) from accounts.idempotency_keys") == "0");
 
     SECTION("another body or route under the same key is rejected")
     {

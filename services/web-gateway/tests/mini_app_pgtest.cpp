@@ -61,7 +61,7 @@ public:
 
     app_classroom()
     {
-        g.sql("update accounts.users set telegram_id = 424242, telegram_proved_at = now() where id = '" +
+        g.sql("update accounts.users set telegram_id = 424242, telegram_verified_at = now() where id = '" +
               anna + "'");
     }
 
@@ -216,8 +216,8 @@ TEST_CASE("initData signs in, works again during its session, and never afterwar
     // It is forgotten only when it is too old anyway.
     c.g.run([&]() -> async::task<void> { co_await purge_expired_rows(c.g.db()); });
     CHECK(c.post_init_data(data).status == 403);
-    CHECK(c.g.count_rows("accounts.mini_app_sign_ins where forget_at > now() + interval '61 minutes'") == 2);
-    c.g.sql("update accounts.mini_app_sign_ins set forget_at = now() - interval '1 s'");
+    CHECK(c.g.count_rows("accounts.mini_app_sign_ins where purge_at > now() + interval '61 minutes'") == 2);
+    c.g.sql("update accounts.mini_app_sign_ins set purge_at = now() - interval '1 s'");
     c.g.run([&]() -> async::task<void> { co_await purge_expired_rows(c.g.db()); });
     CHECK(c.g.count_rows("accounts.mini_app_sign_ins") == 0);
 }
@@ -272,13 +272,13 @@ TEST_CASE("a new user's launch creates one account, and offers to link an existi
     CHECK(c.telegram.post_concurrently("/app/session", {{"init_data", data}}, 4) == std::vector<int>(4, 200));
     CHECK(c.g.query_value(
               "select string_agg(first_name || ' ' || locale, ',') from accounts.users where telegram_id = 99"
-              " and telegram_proved_at is not null") == "Oleh uk");
+              " and telegram_verified_at is not null") == "Oleh uk");
     CHECK(c.post_init_data(data).contains("https://t.me/coursegate_bot?start=link"));
     CHECK(c.get(c.token_for(data), "/app/parts/dashboard").status == 200);
     CHECK_FALSE(c.post_init_data(make_init_data()).contains("start=link"));
     CHECK(c.g.count_rows("accounts.v_new_telegram_links") == 0); // the bot has nothing to say to a sign-up
 
-    c.g.sql("update accounts.users set telegram_id = null, telegram_proved_at = null where telegram_id = 99");
+    c.g.sql("update accounts.users set telegram_id = null, telegram_verified_at = null where telegram_id = 99");
     CHECK(c.post_init_data(data).status == 403);
     CHECK(c.g.count_rows("accounts.users where telegram_id = 99") == 0);
 }
@@ -287,7 +287,7 @@ TEST_CASE("an account created by a launch is replaced by an existing one, unless
 {
     const bool has_bought = GENERATE(false, true);
     app_classroom c;
-    c.g.sql("update accounts.users set telegram_id = null, telegram_proved_at = null");
+    c.g.sql("update accounts.users set telegram_id = null, telegram_verified_at = null");
     const auto data = make_init_data();
     const auto token = c.token_for(data);
     if (has_bought)
@@ -304,7 +304,7 @@ TEST_CASE("an account created by a launch is replaced by an existing one, unless
         c.b.post("/profile/identities/telegram/confirm", {{"csrf", c.b.csrf()}, {"token", page}});
     CHECK(linked.status == (has_bought ? 409 : 303));
     const int moved = has_bought ? 0 : 1;
-    CHECK(c.g.count_rows("accounts.users where joined_to = '" + c.anna + "' and deleted_at is not null") ==
+    CHECK(c.g.count_rows("accounts.users where merged_into = '" + c.anna + "' and deleted_at is not null") ==
           moved);
     CHECK(c.g.count_rows("accounts.v_new_telegram_links where user_id = '" + c.anna + "'") == moved);
     CHECK(c.get(token, "/app/parts/dashboard").status == (has_bought ? 200 : 401));
@@ -366,7 +366,7 @@ TEST_CASE("the Mini App shows the student's pages, and its forms do what the sit
     CHECK(courses.status == 200);
     CHECK(courses.header("Cache-Control") == "no-store");
     CHECK(lesson_html(courses, 504).find("1 of 2") != std::string::npos);
-    CHECK(courses.contains("data-moves=\"true\""));
+    CHECK(courses.contains("data-updating=\"true\""));
     CHECK(courses.contains("action=\"/dashboard/check\""));
     CHECK(c.get(token, "/app/parts/dashboard", {{"If-None-Match", courses.header("ETag")}}).status == 304);
 
@@ -388,7 +388,7 @@ TEST_CASE("the Mini App shows the student's pages, and its forms do what the sit
     fields quiet{{"csrf", ""}, {"quiet_from", "22:00"}, {"quiet_to", ""}};
     CHECK(c.post(token, "/app/profile/notifications", quiet).contains("id=\"quiet-wrong\""));
     quiet.back().second = "07:30";
-    CHECK(c.post(token, "/app/profile/notifications", quiet).header("Location") == "/profile?saved=notices");
+    CHECK(c.post(token, "/app/profile/notifications", quiet).header("Location") == "/profile?saved=notifications");
     CHECK(c.get(token, "/app/parts/profile").contains("value=\"07:30\""));
     CHECK(c.get(token, "/app/parts/finished/5").contains("Your results will appear here"));
     CHECK(c.post(token, "/app/profile", {{"language", "uk"}}).status == 204);
@@ -466,7 +466,7 @@ TEST_CASE("the Mini App does not expose or change another user's data")
     app_classroom c;
     const auto boris = c.g.add_user("boris@example.net");
     c.g.sql(
-        "update accounts.users set telegram_id = 99, telegram_proved_at = now(), locale = 'en' where id = '" +
+        "update accounts.users set telegram_id = 99, telegram_verified_at = now(), locale = 'en' where id = '" +
         boris + "'");
     const auto token = c.token_for(make_init_data({.user = R"({"id":99})"}));
     c.token_for(make_init_data());

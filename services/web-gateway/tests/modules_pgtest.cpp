@@ -69,7 +69,7 @@ TEST_CASE("without modules, problems reach Today and Health", "[modules]")
     CHECK_FALSE(health.contains("stepik-sync"));
 
     c.set_grant(502, "failed");
-    c.g.sql("update fixture.v_grants set provider_reason = 'user not found', changed_at = now()");
+    c.g.sql("update fixture.v_grants set provider_reason = 'user not found', updated_at = now()");
     for (const auto* path : {"/admin", "/admin/problems"})
         CHECK_THAT(c.b.get(path).text, Catch::Contains("1 video could not be unlocked"));
 }
@@ -80,12 +80,12 @@ TEST_CASE("the dashboard links to the next step towards a certificate", "[module
     c.sign_in();
     CHECK_FALSE(c.dashboard().contains("certificate"));
     c.g.sql(R"(
-    insert into rewards.certificate_templates (design_id, courses, language, title, text, signer, signer_role, is_on, since)
+    insert into rewards.certificate_templates (template_id, courses, language, title, text, signer, signer_role, is_enabled, since)
       values (gen_random_uuid(), '{5}', 'en', 'Python', '', 'Boris', '', true, now()))");
     CHECK(c.dashboard().contains("href=\"/certificates\">View requirements<"));
     c.g.sql(R"(
-    insert into rewards.certificates (certificate_id, design_id, user_id, code, state, missing, earned_at)
-      select id, design_id, id, 'ABCDEFGHJKMN', 'earned', '{name}', now() from rewards.certificate_templates, accounts.users)");
+    insert into rewards.certificates (certificate_id, template_id, user_id, code, state, missing, earned_at)
+      select id, template_id, id, 'ABCDEFGHJKMN', 'earned', '{name}', now() from rewards.certificate_templates, accounts.users)");
     CHECK(c.dashboard().contains("href=\"/certificates\">Get certificate<"));
     c.g.sql(
         "update rewards.certificates set state = 'issued', missing = '{}', issued_at = now(), version = 1");

@@ -190,7 +190,7 @@ TEST_CASE("author-issued credentials stop working once the owner signs in by any
     auto reader = s.new_browser();
     CHECK(s.try_email_sign_in(reader, email) == by_address);
     CHECK(s.request_email_token(email, "/login/password/email").empty() == !by_address);
-    CHECK(s.g.query_value("select by_email from accounts.v_notice_settings where user_id = '" + trap + "'") ==
+    CHECK(s.g.query_value("select by_email from accounts.v_notification_settings where user_id = '" + trap + "'") ==
           (by_address ? "t" : "f"));
     if (method == "phone") { // if the address is hers after all
         s.verify_email(vera, email);
@@ -271,7 +271,7 @@ TEST_CASE("verifying a phone merges the unclaimed accounts that have it", "[with
     CHECK(s.post_as_bob("/admin/students/" + bobs + "/sign-in-link").status ==
           403); // it has Alice's lessons now
     CHECK(s.confirm_link(s.link_via_bot(shares_phone)).at("/user_id") == bobs);
-    CHECK(s.g.query_value("select joined_to from accounts.users where id = '" + late + "'") == bobs);
+    CHECK(s.g.query_value("select merged_into from accounts.users where id = '" + late + "'") == bobs);
 }
 
 TEST_CASE("an invitation leads into nobody's account, and takes effect when its owner comes to the author",
@@ -282,8 +282,8 @@ TEST_CASE("an invitation leads into nobody's account, and takes effect when its 
     s.sign_in("google", vera, "vera");
     const auto id = s.session_user_id(vera);
     const auto invitation = s.create_student_as("bob", "Vera@example.org", veras_ids);
-    const auto proved_at =
-        s.g.query_value("select proved_at from accounts.v_emails where user_id = '" + id + "'");
+    const auto verified_at =
+        s.g.query_value("select verified_at from accounts.v_emails where user_id = '" + id + "'");
     CHECK(s.g.call("GET", "/v1/users?email=vera%40example.org").pluck("/users", "id") ==
           std::vector<std::string>{id});
     s.g.sql("insert into fixture.v_grants (user_id, course_id, lesson_id, state, cause) values ('" +
@@ -305,8 +305,8 @@ TEST_CASE("an invitation leads into nobody's account, and takes effect when its 
     };
     minute_passes();
     CHECK(s.g.count_rows("accounts.v_merged_accounts") == 0); // an ordinary sign-in shows her to nobody
-    CHECK(s.g.query_value("select proved_at from accounts.v_emails where user_id = '" + id + "'") ==
-          proved_at); // guests
+    CHECK(s.g.query_value("select verified_at from accounts.v_emails where user_id = '" + id + "'") ==
+          verified_at); // guests
     s.g.sql("insert into fixture.v_grants (user_id, course_id, lesson_id, state, cause) values ('" + id +
             "', 6, 502, 'confirmed', 'on_pass')");
     if (GENERATE(true, false))
@@ -491,25 +491,25 @@ TEST_CASE("an owner can sign in whether the address is only unverified, verified
         std::string columns;
         bool by_email;
     };
-    const std::string proved = ", email_proved_at = now()";
-    const std::string closed = ", email_closed_at = now()";
+    const std::string proved = ", email_verified_at = now()";
+    const std::string closed = ", email_sign_in_disabled_at = now()";
     const std::vector<account_case> kinds{
         {"never-came", "", true},
         {"code", "", true},
         {"shared", ", stepik_user_id = 905, stepik_courses = null", false},
-        {"telegram", ", telegram_id = 71, telegram_proved_at = now()" + proved, true},
+        {"telegram", ", telegram_id = 71, telegram_verified_at = now()" + proved, true},
         {"google-same", ", google_sub = 'g-same', google_email = email" + proved, true},
         {"self-made",
-            ", created_by = 'sign-in/stepik', stepik_user_id = 906, stepik_proved_at = now()" + proved, true},
-        {"role", ", created_by = 'admin-token', telegram_id = 74, telegram_proved_at = now()", true},
+            ", created_by = 'sign-in/stepik', stepik_user_id = 906, stepik_verified_at = now()" + proved, true},
+        {"role", ", created_by = 'admin-token', telegram_id = 74, telegram_verified_at = now()", true},
         {"google", ", google_sub = 'g-bob'" + closed, false},
-        {"stepik", ", stepik_user_id = 900, stepik_proved_at = now()" + closed, false},
-        {"phone", ", telegram_id = 42, telegram_proved_at = now()" + closed, false},
+        {"stepik", ", stepik_user_id = 900, stepik_verified_at = now()" + closed, false},
+        {"phone", ", telegram_id = 42, telegram_verified_at = now()" + closed, false},
     };
     std::map<std::string, std::string> ids;
     for (const auto& k : kinds) {
         const auto id = ids[k.name] = s.create_student_as("bob", k.name + "@example.org");
-        s.g.sql("update accounts.users set changed_at = now()" + k.columns + " where id = '" + id + "'");
+        s.g.sql("update accounts.users set updated_at = now()" + k.columns + " where id = '" + id + "'");
     }
     s.g.sql("insert into accounts.audit_log (who, target, request_id, what, after)"
             R"( select 'user/' || id, 'user/' || id, 'x', 'session.start', '{"signed_in_by": "code"}')"
@@ -527,7 +527,7 @@ TEST_CASE("an owner can sign in whether the address is only unverified, verified
 
     CHECK(by_code.is_signed_in());
     CHECK(by_link.is_signed_in());
-    CHECK(s.g.count_rows("accounts.sessions where lent_by = 'user/" + s.bob + "'") == 2);
+    CHECK(s.g.count_rows("accounts.sessions where delegated_by = 'user/" + s.bob + "'") == 2);
     for (const auto& k : kinds) {
         INFO(k.name);
         auto b = s.new_browser();

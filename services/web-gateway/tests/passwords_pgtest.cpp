@@ -367,17 +367,17 @@ TEST_CASE("a failed email is retried by one gateway at a time, and eventually dr
     passwords_fixture::request_reset(b, "anna@example.org");
     const auto taken = m.g.take_email();
     REQUIRE(taken);
-    CHECK(taken->tries == 1);
+    CHECK(taken->attempt_count == 1);
     CHECK_FALSE(m.g.take_email()); // it is being sent
     // The gateway that sent it died: two minutes later any gateway may claim it.
     m.g.sql("update accounts.mail_queue set due_at = now()");
     m.g.send_email(); // there is no mail server
     CHECK(
-        m.g.count_rows("accounts.mail_queue where state = 'waiting' and tries = 2 and due_at > now()") == 1);
+        m.g.count_rows("accounts.mail_queue where state = 'waiting' and attempt_count = 2 and due_at > now()") == 1);
     CHECK(m.g.count_rows("accounts.mail_queue l where problem like '%anna%'") == 0);
     m.g.sql("update accounts.mail_queue set due_at = now(), until = now()");
     m.g.send_email();
-    CHECK(m.g.count_rows("accounts.mail_queue where state = 'failed' and secret_box is null") == 1);
+    CHECK(m.g.count_rows("accounts.mail_queue where state = 'failed' and secret_ciphertext is null") == 1);
 }
 
 TEST_CASE("deleting an account deletes its password")

@@ -53,7 +53,7 @@ TEST_CASE("users edit their notification settings, and other slices read them")
     const auto published = [&] {
         return c.g.query_value(
             "select concat_ws(' ', by_telegram, by_email, quiet_from, quiet_to, time_zone) from "
-            "accounts.v_notice_settings where user_id = '" +
+            "accounts.v_notification_settings where user_id = '" +
             c.anna + "'");
     };
     CHECK(published() == "t t UTC");
@@ -61,7 +61,7 @@ TEST_CASE("users edit their notification settings, and other slices read them")
         {"quiet_to", "07:30"}};
     CHECK(c.b.post("/profile/notifications", quiet).status == 303);
     CHECK(published() == "f t 22:00:00 07:30:00 UTC");
-    CHECK(c.g.last_audit().at("/what") == "user.notices");
+    CHECK(c.g.last_audit().at("/what") == "user.notifications");
     CHECK(c.g.last_audit().at("/after/quiet") == "22:00-07:30");
     const auto page = c.b.get("/profile");
     CHECK(page.contains("name=\"by_email\" checked"));
@@ -125,8 +125,8 @@ TEST_CASE("the data export has all personal data and no secrets")
     CHECK(all.size("/progress") == 3);
     CHECK(all.size("/grants") == 2);
     CHECK(all.size("/requests") == 1);
-    CHECK(all.at("/notices/muted_topics") == "[]");
-    CHECK(all.at("/notices/by_email") == "true");
+    CHECK(all.at("/notifications/muted_topics") == "[]");
+    CHECK(all.at("/notifications/by_email") == "true");
     CHECK(all.pluck("/audit", "what") ==
           std::vector<std::string>{"user.create", "session.start", "role.give", "grant.grant"});
     CHECK(all.pluck("/audit", "by_yourself") == std::vector<std::string>{"false", "true", "false", "false"});
@@ -150,21 +150,21 @@ TEST_CASE("the profile API offers the same actions as the profile pages", "[with
     CHECK(me.at("/email") == "anna@example.org");
     CHECK(me.pluck("/identities", "account") == std::vector<std::string>{"anna@example.net", "900"});
     CHECK(
-        me.at("/notices") ==
+        me.at("/notifications") ==
         R"({"by_email":true,"by_telegram":true,"quiet_from":null,"quiet_to":null,"topics":{)"
         R"("certificates":true,"events":true,"expiry":true,"homework":true,"lessons":true,"news":true,"streams":true}})");
     CHECK(me.size("/api_keys") == 1);
     CHECK(c.b.get("/v1/me").text == me.text);
 
     const auto changed = c.call_with_key(key, "PATCH", "/v1/me",
-        R"({"last_name": "K", "time_zone": "Europe/Kyiv", "notices": {"quiet_from": "22:00", "quiet_to": "07:30", "topics": {"news": false}}})");
-    CHECK(changed.at("/notices/topics/news") == "false");
-    CHECK(changed.at("/notices/topics/lessons") == "true");
+        R"({"last_name": "K", "time_zone": "Europe/Kyiv", "notifications": {"quiet_from": "22:00", "quiet_to": "07:30", "topics": {"news": false}}})");
+    CHECK(changed.at("/notifications/topics/news") == "false");
+    CHECK(changed.at("/notifications/topics/lessons") == "true");
     CHECK(changed.at("/first_name") == "Anna"); // what is left out stays
     CHECK(changed.at("/last_name") == "K");
-    CHECK(changed.at("/notices/by_email") == "true");
-    CHECK(changed.at("/notices/quiet_from") == "22:00");
-    CHECK(c.g.count_rows("accounts.audit_log where what in ('user.change', 'user.notices') and api_key_id ="
+    CHECK(changed.at("/notifications/by_email") == "true");
+    CHECK(changed.at("/notifications/quiet_from") == "22:00");
+    CHECK(c.g.count_rows("accounts.audit_log where what in ('user.change', 'user.notifications') and api_key_id ="
                          " (select key_id from accounts.api_keys)") == 2);
     // The page shows current zone names, and city names for major cities.
     for (const auto& [zone, shown] : fields{{"Europe/Kiev", "Kyiv"}, {"Europe/Amsterdam", "Europe/Amsterdam"},
@@ -180,17 +180,17 @@ TEST_CASE("the profile API offers the same actions as the profile pages", "[with
         {"posix/Europe/Kiev", "localtime", "/etc/localtime", "Europe", "zone.tab", ""})
         CHECK(c.call_with_key(key, "PATCH", "/v1/me", R"({"time_zone": ")" + none + "\"}").status == 400);
     const auto before = c.g.database_snapshot();
-    CHECK(c.call_with_key(key, "PATCH", "/v1/me", R"({"notices": {"topics": {"purchases": false}}})")
-              .error_summary() == "400 unknown_field notices.topics.purchases");
+    CHECK(c.call_with_key(key, "PATCH", "/v1/me", R"({"notifications": {"topics": {"purchases": false}}})")
+              .error_summary() == "400 unknown_field notifications.topics.purchases");
     for (const auto& [params, field] : fields{{R"({"time_zone": "Nowhere/Land"})", "time_zone"},
-             {R"({"locale": "fr"})", "locale"}, {R"({"notices": {"quiet_to": null}})", "quiet_from"},
-             {R"({"notices": {"quiet_to": "22:00"}})", "quiet_from"}})
+             {R"({"locale": "fr"})", "locale"}, {R"({"notifications": {"quiet_to": null}})", "quiet_from"},
+             {R"({"notifications": {"quiet_to": "22:00"}})", "quiet_from"}})
         CHECK(
             c.call_with_key(key, "PATCH", "/v1/me", params).error_summary() == "400 invalid_value " + field);
     CHECK(c.call_with_key(key, "PATCH", "/v1/me", R"({"email": "x@example.org"})").error_summary() ==
           "400 unknown_field email");
-    CHECK(c.call_with_key(key, "PATCH", "/v1/me", R"({"notices": {"by_mail": true}})").error_summary() ==
-          "400 unknown_field notices.by_mail");
+    CHECK(c.call_with_key(key, "PATCH", "/v1/me", R"({"notifications": {"by_mail": true}})").error_summary() ==
+          "400 unknown_field notifications.by_mail");
     // Cookies may be sent by any site's form.
     CHECK(c.b.send("PATCH", "/v1/me", R"({"last_name": "X"})").status == 401);
     CHECK(c.b.send("DELETE", "/v1/me/sessions", "").status == 401);
@@ -226,7 +226,7 @@ TEST_CASE("deleting an account erases all personal data", "[with-webhook-sender]
         "'anna'");
     REQUIRE(c.g.call("POST", "/v1/sign-in-links", R"({"user": ")" + c.anna + "\"}").status == 201);
     c.g.sql(
-        "insert into webhooks.webhooks (webhook_id, user_id, url, types, secret_box) values (gen_random_uuid(), '" +
+        "insert into webhooks.webhooks (webhook_id, user_id, url, types, secret_ciphertext) values (gen_random_uuid(), '" +
         c.anna + "', 'https://anna.example.net/', '{lesson_passed}', '')");
     CHECK(c.b.get("/profile/data").contains("anna@example.net"));
     CHECK(c.b.get("/profile/data").contains("https://anna.example.net/"));
@@ -269,7 +269,7 @@ TEST_CASE("deleting an account erases all personal data", "[with-webhook-sender]
         google_sub, google_email, telegram_username) from accounts.users where id = ')" +
                         c.anna + "'")
             .empty());
-    CHECK(c.g.count_rows("accounts.v_notice_settings where user_id = '" + c.anna + "'") == 0);
+    CHECK(c.g.count_rows("accounts.v_notification_settings where user_id = '" + c.anna + "'") == 0);
     const auto log =
         c.g.query_value("select string_agg(a::text, ' ') from accounts.audit_log a where target = 'user/" +
                         c.anna + "' OR who = 'user/" + c.anna + "'");

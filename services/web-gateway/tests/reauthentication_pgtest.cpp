@@ -138,7 +138,7 @@ TEST_CASE("a sign-in method change is reported at once, and changes soon after a
     CHECK(make_key("third") == 200);
     CHECK(
         c.g.count_rows(
-            "accounts.security_alerts where told_at is null and due_at > now() + interval '9 minutes'") == 1);
+            "accounts.security_alerts where notified_at is null and due_at > now() + interval '9 minutes'") == 1);
     c.g.sql("update accounts.security_alerts set due_at = now()");
     CHECK(next_security_alert(c.g) == "API key created: third\n");
     CHECK(next_security_alert(c.g).empty());
@@ -174,12 +174,12 @@ TEST_CASE("signing out everywhere lists other credentials and revokes the unsele
                      "update accounts.api_keys set created_at = now() - interval '2 days' returning key_id");
     c.create_api_key(c.anna, {"me"}); // somebody else's, made a minute ago
     c.g.sql(
-        "update accounts.users set google_sub = 'g', google_email = 'anna@gmail.example', stepik_proved_at = now(),"
-        " telegram_id = 77, telegram_proved_at = now() where id = '" +
+        "update accounts.users set google_sub = 'g', google_email = 'anna@gmail.example', stepik_verified_at = now(),"
+        " telegram_id = 77, telegram_verified_at = now() where id = '" +
         c.anna +
         "';"
         "insert into accounts.audit_log (request_id, who, what, target, after) values ('x', 'x', 'identity.link', 'user/" +
-        c.anna + "', '{\"way\": \"telegram\"}')");
+        c.anna + "', '{\"method\": \"telegram\"}')");
     const auto page = c.b.get("/profile/sessions/end-all");
     CHECK(page.contains("name=\"keep-google\" checked"));
     CHECK(page.contains("anna@gmail.example"));
@@ -191,7 +191,7 @@ TEST_CASE("signing out everywhere lists other credentials and revokes the unsele
     CHECK(c.g.count_rows("accounts.sessions") == 0);
     CHECK(c.g.query_value("select 'key-' || key_id from accounts.api_keys") == old_key);
     CHECK(c.g.count_rows(
-              "accounts.users where google_sub = 'g' and telegram_id is null and stepik_proved_at is null"
+              "accounts.users where google_sub = 'g' and telegram_id is null and stepik_verified_at is null"
               " and stepik_user_id = 900") == 1); // results on Stepik go on counting
 }
 

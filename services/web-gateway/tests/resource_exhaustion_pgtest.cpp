@@ -121,9 +121,9 @@ TEST_CASE("on every route an anonymous visitor's 5 KB are rejected before they a
         REQUIRE((r.admit || r.body_limit <= 4096));
         const auto target = std::regex_replace(r.pattern, parameter, "5");
         // Routes for more than a form meet every anonymous visitor, and the others one after another.
-        const auto tries = r.body_limit > 16 * 1024 ? strangers.size() : 1;
+        const auto attempt_count = r.body_limit > 16 * 1024 ? strangers.size() : 1;
         g.run([&]() -> async::task<void> {
-            for (std::size_t i = 0; i < tries; ++i) {
+            for (std::size_t i = 0; i < attempt_count; ++i) {
                 const auto& headers = strangers[turn++ % strangers.size()];
                 const auto response = co_await raw_exchange(site.port(), raw_head(r.method, target, headers));
                 INFO(headers);
@@ -300,7 +300,7 @@ TEST_CASE("anonymous requests get two permits per network and daemon, and a user
         const auto annas = co_await raw_exchange(c.site.port(), raw_head("GET", "/open/2", c.annas_cookie));
         CHECK(annas.status == 200);
         CHECK(c.count_received("/open/1") == 2);
-        CHECK(c.count_received("/hooks/door/slow") == 2);
+        CHECK(c.count_received("/hooks/entrance/slow") == 2);
         CHECK(c.count_received("/v1/guests/news") == 8);
         may_answer = true;
         for (std::size_t i = 0; i < 8; ++i) { // the anonymous visitors who waited are served

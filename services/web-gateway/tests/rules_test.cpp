@@ -98,15 +98,15 @@ TEST_CASE("an author cannot change settings from the environment, but can change
 
     given.boomstream_api_key = std::optional(base::secret("theirs"));
     CHECK(error_from([&] { reject_env_overrides(desired, given); }) ==
-          "given_by_environment boomstream_api_key");
+          "set_by_environment boomstream_api_key");
     desired.boomstream_api_key.reset();
     given.default_subscription = std::optional<std::string>("THEIRS");
     CHECK(error_from([&] { reject_env_overrides(desired, given); }) ==
-          "given_by_environment default_subscription");
+          "set_by_environment default_subscription");
     desired.stepik_client_secret = base::secret("other");
     CHECK(error_from([&] { reject_env_overrides(desired, given); }) ==
-          "given_by_environment stepik_client_secret");
+          "set_by_environment stepik_client_secret");
     desired.stepik_client_id = "other";
     CHECK(
-        error_from([&] { reject_env_overrides(desired, given); }) == "given_by_environment stepik_client_id");
+        error_from([&] { reject_env_overrides(desired, given); }) == "set_by_environment stepik_client_id");
 }

@@ -52,7 +52,7 @@ struct queued_email
     std::string account_email; // by now
     std::string language;
     std::string token;
-    int tries = 0;
+    int attempt_count = 0;
 };
 
 class running_gateway

@@ -46,10 +46,10 @@ create table fixture.v_sync_requests (request_id uuid, course_id bigint, stepik_
 create table fixture.v_email_lookups (user_id uuid, course_id bigint, looked_up_at timestamptz, outcome text,
     next_at timestamptz, stepik_user_id bigint);
 create table fixture.v_grants (grant_id uuid, user_id uuid, course_id bigint, lesson_id bigint, subscription_code text,
-    boom_media text, state text, cause text, lane text, attempts int, provider_reason text, next_try_at timestamptz,
-    passed_after timestamptz, passed_before timestamptz, seen_at timestamptz, wanted_at timestamptz,
-    asked_at timestamptz, asked_until timestamptz, confirmed_at timestamptz, revoked_at timestamptz, revoked_by text,
-    revoke_reason text, end_date timestamptz, buyer_ref text, changed_at timestamptz, entitled_by text,
+    boom_media text, state text, cause text, priority text, attempts int, provider_reason text, next_attempt_at timestamptz,
+    passed_after timestamptz, passed_before timestamptz, seen_at timestamptz, queued_at timestamptz,
+    requested_at timestamptz, request_deadline timestamptz, confirmed_at timestamptz, revoked_at timestamptz, revoked_by text,
+    revoke_reason text, end_date timestamptz, buyer_ref text, updated_at timestamptz, entitled_by text,
     has_lapsed boolean not null default false, videos text[] not null default '{}', has_group_code boolean not null default true);
 create table fixture.v_entitlements (slice text, user_id uuid, course_id bigint, lesson_id bigint, since timestamptz,
     until timestamptz, source text, cause text, by_rule boolean not null default false);
@@ -60,20 +60,20 @@ create table fixture.v_provider_health (course_id bigint, ok boolean, problem te
     rate_per_second double precision, waiting_fresh int, waiting_backfill int, reasons jsonb);
 create table fixture.v_pending_expiry_updates (course_id bigint, waiting int);
 create table fixture.v_audits (request_id uuid, course_id bigint, dry_run boolean, state text, missing int, extra int,
-    wrong_end int, repaired int, started_at timestamptz, finished_at timestamptz, findings jsonb,
+    wrong_expiry int, repaired int, started_at timestamptz, finished_at timestamptz, findings jsonb,
     detail text);
 create table fixture.v_requests (request_id uuid, kind text, user_id uuid, course_id bigint, lesson_id bigint, state text,
-    detail text, at timestamptz, requested_at timestamptz, for_student text);
+    detail text, at timestamptz, requested_at timestamptz, message_to_student text);
 create table fixture.v_buyer_requests (request_id uuid, user_id uuid, course_id bigint, state text, detail text,
     at timestamptz);
-create table fixture.v_external_buyers (foreign_id uuid, course_id bigint, subscription_code text, email text,
-    ends_at timestamptz, left_alone boolean, found_at timestamptz);
+create table fixture.v_external_buyers (external_buyer_id uuid, course_id bigint, subscription_code text, email text,
+    ends_at timestamptz, is_ignored boolean, found_at timestamptz);
 create table fixture.v_exhausted_activations (user_id uuid, course_id bigint, subscription_code text, used_up_at timestamptz,
     renew boolean, boom_media text);
 create table fixture.v_audit_findings (course_id bigint, kind text, subscription_code text, buyers int, detail text,
     since timestamptz);
 create table fixture.v_waiting_calls (course_id bigint, to_open int, to_close int, to_change int);
-create table fixture.v_buyer_hashes (user_id uuid, subscription_code text, buyer_id uuid, hash_box bytea, boom_media text);
+create table fixture.v_buyer_hashes (user_id uuid, subscription_code text, buyer_id uuid, hash_ciphertext bytea, boom_media text);
 create table fixture.v_media (course_id bigint, boom_media text, seconds int, poster_id uuid);
 create table fixture.v_group_migrations (course_id bigint, students int, waiting int, is_stopped boolean);
 create table fixture.v_free_video_problems (course_id bigint, lesson_id bigint, boom_media text, position int,
@@ -83,7 +83,7 @@ create table fixture.v_free_videos (course_id bigint, lesson_id bigint, part int
 create table fixture.v_media_versions (course_id bigint, version bigint);
 create table fixture.v_posters (poster_id uuid, course_id bigint, boom_media text, poster bytea);
 create table fixture.v_covers (course_id bigint, cover_id uuid, cover bytea);
-create table fixture.v_notices (user_id uuid, course_id bigint, lesson_id bigint, channel text, told_at timestamptz);
+create table fixture.v_notifications (user_id uuid, course_id bigint, lesson_id bigint, channel text, notified_at timestamptz);
 -- A structure never changes without the time of its reading: stepik-sync writes both in one transaction.
 create function fixture.note_reading() returns trigger language plpgsql as
     'BEGIN UPDATE fixture.v_course_health SET last_structure_at = clock_timestamp(); RETURN NULL; END';
@@ -110,9 +110,9 @@ end $$;
 // but in the tests that are about it (disable_auto_second_factor).
 constexpr const char* pass_second_factors_sql = R"(
     create function public.show_factor() returns trigger language plpgsql as
-        $$ begin new.factor_at = now(); return new; end $$;
+        $$ begin new.second_factor_at = now(); return new; end $$;
     create function public.open_bot() returns trigger language plpgsql as $$ begin
-        insert into accounts.second_factors (user_id, secret_box, confirmed_at, bot_until)
+        insert into accounts.second_factors (user_id, secret_ciphertext, confirmed_at, bot_unlocked_until)
             values (new.user_id, '', now(), 'infinity') on conflict do nothing;
         return null; end $$;
     create trigger show_factor before insert on accounts.sessions for each row execute function public.show_factor();
@@ -294,7 +294,7 @@ std::optional<queued_email> running_gateway::take_email()
     auto body = [&](db::transaction& tx) {
         if (const auto due = mail::claim_due_email(tx))
             out = queued_email{due->kind, due->to, current_recipient_email(tx, *due), due->language,
-                decrypt_email_token(keys(), *due).expose(), due->tries};
+                decrypt_email_token(keys(), *due).expose(), due->attempt_count};
     };
     run([&]() -> async::task<void> { co_await impl_->db.transact(body); });
     return out;
@@ -402,7 +402,7 @@ std::string running_gateway::database_snapshot()
              "accounts.play_links", "accounts.sign_in_links", "accounts.email_links",
              "accounts.telegram_links", "accounts.telegram_codes", "catalog.courses", "catalog.subscriptions",
              "catalog.lesson_media", "catalog.access_rules", "accounts.team_members",
-             "accounts.seller_rights", "accounts.team_invitations"})
+             "accounts.seller_permissions", "accounts.team_invitations"})
         out += query_value(
             std::string("select coalesce(string_agg(t::text, E'\\n' order by t::text), '') from ") + table +
             " t");

@@ -131,7 +131,7 @@ TEST_CASE("a search finds the pages and courses that its reader may open")
     CHECK(result_titles(search_as(s.author, "audit log")).size() == 1);
 
     const auto id = s.add_member("max@example.net", "444444444");
-    s.g.sql("insert into accounts.team_members (course_id, user_id, rights) values (5, '" + id +
+    s.g.sql("insert into accounts.team_members (course_id, user_id, permissions) values (5, '" + id +
             "', '{course}')");
     auto member = s.signed_in_browser("max@example.net", "444444444");
     CHECK(result_titles(search_as(member, "access rules")) == title_list{"Access rules"});

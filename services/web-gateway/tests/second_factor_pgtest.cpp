@@ -100,7 +100,7 @@ TEST_CASE("an admin sets up a second factor, and is asked for it at each sign-in
     CHECK(two_factor_fixture::submit_code(fourth, spare).status == 422);
 
     o.g.sql(
-        "update accounts.sessions set factor_at = now() - interval '12 hours' where factor_at is not null");
+        "update accounts.sessions set second_factor_at = now() - interval '12 hours' where second_factor_at is not null");
     CHECK(third.get("/dashboard").status == 200);
     CHECK(third.get("/admin/students").header("Location") == "/login/second-factor");
 }
@@ -166,7 +166,7 @@ TEST_CASE("the bot's token or a stolen Telegram account gives no staff permissio
             .contains("Staff commands are enabled for 12 hours."));
     CHECK(o.call_as_bot(dora, "GET", "/v1/users").status == 200);
     o.g.sql(
-        "update accounts.user_roles set bot_until = case when role = 'admin' then 'infinity' else now() end");
+        "update accounts.user_roles set bot_unlocked_until = case when role = 'admin' then 'infinity' else now() end");
     CHECK(o.call_as_bot(dora, "GET", "/v1/users").status == 403);
     CHECK(o.call_as_bot(emil, "GET", "/v1/users").status == 403);
     CHECK(o.call_as_bot(emil, "GET", "/v1/me").status == 200);
@@ -179,7 +179,7 @@ TEST_CASE("the bot's token or a stolen Telegram account gives no staff permissio
     CHECK(at_desk.post("/profile/second-factor/bot", {{"csrf", page.hidden_field("csrf")}})
             .contains("Staff commands are enabled for 12 hours."));
     CHECK(o.call_as_bot(emil, "GET", "/v1/users").status == 200);
-    o.g.sql("update accounts.second_factors set bot_until = now()");
+    o.g.sql("update accounts.second_factors set bot_unlocked_until = now()");
     CHECK(o.call_as_bot(emil, "GET", "/v1/users").status == 403);
 }
 

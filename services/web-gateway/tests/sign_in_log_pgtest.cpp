@@ -44,15 +44,15 @@ TEST_CASE("every failed sign-in is logged with its method and network, and no se
     for (const auto* method :
         {"code", "password", "link", "google", "stepik", "telegram", "mini_app", "api_key"})
     {
-        const auto line = find_log_line(log, "sign-in failed", "way", method);
+        const auto line = find_log_line(log, "sign-in failed", "method", method);
         INFO(method << " " << line);
         CHECK(line.value("network", "") == "127.0.0.0/24");
         CHECK_FALSE(line.value("request_id", "").empty());
         CHECK_FALSE(line.value("outcome", "").empty());
     }
-    const auto by_code = find_log_line(log, "sign-in failed", "way", "code");
+    const auto by_code = find_log_line(log, "sign-in failed", "method", "code");
     CHECK(by_code.value("account", "").size() == 16);
-    CHECK(by_code["account"] == find_log_line(log, "sign-in failed", "way", "password")["account"]);
+    CHECK(by_code["account"] == find_log_line(log, "sign-in failed", "method", "password")["account"]);
     for (const auto* secret : {"example.org", "987654321", "a wrong password", token.c_str()})
         CHECK_FALSE(log.has(secret));
 }

@@ -98,7 +98,7 @@ TEST_CASE("an address alone makes an account, claims one or signs in, and the pa
     CHECK(pages[2] == pages[0]);
     CHECK(owners == std::vector<std::string>{owners[0], noted, owners[0]});
     CHECK(
-        s.g.count_rows("accounts.users where email_proved_at is not null and first_code_hmac is null") == 2);
+        s.g.count_rows("accounts.users where email_verified_at is not null and first_code_hmac is null") == 2);
 
     auto b = s.new_browser();
     const auto ended = s.receive_email(b, "fresh@example.org");
@@ -175,7 +175,7 @@ TEST_CASE("the sign-in page says what is being bought, and no detour forgets it"
 {
     sign_up_fixture s;
     s.g.sql(R"(insert into billing.sellers (seller_id, name) values (gen_random_uuid(), 'School');
-        insert into billing.provider_accounts (account_id, seller_id, provider, settings, currencies, waits, notice_token)
+        insert into billing.provider_accounts (account_id, seller_id, provider, settings, currencies, waits, webhook_token)
           select gen_random_uuid(), seller_id, 'transfer', '{}', '{RUB}', '3 days', 'x' from billing.sellers;
         insert into billing.products (product_id, seller_id, title, term, state)
           select '00000000-0000-7000-8000-000000000001', seller_id, 'Python', 'forever', 'draft' from billing.sellers;
@@ -297,7 +297,7 @@ TEST_CASE("a verified address or a password counts as a sign-in method only whil
     b.sign_in("vera@example.org", "123456789");
     REQUIRE(s.link("telegram", b, "vera").status == 303);
     CHECK(s.unlink("telegram", b).status == 409); // the address is unverified
-    s.g.sql("update accounts.users set email_proved_at = now(), email_closed_at = null;"
+    s.g.sql("update accounts.users set email_verified_at = now(), email_sign_in_disabled_at = null;"
             "insert into accounts.password_hashes (user_id, hash) values ('" +
             id + "', 'x')");
     s.providers.disabled_methods = {"email", "password"};

@@ -78,8 +78,8 @@ TEST_CASE_METHOD(roster, "linked, changed or ineligible accounts stay unchanged,
     SECTION("the Stepik account belongs to somebody else here")
     {
         sql("insert into accounts.users (id, email, stepik_user_id) values (gen_random_uuid(), 'b@example.org', 900)");
-        CHECK(simulate_email_match(900) == "somebody_elses");
-        CHECK(query_value("select outcome from accounts.stepik_matches") == "somebody_elses");
+        CHECK(simulate_email_match(900) == "linked_to_other_user");
+        CHECK(query_value("select outcome from accounts.stepik_matches") == "linked_to_other_user");
     }
     SECTION("the account has changed since its email was read")
     {

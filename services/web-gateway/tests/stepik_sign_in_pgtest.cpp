@@ -53,7 +53,7 @@ TEST_CASE("an enrolled student gets an account through Stepik without entering a
     // Boomstream gets an anonymous address, and no email is sent to a placeholder.
     const auto id = s.g.query_value("select id from accounts.users");
     CHECK(s.g.query_value("select email from accounts.v_users") == id + "@watch.example.org");
-    CHECK(s.g.query_value("select email from accounts.v_notice_settings") == "");
+    CHECK(s.g.query_value("select email from accounts.v_notification_settings") == "");
     CHECK(s.g.last_event("account_linked").at("/data/stepik_user_id") == "900");
     CHECK_FALSE(b.get("/profile").contains("no-mail.invalid"));
     auto phone = s.new_browser();
@@ -110,7 +110,7 @@ TEST_CASE("\"Confirm your identity\" offers only this account's methods, says wh
     CHECK(b.get("/login/back").contains("value=\"marks\""));
 
     // A Stepik ID that staff entered opens nothing.
-    s.g.sql("update accounts.users set stepik_proved_at = null");
+    s.g.sql("update accounts.users set stepik_verified_at = null");
     grow_old();
     const auto none = b.get("/login/again");
     CHECK_FALSE(none.contains("Sign in with"));
@@ -166,7 +166,7 @@ TEST_CASE("buyers and invited guests get an account without a course", "[with-al
         CHECK(s.sign_in("stepik", b, "902").header("Location") == "/login");
         s.g.sql("update guests.guests set until = null");
         CHECK(s.sign_in("stepik", b, "902").header("Location") == "/dashboard");
-        CHECK(s.g.count_rows("accounts.v_emails where proved_at is not null") == 1);
+        CHECK(s.g.count_rows("accounts.v_emails where verified_at is not null") == 1);
     }
     SECTION("and by saying so")
     {
@@ -229,7 +229,7 @@ TEST_CASE("an active account is linked to Stepik after signing in to it in the s
     {
         s.g.call("POST", "/v1/users", R"({"email": "boris@example.org", "boom_code": "223456789"})");
         REQUIRE(b.sign_in("boris@example.org", "223456789").status == 303);
-        CHECK(s.g.count_rows("accounts.users where stepik_proved_at is not null") == 0);
+        CHECK(s.g.count_rows("accounts.users where stepik_verified_at is not null") == 0);
         auto phone = s.new_browser();
         CHECK(s.sign_in("stepik", phone, "900").header("Location") == "/login");
     }
@@ -253,7 +253,7 @@ TEST_CASE("an active account is linked to Stepik after signing in to it in the s
         s.g.sql("update accounts.pending_stepik_links set expires_at = now()");
         CHECK_FALSE(b.get("/login").contains("You are signed in to Stepik as"));
         REQUIRE(b.sign_in("anna@example.org", "123456789").status == 303);
-        CHECK(s.g.count_rows("accounts.users where stepik_proved_at is not null") == 0);
+        CHECK(s.g.count_rows("accounts.users where stepik_verified_at is not null") == 0);
     }
 }
 
@@ -317,7 +317,7 @@ TEST_CASE("a sign-in stores the Stepik tokens encrypted, for as long as the acco
     auto b = s.new_browser();
     s.sign_in("stepik", b, "900");
     const auto id = s.session_user_id(b);
-    REQUIRE(s.g.count_rows("accounts.v_stepik_tokens where position('of-900' in access_token_box) = 0") == 1);
+    REQUIRE(s.g.count_rows("accounts.v_stepik_tokens where position('of-900' in access_token_ciphertext) = 0") == 1);
 
     SECTION("unlinking deletes them")
     {
@@ -333,7 +333,7 @@ TEST_CASE("a sign-in stores the Stepik tokens encrypted, for as long as the acco
     SECTION("a merge moves them with the link")
     {
         const auto other = s.create_account("vera@example.org");
-        s.g.sql("update accounts.users set email_proved_at = now()");
+        s.g.sql("update accounts.users set email_verified_at = now()");
         REQUIRE(s.g.call("POST", "/v1/users/" + other + "/merge",
                        R"({"reason": "x", "dry_run": false, "from": "900"})")
                     .status == 200);

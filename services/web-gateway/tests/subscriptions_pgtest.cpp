@@ -111,12 +111,12 @@ TEST_CASE("the author is asked for a type that Boomstream does not report")
     CHECK(c.author.get("/admin/courses/5").contains("Select subscription type"));
     CHECK(c.author.get("/admin/courses/5/subscription").contains("has not reported the type of SILENT"));
     c.g.sql("update catalog.subscriptions set set_at = now() - interval '2 minutes'");
-    CHECK(c.g.call("GET", "/v1/problems").at("/trouble/0/kind") == "subscription_type");
+    CHECK(c.g.call("GET", "/v1/problems").at("/problems/0/kind") == "subscription_type");
 
     CHECK(c.submit_course_form("subscription/type", {{"code", "SILENT"}, {"kind", "single"}}).status == 303);
     c.sync_types();
     CHECK(c.stored_type("SILENT") == "single");
-    CHECK(c.g.call("GET", "/v1/problems").size("/trouble") == 0);
+    CHECK(c.g.call("GET", "/v1/problems").size("/problems") == 0);
     CHECK(c.author.get("/admin/courses/5/subscription").contains("<legend>SILENT</legend>")); // to correct it
 }
 

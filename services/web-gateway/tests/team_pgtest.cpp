@@ -36,12 +36,12 @@ struct team_fixture : classroom
     void put_member(const std::string& user, int course, const std::string& rights)
     {
         const auto path = "/v1/courses/" + std::to_string(course) + "/team/members/" + user;
-        REQUIRE(g.call("PUT", path, "{\"rights\": [" + rights + "]}").status == 200);
+        REQUIRE(g.call("PUT", path, "{\"permissions\": [" + rights + "]}").status == 200);
     }
     std::string stored_permissions()
     {
         return g.query_value(
-            "select string_agg(course_id || rights::text, ' ' order by course_id) from accounts.v_team_members");
+            "select string_agg(course_id || permissions::text, ' ' order by course_id) from accounts.v_team_members");
     }
 };
 
@@ -169,7 +169,7 @@ TEST_CASE(
                            R"({"email": "boss@example.net"})")
                           .at("/id");
     t.put_member(made, 5, R"("homework")");
-    CHECK(t.g.count_rows("accounts.users where email_closed_at is not null and id = '" + made + "'") == 1);
+    CHECK(t.g.count_rows("accounts.users where email_sign_in_disabled_at is not null and id = '" + made + "'") == 1);
     t.g.sql("update accounts.users set google_sub = 'of-clara' where id = '" + made + "'");
     t.assign_role(made, R"({"role": "admin"})");
     CHECK(t.g.count_rows("accounts.users where google_sub = 'of-clara'") == 0);

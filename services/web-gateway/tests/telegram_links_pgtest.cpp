@@ -85,7 +85,7 @@ TEST_CASE("the bot acts on behalf of a user with that user's current permissions
     w.sign_in();               // her code ends when she has Telegram
     for (const auto& who : {w.anna, w.clara, w.emil})
         w.link_telegram(who);
-    w.g.sql("update accounts.user_roles set bot_until = 'infinity'"); // opened on the site
+    w.g.sql("update accounts.user_roles set bot_unlocked_until = 'infinity'"); // opened on the site
     CHECK(w.call_as_bot("GET", "/v1/me", {}, w.anna).at("/email") == "anna@example.org");
     CHECK(w.call_as_bot("PATCH", "/v1/me", R"({"locale": "uk"})", w.anna).at("/locale") == "uk");
     auto row = w.g.last_audit();
@@ -146,7 +146,7 @@ TEST_CASE("a Telegram ID entered by staff grants no access, and moves to its ver
         return w.g.count_rows("accounts." + std::string(view) + " where telegram_id is not null");
     };
     CHECK(seen("v_students") == 0); // so the bot knows nobody by it
-    CHECK(seen("v_notice_settings") == 0);
+    CHECK(seen("v_notification_settings") == 0);
     auto boris = w.signed_in_browser("boris@example.net", "222222222");
     CHECK(boris.get("/profile/identities").contains("Link Telegram with the bot"));
     w.sign_in();
@@ -170,7 +170,7 @@ TEST_CASE("a profile link opened in Telegram links that account, once")
     CHECK(w.g.database_snapshot().find(token) == std::string::npos);
     CHECK(w.post_telegram_link(42, "token", old).error_summary() == "404 proof_not_found token");
 
-    w.g.sql("update accounts.users set telegram_id = 66, telegram_proved_at = now() where id = '" + w.boris +
+    w.g.sql("update accounts.users set telegram_id = 66, telegram_verified_at = now() where id = '" + w.boris +
             "'");
     const auto before = w.g.database_snapshot();
     CHECK(w.post_telegram_link(66, "token", token).error_summary() ==

@@ -80,7 +80,7 @@ TEST_CASE("the widget's signed data becomes a link whose button signs in, once f
     auto b = w.new_browser();
     const auto fresh = widget_callback_url(424242, std::chrono::minutes(1));
     CHECK(b.get(fresh).contains("This Telegram account is not linked to any user"));
-    w.g.sql("update accounts.users set telegram_id = 424242, telegram_proved_at = now()");
+    w.g.sql("update accounts.users set telegram_id = 424242, telegram_verified_at = now()");
     CHECK(b.get(widget_callback_url(424242, std::chrono::minutes(61))).status == 403);
     CHECK(b.get(fresh + "&username=boris").status == 403);
     CHECK(b.get(fresh + "&id=424242").status == 403);
@@ -160,7 +160,7 @@ TEST_CASE("the widget has a page of its own, and what it brings belongs to the b
     CHECK(other.get(back + fresh).header("Location") == "/me");
     CHECK(w.g.last_audit().at("/after/signed_in_by") == "telegram");
 
-    w.g.sql("update accounts.telegram_consents set forget_at = now()");
+    w.g.sql("update accounts.telegram_consents set purge_at = now()");
     w.g.run([&]() -> async::task<void> { co_await purge_expired_rows(w.g.db()); });
     CHECK(w.g.count_rows("accounts.telegram_consents") == 0);
 }
@@ -171,7 +171,7 @@ TEST_CASE("unlinking Telegram ends its sessions and sign-in links")
     const auto id = w.add_account("anna@example.org", "123456789");
     auto b = w.new_browser();
     b.sign_in("anna@example.org", "123456789"); // later the code has ended
-    w.g.sql("update accounts.users set telegram_id = 424242, telegram_proved_at = now();"
+    w.g.sql("update accounts.users set telegram_id = 424242, telegram_verified_at = now();"
             "insert into accounts.password_hashes (user_id, hash) values ('" +
             id + "', 'x')");
     const auto by_link = [&](browser& who, const std::string& path) {
@@ -252,7 +252,7 @@ TEST_CASE("a link from the bot only shows a button when opened, and signs in onc
         CHECK(w.new_browser().get(path).status == 404);
 
         const auto late = w.g.call("POST", "/v1/sign-in-links", R"({"user": ")" + id + "\"}").at("/path");
-        w.g.sql("update accounts.sign_in_links set expires_at = now(), forget_at = now()");
+        w.g.sql("update accounts.sign_in_links set expires_at = now(), purge_at = now()");
         const auto gone = b.get(late);
         CHECK(gone.status == 404);
         CHECK(gone.contains("The link has already been used or has expired."));

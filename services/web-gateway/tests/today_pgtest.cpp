@@ -64,7 +64,7 @@ TEST_CASE("Today shows daily activity, students who need help and recently passe
     CHECK(s.boris.get("/admin").contains("Today no students have been active yet"));
     s.g.sql("update fixture.v_enrolments set last_viewed = now()");
     s.set_grant(504, "failed");
-    s.g.sql("update fixture.v_grants set changed_at = now(), next_try_at = null where state = 'failed'");
+    s.g.sql("update fixture.v_grants set updated_at = now(), next_attempt_at = null where state = 'failed'");
     s.g.run([&]() -> async::task<void> {
         co_await s.pass_lesson(900, 501);
         co_await s.pass_lesson(900, 504);
@@ -146,7 +146,7 @@ TEST_CASE(
 
     s.set_grant(504, "failed");
     s.g.sql(R"(
-    update fixture.v_grants set changed_at = now(), next_try_at = null where state = 'failed';
+    update fixture.v_grants set updated_at = now(), next_attempt_at = null where state = 'failed';
     insert into billing.sellers (seller_id, name) values (gen_random_uuid(), 'School');
     insert into billing.seller_courses (course_id, seller_id) select 5, seller_id from billing.sellers;
     insert into billing.products (product_id, seller_id, title, term) select seller_id, seller_id, 'All', 'forever' from billing.sellers;
@@ -154,7 +154,7 @@ TEST_CASE(
         state, expires_at, paid_at)
       select gen_random_uuid(), seller_id, seller_id, gen_random_uuid(), '', 'All', 'forever', '[]', c, t, t, 'paid', now(), now() - ago::interval
       from billing.sellers, (values ('RUB', 199000, '0 s'), ('RUB', 398000, '0 s'), ('XTR', 250, '0 s'), ('RUB', 100, '24 h')) o (c, t, ago);
-    insert into fulfilment.packages (package_id, course_id, title, units_a_day, lease_seconds, most_tries, retry_seconds)
+    insert into fulfilment.packages (package_id, course_id, title, submissions_per_day, lease_seconds, max_attempts, retry_seconds)
       values (gen_random_uuid(), 5, 'Review', 1, 60, 1, 0);
     insert into fulfilment.tasks (task_id, package_id, order_id, user_id, day)
       select gen_random_uuid(), package_id, package_id, package_id, current_date from fulfilment.packages)");
@@ -166,13 +166,13 @@ TEST_CASE(
     CHECK(s.clara.get("/admin").contains("All caught up."));
     CHECK(bar_of(s.clara).find("/admin/problems") == std::string::npos);
 
-    s.g.sql("insert into accounts.team_members (course_id, user_id, rights)"
+    s.g.sql("insert into accounts.team_members (course_id, user_id, permissions)"
             " select 5, id, '{homework}' from accounts.users where email = 'clara@example.net'");
     const auto as_checker = s.clara.get("/admin");
     CHECK(as_checker.contains(homework));
     CHECK_FALSE(as_checker.contains("Sales:"));
     CHECK_FALSE(as_checker.contains("could not be unlocked"));
-    s.g.sql("update accounts.team_members set rights = '{sales}'");
+    s.g.sql("update accounts.team_members set permissions = '{sales}'");
     CHECK(s.clara.get("/admin").contains(sales));
     s.g.sql(
         "insert into billing.seller_courses (course_id, seller_id) select 7, seller_id from billing.sellers");
@@ -205,7 +205,7 @@ TEST_CASE("the setup checklist is shown until it is completed or dismissed")
 
     s.add_video(503, "CCCCCCCC");
     s.g.sql(
-        "update accounts.users set telegram_id = 5, telegram_proved_at = now() where email = 'boris@example.net'");
+        "update accounts.users set telegram_id = 5, telegram_verified_at = now() where email = 'boris@example.net'");
     s.g.sql("update fixture.v_course_health set token_state = 'ok'");
     CHECK(s.boris.get("/admin/courses/5").contains("Run test"));
     s.g.sql(

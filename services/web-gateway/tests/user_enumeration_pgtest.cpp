@@ -92,8 +92,8 @@ struct enumeration_fixture : classroom
         g.add_course(6);
         if (are_here)
             g.sql(R"(
-    insert into accounts.users (id, email, first_name, phone, stepik_user_id, stepik_proved_at, telegram_id, telegram_proved_at,
-      email_proved_at)
+    insert into accounts.users (id, email, first_name, phone, stepik_user_id, stepik_verified_at, telegram_id, telegram_verified_at,
+      email_verified_at)
     select gen_random_uuid(), 'h' || n || '@example.org', 'Geheim', '7916000000' || n, 910 + n, now(), 70 + n, now(), now()
     from generate_series(1, 6) n;
     insert into fixture.v_enrolments (course_id, stepik_user_id) select 5, 910 + n from generate_series(1, 6) n;
@@ -157,7 +157,7 @@ struct enumeration_fixture : classroom
             };
             // Streams do not end, and the rest asks Boomstream or the broker.
             if (r.method == "GET" && any_of({"/admin", "/v1/"}) &&
-                !any_of({"stream", "moves", "choice", "videos", "parked", "/v1/me"}))
+                !any_of({"stream", "moves", "choice", "videos", "dead_letter_count", "/v1/me"}))
                 run_probe({"GET " + r.pattern});
         }
         seen.push_back(g.query_value(

@@ -227,7 +227,7 @@ TEST_CASE("grants are listed newest first, filtered and in pages")
         g.sql(R"(
     insert into fixture.v_grants (grant_id, user_id, course_id, lesson_id, subscription_code, boom_media,
         state,
-        cause, lane, attempts, wanted_at, changed_at) values ('0190000)" +
+        cause, priority, attempts, queued_at, updated_at) values ('0190000)" +
               std::to_string(nth) + "-0000-7000-8000-000000000000', '" + user + "', 5, " +
               std::to_string(lesson) + ", 'SBX', 'AAAAAAAA', '" + state + "', '" + cause +
               "', 'fresh', 1, now(), now())");

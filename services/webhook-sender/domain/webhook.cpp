@@ -100,14 +100,14 @@ std::string webhook_signature(
 }
 
 std::optional<base::time_point> next_attempt_time(
-    int tries, base::time_point first, base::time_point now, std::chrono::milliseconds asked_for)
+    int attempt_count, base::time_point first, base::time_point now, std::chrono::milliseconds asked_for)
 {
     const auto end = first + webhook_retry_period;
     if (now >= end)
         return std::nullopt;
     base::backoff steps(retry_backoff);
     std::chrono::milliseconds pause{0};
-    for (int n = 0; n < std::min(tries, 20); ++n) // the delay stops growing before that
+    for (int n = 0; n < std::min(attempt_count, 20); ++n) // the delay stops growing before that
         pause = steps.next();
     return std::min(now + std::max(pause, asked_for), end);
 }

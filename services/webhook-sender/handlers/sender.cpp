@@ -38,7 +38,7 @@ std::vector<new_delivery> deliveries_for(
     for (const auto& e : events)
         for (const auto& w : webhooks)
             if (should_receive(w.settings, w.owner, e.type, e.course_id))
-                out.push_back({w.webhook_id, e.event_id, e.type, e.course_id, e.about, e.body});
+                out.push_back({w.webhook_id, e.event_id, e.type, e.course_id, e.ordering_key, e.body});
     return out;
 }
 
@@ -80,7 +80,7 @@ delivery_attempt outcome_of(const due_delivery& d, base::result<http::client_res
     else
         out.problem = answered.error().detail;
     if (!out.is_delivered && !out.is_gone)
-        out.next_try_at = next_attempt_time(d.tries, d.first_tried_at, base::now(), asked_for);
+        out.next_attempt_at = next_attempt_time(d.attempt_count, d.first_attempt_at, base::now(), asked_for);
     return out;
 }
 
@@ -88,7 +88,7 @@ void record_attempt_metric(const delivery_attempt& t)
 {
     const auto* how = t.is_delivered  ? "delivered"
                       : t.is_gone     ? "gone"
-                      : t.next_try_at ? "failed"
+                      : t.next_attempt_at ? "failed"
                                       : "given_up";
     metrics::get_counter(
         "coursegate_webhook_attempts_total", "Webhook delivery attempts, by outcome", {{"outcome", how}})

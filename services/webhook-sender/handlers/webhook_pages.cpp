@@ -101,7 +101,7 @@ nlohmann::json form_data(const page_translator& tr, const visitor& who,
             out["courses"].push_back(
                 {{"value", c.course_id}, {"text", c.title}, {"chosen", now.course_id == c.course_id}});
     // The events of a disabled module are shown only if the webhook has them, so that saving does not drop them.
-    const auto is_offered = [&](std::string_view type) {
+    const auto has_pending_transfer = [&](std::string_view type) {
         return is_event_type_published(type) || now.types.contains(std::string(type));
     };
     auto single = now.types; // those that no selected preset stands for
@@ -110,13 +110,13 @@ nlohmann::json form_data(const page_translator& tr, const visitor& who,
         const bool is_checked = std::ranges::includes(now.types, types);
         if (is_checked)
             std::erase_if(single, [&](const std::string& type) { return types.contains(type); });
-        if (may.has_permission(p.needs, std::nullopt) && std::ranges::all_of(types, is_offered))
+        if (may.has_permission(p.needs, std::nullopt) && std::ranges::all_of(types, has_pending_transfer))
             out["presets"].push_back({{"field", p.field}, {"name", tr.text(p.name)},
                 {"help", tr.text(p.help)}, {"ticked", is_checked}});
     }
     out["singles_open"] = !single.empty() || !out.contains("presets");
     for (const auto type : webhook_types)
-        if (may.has_permission(permission_for_event_type(type), std::nullopt) && is_offered(type))
+        if (may.has_permission(permission_for_event_type(type), std::nullopt) && has_pending_transfer(type))
             out["types"].push_back({{"type", type}, {"text", tr.text(events::title_of(type))},
                 {"ticked", single.contains(std::string(type))}});
     return out;
@@ -152,7 +152,7 @@ async::task<http::response> render_webhook_list(
     for (const auto& w : found) {
         data["webhooks"].push_back({{"path", webhook_path(w.webhook_id)}, {"address", w.settings.url},
             {"course_title", webhook_course_label(tr, courses, w)},
-            {"state_word", tr.text(state_label(w.state))}, {"fails", w.state == "active" && w.failing_since},
+            {"state_label", tr.text(state_label(w.state))}, {"fails", w.state == "active" && w.failing_since},
             {"owner", w.owner.empty() ? "admin-token" : w.owner}});
     }
     data["none"] = found.empty();
@@ -182,11 +182,11 @@ std::string delivery_status_text(const page_translator& tr, const webhook& w, co
         return tr.text(say("delivery failed"));
     if (w.state != "active")
         return tr.text(say("waiting for the webhook to be resumed"));
-    if (!d.next_try_at)
+    if (!d.next_attempt_at)
         return tr.text(say("waiting for an earlier event for the same student"));
-    return *d.next_try_at <= base::now()
+    return *d.next_attempt_at <= base::now()
                ? tr.text(say("retrying now"))
-               : tr.text(say("next retry {when}"), {{"when", tr.format_time(*d.next_try_at)}});
+               : tr.text(say("next retry {when}"), {{"when", tr.format_time(*d.next_attempt_at)}});
 }
 
 nlohmann::json delivery_row_json(const page_translator& tr, const webhook& w, const webhook_delivery& d)
@@ -197,20 +197,20 @@ nlohmann::json delivery_row_json(const page_translator& tr, const webhook& w, co
     out["when_exactly"] = base::to_iso8601(d.created_at);
     out["type"] = d.type;
     out["follows"] = delivery_status_text(tr, w, d);
-    out["tries"] = d.tries;
+    out["attempt_count"] = d.attempt_count;
     out["result"] = d.status ? std::to_string(*d.status) : d.problem;
     out["event"] = nlohmann::json::parse(d.body).dump(2);
     out["answer"] = d.answer;
-    if (d.took_ms)
-        out["took"] = tr.text(say("{n} ms"), {{"n", tr.number(*d.took_ms)}});
+    if (d.duration_ms)
+        out["took"] = tr.text(say("{n} ms"), {{"n", tr.number(*d.duration_ms)}});
     return out;
 }
 
 std::string problem_text(const page_translator& tr, const webhook& w)
 {
-    if (w.off_because == "gone")
+    if (w.disabled_reason == "gone")
         return tr.text(say("Disabled: the endpoint returned 410 Gone. New events are not queued."));
-    if (w.off_because)
+    if (w.disabled_reason)
         return tr.text(say("Disabled: deliveries have failed for three days. New events are not queued."));
     if (w.failing_since)
         return tr.text(
@@ -252,7 +252,7 @@ async::task<http::response> render_webhook(const context& ctx, http::request& re
     data["path"] = webhook_path(id);
     data["address"] = w.settings.url;
     data["course_title"] = webhook_course_label(tr, courses, w);
-    data["state_word"] =
+    data["state_label"] =
         tr.text(w.state == "active" && w.failing_since ? say("needs attention") : state_label(w.state));
     data["wrong"] = problem_text(tr, w);
     if (w.state == "paused")

@@ -26,10 +26,10 @@ nlohmann::json json_of(const webhook& w)
 nlohmann::json json_of(const webhook_delivery& d)
 {
     return {{"event_id", json_of(d.event_id)}, {"type", d.type}, {"event", nlohmann::json::parse(d.body)},
-        {"state", d.state}, {"tries", d.tries}, {"created_at", json_of(d.created_at)},
-        {"tried_at", json_of(d.tried_at)}, {"next_try_at", json_of(d.next_try_at)},
+        {"state", d.state}, {"attempt_count", d.attempt_count}, {"created_at", json_of(d.created_at)},
+        {"last_attempt_at", json_of(d.last_attempt_at)}, {"next_attempt_at", json_of(d.next_attempt_at)},
         {"status", json_of(d.status)}, {"answer", d.answer}, {"problem", d.problem},
-        {"took_ms", json_of(d.took_ms)}};
+        {"duration_ms", json_of(d.duration_ms)}};
 }
 
 namespace {

@@ -16,10 +16,10 @@
 namespace coursegate::webhook_sender {
 
 BOOST_DESCRIBE_STRUCT(
-    due_delivery, (), (delivery_id, event_id, type, course_id, about, body, tries, first_tried_at))
+    due_delivery, (), (delivery_id, event_id, type, course_id, ordering_key, body, attempt_count, first_attempt_at))
 BOOST_DESCRIBE_STRUCT(webhook_delivery, (),
-    (delivery_id, event_id, type, body, state, tries, created_at, tried_at, next_try_at, status, answer,
-        problem, took_ms))
+    (delivery_id, event_id, type, body, state, attempt_count, created_at, last_attempt_at, next_attempt_at, status, answer,
+        problem, duration_ms))
 
 namespace {
 
@@ -42,35 +42,35 @@ constexpr db::statement lock_webhooks{"webhooks.lock_those_of_deliveries",
 
 // Takes arrays of equal length, and inserts one row per index; course_id 0 stands for NULL.
 constexpr db::statement insert_deliveries{"webhooks.add_deliveries", R"(
-    insert into webhooks.deliveries (webhook_id, event_id, type, course_id, about, body)
-    select t.webhook_id, t.event_id, t.type, nullif(t.course_id, 0), t.about, t.body
+    insert into webhooks.deliveries (webhook_id, event_id, type, course_id, ordering_key, body)
+    select t.webhook_id, t.event_id, t.type, nullif(t.course_id, 0), t.ordering_key, t.body
     from unnest($1::uuid[], $2::uuid[], $3::text[], $4::bigint[], $5::text[], $6::text[])
-    with ordinality as t (webhook_id, event_id, type, course_id, about, body, nth)
+    with ordinality as t (webhook_id, event_id, type, course_id, ordering_key, body, nth)
     join webhooks.webhooks w on w.webhook_id = t.webhook_id
     -- deleted just now
     order by t.nth on conflict (webhook_id, event_id) do nothing)"};
 
-// Among the waiting deliveries with the same `about`, makes the first due and the others not due. Skips a
+// Among the waiting deliveries with the same `ordering_key`, makes the first due and the others not due. Skips a
 // group with a leased delivery: settling that delivery runs this statement again.
 constexpr db::statement schedule_first_waiting{"webhooks.arrange_deliveries", R"(
     update webhooks.deliveries d set due_at = case when d.delivery_id = q.first then now() end
-    from (select w.webhook_id, w.about, min(w.delivery_id) as first
-      from (select distinct * from unnest($1::uuid[], $2::text[]) as p (webhook_id, about)) p
-      join webhooks.deliveries w on w.webhook_id = p.webhook_id and w.about = p.about
-      where w.state = 'waiting' group by w.webhook_id, w.about
-      having coalesce(max(w.taken_until), '-infinity') <= now()) q
-    where d.webhook_id = q.webhook_id and d.about = q.about and d.state = 'waiting'
+    from (select w.webhook_id, w.ordering_key, min(w.delivery_id) as first
+      from (select distinct * from unnest($1::uuid[], $2::text[]) as p (webhook_id, ordering_key)) p
+      join webhooks.deliveries w on w.webhook_id = p.webhook_id and w.ordering_key = p.ordering_key
+      where w.state = 'waiting' group by w.webhook_id, w.ordering_key
+      having coalesce(max(w.claimed_until), '-infinity') <= now()) q
+    where d.webhook_id = q.webhook_id and d.ordering_key = q.ordering_key and d.state = 'waiting'
       and (d.due_at is null) = (d.delivery_id = q.first))"};
 
 // Picks at random among the webhooks with due deliveries, so that each gets its turn.
 constexpr db::statement lock_ready{"webhooks.lock_with_something_due", R"(
-    select w.webhook_id, w.user_id, w.url, w.with_contacts, w.failing_since is not null as fails, w.secret_box,
-      case when w.old_secret_until > now() then w.old_secret_box end as old_secret_box
+    select w.webhook_id, w.user_id, w.url, w.with_contacts, w.failing_since is not null as fails, w.secret_ciphertext,
+      case when w.old_secret_until > now() then w.old_secret_ciphertext end as old_secret_ciphertext
     from webhooks.webhooks w where w.state = 'active'
       and exists (select 1 from webhooks.deliveries d where d.webhook_id = w.webhook_id
         and d.state = 'waiting' and d.due_at <= now())
       and (select count(*) from webhooks.deliveries d where d.webhook_id = w.webhook_id
-        and d.taken_until > now()) < case when w.failing_since is null then $1 else 1 end
+        and d.claimed_until > now()) < case when w.failing_since is null then $1 else 1 end
     order by random() limit 1 for update of w skip locked)"};
 
 constexpr db::statement select_owner{
@@ -78,14 +78,14 @@ constexpr db::statement select_owner{
 
 // The lease of 30 seconds is longer than an attempt and storing its outcome may take.
 constexpr db::statement take_due{"webhooks.take_due_deliveries", R"(
-    update webhooks.deliveries set tries = tries + 1, tried_at = now(),
-      first_tried_at = coalesce(first_tried_at, now()),
-      taken_until = now() + interval '30 seconds', due_at = now() + interval '30 seconds'
+    update webhooks.deliveries set attempt_count = attempt_count + 1, last_attempt_at = now(),
+      first_attempt_at = coalesce(first_attempt_at, now()),
+      claimed_until = now() + interval '30 seconds', due_at = now() + interval '30 seconds'
     where delivery_id in (select delivery_id from webhooks.deliveries
       where webhook_id = $1 and state = 'waiting' and due_at <= now() order by due_at, delivery_id
       limit greatest(0, $2 - (select count(*) from webhooks.deliveries
-          where webhook_id = $1 and taken_until > now())))
-    returning delivery_id, event_id, type, course_id, about, body, tries, first_tried_at)"};
+          where webhook_id = $1 and claimed_until > now())))
+    returning delivery_id, event_id, type, course_id, ordering_key, body, attempt_count, first_attempt_at)"};
 
 constexpr db::statement lock_webhook{"webhooks.lock_of_delivery", R"(
     select state, user_id, course_id, failing_since, failing_since is not null as fails,
@@ -93,15 +93,15 @@ constexpr db::statement lock_webhook{"webhooks.lock_of_delivery", R"(
     from webhooks.webhooks where webhook_id = $1 for update)"};
 
 constexpr db::statement update_tried{"webhooks.settle_delivery", R"(
-    update webhooks.deliveries set state = $3, due_at = $4, taken_until = null, status = $5,
-      answer = $6, problem = $7, took_ms = $8
-    where delivery_id = $1 and tries = $2 and state = 'waiting' returning tried_at)"};
+    update webhooks.deliveries set state = $3, due_at = $4, claimed_until = null, status = $5,
+      answer = $6, problem = $7, duration_ms = $8
+    where delivery_id = $1 and attempt_count = $2 and state = 'waiting' returning last_attempt_at)"};
 
 constexpr db::statement update_failing{
     "webhooks.update_failing", "update webhooks.webhooks set failing_since = $2 where webhook_id = $1"};
 
 constexpr db::statement disable_webhook{"webhooks.switch_off",
-    "update webhooks.webhooks set state = 'off', off_because = $2 where webhook_id = $1"};
+    "update webhooks.webhooks set state = 'off', disabled_reason = $2 where webhook_id = $1"};
 
 constexpr db::statement select_longest_wait{"webhooks.longest_wait", R"(
     select coalesce(max(extract(epoch from now() - (select min(due_at) from webhooks.deliveries d
@@ -109,8 +109,8 @@ constexpr db::statement select_longest_wait{"webhooks.longest_wait", R"(
     from webhooks.webhooks w where w.state = 'active' and w.failing_since is null)"};
 
 constexpr db::statement select_deliveries{"webhooks.deliveries_of", R"(
-    select delivery_id, event_id, type, body, state, tries, created_at, tried_at,
-      case when state = 'waiting' then due_at end as next_try_at, status, answer, problem, took_ms
+    select delivery_id, event_id, type, body, state, attempt_count, created_at, last_attempt_at,
+      case when state = 'waiting' then due_at end as next_attempt_at, status, answer, problem, duration_ms
     from webhooks.deliveries where webhook_id = $1 and ($2::text is null or state = $2)
       and ($3::bigint is null or delivery_id < $3) order by delivery_id desc limit $4)"};
 
@@ -118,15 +118,15 @@ constexpr db::statement select_one{
     "webhooks.find_delivery", "select 1 from webhooks.deliveries where webhook_id = $1 and event_id = $2"};
 
 constexpr db::statement resend_one{"webhooks.resend_delivery", R"(
-    update webhooks.deliveries set state = 'waiting', due_at = null, tries = 0, first_tried_at = null
+    update webhooks.deliveries set state = 'waiting', due_at = null, attempt_count = 0, first_attempt_at = null
     where delivery_id in (select delivery_id from webhooks.deliveries
-      where webhook_id = $1 and coalesce(taken_until, '-infinity') <= now() and event_id = $2) returning about)"};
+      where webhook_id = $1 and coalesce(claimed_until, '-infinity') <= now() and event_id = $2) returning ordering_key)"};
 
 constexpr db::statement resend_many{"webhooks.resend_deliveries", R"(
-    update webhooks.deliveries set state = 'waiting', due_at = null, tries = 0, first_tried_at = null
+    update webhooks.deliveries set state = 'waiting', due_at = null, attempt_count = 0, first_attempt_at = null
     where delivery_id in (select delivery_id from webhooks.deliveries
-      where webhook_id = $1 and coalesce(taken_until, '-infinity') <= now() and created_at >= $2
-        and (state = 'given_up' or (state = 'waiting' and tries > 0)) order by delivery_id limit $3) returning about)"};
+      where webhook_id = $1 and coalesce(claimed_until, '-infinity') <= now() and created_at >= $2
+        and (state = 'given_up' or (state = 'waiting' and attempt_count > 0)) order by delivery_id limit $3) returning ordering_key)"};
 
 constexpr db::statement lock_old{"webhooks.lock_old",
     "select 1 from webhooks.webhooks where webhook_id in (select webhook_id from webhooks.deliveries"
@@ -136,7 +136,7 @@ constexpr db::statement delete_old{"webhooks.purge_deliveries", R"(
     delete from webhooks.deliveries where delivery_id in (select delivery_id from
         webhooks.deliveries where created_at < now() - interval '30 days' order by created_at
       limit $1)
-    returning webhook_id, about)"};
+    returning webhook_id, ordering_key)"};
 
 owner_rights read_owner_rights(const pqxx::row& r)
 {
@@ -170,9 +170,9 @@ std::string audit_target(const webhook& w)
 
 // The caller must have locked the rows of these webhooks.
 void schedule_next_deliveries(
-    db::transaction& tx, const std::vector<base::uuid>& webhooks, const std::vector<std::string>& about)
+    db::transaction& tx, const std::vector<base::uuid>& webhooks, const std::vector<std::string>& ordering_key)
 {
-    tx.exec(schedule_first_waiting, webhooks, about);
+    tx.exec(schedule_first_waiting, webhooks, ordering_key);
 }
 
 // `found`: the webhook's row, as it was before this attempt.
@@ -202,10 +202,10 @@ void notify_owner_disabled(db::transaction& tx, const actor& by, const due_webho
 
 int schedule_resent(db::transaction& tx, const base::uuid& webhook_id, const pqxx::result& sent_again)
 {
-    const auto about = db::column<std::string>(sent_again, "about");
-    schedule_next_deliveries(tx, std::vector<base::uuid>(about.size(), webhook_id), about);
+    const auto ordering_key = db::column<std::string>(sent_again, "ordering_key");
+    schedule_next_deliveries(tx, std::vector<base::uuid>(ordering_key.size(), webhook_id), ordering_key);
     tx.notify(due_channel);
-    return static_cast<int>(about.size());
+    return static_cast<int>(ordering_key.size());
 }
 
 } // namespace
@@ -248,19 +248,19 @@ void add_deliveries(db::transaction& tx, const std::vector<new_delivery>& news)
     if (news.empty())
         return;
     std::vector<base::uuid> webhooks, ids;
-    std::vector<std::string> types, about, bodies;
+    std::vector<std::string> types, ordering_key, bodies;
     std::vector<std::int64_t> courses;
     for (const auto& d : news) {
         webhooks.push_back(d.webhook_id);
         ids.push_back(d.event_id);
         types.push_back(d.type);
         courses.push_back(d.course_id.value_or(0));
-        about.push_back(d.about);
+        ordering_key.push_back(d.ordering_key);
         bodies.push_back(d.body);
     }
     tx.exec(lock_webhooks, webhooks);
-    tx.exec(insert_deliveries, webhooks, ids, types, courses, about, bodies);
-    schedule_next_deliveries(tx, webhooks, about);
+    tx.exec(insert_deliveries, webhooks, ids, types, courses, ordering_key, bodies);
+    schedule_next_deliveries(tx, webhooks, ordering_key);
 }
 
 std::optional<due_webhook> lease_due_deliveries(db::transaction& tx, const base::keyring& keys)
@@ -272,7 +272,7 @@ std::optional<due_webhook> lease_due_deliveries(db::transaction& tx, const base:
     due_webhook out;
     out.webhook_id = db::get<base::uuid>(r, "webhook_id");
     out.url = db::get<std::string>(r, "url");
-    for (const auto* box : {"secret_box", "old_secret_box"})
+    for (const auto* box : {"secret_ciphertext", "old_secret_ciphertext"})
         if (!r[box].is_null())
             if (auto secret = decrypt_webhook_secret(keys, out.webhook_id, box, db::get_bytes(r, box));
                 !secret.empty())
@@ -291,17 +291,17 @@ void record_attempt(
     const auto found = tx.exec(lock_webhook, w.webhook_id, webhook_retry_period.count());
     if (found.empty())
         return; // deleted meanwhile
-    const auto state = t.is_delivered ? "delivered" : t.next_try_at ? "waiting" : "given_up";
-    const auto tried = tx.exec(update_tried, d.delivery_id, d.tries, state, t.next_try_at, t.status,
+    const auto state = t.is_delivered ? "delivered" : t.next_attempt_at ? "waiting" : "given_up";
+    const auto tried = tx.exec(update_tried, d.delivery_id, d.attempt_count, state, t.next_attempt_at, t.status,
         t.response_body, t.problem, t.took.count());
     if (tried.empty())
         return;
-    schedule_next_deliveries(tx, {w.webhook_id}, {d.about});
+    schedule_next_deliveries(tx, {w.webhook_id}, {d.ordering_key});
 
     const bool fails = db::get<bool>(found[0], "fails");
     if (t.is_delivered == fails) {
         const auto since =
-            fails ? db::param(nullptr) : db::param(db::get<base::time_point>(tried[0], "tried_at"));
+            fails ? db::param(nullptr) : db::param(db::get<base::time_point>(tried[0], "last_attempt_at"));
         tx.exec(update_failing, w.webhook_id, since);
     }
     const bool is_dead = t.is_gone || (!t.is_delivered && db::get<bool>(found[0], "fails_for_long"));
@@ -313,7 +313,7 @@ void record_attempt(
     by.who = service;
     write_audit(tx, service, by, "webhook.off",
         webhook_audit_target(w.webhook_id, db::get_optional<std::int64_t>(found[0], "course_id")), nullptr,
-        {{"host", webhook_host(w.url)}, {"off_because", because}});
+        {{"host", webhook_host(w.url)}, {"disabled_reason", because}});
     notify_owner_disabled(tx, by, w, d, t, found[0]);
 }
 
@@ -335,7 +335,7 @@ base::uuid send_test_event(db::transaction& tx, const actor& by, const webhook& 
     d.webhook_id = w.webhook_id;
     d.event_id = base::new_uuid();
     d.type = webhook_test_type;
-    d.about = "test/" + base::to_string(d.event_id);
+    d.ordering_key = "test/" + base::to_string(d.event_id);
     d.body = nlohmann::json{{"type", d.type}, {"event_id", base::to_string(d.event_id)},
         {"time", base::to_iso8601(base::now())}}
                  .dump();
@@ -371,12 +371,12 @@ int purge_deliveries(db::transaction& tx, int limit)
     if (tx.exec(lock_old).empty())
         return 0;
     std::vector<base::uuid> webhooks;
-    std::vector<std::string> about;
+    std::vector<std::string> ordering_key;
     for (const auto& r : tx.exec(delete_old, limit)) {
         webhooks.push_back(db::get<base::uuid>(r, "webhook_id"));
-        about.push_back(db::get<std::string>(r, "about"));
+        ordering_key.push_back(db::get<std::string>(r, "ordering_key"));
     }
-    schedule_next_deliveries(tx, webhooks, about);
+    schedule_next_deliveries(tx, webhooks, ordering_key);
     return static_cast<int>(webhooks.size());
 }
 

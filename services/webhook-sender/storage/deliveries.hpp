@@ -42,7 +42,7 @@ struct new_delivery
     base::uuid event_id{};
     std::string type;
     std::optional<std::int64_t> course_id{}; // nothing: a test
-    std::string about;                       // deliveries with the same value are sent in order
+    std::string ordering_key;                       // deliveries with the same value are sent in order
     std::string body;
 };
 void add_deliveries(db::transaction& tx, const std::vector<new_delivery>& news);
@@ -55,11 +55,11 @@ struct due_delivery
     base::uuid event_id{};
     std::string type;
     std::optional<std::int64_t> course_id{};
-    std::string about;
+    std::string ordering_key;
     std::string body; // as it is sent
     bool has_contacts = false;
-    int tries = 0; // this one included
-    base::time_point first_tried_at{};
+    int attempt_count = 0; // this one included
+    base::time_point first_attempt_at{};
 };
 struct due_webhook
 {
@@ -79,7 +79,7 @@ struct delivery_attempt
 {
     bool is_delivered = false;
     bool is_gone = false;                          // 410: disables the webhook
-    std::optional<base::time_point> next_try_at{}; // nothing, and not delivered: given up
+    std::optional<base::time_point> next_attempt_at{}; // nothing, and not delivered: given up
     std::optional<int> status{};
     std::string response_body;
     std::string problem; // set if there was no response
@@ -104,14 +104,14 @@ struct webhook_delivery
     std::string type;
     std::string body;
     std::string state; // waiting, delivered, given_up
-    int tries = 0;
+    int attempt_count = 0;
     base::time_point created_at{};
-    std::optional<base::time_point> tried_at{};
-    std::optional<base::time_point> next_try_at{}; // nothing while an earlier event of the student waits
+    std::optional<base::time_point> last_attempt_at{};
+    std::optional<base::time_point> next_attempt_at{}; // nothing while an earlier event of the student waits
     std::optional<int> status{};
     std::string answer;
     std::string problem;
-    std::optional<int> took_ms{};
+    std::optional<int> duration_ms{};
 };
 // The newest first; `before` is the cursor: the last id of the previous page.
 std::vector<webhook_delivery> deliveries_of(db::transaction& tx, const base::uuid& webhook_id,

@@ -16,7 +16,7 @@ constexpr db::statement select_contacts{"webhooks.contacts", R"(
     select coalesce(nullif(o.email, ''), n.email) as email, u.first_name, u.last_name
     from e join accounts.v_users u on u.user_id = coalesce(e.user_id,
       (select user_id from accounts.v_students where stepik_user_id = e.stepik_user_id))
-    join accounts.v_notice_settings n on n.user_id = u.user_id
+    join accounts.v_notification_settings n on n.user_id = u.user_id
     left join accounts.v_order_emails o using (order_id)
     where o.order_id is not null or e.task_id is not null
       or (e.user_id is not null

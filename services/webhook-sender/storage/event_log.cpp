@@ -40,7 +40,7 @@ std::optional<logged_event> parse_event(const std::string& event)
     out.type = envelope.value("type", "");
     if (const auto course = data.find("course_id"); course != data.end() && course->is_number_integer())
         out.course_id = course->get<std::int64_t>();
-    out.about = ordering_key(data);
+    out.ordering_key = ordering_key(data);
     data["event_id"] = envelope["id"];
     data["time"] = envelope.value("time", "");
     data["type"] = out.type;

@@ -26,26 +26,26 @@ constexpr db::statement count_others{"webhooks.count_webhooks", R"(
     where webhook_id <> $3)"};
 
 constexpr db::statement insert_webhook{"webhooks.create_webhook",
-    "insert into webhooks.webhooks (webhook_id, user_id, url, types, course_id, state, secret_box, with_contacts,"
+    "insert into webhooks.webhooks (webhook_id, user_id, url, types, course_id, state, secret_ciphertext, with_contacts,"
     " of_member) values ($1, $2, $3, $4, $5, $6, $7, $8, webhooks.is_member($2, $5))"};
 
 constexpr db::statement select_seen{"webhooks.webhooks_of", R"(
-    select w.webhook_id, w.url, w.types, w.course_id, w.with_contacts, w.state, w.off_because, w.failing_since, w.created_at,
+    select w.webhook_id, w.url, w.types, w.course_id, w.with_contacts, w.state, w.disabled_reason, w.failing_since, w.created_at,
       case when w.old_secret_until > now() then w.old_secret_until end as old_secret_until,
-      coalesce((select email from accounts.v_notice_settings o where o.user_id = w.user_id), '') as owner
+      coalesce((select email from accounts.v_notification_settings o where o.user_id = w.user_id), '') as owner
     from webhooks.webhooks w where ($1::boolean or w.user_id = $2) and ($3::uuid is null or w.webhook_id > $3)
     order by w.webhook_id limit $4)"};
 
 constexpr db::statement select_one{"webhooks.find_webhook", R"(
-    select w.webhook_id, w.url, w.types, w.course_id, w.with_contacts, w.state, w.off_because, w.failing_since, w.created_at,
+    select w.webhook_id, w.url, w.types, w.course_id, w.with_contacts, w.state, w.disabled_reason, w.failing_since, w.created_at,
       case when w.old_secret_until > now() then w.old_secret_until end as old_secret_until,
-      coalesce((select email from accounts.v_notice_settings o where o.user_id = w.user_id), '') as owner
+      coalesce((select email from accounts.v_notification_settings o where o.user_id = w.user_id), '') as owner
     from webhooks.webhooks w where ($1::boolean or w.user_id = $2) and w.webhook_id = $3)"};
 
 constexpr db::statement lock_one{"webhooks.lock_webhook", R"(
-    select w.webhook_id, w.url, w.types, w.course_id, w.with_contacts, w.state, w.off_because, w.failing_since, w.created_at,
+    select w.webhook_id, w.url, w.types, w.course_id, w.with_contacts, w.state, w.disabled_reason, w.failing_since, w.created_at,
       case when w.old_secret_until > now() then w.old_secret_until end as old_secret_until,
-      coalesce((select email from accounts.v_notice_settings o where o.user_id = w.user_id), '') as owner
+      coalesce((select email from accounts.v_notification_settings o where o.user_id = w.user_id), '') as owner
     from webhooks.webhooks w where ($1::boolean or w.user_id = $2) and w.webhook_id = $3 for update of w)"};
 
 constexpr db::statement update_settings{"webhooks.change_webhook",
@@ -53,15 +53,15 @@ constexpr db::statement update_settings{"webhooks.change_webhook",
     " of_member = webhooks.is_member(user_id, $4) where webhook_id = $1"};
 
 constexpr db::statement update_state{"webhooks.change_webhook_state",
-    "update webhooks.webhooks set state = $2, off_because = null, failing_since = null where webhook_id = "
+    "update webhooks.webhooks set state = $2, disabled_reason = null, failing_since = null where webhook_id = "
     "$1"};
 
 constexpr db::statement select_secret{
-    "webhooks.webhook_secret", "select secret_box from webhooks.webhooks where webhook_id = $1"};
+    "webhooks.webhook_secret", "select secret_ciphertext from webhooks.webhooks where webhook_id = $1"};
 
 constexpr db::statement update_secret{"webhooks.replace_webhook_secret",
-    "update webhooks.webhooks set old_secret_box = $4,"
-    " old_secret_until = now() + make_interval(hours => $3), secret_box = $2 where webhook_id = $1"};
+    "update webhooks.webhooks set old_secret_ciphertext = $4,"
+    " old_secret_until = now() + make_interval(hours => $3), secret_ciphertext = $2 where webhook_id = $1"};
 
 constexpr db::statement delete_one{
     "webhooks.delete_webhook", "delete from webhooks.webhooks where webhook_id = $1"};
@@ -78,7 +78,7 @@ constexpr db::statement delete_left{
 // Erases the free text that people wrote about a deleted account. The delivery stays, because it may still
 // have to be sent.
 constexpr db::statement erase_free_text{"webhooks.erase_free_text", R"(
-    update webhooks.deliveries set body = (body::jsonb - 'reason' - 'for_student' - 'result')::text
+    update webhooks.deliveries set body = (body::jsonb - 'reason' - 'message_to_student' - 'result')::text
     where type in ('grant_revoked', 'task_completed') and body like '%' || $1::uuid::text || '%')",
     db::plan_each_call};
 
@@ -228,7 +228,7 @@ webhook create_webhook(
     require_course_quota(there);
     const std::string state = w.is_paused ? "paused" : "active";
     tx.exec(insert_webhook, w.webhook_id, owner_user_id(who), w.settings.url, to_vector(w.settings.types),
-        w.settings.course_id, state, encrypted_param(keys, w.webhook_id, "secret_box", w.secret),
+        w.settings.course_id, state, encrypted_param(keys, w.webhook_id, "secret_ciphertext", w.secret),
         w.settings.with_contacts);
     write_audit(tx, service, by, "webhook.create", webhook_audit_target(w.webhook_id, w.settings.course_id),
         nullptr, audit_snapshot(w.settings, state));
@@ -283,9 +283,9 @@ webhook replace_webhook_secret(db::transaction& tx, const base::keyring& keys, c
     const auto w = load_for_update(tx, who, webhook_id);
     // A ciphertext is bound to its column, so the previous secret is encrypted again.
     const auto previous = decrypt_webhook_secret(
-        keys, webhook_id, "secret_box", db::get_bytes(tx.exec(select_secret, webhook_id)[0], "secret_box"));
-    tx.exec(update_secret, webhook_id, encrypted_param(keys, webhook_id, "secret_box", secret),
-        old_secret_ttl.count(), encrypted_param(keys, webhook_id, "old_secret_box", previous));
+        keys, webhook_id, "secret_ciphertext", db::get_bytes(tx.exec(select_secret, webhook_id)[0], "secret_ciphertext"));
+    tx.exec(update_secret, webhook_id, encrypted_param(keys, webhook_id, "secret_ciphertext", secret),
+        old_secret_ttl.count(), encrypted_param(keys, webhook_id, "old_secret_ciphertext", previous));
     write_audit(tx, service, by, "webhook.secret", webhook_audit_target(webhook_id, w.settings.course_id),
         nullptr, {{"secret", "changed"}});
     return require_webhook(tx, who, webhook_id);

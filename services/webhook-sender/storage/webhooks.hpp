@@ -33,14 +33,14 @@ struct webhook
     webhook_settings settings;
     std::string owner;                        // the owner's email; empty: the admin token
     std::string state;                        // active, paused, off
-    std::optional<std::string> off_because{}; // gone, failing
+    std::optional<std::string> disabled_reason{}; // gone, failing
     std::optional<base::time_point> failing_since{};
     std::optional<base::time_point> old_secret_until{};
     base::time_point created_at{};
 };
 // Its database columns and API response fields.
 BOOST_DESCRIBE_STRUCT(
-    webhook, (), (webhook_id, owner, state, off_because, failing_since, old_secret_until, created_at))
+    webhook, (), (webhook_id, owner, state, disabled_reason, failing_since, old_secret_until, created_at))
 
 owner_rights rights_as_owner(const visitor& who);
 

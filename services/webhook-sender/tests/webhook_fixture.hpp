@@ -84,7 +84,7 @@ class webhook_fixture : public testkit::database
 public:
     webhook_fixture()
     {
-        sql("insert into catalog.courses (course_id, title, source, stepik_client_id, stepik_client_secret_box,"
+        sql("insert into catalog.courses (course_id, title, source, stepik_client_id, stepik_client_secret_ciphertext,"
             " default_subscription) select n, 'Course ' || n, 'admin', 'x', 'x', 'GROUP' from unnest('{5,6}'::int[]) n");
         clara = add_member("clara@example.net", 5);
         testkit::run(loop, [this]() -> async::task<void> {

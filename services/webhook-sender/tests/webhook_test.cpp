@@ -45,18 +45,18 @@ TEST_CASE("an event is tried for three days, soon at first and then every few ho
 {
     const auto first = *base::parse_iso8601("2026-01-02T12:00:00Z");
     auto now = first;
-    int tries = 1;
-    for (auto next = next_attempt_time(tries, first, now); next; next = next_attempt_time(tries, first, now))
+    int attempt_count = 1;
+    for (auto next = next_attempt_time(attempt_count, first, now); next; next = next_attempt_time(attempt_count, first, now))
     {
         CHECK(*next > now);
         CHECK(*next - now <= 4h);
-        if (tries == 1)
+        if (attempt_count == 1)
             CHECK(*next - now <= 5s);
         now = *next;
-        REQUIRE(++tries < 100);
+        REQUIRE(++attempt_count < 100);
     }
     CHECK(now == first + 72h); // the last one
-    CHECK(tries > 20);
+    CHECK(attempt_count > 20);
 
     CHECK(*next_attempt_time(1, first, first, 1h) == first + 1h); // Retry-After
     CHECK(*next_attempt_time(1, first, first, 1000h) == first + 72h);

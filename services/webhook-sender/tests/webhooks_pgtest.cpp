@@ -60,7 +60,7 @@ TEST_CASE("an event arrives signed, and a student's next one waits until it has 
     running_sender now(o);
     now.run_until([&] {
         return o.endpoint.requests.size() == 2 &&
-               o.count_deliveries("tries = 1 and taken_until is null") == 2;
+               o.count_deliveries("attempt_count = 1 and claimed_until is null") == 2;
     });
     auto ids = ids_of(o.endpoint.requests); // of two students: in any order
     CHECK(std::set(ids.begin(), ids.end()) ==
@@ -70,15 +70,15 @@ TEST_CASE("an event arrives signed, and a student's next one waits until it has 
     const auto rows = o.call_api("GET", path + "/deliveries?state=waiting").body["deliveries"];
     REQUIRE(rows.size() == 2);
     CHECK(rows[0]["event_id"] == second);
-    CHECK(rows[0]["next_try_at"].is_null());
+    CHECK(rows[0]["next_attempt_at"].is_null());
     CHECK(rows[1]["event_id"] == first);
-    CHECK(rows[1]["next_try_at"].is_string());
+    CHECK(rows[1]["next_attempt_at"].is_string());
     CHECK(rows[1]["status"] == 503);
     CHECK(rows[1]["answer"] == "said 503");
 
     o.make_retries_due();
     now.run_until([&] { return o.endpoint.requests.size() == 3; });
-    now.run_until([&] { return o.count_deliveries("tries = 2 and taken_until is null") == 1; });
+    now.run_until([&] { return o.count_deliveries("attempt_count = 2 and claimed_until is null") == 1; });
     o.make_retries_due();
     now.run_until([&] { return o.count_deliveries("state = 'delivered'") == 3; });
     ids = ids_of(o.endpoint.requests);
@@ -141,7 +141,7 @@ TEST_CASE("an event whose sender died before the response was recorded is sent a
     {
         running_sender now(o);
         o.endpoint.respond = [](const test_endpoint::request&) { return 500; };
-        now.run_until([&] { return o.count_deliveries("tries = 1 and taken_until is null") == 1; });
+        now.run_until([&] { return o.count_deliveries("attempt_count = 1 and claimed_until is null") == 1; });
     }
     o.make_retries_due();
     // Leases the delivery and dies.
@@ -150,14 +150,14 @@ TEST_CASE("an event whose sender died before the response was recorded is sent a
         const auto taken = co_await o.pool.transact(body);
         REQUIRE(taken);
         REQUIRE(taken->deliveries.size() == 1);
-        CHECK(taken->deliveries[0].tries == 2);
+        CHECK(taken->deliveries[0].attempt_count == 2);
         const auto nothing = co_await o.pool.transact(body);
         CHECK_FALSE(nothing);
     });
     o.endpoint.respond = [](const test_endpoint::request&) { return 200; };
     running_sender now(o);
     // half a minute later
-    o.sql("update webhooks.deliveries set due_at = now(), taken_until = now() where taken_until is not null");
+    o.sql("update webhooks.deliveries set due_at = now(), claimed_until = now() where claimed_until is not null");
     now.run_until([&] { return o.count_deliveries("state = 'delivered'") == 2; });
     CHECK(ids_of(o.endpoint.requests) == std::vector{event, event, next});
 }
@@ -223,15 +223,15 @@ TEST_CASE("after three days without success an event is given up, and the webhoo
     o.endpoint.respond = [](const test_endpoint::request&) { return 500; };
     const auto event = o.log_event(900);
     running_sender now(o);
-    now.run_until([&] { return o.count_deliveries("tries = 1 and taken_until is null") == 1; });
+    now.run_until([&] { return o.count_deliveries("attempt_count = 1 and claimed_until is null") == 1; });
     CHECK(o.call_api("GET", path).body["failing_since"].is_string());
     o.sql(R"(
     update webhooks.webhooks set failing_since = failing_since - interval '3 days';
-    update webhooks.deliveries set first_tried_at = first_tried_at - interval '3 days', due_at = now())");
+    update webhooks.deliveries set first_attempt_at = first_attempt_at - interval '3 days', due_at = now())");
     now.run_until([&] { return o.count_deliveries("state = 'given_up'") == 1; });
     const auto off = o.call_api("GET", path).body;
     CHECK(off["state"] == "off");
-    CHECK(off["off_because"] == "failing");
+    CHECK(off["disabled_reason"] == "failing");
     const auto word = o.last_event("notification_requested");
     CHECK(word["user_id"] == base::to_string(o.clara.user_id));
     CHECK(word["times"]["when"] == off["failing_since"]);

@@ -54,7 +54,7 @@ function lessonOf(courseId, r) {
   const link = r.grant_state === 'failed' ? `/help/ask?course=${courseId}`
     : r.grant_state === null && r.next_step ? `${stepik}/lesson/${r.lesson_id}/step/${r.next_step}` : null;
   return {course_id: courseId, lesson_id: r.lesson_id, title: r.lesson_title, path: `/lessons/${r.lesson_id}`, state,
-    state_word: word(), sentence: reason(places), action: action(places), link};
+    state_label: word(), sentence: reason(places), action: action(places), link};
 }
 
 async function courseOf(user, c) {

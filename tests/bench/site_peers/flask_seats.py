@@ -21,7 +21,7 @@ SOLD_OUT = app.jinja_env.from_string(
 BUYER = "select user_id from accounts.sessions where token_hash = %s and expires_at > now()"
 
 PRODUCT = """
-select p.seller_id, p.title, p.term, r.amount, a.account_id, s.stock_id, s.most, s.taken,
+select p.seller_id, p.title, p.term, r.amount, a.account_id, s.stock_id, s.max_count, s.taken,
        (select jsonb_agg(jsonb_strip_nulls(jsonb_build_object('course_id', course_id, 'item_id', item_id)))
           from billing.product_contents c where c.product_id = p.product_id)::text as contents
   from billing.products p join billing.prices r using (product_id) join billing.provider_accounts a using (seller_id),
@@ -29,11 +29,11 @@ select p.seller_id, p.title, p.term, r.amount, a.account_id, s.stock_id, s.most,
  where p.product_id = %s and p.state = 'on_sale' and r.currency = 'RUB' and a.provider = 'yookassa'"""
 
 ORDER = """
-insert into billing.orders (order_id, seller_id, product_id, user_id, email, title, term, contents, currency, full_price, total, holds_places,
+insert into billing.orders (order_id, seller_id, product_id, user_id, email, title, term, contents, currency, full_price, total, holds_seats,
                             expires_at)
 values (%(order)s, %(seller_id)s, %(product)s, %(buyer)s, %(email)s, %(title)s, %(term)s, %(contents)s, 'RUB', %(amount)s, %(amount)s, true,
         now() + interval '10 minutes');
-insert into billing.payments (payment_id, order_id, account_id, currency, amount, state, request_key, asked_at)
+insert into billing.payments (payment_id, order_id, account_id, currency, amount, state, request_key, requested_at)
 values (%(payment)s, %(order)s, %(account_id)s, 'RUB', %(amount)s, 'asked', %(payment)s, now())"""
 
 
@@ -77,10 +77,10 @@ def order(product):
             "order": uuid.uuid4(),
             "payment": uuid.uuid4(),
         }
-        if sale["taken"] < sale["most"]:
+        if sale["taken"] < sale["max_count"]:
             db.execute("select taken from billing.stocks where stock_id = %(stock_id)s for update", sale)
             sale.update(db.fetchone())
-        if sale["taken"] >= sale["most"]:
+        if sale["taken"] >= sale["max_count"]:
             return SOLD_OUT.render(sale), 422
         db.execute(ORDER, sale)
     created = create_provider_payment(sale)

@@ -20,24 +20,24 @@ select p.seller_id, p.title, p.term, r.amount, a.account_id,
  where p.product_id = %s and p.state = 'on_sale' and r.currency = 'RUB'"""
 
 CODE = """
-select code_id, percent, most_uses, most_per_person, taken from billing.promo_codes
- where seller_id = %s and code = %s and is_on and coalesce(until > now(), true) for update"""
+select code_id, percent, max_redemptions, max_per_person, taken from billing.promo_codes
+ where seller_id = %s and code = %s and is_enabled and coalesce(until > now(), true) for update"""
 
-USES = "select count(*) as uses from billing.orders where code_id = %s and user_id = %s and holds_use"
+USES = "select count(*) as uses from billing.orders where code_id = %s and user_id = %s and holds_redemption"
 
 ORDER = """
 insert into billing.orders (order_id, seller_id, product_id, user_id, email, title, term, contents, currency, full_price, total, code_id,
-                            holds_use, expires_at)
+                            holds_redemption, expires_at)
 values (%s, %s, %s, %s, %s, %s, %s, %s, 'RUB', %s, %s, %s, true, now() + interval '30 minutes') returning number"""
 
 PAYMENT = """
-insert into billing.payments (payment_id, order_id, account_id, currency, amount, state, request_key, asked_at)
+insert into billing.payments (payment_id, order_id, account_id, currency, amount, state, request_key, requested_at)
 values (%s, %s, %s, 'RUB', %s, 'asked', %s, now())"""
 
 PAID = "update billing.payments set state = 'succeeded', object_id = %s, succeeded_at = now() where payment_id = %s and state <> 'succeeded'"
 
 LEDGER = """
-insert into billing.ledger (booking, account, seller_id, provider, currency, amount, order_id)
+insert into billing.ledger (transaction_key, account, seller_id, provider, currency, amount, order_id)
 values (%(in)s, 'provider', %(seller)s, 'transfer', 'RUB', %(total)s, %(order)s), (%(in)s, 'buyer', %(seller)s, null, 'RUB', -%(total)s, %(order)s),
        (%(out)s, 'buyer', %(seller)s, null, 'RUB', %(total)s, %(order)s), (%(out)s, 'sales', %(seller)s, null, 'RUB', -%(total)s, %(order)s)"""
 
@@ -62,8 +62,8 @@ def buy():
         db.execute(CODE, (product["seller_id"], os.environ["CODE"]))
         code = db.fetchone()
         db.execute(USES, (code["code_id"], buyer))
-        if db.fetchone()["uses"] >= code["most_per_person"] or (
-            code["most_uses"] and code["taken"] >= code["most_uses"]
+        if db.fetchone()["uses"] >= code["max_per_person"] or (
+            code["max_redemptions"] and code["taken"] >= code["max_redemptions"]
         ):
             return jsonify(error="refused"), 409
         total = product["amount"] * (100 - code["percent"]) // 100

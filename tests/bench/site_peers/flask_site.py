@@ -125,7 +125,7 @@ def read_course(user, course):
             "lesson_id": row["lesson_id"],
             "title": row["lesson_title"],
             "state": state,
-            "state_word": say(word),
+            "state_label": say(word),
             "sentence": say(sentence, lesson=row["lesson_title"], passed=row["steps_passed"], total=row["steps_total"]),
             "action": action and say(action),
             "link": None,

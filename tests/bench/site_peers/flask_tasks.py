@@ -20,7 +20,7 @@ insert into fulfilment.buyer_days as d (user_id, package_id) values (%s, %s)
 on conflict (user_id, package_id) do update set day = d.day returning day"""
 
 BOUGHT = """
-select g.order_id, p.units_a_day, p.title, p.course_id from billing.v_bought_goods g join fulfilment.packages p on p.package_id = g.item_id
+select g.order_id, p.submissions_per_day, p.title, p.course_id from billing.v_bought_goods g join fulfilment.packages p on p.package_id = g.item_id
  where g.user_id = %s and g.item_id = %s and g.since <= now() and coalesce(g.until > now(), true)"""
 
 USED = "select count(*) as used from fulfilment.tasks where order_id = %s and package_id = %s and day = %s and state <> 'cancelled'"
@@ -32,18 +32,18 @@ DAY = "update fulfilment.buyer_days set day = %s, ends_at = now() + interval '1 
 
 LEASE = """
 update fulfilment.tasks t set state = 'leased', token = nextval('fulfilment.lease_tokens'), worker_id = %s, leased_at = now(),
-  leased_until = now() + make_interval(secs => p.lease_seconds), begun = true
+  leased_until = now() + make_interval(secs => p.lease_seconds), is_started = true
 from fulfilment.packages p where p.package_id = t.package_id and t.task_id = (
-  select task_id from fulfilment.tasks where state = 'waiting' and package_id = %s and free_at <= now()
-  order by free_at limit 1 for update skip locked)
+  select task_id from fulfilment.tasks where state = 'waiting' and package_id = %s and available_at <= now()
+  order by available_at limit 1 for update skip locked)
 returning t.task_id, t.number, t.token, t.user_id, p.title, p.course_id"""
 
 LOCK = "select state, token, leased_at from fulfilment.tasks where task_id = %s for update"
 
-DONE = "update fulfilment.tasks set state = 'done', ended_at = now(), begun = false where task_id = %s"
+DONE = "update fulfilment.tasks set state = 'done', ended_at = now(), is_started = false where task_id = %s"
 
 RESULT = """
-insert into fulfilment.lease_results (token, task_id, worker_id, leased_at, ended_at, outcome, said) values (%s, %s, %s, %s, now(), 'done', %s)"""
+insert into fulfilment.lease_results (token, task_id, worker_id, leased_at, ended_at, outcome, result) values (%s, %s, %s, %s, now(), 'done', %s)"""
 
 EVENTS = "insert into fulfilment.outbox (message_id, type, routing_key, correlation_id, traceparent, body) values %s"
 
@@ -84,7 +84,7 @@ def use_unit():
         db.execute(BOUGHT, (buyer, package))
         bought = db.fetchone()
         db.execute(USED, (bought["order_id"], package, today))
-        if db.fetchone()["used"] >= bought["units_a_day"]:
+        if db.fetchone()["used"] >= bought["submissions_per_day"]:
             return jsonify(error="refused"), 409
         db.execute(TASK, (task, package, bought["order_id"], buyer, today))
         number = db.fetchone()["number"]

@@ -25,24 +25,24 @@ from support.viewers import Viewer
 from support.world import BOT_TOKEN, COURSE, call, eventually
 
 CONCERT_TICKET_TYPES = [
-    {"title": "Зал", "currency": "RUB", "amount": "0", "admits_to": "door"},
+    {"title": "Зал", "currency": "RUB", "amount": "0", "admits_to": "entrance"},
     {"title": "Из дома", "currency": "RUB", "amount": "0", "admits_to": "stream", "recording_days": 30},
     {"title": "Всё", "currency": "RUB", "amount": "900"},
 ]
 
 
-def put_show(world, show, kinds, expect=(200,), **changes):
+def put_show(world, show, ticket_types, expect=(200,), **changes):
     kept = {
         name: show[name]
-        for name in ("course_id", "title", "starts_at", "ends_at", "time_zone", "place", "places", "state", "is_live")
+        for name in ("course_id", "title", "starts_at", "ends_at", "time_zone", "venue", "capacity", "state", "is_live")
     }
-    return world.gateway("PUT", f"/v1/shows/{show['show_id']}", {**kept, "kinds": kinds, **changes}, expect=expect)
+    return world.gateway("PUT", f"/v1/shows/{show['show_id']}", {**kept, "ticket_types": ticket_types, **changes}, expect=expect)
 
 
 def record_watch_time(world, show, person, first, last):
     """The person has seen the whole minutes from `first` to `last` of the stream, counted from 0."""
     world.sql(
-        "insert into stage.viewed_minutes (show_id, user_id, minute, seconds) select show_id, %s, date_trunc('minute', began_at) + n * interval '1 minute',"
+        "insert into stage.viewed_minutes (show_id, user_id, minute, seconds) select show_id, %s, date_trunc('minute', started_at) + n * interval '1 minute',"
         " 60 from stage.streams, generate_series(%s, %s) n where show_id = %s",
         person.id,
         first,
@@ -53,9 +53,9 @@ def record_watch_time(world, show, person, first, last):
 
 def add_concert(school, guest, viewer):
     """A show in a venue with one seat, which `guest` takes. `viewer` takes a ticket for the stream only."""
-    show = add_show(school, hours=3, title="Концерт", is_live=True, places=1, state="draft")
+    show = add_show(school, hours=3, title="Концерт", is_live=True, capacity=1, state="draft")
     show = put_show(school.world, show, CONCERT_TICKET_TYPES, state="announced")
-    pages = [f"{show['path']}?kind={kind['kind_id']}" for kind in show["kinds"]]
+    pages = [f"{show['path']}?kind={kind['ticket_type_id']}" for kind in show["ticket_types"]]
     eventually(120, "all kinds are on sale", lambda: sum("/order" in guest.get(page) for page in pages) == 3)
     assert all(
         text in guest.get(show["path"])
@@ -70,7 +70,7 @@ def test_ticket_admits_to_the_hall_or_to_the_stream(school):
     world = school.world
     guest, viewer, subscriber = (add_person(school) for _ in range(3))
     show = add_concert(school, guest, viewer)
-    both = show["kinds"][2]["kind_id"]
+    both = show["ticket_types"][2]["ticket_type_id"]
     assert f"/shop/{both}/waitlist" in subscriber.get(f"{show['path']}?kind={both}")
     live = f"/live/{show['show_id']}"
     assert [request_token(person, show)["verdict"] for person in (guest, viewer, subscriber)] == [
@@ -94,25 +94,25 @@ def test_ticket_admits_to_the_hall_or_to_the_stream(school):
 
 
 def test_sold_ticket_keeps_what_it_admits_to(school):
-    world, kinds = school.world, CONCERT_TICKET_TYPES
+    world, ticket_types = school.world, CONCERT_TICKET_TYPES
     show = add_concert(school, add_person(school), add_person(school))
 
-    def error_of(kinds, **changes):
-        return str(put_show(world, show, kinds, expect=range(400, 500), **changes))
+    def error_of(ticket_types, **changes):
+        return str(put_show(world, show, ticket_types, expect=range(400, 500), **changes))
 
     def changed(nth, **more):
-        return [{**kind, **more} if n == nth else kind for n, kind in enumerate(kinds)]
+        return [{**kind, **more} if n == nth else kind for n, kind in enumerate(ticket_types)]
 
-    assert "kinds[1].recording_days" in error_of(changed(1, recording_days=29))
-    assert "kinds[1].admits_to" in error_of(changed(1, admits_to="both", amount="1"))
-    assert "kinds[0].admits_to" in error_of(changed(0, admits_to="stream", amount="1"))
+    assert "ticket_types[1].recording_days" in error_of(changed(1, recording_days=29))
+    assert "ticket_types[1].admits_to" in error_of(changed(1, admits_to="both", amount="1"))
+    assert "ticket_types[0].admits_to" in error_of(changed(0, admits_to="stream", amount="1"))
     assert "is_live" in error_of(changed(1, amount="1"), is_live=False)
-    assert "Stars" in error_of([{**kinds[2], "currency": "XTR"}])
-    put_show(world, show, [{**kinds[1], "currency": "XTR", "amount": "50"}])
-    assert world.sql("select is_in_person from tickets.v_listings where item_id = %s", show["kinds"][1]["kind_id"]) == [
+    assert "Stars" in error_of([{**ticket_types[2], "currency": "XTR"}])
+    put_show(world, show, [{**ticket_types[1], "currency": "XTR", "amount": "50"}])
+    assert world.sql("select is_in_person from tickets.v_listings where item_id = %s", show["ticket_types"][1]["ticket_type_id"]) == [
         (False,)
     ]
-    put_show(world, show, kinds, recording_days=3)  # no ticket with the show's days is sold
+    put_show(world, show, ticket_types, recording_days=3)  # no ticket with the show's days is sold
 
 
 def test_season_ticket_admits_to_the_stream_of_a_full_hall(school):
@@ -128,9 +128,9 @@ def test_season_ticket_admits_to_the_stream_of_a_full_hall(school):
     }
     world.gateway("PUT", f"/v1/season-passes/{season}", terms)
     eventually(120, "the season is on sale", lambda: f"/shop/{season}" in subscriber.get("/events"))
-    page = subscriber.send(f"/shop/{season}", f"/shop/{season}/order", way="yookassa RUB 99000")
+    page = subscriber.send(f"/shop/{season}", f"/shop/{season}/order", payment_method="yookassa RUB 99000")
     pay(school, re.search(r"/purchases/([0-9a-f-]{36})", page)[1])
-    world.gateway("PUT", f"/v1/season-passes/{season}", {**terms, "is_on": False})
+    world.gateway("PUT", f"/v1/season-passes/{season}", {**terms, "is_enabled": False})
     assert request_token(subscriber, show)["verdict"] == "watch"
     # The season would admit to the shows of other tests, too.
     world.sql(
@@ -141,7 +141,7 @@ def test_season_ticket_admits_to_the_stream_of_a_full_hall(school):
 
 def test_student_watches_a_course_show_without_a_ticket(school):
     student = school.enrol()
-    show = add_live_show(school, kinds=(), audience="course", is_online=False, place="Аудитория 5", places=10)
+    show = add_live_show(school, ticket_types=(), audience="course", is_online=False, venue="Аудитория 5", capacity=10)
     person = school.world.visitor(student["email"])
     eventually(120, "the student may watch without a pass", lambda: request_token(person, show)["verdict"] == "watch")
 
@@ -165,7 +165,7 @@ def stream_half_an_hour(school, show, people):
     world, (anna, boris, vera, _) = school.world, people
     go_live(school, show)
     world.sql(
-        "update stage.streams set began_at = date_trunc('minute', now()) - interval '30 minutes' where show_id = %s",
+        "update stage.streams set started_at = date_trunc('minute', now()) - interval '30 minutes' where show_id = %s",
         show["show_id"],
     )
     for person, first, last in ((anna, 0, 29), (boris, 5, 14), (vera, 10, 24)):
@@ -198,7 +198,7 @@ def test_watching_uses_one_ticket_and_goes_on_past_the_scheduled_end(school, sho
         re.findall(r"/tickets/([\w-]+)/(?:give-back|hand-over)", anna.get("/tickets")) == [tickets[1]] * 2
     ), "watching uses one of two tickets"
     assert "уже смотрели" in anna.get(f"/tickets/{tickets[0]}/return")
-    assert world.sql("select count(*) from billing.v_used_goods where item_id = %s", show["kinds"][0]["kind_id"]) == [
+    assert world.sql("select count(*) from billing.v_used_goods where item_id = %s", show["ticket_types"][0]["ticket_type_id"]) == [
         (1,)
     ]
     assert (
@@ -221,14 +221,14 @@ def offer_and_buy(school, show, people):
     other = add_show(school, (("=Курс", "5000", None),), title="=Мастер-класс")
     world.sql(
         "insert into stage.offers (show_id, product_id, title, shown_at, hidden_at) select show_id, %s, '=Мастер-класс',"
-        " began_at + interval '20 minutes', began_at + interval '22.5 minutes' from stage.streams where show_id = %s",
-        other["kinds"][0]["kind_id"],
+        " started_at + interval '20 minutes', started_at + interval '22.5 minutes' from stage.streams where show_id = %s",
+        other["ticket_types"][0]["ticket_type_id"],
         show["show_id"],
     )
-    order(people[2], other, came_by=f"live-{show['number']}")  # never paid
-    (ticket,) = buy(school, people[0], other, came_by=f"live-{show['number']}")
+    order(people[2], other, tracking_tag=f"live-{show['number']}")  # never paid
+    (ticket,) = buy(school, people[0], other, tracking_tag=f"live-{show['number']}")
     world.sql(
-        "update billing.orders o set paid_at = s.began_at + interval '21.5 minutes' from stage.streams s, tickets.tickets t"
+        "update billing.orders o set paid_at = s.started_at + interval '21.5 minutes' from stage.streams s, tickets.tickets t"
         " where s.show_id = %s and t.ticket_id = %s and o.order_id = t.order_id",
         show["show_id"],
         ticket,
@@ -271,8 +271,8 @@ def check_author_reports(school, show, people):
     assert [m["viewers"] for m in numbers["minutes"][:31]] == [1] * 5 + [2] * 5 + [3] * 5 + [2] * 10 + [1] * 5 + [
         0
     ] and numbers["peak"] == 3
-    money = {"orders": 1, "sales": [{"currency": "RUB", "amount": "5000.00"}], "thanks": []}
-    assert numbers["takings"] == numbers["minutes"][21]["takings"] == numbers["offers"][0]["takings"] == money, numbers
+    money = {"orders": 1, "sales": [{"currency": "RUB", "amount": "5000.00"}], "tip": []}
+    assert numbers["revenue_totals"] == numbers["minutes"][21]["revenue_totals"] == numbers["offers"][0]["revenue_totals"] == money, numbers
     assert (numbers["offers"][0]["viewers"], numbers["stars"]) == (2, [0, 1, 0, 1, 0]), numbers
     assert [row[2:] for row in parse_csv(author.get(f"{studio}/analytics/csv"))[19:22]] == [
         ["2", "", "0", "0.00", "0.00"],
@@ -306,10 +306,10 @@ def check_author_reports(school, show, people):
 
     member = add_person(school)
     world.sql(
-        "insert into accounts.team_members (course_id, user_id, rights) values (%s, %s, '{exports}')", COURSE, member.id
+        "insert into accounts.team_members (course_id, user_id, permissions) values (%s, %s, '{exports}')", COURSE, member.id
     )
     assert all(expect_rejection(lambda: member.get(page)) for page in (f"{studio}/analytics", attendees))
-    world.sql("update accounts.team_members set rights = '{students}' where user_id = %s", member.id)
+    world.sql("update accounts.team_members set permissions = '{students}' where user_id = %s", member.id)
     page = member.get(attendees)
     assert emails[0] in page and "есть покупка" not in page and "есть покупка" in author.get(attendees)
     world.sql("delete from accounts.team_members where user_id = %s", member.id)
@@ -356,7 +356,7 @@ def test_minutes_sales_and_ratings_reach_the_authors_analytics(school, show, peo
     key = re.search(
         r"cgk_[\w-]{20,}", boris.send("/profile/api-keys", "/profile/api-keys", name="rating", **{"scope-me": "on"})
     )[0]
-    first = {"stars": 5, "words": "=1+1 <b>тихо</b>"}
+    first = {"stars": 5, "comment": "=1+1 <b>тихо</b>"}
     assert call(world.gateway_url, "PUT", f"/v1/me/streams/{show['show_id']}/rating", first, key) == (200, first)
     assert "Ваша оценка: 2 из 5" in boris.send(live, f"{live}/rating", stars="2")
     phone = add_telegram(school, vera)
@@ -369,7 +369,7 @@ def test_minutes_sales_and_ratings_reach_the_authors_analytics(school, show, peo
         show=show["show_id"],
         bot=BOT_TOKEN,
         telegram=phone.id,
-        door=entrance,
+        entrance=entrance,
         code=code,
     )
     for text in ("Ваш билет на «Концерт»", "Эфир начнётся"):

@@ -54,7 +54,7 @@ def test_repeated_missing_and_foreign_chunks(school, author):
             "the take has become segments, or is lost",
             lambda: has_segment(school, show)
             or school.world.sql(
-                "select 1 from stage.ingest_sessions where filming_id = %s and (outcome is not null or piece_at < now() - interval '10 s')",
+                "select 1 from stage.ingest_sessions where browser_stream_id = %s and (outcome is not null or last_chunk_at < now() - interval '10 s')",
                 filming,
             ),
         )
@@ -72,7 +72,7 @@ def test_repeated_missing_and_foreign_chunks(school, author):
     assert send_chunk(author, show, filming, 1, 0) == "replaced", "the first page's next take"
     assert send_chunk(author, show, other, 0, 2) == "lost", "a gap"
     assert expect_rejection(send_chunk, author, show, other, 1, 0, kind="application/vnd.apple.mpegurl")
-    assert school.world.sql("select filming_id::text, take from stage.ingest_sessions where show_id = %s", show["show_id"]) == [
+    assert school.world.sql("select browser_stream_id::text, take from stage.ingest_sessions where show_id = %s", show["show_id"]) == [
         (other, 0)
     ], "takes"
 
@@ -88,7 +88,7 @@ def test_only_one_ffmpeg_runs_for_a_show(school, author):
         eventually(
             120,
             "the take is claimed",
-            lambda: world.sql("select 1 from stage.ingest_sessions where filming_id = %s and fed_since is not null", filming),
+            lambda: world.sql("select 1 from stage.ingest_sessions where browser_stream_id = %s and claimed_since is not null", filming),
         )
 
     begin_take()

@@ -19,7 +19,7 @@ def show(school):
     school.world.sql(
         "delete from stage.bans"
     )  # a ban holds for the whole course, and the studio lists those of other tests
-    return add_live_show(school, kinds=(("Эфир", "0", None),))
+    return add_live_show(school, ticket_types=(("Эфир", "0", None),))
 
 
 @pytest.fixture
@@ -128,13 +128,13 @@ def test_moderation_and_rate_limits(school, show, anna, troll, host):
     world.gateway("DELETE", f"{api}/bans/{ban['ban_id']}", expect=(204,))
     assert "message" in send_message(troll, show, "извините")
 
-    world.gateway("PUT", f"{api}/chat/rules", {"slow_seconds": 600, "is_questions_only": True}, expect=(204,))
+    world.gateway("PUT", f"{api}/chat/rules", {"slow_mode_seconds": 600, "is_questions_only": True}, expect=(204,))
     assert (
         "только вопросы" in send_message(anna, show, "Ясно")["error"]
         and "Медленный режим" in send_message(anna, show, "Можно?")["error"]
     )
     assert "message" in send_message(host, show, "Ведущим можно")
-    moderate(host, show, slow_seconds="0")
+    moderate(host, show, slow_mode_seconds="0")
     world.sql(
         "select stage.append_message(%s, %s, false, 'раз', null) from generate_series(1, 5);"
         "update stage.messages set sent_at = now() + interval '1 hour' where user_id = %s",
@@ -224,14 +224,14 @@ def test_chat_closes_a_quarter_of_an_hour_after_the_stream(school, show, anna):
 
 
 def test_names_lead_to_contacts_only_for_staff_who_see_students(school):
-    world, show = school.world, add_live_show(school, kinds=(("Эфир", "0", None),))
+    world, show = school.world, add_live_show(school, ticket_types=(("Эфир", "0", None),))
     anna, member = add_viewer(school, show), box_office.add_person(school)
     number = send_message(anna, show, "Здравствуйте")["message"]["number"]
     page = f"/live/{show['show_id']}/chat"
     link = f"{page}?sender={number}"
     assert link in school.seller.get(page) and anna.email in school.seller.get(link)
     world.sql(
-        "insert into accounts.team_members (course_id, user_id, rights) values (%s, %s, '{sales}')", COURSE, member.id
+        "insert into accounts.team_members (course_id, user_id, permissions) values (%s, %s, '{sales}')", COURSE, member.id
     )
     for person in (anna, member):
         assert link not in person.get(page) and " 404 " in expect_rejection(person.get, link)

@@ -30,7 +30,7 @@ def test_live_lesson_becomes_a_recording_of_its_course(school):
     enrolled = school.enrol()
     school.finish(enrolled, but=len(school.lessons) - 1)
     student = world.visitor(enrolled["email"])
-    show = add_live_show(school, kinds=(), audience="course", title="Разбор задач")
+    show = add_live_show(school, ticket_types=(), audience="course", title="Разбор задач")
     path = f"/live/{show['show_id']}"
     assert rows_about(show, student.get("/dashboard")) == [("event", path)]
     go_live(school, show)
@@ -40,7 +40,7 @@ def test_live_lesson_becomes_a_recording_of_its_course(school):
     assert rows_about(show, student.get("/dashboard")) == []
 
     world.sql(
-        "update stage.recordings set state = 'ready', problem = null, is_told = true, retry_at = null where show_id = %s",
+        "update stage.recordings set state = 'ready', problem = null, is_notified = true, retry_at = null where show_id = %s",
         show["show_id"],
     )
     assert rows_about(show, student.get("/dashboard").split('class="course"')[1]) == [("recording", path)]
@@ -56,9 +56,9 @@ def test_live_lesson_becomes_a_recording_of_its_course(school):
 
 def test_a_gift_names_nobody_and_can_be_blocked(school):
     world = school.world
-    show = add_live_show(school, kinds=(), audience="course", title="Незваный эфир")
+    show = add_live_show(school, ticket_types=(), audience="course", title="Незваный эфир")
     stranger, volunteer, product = add_person(school), add_person(school), add_product(world, "0")
-    world.sql("update accounts.users set email_proved_at = now() where id in (%s, %s)", stranger.id, volunteer.id)
+    world.sql("update accounts.users set email_verified_at = now() where id in (%s, %s)", stranger.id, volunteer.id)
     world.gateway("POST", "/v1/orders", {"product_id": product, "email": stranger.email})
     volunteer.send(f"/shop/{product}", f"/shop/{product}/order")
     listed = str(world.gateway("GET", f"/v1/streams/{show['show_id']}/people"))

@@ -81,7 +81,7 @@ def launch(school, publisher):
 
     people = [add_person(school) for _ in range(5)]
     for person in people:
-        buy(school, person, show, came_by=f"post-{code}")
+        buy(school, person, show, tracking_tag=f"post-{code}")
     go_live(school, show)
     for person in people[:4]:
         world.sql(
@@ -92,7 +92,7 @@ def launch(school, publisher):
         )
 
     def place_order(person, source):
-        page = person.send(f"/shop/{product}?from={source}", f"/shop/{product}/order", way="yookassa RUB 200000")
+        page = person.send(f"/shop/{product}?from={source}", f"/shop/{product}/order", payment_method="yookassa RUB 200000")
         return re.search(r"/purchases/([0-9a-f-]{36})", page)[1]
 
     kept, refunded, _unpaid = (place_order(person, f"live-{show['number']}") for person in people[:3])
@@ -134,7 +134,7 @@ def test_event_stream_and_post_agree(school, launch):
     assert counted["products"] == {"orders": 2, "revenue": [{"currency": "RUB", "amount": "3600.00"}]}
     stream = school.world.gateway("GET", f"/v1/streams/{show['show_id']}/analytics")
     assert stream["audience"]["watched"] == counted["attended"]
-    assert (stream["takings"]["orders"], stream["takings"]["sales"][0]["amount"]) == (1, "1600.00")
+    assert (stream["revenue_totals"]["orders"], stream["revenue_totals"]["sales"][0]["amount"]) == (1, "1600.00")
     assert "1 600 ₽" in text_of(author.get(f"{launch['overview']}/live/analytics"))
     assert metrics(author.get(launch["post"]["path"])) == {
         "Переходы": 6,
@@ -150,7 +150,7 @@ def test_money_needs_the_sales_right(school, launch):
     world.sql(
         "insert into accounts.user_roles (user_id, role, course_id) values (%s, 'author', %s)", rival.id, COURSE + 1
     )
-    world.sql("insert into accounts.team_members (course_id, user_id, rights) values (%s, %s, '{}')", COURSE, member.id)
+    world.sql("insert into accounts.team_members (course_id, user_id, permissions) values (%s, %s, '{}')", COURSE, member.id)
     reports = (launch["overview"], f"{launch['overview']}/live/analytics", launch["post"]["path"])
 
     def shown_to(person, path):
@@ -175,10 +175,10 @@ def test_money_needs_the_sales_right(school, launch):
         "large_codes",
         "free_access",
     ):
-        world.sql("update accounts.team_members set rights = %s where user_id = %s", [right], member.id)
+        world.sql("update accounts.team_members set permissions = %s where user_id = %s", [right], member.id)
         assert_no_figures(member)
 
-    world.sql("update accounts.team_members set rights = '{sales}' where user_id = %s", member.id)
+    world.sql("update accounts.team_members set permissions = '{sales}' where user_id = %s", member.id)
     page = member.get(launch["overview"])
     assert metrics(page)["Выручка"] == 3600 and "audience=" not in page
 

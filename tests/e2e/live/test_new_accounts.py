@@ -15,14 +15,14 @@ from support.world import COURSE, eventually
 # name: (SQL that imposes it on {user}, or None if impose_all() uses the API; SQL that has a row while it applies)
 SANCTIONS = {
     "exam attempts": (
-        "insert into rewards.exam_attempts (sitting_id, exam_id, user_id, questions, pass_percent, ends_at, handed_in_at)"
+        "insert into rewards.exam_attempts (attempt_id, exam_id, user_id, questions, pass_percent, ends_at, submitted_at)"
         " values (gen_random_uuid(), '{item}', '{user}', '[]', 50, now(), now())",
         "select where rewards.attempts_left('{item}', '{user}') = 0",
     ),
     "revoked certificate": (
-        "insert into rewards.certificates (certificate_id, design_id, user_id, code, state, earned_at, withdrawn_by)"
+        "insert into rewards.certificates (certificate_id, template_id, user_id, code, state, earned_at, revoked_by)"
         " values (gen_random_uuid(), '{item}', '{user}', '{user}', 'withdrawn', now(), '{item}')",
-        "select from rewards.v_goods_ownership where user_id = '{user}' and item_id = '{item}' and is_had",
+        "select from rewards.v_goods_ownership where user_id = '{user}' and item_id = '{item}' and is_owned",
     ),
     "chat ban": (
         "insert into stage.bans (course_id, user_id, speaker) values ({course}, '{user}', 1)",
@@ -38,13 +38,13 @@ SANCTIONS = {
         "insert into guests.link_guests values (gen_random_uuid(), '{item}', '{user}', 'removed')",
         "select where guests.was_removed('{item}', '{user}')",
     ),
-    "free ticket": (None, "select from billing.quantity_limit('{ticket}', '{user}') where most = 0"),
+    "free ticket": (None, "select from billing.quantity_limit('{ticket}', '{user}') where max_count = 0"),
 }
 IDENTITIES = {
-    "stepik": "stepik_user_id = {n}, stepik_proved_at = now()",
-    "telegram": "telegram_id = {n}, telegram_proved_at = now()",
+    "stepik": "stepik_user_id = {n}, stepik_verified_at = now()",
+    "telegram": "telegram_id = {n}, telegram_verified_at = now()",
     "google": "google_sub = {n}",
-    "mailbox": "email = 'person{n}+' || id || '@example.org', email_proved_at = now()",
+    "mailbox": "email = 'person{n}+' || id || '@example.org', email_verified_at = now()",
 }
 
 
@@ -71,16 +71,16 @@ def wait_for_account_hooks(world, person):
 @pytest.fixture(scope="module")
 def place(school):
     """A live show, and an exam, a design, a channel and a guest link that share the ID `item`."""
-    show, item = add_live_show(school, kinds=(("Эфир", "0", None),)), uuid.uuid4()
+    show, item = add_live_show(school, ticket_types=(("Эфир", "0", None),)), uuid.uuid4()
     school.world.sql(
-        f"""insert into rewards.exams (exam_id, course_id, title, draw, minutes, pass_percent, tries, pause_minutes)
+        f"""insert into rewards.exams (exam_id, course_id, title, questions_per_attempt, minutes, pass_percent, attempt_count, pause_minutes)
             values ('{item}', {COURSE}, 'Exam', 1, 1, 50, 1, 0);
-        insert into rewards.certificate_templates (design_id, courses, language, title, text, signer, signer_role)
+        insert into rewards.certificate_templates (template_id, courses, language, title, text, signer, signer_role)
             values ('{item}', array[{COURSE}], 'en', 'Python', '', '', '');
         insert into telegram.channels (channel_id, bot, chat_id, kind, title) values ('{item}', 'main', -53, 'channel', 'Club');
         insert into guests.links (link_id, course_id, name, uses) values ('{item}', {COURSE}, '', 100)"""
     )
-    ids = {"item": item, "course": COURSE, "show": show["show_id"], "ticket": show["kinds"][0]["kind_id"]}
+    ids = {"item": item, "course": COURSE, "show": show["show_id"], "ticket": show["ticket_types"][0]["ticket_type_id"]}
     for daemon in ("rewards", "guest-list"):
         school.world.start(daemon, APP_URL=school.world.gateway_url)
     yield types.SimpleNamespace(show=show, ids=ids)
@@ -145,7 +145,7 @@ def test_an_unproved_identity_passes_nothing_on(school, place):
 def test_locked_lessons_expiries_and_blocks_follow_the_person(school, way):
     world, old, reader, number = school.world, add_person(school), add_person(school), new_number()
     lesson = world.lessons()[0][0]
-    locked = "select lesson_id from access.v_lesson_decision where user_id = %s and reason = 'closed_by_hand'"
+    locked = "select lesson_id from access.v_lesson_decision where user_id = %s and reason = 'locked_manually'"
     link(world, old, "stepik", number)
     world.gateway("POST", "/v1/revocations", {"user": old.id, "course": COURSE, "lesson": lesson, "reason": "shared it"})
     eventually(60, "the lesson is locked", lambda: world.sql(locked, old.id))

@@ -112,7 +112,7 @@ def test_strangers_get_nothing_and_only_staff_see_the_rehearsal(g, anna):
 
 def test_viewers_get_no_segment_from_before_go_live(g, anna, on_air):
     began = 1_812_345_678_901
-    g.world.sql("update stage.streams set began_at = to_timestamp(%s / 1000.0) where show_id = %s", began, g.id)
+    g.world.sql("update stage.streams set started_at = to_timestamp(%s / 1000.0) where show_id = %s", began, g.id)
     offsets = [0, *(sign * 10**power for power in range(12) for sign in (-1, 1))]
     write_stream_files(g.school, g.show, [f"{began + offset}.ts" for offset in offsets])
     staff, viewer = g.start_watching(seller(g.school)), g.start_watching(anna)

@@ -41,7 +41,7 @@ def test_page_without_a_ticket_offers_one_and_hides_course_shows(school):
     page = outsider.get(path)
     assert "Взять билет" in page and not re.search(r'<video|href="/live"|/login', page), page
     assert "нет эфиров" in outsider.get("/live")
-    hidden = add_live_show(school, kinds=(), minutes=600, audience="course", title="Только для курса")["show_id"]
+    hidden = add_live_show(school, ticket_types=(), minutes=600, audience="course", title="Только для курса")["show_id"]
     unknown = str(uuid.uuid4())
     (status, _, page), (_, _, other) = (get_anonymously(world, f"/live/{one}") for one in (hidden, unknown))
     assert status == 404 and page.replace(hidden, unknown) == other
@@ -51,7 +51,7 @@ def test_page_of_a_cancelled_ended_or_missed_stream(school):
     """What people read, and can buy, when a show has no stream for them."""
     world, student = school.world, school.enrol()
     world.gateway("POST", "/v1/syncs", {"course": COURSE, "user": student["email"]})
-    few = add_live_show(school, kinds=(), minutes=600, audience="course", places=5)
+    few = add_live_show(school, ticket_types=(), minutes=600, audience="course", capacity=5)
     eventually(
         120,
         "the student is enrolled",
@@ -63,15 +63,15 @@ def test_page_of_a_cancelled_ended_or_missed_stream(school):
     world.gateway("POST", f"/v1/shows/{few['show_id']}/cancellation", {"refund": False})
     assert all("отменено" in person.get(f"/live/{few['show_id']}") for person in (visitor, seller(school)))
 
-    show = add_live_show(school, kinds=(("С записью", "0", None), ("Без записи", "500", None)), minutes=600)
-    world.sql("update tickets.ticket_types set recording_days = 0 where kind_id = %s", show["kinds"][1]["kind_id"])
+    show = add_live_show(school, ticket_types=(("С записью", "0", None), ("Без записи", "500", None)), minutes=600)
+    world.sql("update tickets.ticket_types set recording_days = 0 where ticket_type_id = %s", show["ticket_types"][1]["ticket_type_id"])
     buy(school, visitor := add_person(school), show)
 
     def on_sale(state):
         go_live(school, show, state)
         return [
-            world.sql("select is_on_sale from tickets.v_listings where item_id = %s", kind["kind_id"])[0][0]
-            for kind in show["kinds"]
+            world.sql("select is_on_sale from tickets.v_listings where item_id = %s", kind["ticket_type_id"])[0][0]
+            for kind in show["ticket_types"]
         ]
 
     assert [on_sale(state) for state in ("live", "over", "away", "waiting", "over")] == [
@@ -93,7 +93,7 @@ def test_page_of_a_cancelled_ended_or_missed_stream(school):
 
 
 def test_guests_are_notified_again_when_a_postponed_stream_begins(school):
-    show, guest = add_live_show(school, kinds=(("Эфир", "0", None),)), add_person(school)
+    show, guest = add_live_show(school, ticket_types=(("Эфир", "0", None),)), add_person(school)
     buy(school, guest, show)
     for nth in (1, 2):
         go_live(school, show)

@@ -24,7 +24,7 @@ def post_order(person, product, payment_method, **fields):
     csrf = re.search(r'name="csrf" value="([^"]+)"', person.get("/profile"))[1]
     page = person.get(
         f"/shop/{product}/order",
-        {"csrf": csrf, "once": str(uuid.uuid4()), "way": payment_method, "email": person.email, **fields},
+        {"csrf": csrf, "once": str(uuid.uuid4()), "payment_method": payment_method, "email": person.email, **fields},
     )
     return (re.search(r"/purchases/([0-9a-f-]{36})", page) or [None, None])[1]
 
@@ -34,7 +34,7 @@ class LiveSale:
 
     def __init__(self, school):
         self.school, self.world = school, school.world
-        self.show = add_live_show(school, kinds=(("Эфир", "0", None),))
+        self.show = add_live_show(school, ticket_types=(("Эфир", "0", None),))
         self.id, self.seller = self.show["show_id"], box_office.seller(school)
         self.page, self.api = f"/live/{self.id}", f"/v1/streams/{self.id}/sales"
         box_office.set_up_provider(school, "stars", receipts="nobody")
@@ -49,7 +49,7 @@ class LiveSale:
             self.seller,
             {"RUB": "1500", "XTR": "900"},
             title="Курс с наставником",
-            places="3",
+            capacity="3",
             **{f"opens-{COURSE}.0.0": "on"},
         )
         self.set_tips_enabled(True)
@@ -59,15 +59,15 @@ class LiveSale:
             self.id,
         )
 
-    def set_tips_enabled(self, is_on):
-        self.world.gateway("PATCH", self.api, {"takes_thanks": is_on})
+    def set_tips_enabled(self, is_enabled):
+        self.world.gateway("PATCH", self.api, {"accepts_tips": is_enabled})
         eventually(
             120,
             "billing follows the switch",
             lambda: self.world.sql(
                 "select 1 from billing.products join stage.tip_items on item_id = product_id where show_id = %s and (state = 'on_sale') = %s",
                 self.id,
-                is_on,
+                is_enabled,
             ),
         )
 
@@ -80,7 +80,7 @@ class LiveSale:
         return post_order(
             person,
             self.item,
-            re.search(f'name="way" value="({provider} [^"]+)"', self.write(person, amount, currency, **fields))[1],
+            re.search(f'name="payment_method" value="({provider} [^"]+)"', self.write(person, amount, currency, **fields))[1],
         )
 
     def messages(self, order):
@@ -92,7 +92,7 @@ class LiveSale:
     def buy_and_lower_price(self, person):
         """The person buys the product from the stream's card. Afterwards it costs 990.50 roubles."""
         page = person.send(
-            f"/shop/{self.product}?from={self.source}", f"/shop/{self.product}/order", way="yookassa RUB 150000"
+            f"/shop/{self.product}?from={self.source}", f"/shop/{self.product}/order", payment_method="yookassa RUB 150000"
         )
         box_office.pay(self.school, re.search(r"/purchases/([0-9a-f-]{36})", page)[1])
         self.world.sql(
@@ -145,14 +145,14 @@ def test_offer_card_follows_the_sellers_own_product(e, anna):
         "title": "Курс с наставником",
         "path": f"/shop/{e.product}?from={e.source}",
         "prices": {"RUB": 150000, "XTR": 900},
-        "places_left": 3,
+        "seats_left": 3,
         "discount": None,
     }
     world.gateway("PATCH", e.api, {"product_id": e.product})
     wait_for_offer(card)
     assert re.search(r"data-price>1\s500\s₽", anna.get(e.page)) and card["path"] in html.unescape(anna.get(e.page))
     e.buy_and_lower_price(anna)
-    wait_for_offer({**card, "prices": {"RUB": 99050, "XTR": 900}, "places_left": 2})
+    wait_for_offer({**card, "prices": {"RUB": 99050, "XTR": 900}, "seats_left": 2})
     assert card["path"] not in html.unescape(anna.get(e.page)), "the buyer is offered the product again"
     assert [(o["title"], o["amount"]) for o in world.gateway("GET", e.api)["orders"]] == [
         ("Курс с наставником", "1500.00")
@@ -185,12 +185,12 @@ def test_discount_is_created_once_and_billing_enforces_it(e, anna, boris):
     page = html.unescape(anna.get(e.page))
     assert re.search(r"data-price>1\s005\s₽.*data-regular-price>1\s500\s₽.*Скидка закончится [\w ]+ в \d", page, re.S)
     link = re.search(r'data-buy href="([^"]+)"', page)[1]
-    assert discount["code"] in re.search(r'href="/login\?next=[^"]+way[^"]+"', Visitor(world.gateway_url).get(link))[0]
-    paid = anna.send(link, f"/shop/{e.product}/order", way="yookassa RUB 100500")
+    assert discount["code"] in re.search(r'href="/login\?next=[^"]+payment_method[^"]+"', Visitor(world.gateway_url).get(link))[0]
+    paid = anna.send(link, f"/shop/{e.product}/order", payment_method="yookassa RUB 100500")
     box_office.pay(e.school, re.search(r"/purchases/([0-9a-f-]{36})", paid)[1])
     assert [order["amount"] for order in world.gateway("GET", e.api)["orders"]] == ["1005.00"]
 
-    for end in ("most_uses = 1", "most_uses = null, until = now()"):
+    for end in ("max_redemptions = 1", "max_redemptions = null, until = now()"):
         world.sql(f"update billing.promo_codes set {end} where product_id = %s", e.product)
         page = boris.get(e.page)
         assert re.search(r"data-price>1\s500\s₽", page) and discount["code"] not in page, end
@@ -200,20 +200,20 @@ def test_discount_is_created_once_and_billing_enforces_it(e, anna, boris):
 
 def test_discounts_need_the_rights_of_promo_codes(e):
     world, member, ids = e.world, box_office.add_person(e.school), {}
-    for name, less, unit in (("SMALL", "50", "percent"), ("LARGE", "800", "RUB"), ("FREE", "1499", "RUB")):
+    for name, amount_off, unit in (("SMALL", "50", "percent"), ("LARGE", "800", "RUB"), ("FREE", "1499", "RUB")):
         code = f"{name}-{e.source}".upper()
-        ids[code] = box_office.add_promo_code(e.school, code, less, unit, e.product)
-    world.sql("insert into accounts.team_members (course_id, user_id, rights) values (%s, %s, '{}')", COURSE, member.id)
-    for rights, visible, allowed, refused in (
+        ids[code] = box_office.add_promo_code(e.school, code, amount_off, unit, e.product)
+    world.sql("insert into accounts.team_members (course_id, user_id, permissions) values (%s, %s, '{}')", COURSE, member.id)
+    for permissions, visible, allowed, refused in (
         ("{sales}", 1, "50", {"51": "половины", "0": "от 1 до 100"}),
         ("{sales,free_access}", 1, "50", {"100": "половины"}),
         ("{sales,large_codes}", 2, "70", {"99": "Бесплатный доступ", "100": "Бесплатный доступ"}),
         ("{sales,large_codes,free_access}", 3, "100", {"101": "от 1 до 100"}),
     ):
-        world.sql("update accounts.team_members set rights = %s where user_id = %s", rights, member.id)
+        world.sql("update accounts.team_members set permissions = %s where user_id = %s", permissions, member.id)
         world.gateway("PATCH", e.api, {"product_id": None})
         studio = member.get(f"/admin/events/{e.id}/live/sales")
-        assert [code for code in ids if code in studio] == list(ids)[:visible], rights
+        assert [code for code in ids if code in studio] == list(ids)[:visible], permissions
         for hidden in (*list(ids.values())[visible:], str(uuid.uuid4())):
             assert_refused("больше не действует", offer_in_studio, e, member, code_id=hidden)
         for percent, reason in refused.items():
@@ -253,8 +253,8 @@ def test_only_tips_take_an_amount_of_the_buyers_choice(e, boris):
         assert e.item not in listing and "Благодарность" not in listing
 
     assert "от 0,50 $ до" in e.write(boris, "0,49", "USD").replace("\u00a0", " ")
-    assert re.findall(r'name="way" value="(\w+)', e.write(boris, "800 000")) == ["transfer"]
-    for wrong in ({"amount": "много"}, {"amount": "5", "words": "я" * 301}, {"amount": "5", "currency": "BTC"}):
+    assert re.findall(r'name="payment_method" value="(\w+)', e.write(boris, "800 000")) == ["transfer"]
+    for wrong in ({"amount": "много"}, {"amount": "5", "comment": "я" * 301}, {"amount": "5", "currency": "BTC"}):
         assert_refused(" 422 ", e.write, boris, **wrong)
     stranger = box_office.add_person(e.school)
     csrf = re.search(r'name="csrf" value="([^"]+)"', stranger.get("/profile"))[1]
@@ -264,8 +264,8 @@ def test_only_tips_take_an_amount_of_the_buyers_choice(e, boris):
 def tip_by_each_payment_method(e, anna, boris):
     """Returns the order that was paid by card."""
     world = e.world
-    by_card = e.send_tip(boris, "yookassa", "1.500", words="Спасибо <b>за урок</b>")
-    e.write(boris, "5", words="Эти слова для следующего заказа")
+    by_card = e.send_tip(boris, "yookassa", "1.500", comment="Спасибо <b>за урок</b>")
+    e.write(boris, "5", comment="Эти слова для следующего заказа")
     box_office.pay(e.school, by_card)
     world.kill_and_restart("stage")
     world.wait_ready("stage")
@@ -279,7 +279,7 @@ def tip_by_each_payment_method(e, anna, boris):
         and "refund-request" not in paid
     )
 
-    by_stripe = e.send_tip(boris, "stripe", "$2.50", "USD", words="Тайно", is_anonymous="on")
+    by_stripe = e.send_tip(boris, "stripe", "$2.50", "USD", comment="Тайно", is_anonymous="on")
     box_office.pay(e.school, by_stripe)
     assert e.notifications(by_stripe) == [(None, "Тайно", "2.50", "USD")]
     assert world.sql("select count(distinct speaker) from stage.messages where show_id = %s", e.id) == [(2,)]
@@ -290,7 +290,7 @@ def tip_by_each_payment_method(e, anna, boris):
     assert e.notifications(by_coins) == [("Анна П.", "", "2.6", "USDT")]
 
     # The ban comes while the transfer is on its way, and hides the earlier tips, too.
-    by_transfer = e.send_tip(boris, "transfer", "70", words="Спам за деньги")
+    by_transfer = e.send_tip(boris, "transfer", "70", comment="Спам за деньги")
     world.gateway("POST", f"/v1/streams/{e.id}/bans", {"number": 2})
     assert "/tips" not in boris.get(e.page) and "за урок" not in anna.get(e.page)
     csrf = re.search(r'name="csrf" value="([^"]+)"', boris.get("/profile"))[1]
@@ -311,7 +311,7 @@ def refund_and_check_totals(e, anna, boris, by_card):
     )
     assert len(e.messages(by_card)) == 1
     world.gateway("POST", f"/v1/orders/{by_card}/refund", {"amount": "1500", "reason": "a typing mistake"})
-    late = e.send_tip(anna, "yookassa", "10", words="Поздно")
+    late = e.send_tip(anna, "yookassa", "10", comment="Поздно")
     payment = box_office.payment_of(e.school, late)
     e.set_tips_enabled(False)
     assert "/tips" not in anna.get(e.page) and not post_order(anna, e.item, "yookassa RUB 500")

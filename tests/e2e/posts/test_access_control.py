@@ -79,7 +79,7 @@ class Caller:
         return found
 
 
-def staff(school, role=None, course=COURSE, rights=None):
+def staff(school, role=None, course=COURSE, permissions=None):
     person = add_person(school, locale="en")
     if role:
         school.world.gateway(
@@ -87,10 +87,10 @@ def staff(school, role=None, course=COURSE, rights=None):
         )
     else:
         school.world.sql(
-            "insert into accounts.team_members (course_id, user_id, rights) values (%s, %s, %s)",
+            "insert into accounts.team_members (course_id, user_id, permissions) values (%s, %s, %s)",
             course,
             person.id,
-            rights,
+            permissions,
         )
     return person
 
@@ -107,7 +107,7 @@ def requests_of(owner, post, channel, draft):
         "texts": [TEXT],
         "locale": "en",
         "time_zone": "UTC",
-        "ad_mark": "",
+        "ad_label": "",
         "if_late": "ask",
         "send_at": in_hours(30),
         "channel_ids": [channel],
@@ -127,7 +127,7 @@ def requests_of(owner, post, channel, draft):
         "PATCH /v1/posts/{id}": {**edit, "revision": 1},
         "approve": {"revision": 1, "facts_digest": "0"},
         "plain-texts": {"place": "vk", "variant": 1},
-        "drafts": {"kind": "text", "wish": "short"},
+        "drafts": {"kind": "text", "prompt": "short"},
         "take": {"revision": 1, "variant": 1},
     }
     for daemon in ("telegram-bot", "publisher"):
@@ -207,9 +207,9 @@ def test_staff_without_the_right_read_and_change_nothing(school, requests, post,
 
     world.sql("update posts.posts set ask_approval_at = null where post_id = %s", post["post_id"])
     before = stored()
-    removed, elsewhere = staff(school, rights="{sales}"), staff(school, rights="{students,exports,course}")
+    removed, elsewhere = staff(school, permissions="{sales}"), staff(school, permissions="{students,exports,course}")
     world.sql(
-        "insert into accounts.team_members (course_id, user_id, rights) values (%s, %s, '{sales}')",
+        "insert into accounts.team_members (course_id, user_id, permissions) values (%s, %s, '{sales}')",
         RIVAL_COURSE,
         elsewhere.id,
     )
@@ -337,7 +337,7 @@ def test_bot_does_not_unpublish_a_published_post(school, show, author):
     enable_staff_commands(school.world)
     post = add_post(school, [tg.connect_channel(school)[1]], show)
     wait_for_outcome(school, post["post_id"], state="sent")
-    school.world.sql("update posts.posts set state = 'held', held_because = 'late' where post_id = %s", post["post_id"])
+    school.world.sql("update posts.posts set state = 'held', hold_reason = 'late' where post_id = %s", post["post_id"])
     named = base64.b64encode(uuid.UUID(post["post_id"]).bytes).decode().rstrip("=")
     press(f"staff_post_{named}")
     question = eventually(120, "the author is asked", lambda: author.phone.last_with_button(f"staff_postno_{named}"))
@@ -361,7 +361,7 @@ def test_former_administrator_keeps_no_hold_on_the_channel(school, author, rival
         )[0][0]
 
     chat, channel = tg.connect_channel(school, author.phone, title="Taken")
-    tg.set_status(school, chat, rival.phone, "administrator", rights=(*tg.ALL_RIGHTS, "promote_members"))
+    tg.set_status(school, chat, rival.phone, "administrator", permissions=(*tg.ALL_RIGHTS, "promote_members"))
     post = add_post(school, [channel], show, send_at=in_hours(30))
     tg.remove_bot(school, chat)
     tg.set_rights(school, chat, by=rival.phone)
@@ -406,7 +406,7 @@ def test_correction_needs_rights_in_every_course(school, show):
         f"/v1/posts/{post['post_id']}",
         {"revision": post["revision"], "texts": ["Новое " + TEXT], "approve": True},
     )
-    member = Caller(school, staff(school, rights="{sales}"))
+    member = Caller(school, staff(school, permissions="{sales}"))
     own = tg.connect_channel(school)[1]
     both = add_post(school, [own, channel], show, texts=[TEXT])
     eventually(
@@ -430,6 +430,6 @@ def test_correction_needs_rights_in_every_course(school, show):
 
 def test_markup_stays_text(school, show):
     chat, channel = tg.connect_channel(school, title=SECRET)
-    add_post(school, [channel], show, texts=[TEXT], ad_mark='<a href="x">', confirms_marks=True)
+    add_post(school, [channel], show, texts=[TEXT], ad_label='<a href="x">', confirms_warnings=True)
     (message,) = eventually(120, "the post is out", lambda: tg.posts_in(school, chat))
     assert message["text"].startswith(f"{SECRET} {SECRET}") and message["text"].endswith('<a href="x">'), message

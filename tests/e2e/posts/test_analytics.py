@@ -63,7 +63,7 @@ def buy_after_sign_in(school, path, product):
     form = re.search(f'action="/shop/{product}/order".*?</form>', page, re.S)[0]
     fields = {
         name: html.unescape(value)
-        for name, value in re.findall(r'name="(csrf|once|opens|from|way)" value="([^"]*)"', form)[::-1]
+        for name, value in re.findall(r'name="(csrf|once|opens|from|payment_method)" value="([^"]*)"', form)[::-1]
     }
     order_id = re.search(
         r"/purchases/([0-9a-f-]{36})", buyer.get(f"/shop/{product}/order", {**fields, "email": email})
@@ -168,7 +168,7 @@ def test_order_is_attributed_to_the_post_for_each_subject(school, product):
         lambda: world.sql("select lesson_id from access.v_free_lessons where course_id = %s", COURSE),
     )
     for subject in ({"show": show}, {}, {"subject_kind": "lesson", "subject_id": str(lesson)}):
-        post = add_post(school, approve=False, ad_mark="Реклама. erid: abc", **subject)
+        post = add_post(school, approve=False, ad_label="Реклама. erid: abc", **subject)
         created = copy(school, post)
         assert (
             created["link"] in created["text"]
@@ -184,7 +184,7 @@ def test_order_is_attributed_to_the_post_for_each_subject(school, product):
         buy_after_sign_in(
             school,
             path,
-            show["kinds"][0]["kind_id"]
+            show["kinds"][0]["ticket_type_id"]
             if "show" in subject
             else re.search(r'data-product="/shop/([^"]+)"', Visitor(world.gateway_url).get(path))[1],
         )

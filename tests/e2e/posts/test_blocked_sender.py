@@ -15,7 +15,7 @@ def test_holder_of_a_given_ticket_hears_nothing_after_a_block(school):
     def outcome(person, fact):
         query = """select coalesce(dropped, case when token is null then 'sent' else 'sent with a block button' end)
             from telegram.notification_requests left join telegram.unsolicited_notifications using (user_id, fact)
-            where user_id = %s and fact like %s and num_nonnulls(dropped, notice_id) > 0"""
+            where user_id = %s and fact like %s and num_nonnulls(dropped, notification_id) > 0"""
         return eventually(120, f"the bot has handled {fact}", lambda: world.sql(query, person.id, fact))[0][0]
 
     def check(fact):
@@ -25,7 +25,7 @@ def test_holder_of_a_given_ticket_hears_nothing_after_a_block(school):
             "sent",
         ]
 
-    gift = {"product_id": show["kinds"][0]["kind_id"]}
+    gift = {"product_id": show["kinds"][0]["ticket_type_id"]}
     orders = [world.gateway("POST", "/v1/orders", {**gift, "email": one.email})["order_id"] for one in (blocker, guest)]
     buy(school, buyer, show)
     eventually(

@@ -56,7 +56,7 @@ def rival(school):
     """The author of another course."""
     world = school.world
     world.sql(
-        "insert into catalog.courses (course_id, title, source, state, stepik_client_id, stepik_client_secret_box)"
+        "insert into catalog.courses (course_id, title, source, state, stepik_client_id, stepik_client_secret_ciphertext)"
         " values (%s, 'Drawing', 'admin', 'paused', 'x', 'x')",
         OTHER_COURSE,
     )
@@ -93,7 +93,7 @@ def test_adding_the_bot_connects_the_channel(school, author, rival):
         "the page has the link that adds the bot",
         lambda: "t.me/sandbox_bot?startchannel&amp;admin=post_messages" in author.get("/admin/channels"),
     )
-    chat = tg.add_channel(school, author.phone, title="Club <b>", rights=("post_messages",))
+    chat = tg.add_channel(school, author.phone, title="Club <b>", permissions=("post_messages",))
     message = author.phone.wait_for_message(
         "“Club <b>” is connected to the course", "missing some permissions", limit=120
     )
@@ -159,12 +159,12 @@ def test_channels_of_strangers_are_bounded_and_a_second_bot_waits(school, author
     assert world.sql("select from telegram.messages where chat_id = %s", stranger.id) == []
     assert "Spam" not in author.get("/admin/channels") and "Spam" not in str(world.gateway("GET", "/v1/channels"))
 
-    def note(bot, rights):
+    def note(bot, permissions):
         return world.sql(
             "select telegram.record_bot_membership(%s, %s, true, 'Club', '', %s, %s, '{}', '{main,video}')",
             bot,
             chat,
-            rights,
+            permissions,
             author.phone.id,
         )[0][0]
 
@@ -204,14 +204,14 @@ def test_channel_comes_with_the_course(school, author, channel):
     eventually(120, "the student has the channel", lambda: access_reasons(world, channel, student["id"]) == {"course"})
     who = f"'{student['id']}'"
     decide = "insert into access.lesson_decisions (user_id, course_id, lesson_id, open, reason, detail) values"
-    reserve = "update billing.seller_courses set for_buyers_since = now() + interval"
+    reserve = "update billing.seller_courses set purchase_required_since = now() + interval"
     for change, keeps in (
         (f"update learning.enrolments set left_at = now() where stepik_user_id = {student['user']}", True),
         (f"insert into accounts.student_expiries values ({who}, {COURSE}, now())", False),
         (f"update catalog.courses set access_until = now() where course_id = {COURSE}", False),
-        (f"{decide} ({who}, {COURSE}, 1, false, 'closed_by_hand', '{{}}')", False),
+        (f"{decide} ({who}, {COURSE}, 1, false, 'locked_manually', '{{}}')", False),
         (
-            f"{decide} ({who}, {COURSE}, 1, false, 'closed_by_hand', '{{}}'), ({who}, {COURSE}, 2, true, 'passed', '{{}}')",
+            f"{decide} ({who}, {COURSE}, 1, false, 'locked_manually', '{{}}'), ({who}, {COURSE}, 2, true, 'passed', '{{}}')",
             True,
         ),
         (f"{reserve} '-20 years'", False),
@@ -269,7 +269,7 @@ def is_sold(school, channel):
     world = school.world
     shop = "/shop/" + sell_channel(school, channel, "Club")
     buyer = add_person(school, locale="en")
-    buyer.send(shop, f"{shop}/order", way="yookassa RUB 30000")
+    buyer.send(shop, f"{shop}/order", payment_method="yookassa RUB 30000")
     order = world.sql("select order_id::text from billing.orders where user_id = %s", buyer.id)[0][0]
     pay(school, order)
     assert ">Join channel</button>" in buyer.get(f"/purchases/{order}")
@@ -296,7 +296,7 @@ def test_sales_stop_when_the_bot_is_removed_or_the_owner_changes(school, author,
         return is_on_sale
 
     assert works()
-    tg.set_status(school, chat, rival.phone, "administrator", rights=(*tg.ALL_RIGHTS, "promote_members"))
+    tg.set_status(school, chat, rival.phone, "administrator", permissions=(*tg.ALL_RIGHTS, "promote_members"))
     tg.remove_bot(school, chat)
     stored_channel(world, chat, "admin_since is null")
     assert (

@@ -42,7 +42,7 @@ def test_approval_validates_the_post_and_an_edit_revokes_it(school, show, channe
     url, fields = new_form(author, show)
     api = url.replace("/admin", "/v1")
     fields.update({"when": "at", "send_at": in_hours(20)[:16], "time_zone": "UTC", "do": "approve"})
-    assert ": 422" in expect_rejection(lambda: author.get(url, {**fields, "do": "preview", "ad_mark": "x" * 201}))
+    assert ": 422" in expect_rejection(lambda: author.get(url, {**fields, "do": "preview", "ad_label": "x" * 201}))
     assert "хотя бы один канал" in expect_rejection(lambda: author.get(url, fields))
     fields[f"channel.{channel}"] = "on"
     for changed, text in (
@@ -72,19 +72,19 @@ def test_approval_validates_the_post_and_an_edit_revokes_it(school, show, channe
     )
     assert "пост изменили" in expect_rejection(lambda: author.get(url, {**fields, "revision": "1"}))
     world.gateway("POST", f"{api}/approve", {"revision": 1}, expect=(412,))
-    assert world.gateway("POST", f"{api}/approve", {"revision": 2}, expect=(400,))["field"] == "confirms_marks"
-    checkbox = re.search(r'name="confirms_marks" value="(\w+)"', page)[1]
+    assert world.gateway("POST", f"{api}/approve", {"revision": 2}, expect=(400,))["field"] == "confirms_warnings"
+    checkbox = re.search(r'name="confirms_warnings" value="(\w+)"', page)[1]
     assert "Проверьте отмеченное" in expect_rejection(
-        lambda: author.send(url, url, do="approve", confirms_marks=checkbox, text1=PLAIN + "\nБыло 600 ₽")
+        lambda: author.send(url, url, do="approve", confirms_warnings=checkbox, text1=PLAIN + "\nБыло 600 ₽")
     )
-    author.send(url, url, do="approve", confirms_marks=checkbox)
+    author.send(url, url, do="approve", confirms_warnings=checkbox)
     assert world.gateway("GET", api)["state"] == "approved"
     author.send(url, url, do="save")
     assert world.gateway("GET", api)["state"] == "draft"
 
     world.sql("update posts.posts set model_texts = texts where post_id = %s", post["post_id"])
     assert (
-        world.gateway("POST", f"{api}/approve", {"revision": 3, "confirms_marks": True}, expect=(400,))["field"]
+        world.gateway("POST", f"{api}/approve", {"revision": 3, "confirms_warnings": True}, expect=(400,))["field"]
         == "texts[0]"
     )
     author.send(url, f"{url}/cancel")
@@ -145,10 +145,10 @@ def test_two_texts_alternate_between_channels_and_copies(school, show):
     both = add_post(school, channels, show, texts=texts, send_at=in_hours(10))
     assert sorted(one["variant"] for one in both["placements"]) == [1, 2]
     alone = add_post(school, channels[:1], show, texts=texts[::-1], send_at=in_hours(10))
-    assert [twin["post_id"] for twin in alone["twins"]] == [both["post_id"]]
+    assert [twin["post_id"] for twin in alone["similar_posts"]] == [both["post_id"]]
     copy = world.gateway("POST", f"/v1/posts/{alone['post_id']}/copy")
     copy = world.gateway("POST", f"/v1/posts/{copy['post_id']}/approve", {"revision": 1})
-    assert [post["placements"][0]["variant"] for post in (alone, copy)] == [1, 2] and copy["twins"] == []
+    assert [post["placements"][0]["variant"] for post in (alone, copy)] == [1, 2] and copy["similar_posts"] == []
     for post in (both, alone, copy):
         world.gateway("POST", f"/v1/posts/{post['post_id']}/cancel")
 
@@ -171,7 +171,7 @@ def test_held_post_is_approved_edited_and_unpublished(school):
     world.sql(
         "update telegram.channels set can_post = false where channel_id = %s", channel
     )  # stops new posts, and no correction
-    author.send(page, page, do="approve", text1="Исправлено: " + PLAIN, ad_mark="Реклама. erid: 2Vtzq")
+    author.send(page, page, do="approve", text1="Исправлено: " + PLAIN, ad_label="Реклама. erid: 2Vtzq")
     world.sql("update telegram.channels set can_post = true where channel_id = %s", channel)
     eventually(
         120,
@@ -209,7 +209,7 @@ def test_other_authors_and_team_members_stay_within_their_rights(school, show, c
 
     _, foreign = connect_channel(school, course=372, title="Чужой канал")
     world.sql(
-        "insert into accounts.team_members (course_id, user_id, rights) values (%s, %s, '{sales}')", COURSE, member.id
+        "insert into accounts.team_members (course_id, user_id, permissions) values (%s, %s, '{sales}')", COURSE, member.id
     )
     forgotten = add_post(school, [channel], show, approve=False)
     assert forgotten["path"] in member.get("/admin/posts?from=2001-01-01")

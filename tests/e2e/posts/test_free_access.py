@@ -54,14 +54,14 @@ def test_products_and_promo_codes(school, team):
     team.needs_free_access("percent", "PUT", code_path, {**code, "percent": 100})
     assert "FRIEND" not in str(team.member("GET", "/v1/promo-codes", None))
     assert "FRIEND" in str(team.trusted("GET", "/v1/promo-codes", None))
-    team.needs_free_access("less.amount", "PUT", code_path, {**code, "less": {"currency": "RUB", "amount": "4999"}})
+    team.needs_free_access("amount_off.amount", "PUT", code_path, {**code, "amount_off": {"currency": "RUB", "amount": "4999"}})
     assert "FRIEND" not in str(team.member("GET", "/v1/promo-codes", None))
-    team.allows("PUT", code_path, {**code, "less": {"currency": "RUB", "amount": "3000"}})
+    team.allows("PUT", code_path, {**code, "amount_off": {"currency": "RUB", "amount": "3000"}})
     assert "FRIEND" in str(team.member("GET", "/v1/promo-codes", None))
     team.allows("PUT", path, product_body("4000"))
     team.needs_free_access("prices", "PUT", path, product_body("3000"))
     team.rejects("prices", "PUT", f"/v1/products/{uuid.uuid4()}", product_body("0"))
-    team.rejects("amount", "PUT", f"/v1/season-passes/{uuid.uuid4()}", {**SEASON, "amount": "1", "is_on": True})
+    team.rejects("amount", "PUT", f"/v1/season-passes/{uuid.uuid4()}", {**SEASON, "amount": "1", "is_enabled": True})
 
 
 def test_partial_refund(school, team):
@@ -76,7 +76,7 @@ def test_partial_refund(school, team):
 
 def test_channel(school, team):
     world, club = school.world, PrivateChannel(school)
-    path, show_id, show = f"/v1/channels/{club.id}", str(uuid.uuid4()), show_body(ticket_type("Guest", "0"), places=5)
+    path, show_id, show = f"/v1/channels/{club.id}", str(uuid.uuid4()), show_body(ticket_type("Guest", "0"), capacity=5)
     team.needs_free_access("with_course", "PATCH", path, {"with_course": True})
     team.allows("PATCH", path, {"with_course": False})
     team.allows("PUT", f"/v1/products/{club.product}", {**product_body(), "state": "withdrawn"})
@@ -84,7 +84,7 @@ def test_channel(school, team):
 
     team.allows("PUT", f"/v1/shows/{show_id}", show)
     team.needs_free_access("show_ids", "PATCH", path, {"show_ids": [show_id]})
-    team.rejects("places", "PUT", f"/v1/shows/{show_id}", {**show, "places": 6})
+    team.rejects("capacity", "PUT", f"/v1/shows/{show_id}", {**show, "capacity": 6})
     team.rejects("kinds", "PUT", f"/v1/shows/{show_id}", {**show, "kinds": [ticket_type("Guest", "500")]})
     later = {**show, "starts_at": in_hours(9000), "ends_at": in_hours(9002)}
     team.needs_free_access("ends_at", "PUT", f"/v1/shows/{show_id}", later)
@@ -104,39 +104,39 @@ def test_channel(school, team):
 
 
 def test_tickets(school, team):
-    paid, free = ticket_type("Seat", "500"), ticket_type("Guest", "0", places=2, admits_to="door")
-    show = show_body(paid, is_live=True, places=10)
+    paid, free = ticket_type("Seat", "500"), ticket_type("Guest", "0", capacity=2, admits_to="entrance")
+    show = show_body(paid, is_live=True, capacity=10)
     path = f"/v1/shows/{create(school.world, 'shows', show)}"
     team.needs_free_access("kinds[1].amount", "PUT", path, {**show, "kinds": [paid, free]})
-    team.allows("PUT", path, {**show, "kinds": [paid, free], "places": 20})
-    for more in ({"places": 3}, {"places": None}, {"admits_to": "both"}, {"recording_days": 30}):
+    team.allows("PUT", path, {**show, "kinds": [paid, free], "capacity": 20})
+    for more in ({"capacity": 3}, {"capacity": None}, {"admits_to": "both"}, {"recording_days": 30}):
         free = {**free, **more}
         team.needs_free_access("kinds", "PUT", path, {**show, "kinds": [paid, free]})
-    team.needs_free_access("places", "PUT", path, {**show, "kinds": [paid, free], "places": 20})
+    team.needs_free_access("capacity", "PUT", path, {**show, "kinds": [paid, free], "capacity": 20})
 
 
 def test_certificate(school, team):
     path = f"/v1/certificate-templates/{create(school.world, 'certificate-templates', {**DESIGN, 'is_sold': True})}"
     copy = f"/v1/certificate-templates/{uuid.uuid4()}"
     team.allows("PUT", copy, DESIGN)
-    team.rejects("is_sold", "PUT", copy, {**DESIGN, "is_on": True})
+    team.rejects("is_sold", "PUT", copy, {**DESIGN, "is_enabled": True})
     team.needs_free_access("is_sold", "PUT", path, {**DESIGN, "is_sold": False})
 
 
 def test_exam_attempts(school, team):
     world = school.world
     exam = world.gateway("POST", "/v1/exams", {"course_id": COURSE, "title": "Final"})["exam_id"]
-    create(world, "certificate-designs", {**DESIGN, "exam_id": exam})
-    team.allows("PATCH", f"/v1/exams/{exam}", {"tries": 5})
+    create(world, "certificate-templates", {**DESIGN, "exam_id": exam})
+    team.allows("PATCH", f"/v1/exams/{exam}", {"attempt_count": 5})
     product = f"/v1/products/{add_product(world, item_id=exam)}"
     team.allows("PUT", product, {**product_body(item_id=exam), "state": "withdrawn"})
     team.rejects("contents", "PUT", product, product_body())
-    team.rejects("tries", "POST", f"/v1/exams/{exam}/participants/{add_person(school).id}/extra-attempts", {})
-    team.needs_free_access("tries", "PATCH", f"/v1/exams/{exam}", {"tries": 6})
+    team.rejects("attempt_count", "POST", f"/v1/exams/{exam}/participants/{add_person(school).id}/extra-attempts", {})
+    team.needs_free_access("attempt_count", "PATCH", f"/v1/exams/{exam}", {"attempt_count": 6})
 
 
 def test_homework_package(school, team):
     package = create(school.world, "packages", PACKAGE)
-    team.allows("PUT", f"/v1/packages/{package}", {**PACKAGE, "units_a_day": 3})
+    team.allows("PUT", f"/v1/packages/{package}", {**PACKAGE, "submissions_per_day": 3})
     team.needs_free_access("prices", "PUT", f"/v1/products/{uuid.uuid4()}", product_body("0", item_id=package))
-    team.needs_free_access("units_a_day", "PUT", f"/v1/packages/{package}", {**PACKAGE, "units_a_day": 4})
+    team.needs_free_access("submissions_per_day", "PUT", f"/v1/packages/{package}", {**PACKAGE, "submissions_per_day": 4})

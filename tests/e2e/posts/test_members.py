@@ -23,7 +23,7 @@ class FastClub(PrivateChannel):
         self.world.sql("update telegram.channel_invite_links set sweep_due_at = '-infinity' where channel_id = %s", self.id)
         self.world.sql("select telegram.sweep_channels()")
         self.world.sql(
-            "update telegram.channel_members set due_at = now() where channel_id = %s and tries > 0 and claimed_at is null"
+            "update telegram.channel_members set due_at = now() where channel_id = %s and attempt_count > 0 and claimed_at is null"
             " and due_at > now()",
             self.id,
         )
@@ -119,7 +119,7 @@ def test_buyer_is_let_in_and_removed_after_a_refund(club):
     club.ask(buyer.phone)
     waits = buyer.phone.wait_for_message("Your request to join “Club” is pending", "does not have access", limit=120)
     assert buyer.phone.buttons(waits)[0][2].endswith(shop) and club.status(buyer.phone) == "left"
-    buyer.send(shop, f"{shop}/order", way="yookassa RUB 30000")
+    buyer.send(shop, f"{shop}/order", payment_method="yookassa RUB 30000")
     ((order,),) = club.world.sql("select order_id::text from billing.orders where user_id = %s", buyer.id)
     pay(club.school, order)
     club.until("the purchase answers the request", lambda: club.status(buyer.phone) == "member")
@@ -208,7 +208,7 @@ def test_access_moves_to_a_newly_linked_telegram_account(club, member):
     member.send("/profile/identities", "/profile/identities/telegram/unlink")
     assert "Confirm your account there" in member.get("/channels")
     club.world.sql(
-        "update accounts.users set telegram_id = %s, telegram_proved_at = now() where id = %s", other.id, member.id
+        "update accounts.users set telegram_id = %s, telegram_verified_at = now() where id = %s", other.id, member.id
     )
     club.until("the linked account is admitted", lambda: club.status(other) == "member")
     club.assert_removed(
@@ -222,7 +222,7 @@ def test_members_are_removed_when_their_access_ends(club):
     ]
     club.join(*people)
     tg.set_status(club.school, club.chat, banned.phone, "kicked")
-    tg.set_status(club.school, club.chat, manager.phone, "administrator", rights=("post_messages",))
+    tg.set_status(club.school, club.chat, manager.phone, "administrator", permissions=("post_messages",))
     club.until("the page shows the ban", lambda: "has banned you" in banned.get("/channels"))
     assert any(row for row in re.findall(r'"telegram_channel": ?"Club"', erased.get("/profile/data")))
     club.expire_orders([ended.order])
@@ -243,7 +243,7 @@ def test_members_are_removed_when_their_access_ends(club):
         "left",
         "member",
     ]
-    assert club.rows("user_id = %s and has_right", kept.id) == [(joined.phone.id,)]
+    assert club.rows("user_id = %s and has_access", kept.id) == [(joined.phone.id,)]
     assert not any("were removed" in m["text"] for p in (banned, manager, erased) for m in p.phone.messages())
 
 
@@ -364,7 +364,7 @@ def test_returned_ticket_removes_but_mass_removal_needs_confirmation(school):
     show = add_show(school, kinds=(("Entry", "0", None),), is_online=True, place="")
     club = FastClub(school, title="Hall", kind="supergroup", shows=[show["show_id"]])
     returns, staff, *guests = people = [club.person(has_it=False, starts=n == 0) for n in range(13)]
-    world.sql("insert into accounts.team_members (course_id, user_id, rights) values (%s, %s, '{}')", COURSE, staff.id)
+    world.sql("insert into accounts.team_members (course_id, user_id, permissions) values (%s, %s, '{}')", COURSE, staff.id)
     (ticket,), *_ = [buy(school, person, show) for person in (returns, *guests)]
     club.join(*people)
     returns.send(f"/tickets/{ticket}/return", f"/tickets/{ticket}/return")

@@ -51,7 +51,7 @@ def draft(school, kind, subject_id, slots, **changes):
 
 def lines_of(school, post):
     """The filled lines without the link; None if the subject is gone."""
-    previews = school.world.gateway("GET", f"/v1/posts/{post['post_id']}")["looks"]
+    previews = school.world.gateway("GET", f"/v1/posts/{post['post_id']}")["previews"]
     return html.unescape(re.sub("[\u00a0\u202f]", " ", previews[0]["html"])).split("\n")[:-1] if previews else None
 
 
@@ -103,8 +103,8 @@ def test_facts_of_a_product_and_a_course(school):
             },
         )
 
-    sell(term="month", places=21)
-    post = draft(school, "product", product_id, "price term places_left")
+    sell(term="month", capacity=21)
+    post = draft(school, "product", product_id, "price term seats_left")
     assert lines_of(school, post) == ["Клуб", "1 990 ₽ в месяц", "На месяц", "Осталось 21 место"], "a subscription"
     sell(term="days", days=30)
     assert (
@@ -162,12 +162,12 @@ def test_facts_and_poster_of_a_show(school):
         school,
         kinds=(("Ранний", "500", 1), ("Партер", "900", 10)),
         title=LONG_TITLE,
-        places=5,
+        capacity=5,
         starts_at=f"{YEAR}-03-05T16:00:00Z",
         ends_at=f"{YEAR}-03-05T18:00:00Z",
     )
     post = draft(
-        school, "show", show["show_id"], "date time place price places_left", channel_ids=[connect_channel(school)[1]]
+        school, "show", show["show_id"], "date time place price seats_left", channel_ids=[connect_channel(school)[1]]
     )
     expected = [LONG_TITLE, f"5 марта {YEAR}", "19:00 (Москва, UTC+3)", "Москва, Тверская, 7"]
     assert lines_of(school, post) == [*expected, "От 500 ₽", "Осталось 5 мест"], "a show whose kinds share five places"

@@ -56,7 +56,7 @@ class Case:
             240,
             f"the post is held: {because}",
             lambda: self.world.sql(
-                "select 1 from posts.posts where post_id = %s and held_because = %s", self.post, because
+                "select 1 from posts.posts where post_id = %s and hold_reason = %s", self.post, because
             ),
         )
         self.assert_notified(f"post_waits/{self.post}/%")
@@ -154,18 +154,18 @@ def show_gets_a_new_date_after_its_end(c):
 
 
 def seat_count_updates_are_throttled(c):
-    show = c.plan_show("{{places_left}}\n{{title}}\n{{link}}", in_seconds=3600, places=30)
-    update_show(c.school, show, places=20)
+    show = c.plan_show("{{seats_left}}\n{{title}}\n{{link}}", in_seconds=3600, capacity=30)
+    update_show(c.school, show, capacity=20)
     c.make_due()
     yield
     c.shows("Осталось 20")
-    update_show(c.school, show, places=10)
+    update_show(c.school, show, capacity=10)
     assert c.world.sql(
-        "set local search_path = posts; select needs_edit(l, jsonb_set(last_facts, '{places_left}', '10')) from placements l"
-        " where post_id = %s and asked_at > now() - interval '14 minutes'",
+        "set local search_path = posts; select needs_edit(l, jsonb_set(last_facts, '{seats_left}', '10')) from placements l"
+        " where post_id = %s and requested_at > now() - interval '14 minutes'",
         c.post,
     ) != [(True,)]
-    c.world.sql("update posts.placements set asked_at = now() - interval '16 minutes' where post_id = %s", c.post)
+    c.world.sql("update posts.placements set requested_at = now() - interval '16 minutes' where post_id = %s", c.post)
     yield
     c.shows("Осталось 10")
 
@@ -201,7 +201,7 @@ def is_deleted_manually(c):
     delete_post_as_owner(c.school, c.chat, c.shows("")["message_id"])
     put_product(c.school, product, "700")
     yield
-    c.has(state="withdrawn", reason="deleted_by_hand")
+    c.has(state="withdrawn", reason="deleted_manually")
     assert not c.messages()
 
 
@@ -413,7 +413,7 @@ def waiting_channel_is_skipped(c):
     )
     yield
     c.assert_notified(f"post_waits/{c.post}/%")
-    assert "Пост вышел не во всех каналах" in c.page() and c.world.gateway("GET", f"/v1/posts/{c.post}/preview")["is_out"]
+    assert "Пост вышел не во всех каналах" in c.page() and c.world.gateway("GET", f"/v1/posts/{c.post}/preview")["is_published"]
     c.press("dismiss")
     assert c.world.gateway("GET", f"/v1/posts/{c.post}")["state"] == "done" and "Пропущен по вашему решению" in c.page()
     assert c.messages() and not late.messages()
@@ -464,7 +464,7 @@ def drop_response(c, before_search=lambda: None, **post):
         "the response is lost",
         lambda: c.world.sql(
             "select 1 from telegram.channel_posts join posts.placements using (placement_id)"
-            " where post_id = %s and (is_broken_off or call_number > 0 and method is distinct from 'sendMessage')",
+            " where post_id = %s and (is_interrupted or call_number > 0 and method is distinct from 'sendMessage')",
             c.post,
         ),
     )

@@ -10,7 +10,7 @@ def test_author_designs_issues_and_revokes_a_certificate(school):
     author = school.add_author("designer@example.org", first_name="Вера", last_name="Иванова")
     print(
         school.browse(
-            "rewards_certificate_design.mjs",
+            "rewards_certificate_template.mjs",
             link=school.sign_in_link(author["email"]),
             course=COURSE,
             graduate=graduate["id"],
@@ -18,7 +18,7 @@ def test_author_designs_issues_and_revokes_a_certificate(school):
         end="",
     )
     rows = world.sql(
-        "select d.tells_earlier, c.state from rewards.certificates c join rewards.certificate_templates d using (design_id) "
+        "select d.notifies_past_graduates, c.state from rewards.certificates c join rewards.certificate_templates d using (template_id) "
         "where c.user_id = %s and d.title = 'Python с нуля'",
         graduate["id"],
     )

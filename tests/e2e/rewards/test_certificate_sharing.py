@@ -11,7 +11,7 @@ from support.world import BOT_TOKEN, COURSE, eventually
 def test_holder_finds_and_shares_the_certificate(school):
     world = school.world
     world.sql(
-        "insert into rewards.certificate_templates (design_id, courses, language, title, text, signer, signer_role, is_on, since) values "
+        "insert into rewards.certificate_templates (template_id, courses, language, title, text, signer, signer_role, is_enabled, since) values "
         "(gen_random_uuid(), %s, 'ru', 'Python с нуля: от первой программы до своего бота', 'за прохождение курса', "
         "'Клара Орлова', 'Автор курса', true, now())",
         [COURSE],

@@ -12,11 +12,11 @@ def add_attempts(school, exam_id, count):
         student = school.enrol(("Анна", "Борис", "Вера")[number % 3], f"Сдающая-{number}", "ru")
         school.world.sql(
             """
-            with s as (insert into rewards.exam_attempts (sitting_id, exam_id, user_id, questions, pass_percent, ends_at, handed_in_at, right_count, is_passed)
+            with s as (insert into rewards.exam_attempts (attempt_id, exam_id, user_id, questions, pass_percent, ends_at, submitted_at, correct_count, is_passed)
               select gen_random_uuid(), exam_id, %s, jsonb_agg(to_jsonb(q)), 70, now(), now(), 3, false
-              from rewards.questions q where exam_id = %s and kind = 'one' group by exam_id returning sitting_id, questions)
-            insert into rewards.answers (sitting_id, nth, question_id, given, is_right)
-            select sitting_id, n - 1, (q ->> 'question_id')::uuid, '[0]', (q #>> '{options,0,is_right}')::boolean
+              from rewards.questions q where exam_id = %s and kind = 'one' group by exam_id returning attempt_id, questions)
+            insert into rewards.answers (attempt_id, nth, question_id, given, is_correct)
+            select attempt_id, n - 1, (q ->> 'question_id')::uuid, '[0]', (q #>> '{options,0,is_correct}')::boolean
             from s, jsonb_array_elements(questions) with ordinality as drawn (q, n)""",
             student["id"],
             exam_id,
@@ -31,7 +31,7 @@ def assert_step_import_fails(world, exam_id, fault, state):
     )
     world.control("DELETE", "/faults")
     world.sql(
-        "update rewards.step_requests set asked_at = asked_at - interval '10 seconds'"
+        "update rewards.step_requests set requested_at = requested_at - interval '10 seconds'"
     )  # may be asked again at once
 
 

@@ -35,7 +35,7 @@ def test_author_sends_gifts_manually_and_by_a_rule(school):
         == 4,
     )
     world.sql(
-        "insert into rewards.certificate_templates (design_id, courses, language, title, text, signer, signer_role, is_on, since) values "
+        "insert into rewards.certificate_templates (template_id, courses, language, title, text, signer, signer_role, is_enabled, since) values "
         "(gen_random_uuid(), %s, 'ru', 'Python', 'за прохождение курса', 'Клара', 'Автор', true, now())",
         [COURSE],
     )

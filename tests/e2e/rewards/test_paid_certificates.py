@@ -26,16 +26,16 @@ def open_first_shop(world, seller, design):
     world.control(
         "PUT",
         "/payments/yookassa",
-        {"notice_url": re.search(r'id="notices"[^>]* value="([^"]+)"', seller.send(path, path, **SHOP))[1]},
+        {"webhook_url": re.search(r'id="notifications"[^>]* value="([^"]+)"', seller.send(path, path, **SHOP))[1]},
     )
     seller.send("/admin/sales/payment-methods/stars", "/admin/sales/payment-methods/stars", receipts="nobody")
 
 
 def test_certificate_and_exam_attempts_are_sold_and_refunded(school):
     world = school.world
-    exam = add_exam(world, [("text", "Сколько будет 2 + 2?", ["четыре"], [])], "Итоговый экзамен", tries=1)
+    exam = add_exam(world, [("text", "Сколько будет 2 + 2?", ["четыре"], [])], "Итоговый экзамен", attempt_count=1)
     ((design,),) = world.sql(
-        "update rewards.certificate_templates set language = 'ru' where exam_id = %s returning design_id::text", exam
+        "update rewards.certificate_templates set language = 'ru' where exam_id = %s returning template_id::text", exam
     )
     school.add_author(SELLER, first_name="Вера")
     seller = world.visitor(SELLER)

@@ -32,7 +32,7 @@ def mailbox(school):
     server = Controller(Mailbox(list), hostname="127.0.0.1", port=free_port(), ready_timeout=30)
     server.start()
     world.sql(
-        "insert into catalog.school (name) values ('Школа <Анны>') on conflict (is_it) do update set name = excluded.name"
+        "insert into catalog.school (name) values ('Школа <Анны>') on conflict (is_singleton) do update set name = excluded.name"
     )
     world.stop(bot)
     world.start(bot, **settings, SMTP_URL=f"smtp://127.0.0.1:{server.port}", MAIL_FROM="school@example.org")

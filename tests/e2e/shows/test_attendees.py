@@ -18,10 +18,10 @@ from .test_check_in import scan, upload_scans
 FREE = (("Вход", "0", None),)
 
 
-def add_member(school, rights):
+def add_member(school, permissions):
     member = add_person(school)
     school.world.sql(
-        "insert into accounts.team_members (course_id, user_id, rights) values (%s, %s, %s)", COURSE, member.id, rights
+        "insert into accounts.team_members (course_id, user_id, permissions) values (%s, %s, %s)", COURSE, member.id, permissions
     )
     return member
 
@@ -77,8 +77,8 @@ def test_filters_combine_and_check_in_follows_the_rights(school):
     for ticket in (maria, maria, oleg):
         post(author, f"{path}/{ticket}/check-in")
     report = check_in_report(world, show)
-    assert (report["came_in"], report["doubles"]) == (2, []), report
-    assert world.gateway("GET", f"/v1/shows/{show['show_id']}/entrances")["doors"] == []
+    assert (report["checked_in"], report["duplicates"]) == (2, []), report
+    assert world.gateway("GET", f"/v1/shows/{show['show_id']}/entrances")["entrances"] == []
     for query, names, terms in (
         ("status=attended&bought=no", ["Мария Соколова"], "attended:ID,-event_buyers:ID"),
         ("bought=yes", ["Олег Орлов"], "registered:ID,event_buyers:ID"),
@@ -119,7 +119,7 @@ def test_scanner_link_finds_names_and_undoes_only_its_own_check_ins(school):
     page = helper.get(front, {"csrf": "", "once": str(uuid.uuid4()), "number": number})
     assert 'data-verdict="in"' in page
     own = re.search(r'id="undo".*?name="once" value="(.*?)"', page, re.S)[1]
-    manual = {"is_let_in": False, "number": number, "scanned_at": scan("")["scanned_at"]}
+    manual = {"is_admitted": False, "number": number, "scanned_at": scan("")["scanned_at"]}
     assert upload_scans(
         world,
         yard,
@@ -128,12 +128,12 @@ def test_scanner_link_finds_names_and_undoes_only_its_own_check_ins(school):
         {**manual, "scan_id": str(uuid.uuid4()), "number": number + 1000},
     ) == ["undone", "double", "unknown"]
     assert "Прошли 0 из 1" in helper.get(front, {"csrf": "", "once": own, "number": number, "undo": "yes"})
-    assert upload_scans(world, front, {**manual, "scan_id": own, "is_let_in": True}) == ["undone"]
+    assert upload_scans(world, front, {**manual, "scan_id": own, "is_admitted": True}) == ["undone"]
 
     code = re.search(r"/T/([0-9A-Z]+)", maria.get("/tickets"))[1]
     scanned = scan(code)
     upload_scans(world, front, scanned, {**manual, "scan_id": scanned["scan_id"], "is_undone": True})
-    assert check_in_report(world, show)["came_in"] == 1
+    assert check_in_report(world, show)["checked_in"] == 1
     world.sql("update tickets.entrances set shows_names = false where show_id = %s", show["show_id"])
     assert 'name="number" value="%d">' % number not in helper.send(front, front, code="sokolova")
     assert call(world.gateway_url, "GET", f"{front}/list")[1]["tickets"] == [[number, 1, ""]]
@@ -141,7 +141,7 @@ def test_scanner_link_finds_names_and_undoes_only_its_own_check_ins(school):
 
 def test_guest_gets_a_ticket_whether_or_not_the_address_has_an_account(school, mailbox):
     world, author = school.world, seller(school)
-    show = add_show(school, places=3, is_live=True, hours=2)
+    show = add_show(school, capacity=3, is_live=True, hours=2)
     path, new = f"/admin{show['path']}/guests", f"speaker-{uuid.uuid4().hex[:8]}@example.org"
     stranger, blocker = add_person(school, "Тайное", "Имя"), add_person(school)
     world.sql("insert into accounts.blocked_senders (user_id, sender) values (%s, %s)", blocker.id, f"course/{COURSE}")
@@ -174,7 +174,7 @@ def test_guest_gets_a_ticket_whether_or_not_the_address_has_an_account(school, m
 def test_gift_does_not_show_the_name_of_a_stranger(school):
     world, author, show = school.world, seller(school), add_show(school, hours=2)
     stranger, orders = add_person(school, "Тайное", "Имя"), "/admin/sales/orders"
-    author.send(orders, orders, email=stranger.email, product=show["kinds"][0]["kind_id"])
+    author.send(orders, orders, email=stranger.email, product=show["ticket_types"][0]["ticket_type_id"])
     assert holders(world, show, 1)[0]["name"] == ""
     path = f"/admin{show['path']}/people"
     assert stranger.email in author.get(path) and "Тайное" not in author.get(path)
@@ -208,14 +208,14 @@ def test_today_names_the_next_event(school):
 def test_registration_check_in_and_duplicate_in_the_browser(school):
     world, show = school.world, add_show(school, FREE, hours=2)
     newcomer = add_person(school, "", "")
-    order = f"/shop/{show['kinds'][0]['kind_id']}/order"
+    order = f"/shop/{show['ticket_types'][0]['ticket_type_id']}/order"
     assert "Укажите имя" in expect_rejection(newcomer.send, show["path"], order, full_name=" ")
     buy(school, add_person(school, "Олег", "Орлов"), show)
     day = datetime.date(datetime.date.today().year + 1, 3, 24)  # Berlin's clocks change within the next week
     original = add_show(
         school,
         (("Партер", "500", 20), ("Балкон", "300", None)),
-        about="Живой **код**",
+        description="Живой **код**",
         time_zone="Europe/Berlin",
         starts_at=f"{day}T18:00:00Z",
         ends_at=f"{day}T20:00:00Z",
@@ -231,7 +231,7 @@ def test_registration_check_in_and_duplicate_in_the_browser(school):
         year=day.year,
         show=show["path"],
         original=original["path"],
-        door=add_entrance(world, show, "Вход"),
+        entrance=add_entrance(world, show, "Вход"),
     ).split()
     assert world.sql(
         "select first_name, last_name, offers_consent is not null from accounts.v_names"
@@ -240,9 +240,9 @@ def test_registration_check_in_and_duplicate_in_the_browser(school):
     ) == [("Мария", "Соколова", True)]
     assert world.sql("select count(*) from tickets.shows") == [(shows + 2,)]
     copied = world.gateway("GET", f"/v1/shows/{copy}")
-    assert (copied["starts_at"][:16], copied["about"]) == (f"{day.year}-03-31T17:00", "Живой **код**")
-    assert [(k["title"], k["amount"], k["places"]) for k in copied["kinds"]] == [
-        (k["title"], k["amount"], k["places"]) for k in original["kinds"]
+    assert (copied["starts_at"][:16], copied["description"]) == (f"{day.year}-03-31T17:00", "Живой **код**")
+    assert [(k["title"], k["amount"], k["capacity"]) for k in copied["ticket_types"]] == [
+        (k["title"], k["amount"], k["capacity"]) for k in original["ticket_types"]
     ]
     assert world.sql("select 1 from tickets.posters where show_id = %s and jpeg = 'jpeg'", copy)
-    assert [k["amount"] for k in world.gateway("GET", f"/v1/shows/{webinar}")["kinds"]] == ["0.00"]
+    assert [k["amount"] for k in world.gateway("GET", f"/v1/shows/{webinar}")["ticket_types"]] == ["0.00"]

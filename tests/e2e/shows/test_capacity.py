@@ -32,7 +32,7 @@ class Group:
         csrf = re.search(r'name="csrf" value="([^"]+)"', person.get("/purchases"))[1]
         page = person.get(
             f"/shop/{product}/order",
-            {"csrf": csrf, "once": str(uuid.uuid4()), "way": payment_method, "email": person.email, **more},
+            {"csrf": csrf, "once": str(uuid.uuid4()), "payment_method": payment_method, "email": person.email, **more},
         )
         order = re.search(r"/purchases/([0-9a-f-]{36})", page)[1]
         eventually(120, "the provider has the payment", lambda: self.payment(order))
@@ -45,7 +45,7 @@ class Group:
         return self.world.sql(query, *values)[0][0]
 
     def seats_left(self, product):
-        return self.one("select places_left from billing.v_places_left where product_id = %s", product)
+        return self.one("select seats_left from billing.v_seats_left where product_id = %s", product)
 
     def expire_orders(self, *orders):
         self.world.sql("update billing.orders set expires_at = now() where order_id = any (%s::uuid[])", list(orders))
@@ -64,7 +64,7 @@ def assert_refused(text, action, *args, **fields):
 
 def test_robot_cannot_keep_holding_the_last_seats(school):
     g, robot = Group(school), box_office.add_person(school)
-    product = g.tariff(places=1)
+    product = g.tariff(capacity=1)
     for _ in range(3):
         order = g.order(robot, product)
         g.world.sql(
@@ -72,14 +72,14 @@ def test_robot_cannot_keep_holding_the_last_seats(school):
         )
     g.world.sql("update billing.orders set state = 'expired', expires_at = now() where order_id = %s", order)
     assert_refused("бронировали их без оплаты", g.order, robot, product)
-    g.tariff(product, places=10)
+    g.tariff(product, capacity=10)
     g.order(robot, product)  # with enough seats left, nobody is kept out
     assert g.seats_left(product) == 9
 
 
 def test_checker_reports_a_wrong_seat_counter(school):
     g, world, buyer = Group(school), school.world, box_office.add_person(school)
-    watched = g.tariff(places=10)
+    watched = g.tariff(capacity=10)
     g.expire_orders(g.order(buyer, watched))
     g.order(buyer, watched)
     world.sql("update billing.stocks set taken = 7 where %s = any (sources)", watched)
@@ -100,20 +100,20 @@ def test_limited_seats_through_holds_renewals_and_late_payments(school):
     # A limit counts the orders from before it, also those of a tariff that joins later.
     basic, plus = g.tariff(), g.tariff(title="С наставником")
     box_office.pay(school, g.order(ann, plus))
-    g.tariff(basic, places=3)
+    g.tariff(basic, capacity=3)
     assert g.seats_left(basic) == 3
-    g.tariff(plus, title="С наставником", shares_places_with=basic)
+    g.tariff(plus, title="С наставником", shares_capacity_with=basic)
     assert (g.seats_left(basic), g.seats_left(plus)) == (2, 2)
 
     # A hold lasts ten minutes, whatever payment method is chosen later.
     box_office.set_up_provider(school, "transfer", details="Счёт 40802", receipts="seller")
     assert 'value="transfer' not in bob.get(f"/shop/{basic}") and 'value="transfer' in bob.get(f"/shop/{g.tariff()}")
     bobs, eves = g.order(bob, basic), g.order(eve, plus, "stripe USD 500")
-    assert_refused("/pay: 400", bob.send, f"/purchases/{bobs}", f"/purchases/{bobs}/pay", way="transfer")
+    assert_refused("/pay: 400", bob.send, f"/purchases/{bobs}", f"/purchases/{bobs}/pay", payment_method="transfer")
     world.visitor(box_office.SELLER).send(
         "/admin/sales/payment-methods/transfer", "/admin/sales/payment-methods/transfer/state", state="off"
     )
-    bob.send(f"/purchases/{bobs}", f"/purchases/{bobs}/pay", way="yookassa")
+    bob.send(f"/purchases/{bobs}", f"/purchases/{bobs}/pay", payment_method="yookassa")
     assert (
         g.one("select extract(epoch from expires_at - created_at) from billing.orders where order_id = %s", bobs) == 600
     )
@@ -150,11 +150,11 @@ def test_limited_seats_through_holds_renewals_and_late_payments(school):
         "Stripe's session is closed",
         lambda: g.one("select state from billing.payments where order_id = %s", eves) == "cancelled",
     )
-    g.tariff(basic, places=2)
+    g.tariff(basic, capacity=2)
     box_office.pay(school, bobs)
     world.control("POST", f"/payments/{g.payment(dans)}/pay", {})
     eventually(120, "the late money goes back", lambda: "Мест не осталось" in dan.get(f"/purchases/{dans}"))
     assert g.one("select state from billing.orders where order_id = %s", dans) == "expired"
 
-    g.tariff(basic, places=0)  # a lowered limit takes no seat away
+    g.tariff(basic, capacity=0)  # a lowered limit takes no seat away
     assert "Занято мест: 2 из 0" in g.seller.get("/admin/sales/products") and g.seats_left(basic) == 0

@@ -26,11 +26,11 @@ def return_ticket(world, code):
     )
 
 
-def scan(code, is_let_in=True, at=None):
+def scan(code, is_admitted=True, at=None):
     return {
         "scan_id": str(uuid.uuid4()),
         "code": code,
-        "is_let_in": is_let_in,
+        "is_admitted": is_admitted,
         "scanned_at": at or datetime.datetime.now(datetime.timezone.utc).isoformat(),
     }
 
@@ -100,19 +100,19 @@ def test_two_phones_scan_online_and_offline(school, show, codes):
             meanwhile=f"http://127.0.0.1:{server.server_port}",
         )
     report = check_in_report(world, show)
-    (double,) = report["doubles"]
-    assert (double["number"], {double["first_door"], double["door"]}) == (
+    (double,) = report["duplicates"]
+    assert (double["number"], {double["first_entrance"], double["entrance"]}) == (
         ticket_number(codes["twice"]),
         {"Главный вход", "Двор"},
     ), double
     assert [(one["number"], one["why"]) for one in report["invalid"]] == [
         (ticket_number(codes["returned_later"]), "returned")
     ], report
-    assert (report["came_in"], sum(quarter["came_in"] for quarter in report["by_time"])) == (8, 8), report
-    front, yard = (one["turned_away"] for one in report["by_door"])
+    assert (report["checked_in"], sum(quarter["checked_in"] for quarter in report["by_time"])) == (8, 8), report
+    front, yard = (one["rejected_scans"] for one in report["by_entrance"])
     assert front >= 3 and yard == 1, report  # the camera video at the front entrance may have looped
     assert not world.sql(
-        "select 1 from tickets.scans c join tickets.entrances d using (door_id) where show_id = %s"
+        "select 1 from tickets.scans c join tickets.entrances d using (entrance_id) where show_id = %s"
         " and c.scanned_at < d.created_at - interval '1 minute'",
         show["show_id"],
     ), "a phone's slow clock is corrected"
@@ -140,7 +140,7 @@ def test_scanner_link_is_limited_in_what_it_sends_and_reads(school, show, link, 
 
     def stored():
         return world.sql(
-            "select count(*) from tickets.scans join tickets.entrances using (door_id) where show_id = %s", show["show_id"]
+            "select count(*) from tickets.scans join tickets.entrances using (entrance_id) where show_id = %s", show["show_id"]
         )[0][0]
 
     def allowed(path):
@@ -184,11 +184,11 @@ def test_scanner_link_is_limited_in_what_it_sends_and_reads(school, show, link, 
         verdicts = [one for one, in phones.map(lambda one: upload_scans(world, link, one), scans)]
     assert sorted(verdicts) == ["double"] * 7 + ["in"], verdicts
     assert (
-        upload_scans(world, link, *[{**one, "is_let_in": False} for one in scans]) == verdicts
+        upload_scans(world, link, *[{**one, "is_admitted": False} for one in scans]) == verdicts
         and stored() == before + 18
     )
     report = check_in_report(world, show)
-    assert (report["came_in"], len(report["doubles"])) == (
+    assert (report["checked_in"], len(report["duplicates"])) == (
         3,
         1,
     ), "only the entries that the server objected to are reverted"
@@ -233,14 +233,14 @@ def test_ticket_admits_on_each_day_of_a_show(school):
     assert number == ticket_number(code) and 12 <= (entered_at - midnight) / 3600 < 14
     assert "Прошли 1 из 2" in seller(school).get(link)
     report = check_in_report(world, show)
-    (double,) = report["doubles"]
-    assert report["came_in"] == 2 and double["first_at"] > in_hours(-1), report
+    (double,) = report["duplicates"]
+    assert report["checked_in"] == 2 and double["first_at"] > in_hours(-1), report
 
 
 def test_names_need_the_right_to_see_students(school, show, link, earlier_check_ins):
     world, member, tab = school.world, add_person(school), f"/admin{show['path']}/entrances"
     world.sql(
-        "insert into accounts.team_members (course_id, user_id, rights) values (%s, %s, '{sales}') returning 1",
+        "insert into accounts.team_members (course_id, user_id, permissions) values (%s, %s, '{sales}') returning 1",
         COURSE,
         member.id,
     )
@@ -250,7 +250,7 @@ def test_names_need_the_right_to_see_students(school, show, link, earlier_check_
     assert {ticket[2] for ticket in call(world.gateway_url, "GET", f"{own}/list")[1]["tickets"]} == {""}
     entrances = f"/v1/shows/{show['show_id']}/entrances"
     assert world.gateway("POST", entrances, {"title": "Без имён"}, expect=(400,))["field"] == "title"
-    world.gateway("DELETE", f"{entrances}/{world.gateway('GET', entrances)['doors'][-1]['door_id']}", expect=(204,))
+    world.gateway("DELETE", f"{entrances}/{world.gateway('GET', entrances)['entrances'][-1]['entrance_id']}", expect=(204,))
     assert upload_scans(world, own, scan("x")) == 404
 
 
@@ -261,16 +261,16 @@ def test_link_hides_names_once_its_reader_may_not_see_them(school, show):
     link, other, reader = add_entrance(world, show, "Служебный вход"), add_person(school), add_person(school)
     for member in (other, reader):
         world.sql(
-            "insert into accounts.team_members (course_id, user_id, rights) values (%s, %s, '{sales,students}') returning 1",
+            "insert into accounts.team_members (course_id, user_id, permissions) values (%s, %s, '{sales,students}') returning 1",
             COURSE,
             member.id,
         )
     assert link in reader.get(tab)
 
     def names_without(member):
-        world.sql("update accounts.team_members set rights = '{sales}' where user_id = %s returning 1", member.id)
+        world.sql("update accounts.team_members set permissions = '{sales}' where user_id = %s returning 1", member.id)
         listed = call(world.gateway_url, "GET", f"{link}/list")[1]["tickets"]
-        answered = call(world.gateway_url, "POST", f"{link}/scans", {"scans": [scan(code, is_let_in=False)]})[1][
+        answered = call(world.gateway_url, "POST", f"{link}/scans", {"scans": [scan(code, is_admitted=False)]})[1][
             "scans"
         ]
         return {ticket[2] for ticket in listed} | {answered[0]["name"]}

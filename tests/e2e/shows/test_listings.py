@@ -32,14 +32,14 @@ def extract_order_id(page):
     return re.search(r"/purchases/([0-9a-f-]{36})", page)[1]
 
 
-def places_left(reader, show):
+def seats_left(reader, show):
     return int(re.search(r"Осталось\s(\d+)\sмест", reader.get(show["path"]))[1])
 
 
 def test_products_follow_the_show_until_it_is_cancelled(school):
     world, author, buyer = school.world, seller(school), add_person(school)
-    show = add_show(school, kinds=(("Партер", "900", None), ("Балкон", "400", None)), title="Концерт в среду")
-    kind = show["kinds"][0]["kind_id"]
+    show = add_show(school, ticket_types=(("Партер", "900", None), ("Балкон", "400", None)), title="Концерт в среду")
+    kind = show["ticket_types"][0]["ticket_type_id"]
     shop = Visitor(world.gateway_url).get("/shop")
     assert shop.count(f'href="{show["path"]}"') == 1 and kind not in shop
     assert re.search(r"Концерт в среду.*?от 400", buyer.get("/shop"), re.S)
@@ -56,8 +56,8 @@ def test_products_follow_the_show_until_it_is_cancelled(school):
 
     # A listing with the id of the seller's own product, and a change for which no event comes.
     world.sql(
-        """insert into tickets.ticket_types (kind_id, show_id, course_id, number, title, currency, amount) values (%s, %s, %s, 9, 'x', 'RUB', 0);
-                 update tickets.ticket_types set amount = 95000 where kind_id = %s""",
+        """insert into tickets.ticket_types (ticket_type_id, show_id, course_id, number, title, currency, amount) values (%s, %s, %s, 9, 'x', 'RUB', 0);
+                 update tickets.ticket_types set amount = 95000 where ticket_type_id = %s""",
         course_product,
         show["show_id"],
         COURSE,
@@ -73,7 +73,7 @@ def test_products_follow_the_show_until_it_is_cancelled(school):
         " join billing.v_listed_products on item_id = product_id where product_id = %s",
         course_product,
     ) == [("Весь курс", 500000, "id")]
-    world.sql("delete from tickets.ticket_types where kind_id = %s", course_product)
+    world.sql("delete from tickets.ticket_types where ticket_type_id = %s", course_product)
 
     unpaid = order(buyer, show)
     payment = payment_of(school, unpaid)
@@ -92,13 +92,13 @@ def test_products_follow_the_show_until_it_is_cancelled(school):
 def test_course_without_a_seller_offers_only_free_seats(school):
     world, guest = school.world, add_person(school)
     world.sql(
-        "insert into catalog.courses (course_id, title, source, state, stepik_client_id, stepik_client_secret_box)"
+        "insert into catalog.courses (course_id, title, source, state, stepik_client_id, stepik_client_secret_ciphertext)"
         " values (85, 'Рисование', 'admin', 'paused', 'x', 'x')"
     )
-    show = add_show(school, kinds=(("Место", "0", 5), ("Первый ряд", "300", None)), course_id=85)
+    show = add_show(school, ticket_types=(("Место", "0", 5), ("Первый ряд", "300", None)), course_id=85)
     assert world.gateway("GET", f"/v1/shows/{show['show_id']}")["missing"][0] == "seller"
     buy(school, guest, show)
-    assert "/order" not in guest.get(f"{show['path']}?kind={show['kinds'][1]['kind_id']}")
+    assert "/order" not in guest.get(f"{show['path']}?kind={show['ticket_types'][1]['ticket_type_id']}")
     assert "Первый ряд" not in seller(school).get("/admin/sales/products") and guest.email not in seller(school).get(
         "/admin/sales/orders"
     )
@@ -147,8 +147,8 @@ def test_seller_who_issues_receipts_is_reminded_of_the_second(school):
     world, author = school.world, seller(school)
     set_up_provider(school, "stripe", receipts="seller")
     show = add_show(school)
-    kind = show["kinds"][0]["kind_id"]
-    show = update_show(school, show, kinds=[{"kind_id": kind, "title": "Вход", "currency": "EUR", "amount": "12"}])
+    kind = show["ticket_types"][0]["ticket_type_id"]
+    show = update_show(school, show, ticket_types=[{"ticket_type_id": kind, "title": "Вход", "currency": "EUR", "amount": "12"}])
     eventually(
         120,
         "the price is in euros",
@@ -169,8 +169,8 @@ def test_stars_pay_only_for_online_shows(school):
     world, buyer = school.world, add_person(school)
     set_up_provider(school, "stars", receipts="nobody")
     show = add_show(school, is_online=True)
-    kind = show["kinds"][0]["kind_id"]
-    show = update_show(school, show, kinds=[{"kind_id": kind, "title": "Вход", "currency": "XTR", "amount": "50"}])
+    kind = show["ticket_types"][0]["ticket_type_id"]
+    show = update_show(school, show, ticket_types=[{"ticket_type_id": kind, "title": "Вход", "currency": "XTR", "amount": "50"}])
     eventually(
         120,
         "the price is in Stars",
@@ -185,40 +185,40 @@ def test_stars_pay_only_for_online_shows(school):
         school,
         show,
         is_online=False,
-        place="Москва",
-        kinds=[{"kind_id": kind, "title": "Вход", "currency": "RUB", "amount": "50"}],
+        venue="Москва",
+        ticket_types=[{"ticket_type_id": kind, "title": "Вход", "currency": "RUB", "amount": "50"}],
     )
     eventually(120, "Telegram's pre-checkout is refused", lambda: world.sql(checkout, invoice) == [("over",)])
     assert "/order" in buyer.get(f"/shop/{kind}")
     world.sql(
-        "update tickets.ticket_types set currency = 'XTR' where kind_id = %s", kind
+        "update tickets.ticket_types set currency = 'XTR' where ticket_type_id = %s", kind
     )  # as a slice would that knows no such rule
     eventually(120, "the seat is off sale", lambda: "/order" not in buyer.get(f"/shop/{kind}"), 0.5)
 
 
 def test_season_ticket_admits_until_it_is_refunded(school):
     world, holder, stranger = school.world, add_person(school), add_person(school)
-    hall = add_show(school, kinds=(("Партер", "500", 2),), title="Вечер в зале")
+    hall = add_show(school, ticket_types=(("Партер", "500", 2),), title="Вечер в зале")
     online = add_show(school, is_online=True, join_url="https://meet.example.org/season")
     later = add_show(school, hours=24 * 40)
     school.browse("shows_listings.mjs", step="make", person=school.sign_in_link(SELLER))
-    (season,) = world.gateway("GET", "/v1/season-passes")["seasons"]
+    (season,) = world.gateway("GET", "/v1/season-passes")["season_passes"]
     url, path = f"/v1/season-passes/{season['season_id']}", f"/shop/{season['season_id']}"
     same = {name: season[name] for name in ("course_id", "title", "term", "covers", "currency", "amount")}
     for field, value in (("currency", "XTR"), ("term", "year"), ("amount", "0")):
         assert world.gateway("PUT", url, {**same, "amount": "1500", field: value}, expect=(400,))["field"] == field
     assert (
-        world.gateway("PUT", f"/v1/season-passes/{hall['kinds'][0]['kind_id']}", same, expect=(409,))["field"] == "season_id"
+        world.gateway("PUT", f"/v1/season-passes/{hall['ticket_types'][0]['ticket_type_id']}", same, expect=(409,))["field"] == "season_id"
     )
     eventually(120, "the season is offered", lambda: path in holder.get("/events"))
     assert path in holder.get(hall["path"]) and path not in holder.get(later["path"])
 
     def pass_of(show):
-        return world.sql("select kind_id::text from tickets.ticket_types where show_id = %s and is_pass", show["show_id"])[0][
+        return world.sql("select ticket_type_id::text from tickets.ticket_types where show_id = %s and is_pass", show["show_id"])[0][
             0
         ]
 
-    bought = extract_order_id(holder.send(path, f"{path}/order", way="yookassa RUB 150000"))
+    bought = extract_order_id(holder.send(path, f"{path}/order", payment_method="yookassa RUB 150000"))
     pay(school, bought)
     assert receipts_of(school, bought) == [("payment", "full_payment", "cashless", "1500.00")]
     assert online["join_url"] in holder.get(online["path"]) and online["join_url"] not in stranger.get(online["path"])
@@ -232,29 +232,29 @@ def test_season_ticket_admits_until_it_is_refunded(school):
     )
     assert pass_of(later) not in holder.get(later["path"]) and pass_of(hall) not in stranger.get(hall["path"])
     action, fields, _ = next(form for form in _Forms(stranger.get(hall["path"])).all if form[0].endswith("/order"))
-    stranger.get(f"/shop/{pass_of(hall)}/order", {**fields, "way": " RUB 0"})
+    stranger.get(f"/shop/{pass_of(hall)}/order", {**fields, "payment_method": " RUB 0"})
     assert not world.sql("select 1 from billing.orders where user_id = %s", stranger.id)
 
     school.browse("shows_listings.mjs", step="take", person=school.sign_in_link(holder.email), show=hall["path"])
-    ticket = "select state, may_hand_over from tickets.ticket_facts where holder_id = %s"
+    ticket = "select state, can_transfer from tickets.ticket_facts where holder_id = %s"
     eventually(120, "the holder has a ticket", lambda: world.sql(ticket, holder.id) == [("valid", False)])
     assert " 422 " in expect_rejection(
-        lambda: stranger.get(action, {**fields, "quantity": "2", "way": "yookassa RUB 100000"})
+        lambda: stranger.get(action, {**fields, "quantity": "2", "payment_method": "yookassa RUB 100000"})
     )
-    assert places_left(stranger, hall) == 1
+    assert seats_left(stranger, hall) == 1
 
     world.gateway("POST", f"/v1/orders/{bought}/refund", {"amount": "1500", "reason": "Передумала"})
     assert online["join_url"] not in holder.get(online["path"])
     eventually(120, "the ticket goes with the season", lambda: world.sql(ticket, holder.id) == [("returned", False)])
-    assert places_left(stranger, hall) == 2
-    world.gateway("PUT", url, {**same, "is_on": False})
+    assert seats_left(stranger, hall) == 2
+    world.gateway("PUT", url, {**same, "is_enabled": False})
     assert path not in holder.get("/events")
 
 
 def test_students_take_the_limited_seats_of_a_course_show(school):
     world = school.world
     show = add_show(
-        school, kinds=(), audience="course", is_online=True, join_url="https://meet.example.org/class", places=1
+        school, ticket_types=(), audience="course", is_online=True, join_url="https://meet.example.org/class", capacity=1
     )
     students = [school.enrol(locale="ru") for _ in range(2)]
     for student in students:

@@ -24,8 +24,8 @@ def refunds_of(world, order):
     )
 
 
-def refund_units(world, order, pieces, expect=(200,)):
-    return world.gateway("POST", f"/v1/orders/{order}/refund", {"pieces": pieces, "reason": "заболел"}, expect=expect)
+def refund_units(world, order, unit_count, expect=(200,)):
+    return world.gateway("POST", f"/v1/orders/{order}/refund", {"unit_count": unit_count, "reason": "заболел"}, expect=expect)
 
 
 @contextlib.contextmanager
@@ -37,11 +37,11 @@ def on_sale(author, prices, **fields):
 
 @pytest.fixture(scope="module")
 def exam(school):
-    return add_exam(school.world, [("text", "Сколько будет 2 + 2?", ["четыре"], [])], "Экзамен", tries=1)
+    return add_exam(school.world, [("text", "Сколько будет 2 + 2?", ["четыре"], [])], "Экзамен", attempt_count=1)
 
 
 @pytest.fixture
-def tries(school, exam):
+def attempt_count(school, exam):
     """The product that gives one more attempt at the exam."""
     author = seller(school)
     form = author.get(f"/admin/sales/new-product?item={exam}")
@@ -55,31 +55,31 @@ def tries(school, exam):
 @pytest.fixture
 def free(school):
     with on_sale(
-        seller(school), {"RUB": "0"}, title="Пробный поток", places="30", **{f"opens-{COURSE}.0.0": "on"}
+        seller(school), {"RUB": "0"}, title="Пробный поток", capacity="30", **{f"opens-{COURSE}.0.0": "on"}
     ) as product:
         yield product
 
 
-def test_ordering_several_units_and_a_free_product_in_the_browser(school, exam, tries, free):
+def test_ordering_several_units_and_a_free_product_in_the_browser(school, exam, attempt_count, free):
     """Three attempts: ordered before signing in, paid in another currency, and one returned. A free seat in the Mini
     App."""
     world, buyer, guest = school.world, add_person(school), add_person(school)
     telegram = world.control("POST", "/telegram/users", {"first_name": "Анна", "language_code": "ru"})["user"]
     link_account(world, telegram - OFFSET, guest.id)
-    ((shop,),) = world.sql("select seller_id::text from billing.products where product_id = %s", tries)
+    ((shop,),) = world.sql("select seller_id::text from billing.products where product_id = %s", attempt_count)
     school.browse(
         "shows_orders.mjs",
         author=school.sign_in_link(SELLER),
         buyer=[school.sign_in_link(buyer.email) for _ in range(2)],
         shop=shop,
-        tries=tries,
+        attempt_count=attempt_count,
         free=free,
         sandbox=world.sandbox_url,
         bot=BOT_TOKEN,
         telegram=telegram,
     )
     orders = world.sql(
-        "select currency, total, quantity, returned, came_by, state from billing.orders where user_id = %s order by number",
+        "select currency, total, quantity, returned, tracking_tag, state from billing.orders where user_id = %s order by number",
         buyer.id,
     )
     assert orders == [("RUB", 90000, 3, 0, "пост-42", "expired"), ("USD", 1500, 3, 1, "пост-42", "paid")], orders
@@ -88,19 +88,19 @@ def test_ordering_several_units_and_a_free_product_in_the_browser(school, exam, 
     assert world.sql("select state from billing.orders where user_id = %s", guest.id) == [("paid",)]
 
 
-def test_refunds_of_uneven_shares_add_up(school, tries):
+def test_refunds_of_uneven_shares_add_up(school, attempt_count):
     """The sandbox's YooKassa rejects a receipt whose lines don't add up."""
     world, author, buyer = school.world, seller(school), add_person(school)
     world.gateway(
         "PUT",
         f"/v1/promo-codes/{uuid.uuid4()}",
-        {"code": "RUBLE", "less": {"currency": "RUB", "amount": "1"}, "product_id": tries},
+        {"code": "RUBLE", "amount_off": {"currency": "RUB", "amount": "1"}, "product_id": attempt_count},
     )
-    page, form = f"/shop/{tries}?quantity=3&from=%3Dvk", f"/shop/{tries}/order"
+    page, form = f"/shop/{attempt_count}?quantity=3&from=%3Dvk", f"/shop/{attempt_count}/order"
     for quantity in ("0", "11", "два"):
-        assert ": 400" in expect_rejection(buyer.send, page, form, way="yookassa RUB 89900", quantity=quantity)
-    order = re.search(r"/purchases/([0-9a-f-]{36})", buyer.send(page, form, way="yookassa RUB 89900", code="RUBLE"))[1]
-    assert refund_units(world, order, 1, expect=(400,))["field"] == "pieces", "an unpaid order has nothing to give back"
+        assert ": 400" in expect_rejection(buyer.send, page, form, payment_method="yookassa RUB 89900", quantity=quantity)
+    order = re.search(r"/purchases/([0-9a-f-]{36})", buyer.send(page, form, payment_method="yookassa RUB 89900", code="RUBLE"))[1]
+    assert refund_units(world, order, 1, expect=(400,))["field"] == "unit_count", "an unpaid order has nothing to give back"
     pay(school, order)
     ((event,),) = eventually(
         120,
@@ -110,15 +110,15 @@ def test_refunds_of_uneven_shares_add_up(school, tries):
             order,
         ),
     )
-    assert (event["quantity"], event["came_by"], event["total"]) == (3, "vk", "899.00"), event
+    assert (event["quantity"], event["tracking_tag"], event["total"]) == (3, "vk", "899.00"), event
 
     path = f"/admin/sales/orders/{order}"
     author.send(path, f"{path}/refund", reason="заболел")
     assert "уже вернули" in expect_rejection(author.send, path, f"{path}/refund", reason="заболел", returned="0")
     eventually(120, "the first share is back", lambda: refunds_of(world, order) == [(29966, "returned")])
-    assert refund_units(world, order, 3, expect=(400,))["field"] == "pieces"
+    assert refund_units(world, order, 3, expect=(400,))["field"] == "unit_count"
     response = refund_units(world, order, 2)
-    assert (response["state"], response["quantity"], response["returned"], response["came_by"]) == (
+    assert (response["state"], response["quantity"], response["returned"], response["tracking_tag"]) == (
         "refunded",
         3,
         3,
@@ -131,7 +131,7 @@ def test_refunds_of_uneven_shares_add_up(school, tries):
 
 def test_refund_that_the_provider_refuses_frees_the_seat(school):
     """The ticket is returned and its seat released at once. The refund waits for the seller."""
-    world, buyer, show = school.world, add_person(school), add_show(school, places=3)
+    world, buyer, show = school.world, add_person(school), add_show(school, capacity=3)
     buy(school, buyer, show, quantity=3)
     ((order,),) = world.sql("select order_id::text from billing.orders where user_id = %s", buyer.id)
     world.control("PUT", "/settings", {"yookassa_refunds": "canceled"})
@@ -139,7 +139,7 @@ def test_refund_that_the_provider_refuses_frees_the_seat(school):
     eventually(120, "the refund is refused", lambda: refunds_of(world, order) == [(50000, "stuck")])
     world.control("PUT", "/settings", {"yookassa_refunds": "succeeded"})
     assert world.sql(
-        "select places_left from billing.v_places_left where product_id = %s", show["kinds"][0]["kind_id"]
+        "select seats_left from billing.v_seats_left where product_id = %s", show["ticket_types"][0]["ticket_type_id"]
     ) == [(1,)]
     eventually(
         120,

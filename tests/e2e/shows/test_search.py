@@ -12,7 +12,7 @@ from support.search import other_readers, search
 @pytest.fixture(scope="module")
 def sale(school):
     """Ефросинья has bought two tickets, one of them for a companion."""
-    show = box_office.add_show(school, kinds=(("Бельэтаж", "500", None),), title="Квартирник о рекурсии")
+    show = box_office.add_show(school, ticket_types=(("Бельэтаж", "500", None),), title="Квартирник о рекурсии")
     buyer = box_office.add_person(school, "Ефросинья", "Щеглова")
     box_office.buy(school, buyer, show, quantity=2)
     ((order, number),) = school.world.sql(
@@ -25,7 +25,7 @@ def sale(school):
     return types.SimpleNamespace(
         buyer=buyer,
         number=number,
-        product=show["kinds"][0]["kind_id"],
+        product=show["ticket_types"][0]["ticket_type_id"],
         payment=box_office.payment_of(school, order),
         ticket=ticket,
         order_path=f"/admin/sales/orders/{order}",

@@ -67,7 +67,7 @@ class Owner:
         self.unlock_lesson()
         telegram_id = secrets.randbits(40)
         self.world.sql(
-            "update accounts.users set telegram_id = %s, telegram_proved_at = now() where id = %s",
+            "update accounts.users set telegram_id = %s, telegram_verified_at = now() where id = %s",
             telegram_id,
             self.person.id,
         )
@@ -138,7 +138,7 @@ class Owner:
 def surroundings(school):
     school.world.attach_videos(school.lessons[:1])
     eventually(120, "the video has a poster", lambda: school.world.sql("select 1 from access.v_posters"))
-    return add_show(school, kinds=(("Вход", "0", None),), hours=2), school.lessons[0], add_person(school)
+    return add_show(school, ticket_types=(("Вход", "0", None),), hours=2), school.lessons[0], add_person(school)
 
 
 @pytest.fixture

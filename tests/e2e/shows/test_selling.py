@@ -51,8 +51,8 @@ def test_form_handles_clock_changes_and_concurrent_edits(school):
         {
             "title": "Ночь кода",
             "time_zone": "Europe/Berlin",
-            "place": "Берлин",
-            "kinds[0].amount": "1 500,50 руб.",
+            "venue": "Берлин",
+            "ticket_types[0].amount": "1 500,50 руб.",
             "currency": "RUB",
         }
     )
@@ -69,7 +69,7 @@ def test_form_handles_clock_changes_and_concurrent_edits(school):
         1,
         "draft",
     ), show
-    assert [(kind["title"], kind["amount"]) for kind in show["kinds"]] == [("Билет", "1500.50")], show
+    assert [(kind["title"], kind["amount"]) for kind in show["ticket_types"]] == [("Билет", "1500.50")], show
     for reader in (Visitor(world.gateway_url), add_person(school)):
         assert " 404 " in expect_rejection(lambda: reader.get(show["path"])) and "Ночь кода" not in reader.get(
             "/events"
@@ -77,10 +77,10 @@ def test_form_handles_clock_changes_and_concurrent_edits(school):
 
     # Two people edit. The form has kept which of the two hours is meant.
     url, first = load_form(author, f"/admin{show['path']}/edit")
-    edit_show(author, show, about="Первая правка")
-    assert "кто-то изменил" in expect_rejection(lambda: author.get(url, {**first, "about": "Вторая правка"}))
+    edit_show(author, show, description="Первая правка")
+    assert "кто-то изменил" in expect_rejection(lambda: author.get(url, {**first, "description": "Вторая правка"}))
     now = world.gateway("GET", f"/v1/shows/{show['show_id']}")
-    assert (now["about"], now["starts_at"]) == ("Первая правка", show["starts_at"]), now
+    assert (now["description"], now["starts_at"]) == ("Первая правка", show["starts_at"]), now
     author.send(f"/admin{show['path']}/edit", f"/admin{show['path']}/delete")
     world.gateway("GET", f"/v1/shows/{show['show_id']}", expect=(404,))
 
@@ -88,42 +88,42 @@ def test_form_handles_clock_changes_and_concurrent_edits(school):
 def test_changes_and_cancellation_reach_buyers_and_the_waitlist(school):
     world, author = school.world, seller(school)
     show = add_show(
-        school, kinds=(("Партер", "500", 2), ("Балкон", "300", None)), places=10, hours=20
+        school, ticket_types=(("Партер", "500", 2), ("Балкон", "300", None)), capacity=10, hours=20
     )  # so near that notifications come at any hour
     buyer, waiter = add_person(school), add_person(school, locale="en")
     phone = add_telegram(school, waiter)
     world.sql("update accounts.users set locale = 'en', time_zone = 'Asia/Tokyo' where id = %s returning 1", waiter.id)
-    buy(school, buyer, show, quantity=2, came_by="post")
+    buy(school, buyer, show, quantity=2, tracking_tag="post")
     assert ">Ваш билет<" in buyer.get(show["path"])
-    stalls, balcony = (kind["kind_id"] for kind in show["kinds"])
-    after_sign_in = f"/shop/{balcony}?way=yookassa%20RUB%2030000"
+    stalls, balcony = (kind["ticket_type_id"] for kind in show["ticket_types"])
+    after_sign_in = f"/shop/{balcony}?payment_method=yookassa%20RUB%2030000"
     assert "data-may-go-on" in waiter.get(after_sign_in)
     assert "data-may-go-on" not in buyer.get(after_sign_in) and "У вас уже есть билет" in buyer.get(after_sign_in)
     waiter.send(f"{show['path']}?kind={stalls}", f"/shop/{stalls}/waitlist")
     assert "Your waitlist position: 1" in waiter.get(show["path"])
     assert "сообщим об этом 2 участникам" in author.get(f"/admin{show['path']}/edit")
 
-    for field in ("places", "kinds[0].places"):
+    for field in ("capacity", "ticket_types[0].capacity"):
         assert "забронировано мест: 2" in expect_rejection(lambda: edit_show(author, show, **{field: "1"}))
-    edit_show(author, show, about="Без опечатки")
-    edit_show(author, show, place="Москва, Арбат, 1")
-    edit_show(author, show, place="Москва, Арбат, 1")
+    edit_show(author, show, description="Без опечатки")
+    edit_show(author, show, venue="Москва, Арбат, 1")
+    edit_show(author, show, venue="Москва, Арбат, 1")
     both = sorted([buyer.id, waiter.id])
     eventually(
         120, "both hear of the new place", lambda: notifications(world, show) == [(person, 1) for person in both]
     )
     at_venue = datetime.datetime.fromisoformat(show["starts_at"]) + datetime.timedelta(hours=3)
     phone.wait_for_message("New venue", f"at {at_venue:%H:%M} (Moscow, UTC+3)", "Арбат", limit=120)
-    edit_show(author, show, **{"kinds[0].remove": "on"})
+    edit_show(author, show, **{"ticket_types[0].remove": "on"})
     now = world.gateway("GET", f"/v1/shows/{show['show_id']}")
-    assert ([kind["is_on"] for kind in now["kinds"]], now["sold"], now["sequence"]) == ([False, True], 2, 1), now
+    assert ([kind["is_enabled"] for kind in now["ticket_types"]], now["sold"], now["sequence"]) == ([False, True], 2, 1), now
     assert now["income"] == [{"currency": "RUB", "amount": "1000.00"}], now
     assert "Партер" not in add_person(school).get(show["path"]) and ">Ваш билет<" in buyer.get(show["path"])
 
     # A member without the refunds permission can cancel, and the owner then refunds.
     member, cancel = add_person(school), f"/admin{show['path']}/cancel"
     world.sql(
-        "insert into accounts.team_members (course_id, user_id, rights) values (%s, %s, '{sales}') returning 1",
+        "insert into accounts.team_members (course_id, user_id, permissions) values (%s, %s, '{sales}') returning 1",
         COURSE,
         member.id,
     )
@@ -146,7 +146,7 @@ def test_changes_and_cancellation_reach_buyers_and_the_waitlist(school):
 @pytest.fixture
 def free(school):
     """A free online show that has begun."""
-    return add_show(school, kinds=(("Место", "0", None),), hours=0, is_online=True, join_url=JOIN_URL)
+    return add_show(school, ticket_types=(("Место", "0", None),), hours=0, is_online=True, join_url=JOIN_URL)
 
 
 def test_guest_gets_one_free_seat_and_the_link(school, free):
@@ -166,7 +166,7 @@ def test_guest_gets_one_free_seat_and_the_link(school, free):
 
 def test_course_show_is_visible_only_to_students(school):
     world, link, guest = school.world, JOIN_URL, add_person(school)
-    lesson = add_show(school, kinds=(), title="Разбор задач", audience="course", is_online=True, join_url=link)
+    lesson = add_show(school, ticket_types=(), title="Разбор задач", audience="course", is_online=True, join_url=link)
     student = school.enrol()
     world.gateway("POST", "/v1/syncs", {"course": COURSE, "user": student["email"]})
     reader = world.visitor(student["email"])
@@ -196,10 +196,10 @@ def test_api_refuses_a_taken_id_and_an_unknown_version(school, free):
         "starts_at": in_hours(1),
         "ends_at": in_hours(2),
         "time_zone": "UTC",
-        "place": "x",
-        "kinds": [{"title": "x", "currency": "RUB", "amount": "1"}],
+        "venue": "x",
+        "ticket_types": [{"title": "x", "currency": "RUB", "amount": "1"}],
     }
-    assert world.gateway("PUT", f"/v1/shows/{free['kinds'][0]['kind_id']}", taken, expect=(409,))["field"] == "show_id"
+    assert world.gateway("PUT", f"/v1/shows/{free['ticket_types'][0]['ticket_type_id']}", taken, expect=(409,))["field"] == "show_id"
     world.gateway("PUT", f"/v1/shows/{uuid.uuid4()}", {**taken, "version": 3}, expect=(412,))
 
 
@@ -213,6 +213,6 @@ def test_author_announces_and_stranger_orders_in_the_browser(school):
         bot=BOT_TOKEN,
         telegram=add_telegram(school, add_person(school)).id,
     )
-    assert school.world.sql("select quantity, came_by, total from billing.orders where user_id = %s", buyer.id) == [
+    assert school.world.sql("select quantity, tracking_tag, total from billing.orders where user_id = %s", buyer.id) == [
         (2, "poster", 60000)
     ]

@@ -54,9 +54,9 @@ def decode_ticket_code(world, code):
     return raw[1], int.from_bytes(raw[2:6], "big"), int.from_bytes(raw[6:10], "big"), raw[10], raw[11]
 
 
-SCAN = """with d as (insert into tickets.entrances (door_id, show_id, title, secret_hash, shows_names)
-            select gen_random_uuid(), show_id, '', uuid_send(gen_random_uuid()), false from tickets.tickets where ticket_id = %s returning door_id)
-          insert into tickets.scans (scan_id, door_id, ticket_id, is_let_in, scanned_at) select gen_random_uuid(), door_id, %s, true, now() from d"""
+SCAN = """with d as (insert into tickets.entrances (entrance_id, show_id, title, secret_hash, shows_names)
+            select gen_random_uuid(), show_id, '', uuid_send(gen_random_uuid()), false from tickets.tickets where ticket_id = %s returning entrance_id)
+          insert into tickets.scans (scan_id, entrance_id, ticket_id, is_admitted, scanned_at) select gen_random_uuid(), entrance_id, %s, true, now() from d"""
 
 
 def race_with_scan(world, ticket, action):
@@ -146,8 +146,8 @@ def test_transfer_has_one_winner_and_invalidates_the_old_code(school, show, frie
         person: {"csrf": re.search(r'name="csrf" value="(.*?)"', person.get(link))[1]} for person in (friend, stranger)
     }
     with concurrent.futures.ThreadPoolExecutor() as pool:
-        tries = {person: pool.submit(person.get, link, form) for person, form in forms.items()}
-    (winner,) = [person for person, tried in tries.items() if not tried.exception()]
+        attempt_count = {person: pool.submit(person.get, link, form) for person, form in forms.items()}
+    (winner,) = [person for person, tried in attempt_count.items() if not tried.exception()]
     (old,) = before - codes_of(anna)
     (new,) = codes_of(winner)
     assert decode_ticket_code(world, new) == (*decode_ticket_code(world, old)[:4], 2)
@@ -185,23 +185,23 @@ def test_transfer_refund_and_account_merge_by_the_api(school, show):
     terms = annas("GET", f"tickets/{asked}/return")[1]
     assert terms == {
         "is_possible": True,
-        "needs_answer": False,
+        "needs_approval": False,
         "percent": 100,
         "currency": "RUB",
         "amount": "500.00",
     }, terms
     backdate_payment(world, bought, 40)
-    read = {"currency": "RUB", "amount": "500.00", "needs_answer": False}
+    read = {"currency": "RUB", "amount": "500.00", "needs_approval": False}
     assert annas("POST", f"tickets/{asked}/return", read)[0] == 409
-    assert annas("POST", f"tickets/{asked}/return", {**read, "needs_answer": True})[1]["request"] == "asked"
+    assert annas("POST", f"tickets/{asked}/return", {**read, "needs_approval": True})[1]["request"] == "asked"
     requests = f"/v1/shows/{show['show_id']}/requests"
     assert [r["ticket_id"] for r in world.gateway("GET", requests)["requests"]] == [asked]
     for status in (204, 409):
         world.gateway("POST", f"{requests}/{asked}", {"is_granted": False}, expect=(status,))
-    assert "declined" in annas("GET", f"tickets/{asked}/return")[1]["obstacle"]
+    assert "declined" in annas("GET", f"tickets/{asked}/return")[1]["blocked_reason"]
 
-    for pieces, left in ((2, [scanned, handed, named]), (1, [scanned, handed])):
-        world.gateway("POST", f"/v1/orders/{bought}/refund", {"pieces": pieces, "reason": "a test"})
+    for unit_count, left in ((2, [scanned, handed, named]), (1, [scanned, handed])):
+        world.gateway("POST", f"/v1/orders/{bought}/refund", {"unit_count": unit_count, "reason": "a test"})
         eventually(
             120,
             "the unused tickets go first",
@@ -216,7 +216,7 @@ def test_transfer_refund_and_account_merge_by_the_api(school, show):
 
     assert (
         "Борис Орлов" in exported_data(anna)
-        and "handed_over" in exported_data(anna)
+        and "transferred" in exported_data(anna)
         and "Вечер вопросов" in exported_data(friend)
     )
     world.gateway("POST", f"/v1/users/{friend.id}/merge", {"from": anna.id, "dry_run": False, "reason": "one person"})
@@ -266,7 +266,7 @@ def test_cancelled_show_is_refunded_in_full_even_after_its_start(school):
 
 def test_only_a_stolen_signing_key_changes_the_codes(school):
     world, anna = school.world, add_person(school)
-    show = add_show(school, kinds=(("Вход", "0", None),))
+    show = add_show(school, ticket_types=(("Вход", "0", None),))
     (ticket,) = buy(school, anna, show)
     (old,) = codes_of(anna)
     world.gateway("POST", "/v1/ticket-keys", {"stolen": False})

@@ -13,7 +13,7 @@ from support.world import BOT_TOKEN, COURSE, call, eventually
 
 
 def waitlist_path(show, kind=0):
-    return f"/shop/{show['kinds'][kind]['kind_id']}/waitlist"
+    return f"/shop/{show['ticket_types'][kind]['ticket_type_id']}/waitlist"
 
 
 def offer_of(world, person):
@@ -36,35 +36,35 @@ def assert_notified(world, person, what):
     )
 
 
-def set_capacity(world, show, places):
-    world.sql("update tickets.shows set places = %s where show_id = %s", places, show["show_id"])
+def set_capacity(world, show, capacity):
+    world.sql("update tickets.shows set capacity = %s where show_id = %s", capacity, show["show_id"])
 
 
 @pytest.fixture
 def sold_show(school):
     """A show for which two people from different sources have bought two seats each."""
-    show = add_show(school, kinds=(("Партер", "500", None), ("Балкон", "300", None)), places=4, hours=10)
-    buy(school, add_person(school, "Олег", "=Орлов"), show, quantity=2, came_by="vk")
-    buy(school, add_person(school, "Семён", "Волков"), show, quantity=2, came_by="tg")
+    show = add_show(school, ticket_types=(("Партер", "500", None), ("Балкон", "300", None)), capacity=4, hours=10)
+    buy(school, add_person(school, "Олег", "=Орлов"), show, quantity=2, tracking_tag="vk")
+    buy(school, add_person(school, "Семён", "Волков"), show, quantity=2, tracking_tag="tg")
     return show
 
 
 def test_waitlist_offers_seats_once_enough_are_free(school):
     """Two ticket types share the show's two seats."""
     world, show = school.world, add_show(
-        school, kinds=(("Партер", "500", None), ("Балкон", "300", None)), places=2, hours=10
+        school, ticket_types=(("Партер", "500", None), ("Балкон", "300", None)), capacity=2, hours=10
     )
     family, single, program = add_person(school, "Семён", "Волков"), add_person(school), add_person(school)
     key = re.search(
         r"cgk_[\w-]{20,}", program.send("/profile/api-keys", "/profile/api-keys", name="line", **{"scope-me": "on"})
     )[0]
-    entry_path = f"/v1/me/waitlist/{show['kinds'][0]['kind_id']}"
+    entry_path = f"/v1/me/waitlist/{show['ticket_types'][0]['ticket_type_id']}"
     assert call(world.gateway_url, "PUT", entry_path, {}, key)[1]["error"] == "not_sold_out"
-    buy(school, add_person(school, "Олег", "=Орлов"), show, quantity=2, came_by="vk")
+    buy(school, add_person(school, "Олег", "=Орлов"), show, quantity=2, tracking_tag="vk")
     assert "под номером 1" in family.send(show["path"] + "?from=tg", waitlist_path(show), quantity="2")
     single.send(waitlist_path(show, 1), waitlist_path(show, 1), quantity="1")
     assert call(world.gateway_url, "PUT", entry_path, {"quantity": 11}, key)[1]["field"] == "quantity"
-    assert call(world.gateway_url, "PUT", entry_path, {"quantity": 3}, key)[1]["place_in_line"] == 2
+    assert call(world.gateway_url, "PUT", entry_path, {"quantity": 3}, key)[1]["waitlist_position"] == 2
 
     waiting = seller(school).get(f"/admin{show['path']}/people?status=waitlist")
     assert all(person.email in waiting for person in (family, single, program)) and "Орлов" not in waiting
@@ -79,14 +79,14 @@ def test_waitlist_offers_seats_once_enough_are_free(school):
     assert world.sql(
         "select (expires_at - created_at)::text, network is not null from billing.orders where order_id = %s", offer
     ) == [("01:00:00", True)]
-    assert world.sql("select billing.product_time_zone(%s)", show["kinds"][1]["kind_id"]) == [(noon,)]
+    assert world.sql("select billing.product_time_zone(%s)", show["ticket_types"][1]["ticket_type_id"]) == [(noon,)]
     assert "Вы вышли из очереди" in single.send(f"/purchases/{offer}", waitlist_path(show, 1) + "/leave")
     assert "Свободно 1 место, а вам нужно 2" in family.get(waitlist_path(show))
     assert "Нужно больше мест?" in single.get(show["path"])
-    listed = world.gateway("GET", f"/v1/products/{show['kinds'][0]['kind_id']}/waitlist")
+    listed = world.gateway("GET", f"/v1/products/{show['ticket_types'][0]['ticket_type_id']}/waitlist")
     assert [(one["email"], one["reason"]) for one in listed["people"]] == [
-        (family.email, "too_few_places"),
-        (program.email, "too_few_places"),
+        (family.email, "too_few_seats"),
+        (program.email, "too_few_seats"),
     ]
 
     set_capacity(world, show, 4)
@@ -97,17 +97,17 @@ def test_waitlist_offers_seats_once_enough_are_free(school):
     family.send(f"/purchases/{offer}", f"/purchases/{offer}/pay")
     pay(school, offer)
     assert [
-        one["place_in_line"] for one in call(world.gateway_url, "GET", "/v1/me/waitlist", None, key)[1]["wishes"]
+        one["waitlist_position"] for one in call(world.gateway_url, "GET", "/v1/me/waitlist", None, key)[1]["waitlist_entries"]
     ] == [1]
     assert world.sql(
         "select data ->> 'quantity' from accounts.v_personal_data where user_id = %s and data ? 'waits_for'", program.id
     ) == [("3",)]
     assert call(world.gateway_url, "DELETE", entry_path, None, key)[0] == 204
-    assert not world.gateway("GET", f"/v1/products/{show['kinds'][0]['kind_id']}/waitlist")["people"]
+    assert not world.gateway("GET", f"/v1/products/{show['ticket_types'][0]['ticket_type_id']}/waitlist")["people"]
     api = f"/v1/shows/{show['show_id']}"
     eventually(120, "everybody has a ticket", lambda: world.gateway("GET", f"{api}/attendees")["tickets"] == 4)
     sources = world.gateway("GET", f"{api}/analytics")["sources"]
-    assert [(one["came_by"], one["places"], one["paid"]) for one in sources] == [
+    assert [(one["tracking_tag"], one["capacity"], one["paid"]) for one in sources] == [
         ("tg", 2, "1000.00"),
         ("vk", 2, "1000.00"),
     ]
@@ -130,11 +130,11 @@ def test_staff_read_analytics_and_attendees(school, sold_show):
     )[0]
     world.gateway("POST", f"/v1/orders/{order_id}/refund", {"amount": "100", "reason": "A bad seat"})
     numbers = world.gateway("GET", f"{api}/analytics")
-    assert [(one["came_by"], one["places"], one["paid"], one["refunded"]) for one in numbers["sources"]] == [
+    assert [(one["tracking_tag"], one["capacity"], one["paid"], one["refunded"]) for one in numbers["sources"]] == [
         ("tg", 2, "1000.00", "0.00"),
         ("vk", 2, "1000.00", "100.00"),
     ], numbers
-    assert (numbers["came"], sum(day["places"] for day in numbers["days"]), numbers["totals"][0]["paid"]) == (
+    assert (numbers["came"], sum(day["capacity"] for day in numbers["days"]), numbers["totals"][0]["paid"]) == (
         1,
         4,
         "2000.00",
@@ -142,7 +142,7 @@ def test_staff_read_analytics_and_attendees(school, sold_show):
 
     member = add_person(school)
     world.sql(
-        "insert into accounts.team_members (course_id, user_id, rights) values (%s, %s, '{sales,exports}')",
+        "insert into accounts.team_members (course_id, user_id, permissions) values (%s, %s, '{sales,exports}')",
         COURSE,
         member.id,
     )
@@ -153,8 +153,8 @@ def test_staff_read_analytics_and_attendees(school, sold_show):
 def check_in(world, show, ticket_id):
     world.gateway("POST", f"/v1/shows/{show['show_id']}/entrances", {"title": "Вход"})
     world.sql(
-        "insert into tickets.scans (scan_id, door_id, ticket_id, is_let_in, scanned_at)"
-        " select gen_random_uuid(), door_id, %s, true, now() from tickets.entrances where show_id = %s",
+        "insert into tickets.scans (scan_id, entrance_id, ticket_id, is_admitted, scanned_at)"
+        " select gen_random_uuid(), entrance_id, %s, true, now() from tickets.entrances where show_id = %s",
         ticket_id,
         show["show_id"],
     )
@@ -164,7 +164,7 @@ def check_in(world, show, ticket_id):
 def test_free_seats_are_offered_and_no_shows_are_counted(school):
     """A free offer is confirmed. Its holder never comes, which the next show's list says. A cancelled show ends its
     waitlist."""
-    world, show = school.world, add_show(school, kinds=(("Вход", "0", None),), places=1)
+    world, show = school.world, add_show(school, ticket_types=(("Вход", "0", None),), capacity=1)
     guest, robot, late = add_person(school), add_person(school), add_person(school)
     (ticket,) = buy(school, guest, show)
     assert "уже есть" in guest.get(waitlist_path(show))
@@ -182,11 +182,11 @@ def test_free_seats_are_offered_and_no_shows_are_counted(school):
     world.sql("update tickets.shows set ends_at = now() - interval '1 minute' where show_id = %s", show["show_id"])
     assert world.gateway("GET", f"/v1/shows/{show['show_id']}/attendees")["absent_free"] == 1
 
-    next_show = add_show(school, kinds=(("Вход", "0", None),), places=2)
+    next_show = add_show(school, ticket_types=(("Вход", "0", None),), capacity=2)
     for person in (guest, robot):
         buy(school, person, next_show)
     assert [
-        one["free_places_missed"]
+        one["free_seats_missed"]
         for one in world.gateway("GET", f"/v1/shows/{next_show['show_id']}/attendees")["holders"]
     ] == [0, 1]
     late.send(waitlist_path(next_show), waitlist_path(next_show))
@@ -199,7 +199,7 @@ def test_free_seats_are_offered_and_no_shows_are_counted(school):
 def test_waitlist_and_attendees_in_the_browser(school, sold_show):
     last = school.world.gateway("GET", f"/v1/shows/{sold_show['show_id']}/attendees")["holders"][-1]
     check_in(school.world, sold_show, last["ticket_id"])
-    show = add_show(school, places=2)
+    show = add_show(school, capacity=2)
     holder = add_person(school)
     held = order(holder, show, quantity=2)
     telegram = school.world.control("POST", "/telegram/users", {"first_name": "Ира", "language_code": "ru"})["user"]

@@ -87,7 +87,7 @@ def buy_four_tickets(school, anna, friend, hall):
 
 def test_code_opens_only_a_valid_ticket_and_shows_nothing_private(school):
     world, anna = school.world, add_person(school)
-    buy(school, anna, add_show(school, is_online=True, place="", join_url=JOIN_URL))
+    buy(school, anna, add_show(school, is_online=True, venue="", join_url=JOIN_URL))
     (online,) = set(re.findall(r"/T/(\w{127})/event", anna.get("/tickets")))
     _, valid, replaced, returned, _ = buy_four_tickets(school, anna, add_person(school), add_show(school))
     status, headers, page = fetch(world, f"/t/{valid.lower()}")
@@ -124,7 +124,7 @@ def test_a_traveller_reads_the_venues_time_and_their_own_for_an_online_event(sch
     world.sql("update accounts.users set time_zone = 'Asia/Novosibirsk' where id = %s", anna.id)
     day = in_hours(72)[:10]
     hall = add_show(school, starts_at=f"{day}T16:07:00Z", ends_at=f"{day}T18:00:00Z")
-    add_show(school, starts_at=f"{day}T16:09:00Z", ends_at=f"{day}T18:00:00Z", is_online=True, place="")
+    add_show(school, starts_at=f"{day}T16:09:00Z", ends_at=f"{day}T18:00:00Z", is_online=True, venue="")
     venue = "19:07 (Москва, UTC+3)"
     for path in ("/events", "/shop"):
         own, anonymous = anna.get(path), fetch(world, path)[2].decode()
@@ -166,11 +166,11 @@ def test_tickets_reach_the_wallet_the_calendar_and_telegram(school):
         school,
         title="Ночь, когда переводят часы",
         time_zone="Europe/Berlin",
-        place=LONG_VENUE,
+        venue=LONG_VENUE,
         starts_at=starts_at,
         ends_at=ends_at,
     )
-    online = add_show(school, title="Живой урок", hours=100, is_online=True, place="", join_url=JOIN_URL)
+    online = add_show(school, title="Живой урок", hours=100, is_online=True, venue="", join_url=JOIN_URL)
     hall, past = add_show(school), add_show(school, title="Первая встреча")
     (for_night,), _, _ = (buy(school, anna, show) for show in (night, online, past))
     world.sql(
@@ -190,7 +190,7 @@ def test_tickets_reach_the_wallet_the_calendar_and_telegram(school):
     eventually(120, "the friend has the ticket in the chat", lambda: codes_in_chat(world, friends_phone), every=0.5)
     friends_phone.wait_for_message("Ваш квиток", limit=120)
     world.sql(
-        "update accounts.users set time_zone = 'Asia/Tokyo', notice_telegram = false, quiet_from = (now() at time zone 'Asia/Tokyo') - interval '1 hour',"
+        "update accounts.users set time_zone = 'Asia/Tokyo', notify_by_telegram = false, quiet_from = (now() at time zone 'Asia/Tokyo') - interval '1 hour',"
         " quiet_to = (now() at time zone 'Asia/Tokyo') + interval '5 hours' where id = %s returning 1",
         friend.id,
     )

@@ -35,7 +35,7 @@ nlohmann::json json_of(const refund& r)
 
 nlohmann::json json_of(const ledger_entry_view& e)
 {
-    return {{"entry_id", e.entry_id}, {"booking", e.booking}, {"account", e.account},
+    return {{"entry_id", e.entry_id}, {"transaction_key", e.transaction_key}, {"account", e.account},
         {"provider", json_or_null(e.provider)}, {"amount", json_of(e.amount)},
         {"order_id", json_of(e.order_id)}, {"at", json_of(e.at)}};
 }
@@ -132,13 +132,13 @@ async::task<http::response> refund_order_route(const context& ctx, http::request
 {
     const auto id = site::path_uuid(request, "order_id");
     site::body_reader body(request);
-    const auto quantity = body.optional_integer("pieces", 1, max_order_quantity);
+    const auto quantity = body.optional_integer("unit_count", 1, max_order_quantity);
     const auto amount = quantity ? body.optional_text("amount").value_or("") : body.text("amount");
     const auto closes = body.optional_flag("closes");
     const auto reason = validate_form_line(body.reason(), "reason", 500);
     body.reject_unread_fields();
     if (quantity && (closes || !amount.empty()))
-        throw site::invalid("pieces", "Items are refunded pro rata. Omit amount and closes.");
+        throw site::invalid("unit_count", "Items are refunded pro rata. Omit amount and closes.");
     const auto by = who.as_actor(request);
     auto work = [&](db::transaction& tx) {
         const auto o = load_visible_order(tx, who, id);

@@ -25,7 +25,7 @@ product parse_product_body(site::body_reader& body)
 {
     product out;
     out.title = body.text("title");
-    out.about = body.optional_text("about").value_or("");
+    out.description = body.optional_text("description").value_or("");
     const auto t = parse_term(body.optional_text("term").value_or("forever"));
     if (!t)
         throw site::invalid("term", "The term must be one of forever, days, until, month, year.");
@@ -34,8 +34,8 @@ product parse_product_body(site::body_reader& body)
     out.until = body.optional_text("until", site::validate_time);
     if (const auto opens = body.optional_text("opens"))
         out.opens = validate_unlock_mode(*opens, "opens");
-    out.places = body.optional_integer("places", 0, max_product_capacity);
-    out.shares_places_with = body.optional_text("shares_places_with", site::validate_uuid);
+    out.capacity = body.optional_integer("capacity", 0, max_product_capacity);
+    out.shares_capacity_with = body.optional_text("shares_capacity_with", site::validate_uuid);
     out.state = body.optional_text("state").value_or("draft");
     if (out.state != "draft" && out.state != "on_sale" && out.state != "withdrawn")
         throw site::invalid("state", "The state must be one of draft, on_sale, withdrawn.");
@@ -60,19 +60,19 @@ promo_code parse_promo_code_body(site::body_reader& body)
     promo_code out;
     out.code = body.text("code");
     out.percent = body.optional_integer("percent", 0, 100).value_or(0);
-    if (auto less = body.optional_object("less")) {
-        out.less = parse_money_body(*less);
-        less->reject_unread_fields();
+    if (auto amount_off = body.optional_object("amount_off")) {
+        out.amount_off = parse_money_body(*amount_off);
+        amount_off->reject_unread_fields();
         if (out.percent != 0)
             throw site::invalid(
-                "less", "A promo code can have a percentage or a fixed amount, but not both.");
+                "amount_off", "A promo code can have a percentage or a fixed amount, but not both.");
     }
     out.product_id = body.optional_text("product_id", site::validate_uuid);
     constexpr int many = 1'000'000'000;
-    out.most_uses = body.optional_integer("most_uses", 1, many);
-    out.most_per_person = body.optional_integer("most_per_person", 1, many).value_or(1);
+    out.max_redemptions = body.optional_integer("max_redemptions", 1, many);
+    out.max_per_person = body.optional_integer("max_per_person", 1, many).value_or(1);
     out.until = body.optional_text("until", site::validate_time);
-    out.is_on = body.optional_flag("is_on").value_or(true);
+    out.is_enabled = body.optional_flag("is_enabled").value_or(true);
     return out;
 }
 

@@ -20,7 +20,7 @@ nlohmann::json json_of(const product& p)
 nlohmann::json json_of(const promo_code& c)
 {
     auto out = site::json_of(c);
-    out.update({{"percent", json_or_null(c.percent)}, {"less", json_of(c.less)}});
+    out.update({{"percent", json_or_null(c.percent)}, {"amount_off", json_of(c.amount_off)}});
     return out;
 }
 
@@ -29,10 +29,10 @@ nlohmann::json json_of(const order& o)
     return {{"order_id", json_of(o.order_id)}, {"number", o.number}, {"seller_id", json_of(o.seller_id)},
         {"product_id", json_of(o.product_id)}, {"user_id", json_of(o.user_id)}, {"email", o.email},
         {"title", o.title}, {"total", json_of(o.total)}, {"code", json_or_null(o.code)},
-        {"state", json_of(o.state)}, {"is_given", o.is_given}, {"is_test", o.is_test},
+        {"state", json_of(o.state)}, {"is_complimentary", o.is_complimentary}, {"is_test", o.is_test},
         {"created_at", json_of(o.created_at)}, {"paid_at", json_of(o.paid_at)},
         {"ends_at", json_of(o.ends_at)}, {"opens", std::string(to_string(o.opens))}, {"quantity", o.quantity},
-        {"returned", o.returned}, {"came_by", json_or_null(o.came_by)}};
+        {"returned", o.returned}, {"tracking_tag", json_or_null(o.tracking_tag)}};
 }
 
 money parse_money_body(site::body_reader& body)

@@ -17,7 +17,7 @@
 
 namespace coursegate::billing {
 
-BOOST_DESCRIBE_STRUCT(sold_course, (), (course_id, title, for_buyers_since, free_lessons))
+BOOST_DESCRIBE_STRUCT(sold_course, (), (course_id, title, purchase_required_since, free_lessons))
 BOOST_DESCRIBE_STRUCT(seller, (), (seller_id, name, contact, courses))
 
 using site::json_of;

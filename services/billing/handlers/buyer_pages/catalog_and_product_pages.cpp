@@ -59,7 +59,7 @@ struct product_list_view
 // For links to pages from which the buyer may go on to an order.
 std::string source_tag_query(const checkout_fields& entered)
 {
-    return entered.came_by.empty() ? "" : "?from=" + base::percent_encode(entered.came_by);
+    return entered.tracking_tag.empty() ? "" : "?from=" + base::percent_encode(entered.tracking_tag);
 }
 
 std::string listing_page_path(const product& p, const checkout_fields& entered)
@@ -72,7 +72,7 @@ void keep_cheapest_per_page(product_list_view& shelf, const visitor& who)
 {
     const auto rank = [&](const product& p) {
         const auto* price = preferred_price(p.prices, who);
-        return std::pair(p.places_left == 0, price ? price->parts : 0);
+        return std::pair(p.seats_left == 0, price ? price->parts : 0);
     };
     std::vector<product> kept;
     for (auto& p : shelf.products) {
@@ -128,7 +128,7 @@ nlohmann::json product_list_json(const site::page_translator& tr, const product_
         auto card = product_card_json(tr, p, shelf.parts, who);
         card["path"] = checkout_path(p.product_id, entered);
         card["is_bought"] = shelf.owned.contains(p.product_id);
-        card["is_had"] = shelf.owned.contains(p.product_id) || shelf.redundant.contains(p.product_id);
+        card["is_owned"] = shelf.owned.contains(p.product_id) || shelf.redundant.contains(p.product_id);
         if (!p.listed_title.empty())
             card.update({{"path", listing_page_path(p, entered)}, {"title", p.listed_title},
                 {"is_least", shelf.with_other_prices.contains(p.listed_path)}});
@@ -323,21 +323,21 @@ product_view load_product_view(
         return out;
     }
     out.limit = quantity_limit_of(tx, product_id, who.user_id);
-    const auto seats = out.what.places_left ? available_seats(tx, product_id, who.user_id) : std::nullopt;
+    const auto seats = out.what.seats_left ? available_seats(tx, product_id, who.user_id) : std::nullopt;
     out.limit.max_quantity = std::min(out.limit.max_quantity, seats.value_or(max_order_quantity));
     out.quantity = std::min(entered.quantity, std::max(1, out.limit.max_quantity));
     if (out.quantity < entered.quantity && out.limit.max_quantity > 0)
-        out.refusal = order_error::too_many_pieces;
+        out.refusal = order_error::quantity_too_large;
     for (auto& price : out.what.prices) // from here on, the prices are those of all items
         price.parts *= out.quantity;
     out.renewal_start = renewable_term_end(tx, who.user_id, product_id);
     if (out.what.term == term::month || out.what.term == term::year)
         load_renewal_options(tx, out, who);
-    const bool runs_out = out.what.places_left.has_value();
+    const bool runs_out = out.what.seats_left.has_value();
     if (runs_out && !who.user_id.is_nil())
         out.reservation = find_seat_reservation(tx, product_id, who.user_id);
     out.is_sold_out = seats == 0;
-    if (runs_out && *out.what.places_left < max_order_quantity && !out.reservation)
+    if (runs_out && *out.what.seats_left < max_order_quantity && !out.reservation)
         out.waitlist = load_waitlist_status(tx, product_id, who.user_id);
     out.payment_options =
         list_payment_options(tx, out.what.seller_id, quoted_prices(tx, out, entered, who), who, runs_out);
@@ -374,7 +374,7 @@ std::string order_error_text(const site::page_translator& tr, order_error r)
                 "seller for another code."));
     case order_error::bought_already:
         return tr.text(say("You already own this."));
-    case order_error::too_many_pieces:
+    case order_error::quantity_too_large:
         return tr.text(say("You cannot order that many. We selected the maximum quantity available."));
     case order_error::another_order:
         return tr.text(say("This page has expired. Click the button again."));
@@ -451,8 +451,8 @@ nlohmann::json payment_options_json(
 void add_seat_availability(nlohmann::json& data, const site::page_translator& tr, const product_view& v)
 {
     data["is_sold_out"] = v.is_sold_out;
-    if (v.is_sold_out || v.what.places_left > 0) // else the visitor has one of the seats
-        data["places_left"] = format_seats_left(tr, v.what.places_left);
+    if (v.is_sold_out || v.what.seats_left > 0) // else the visitor has one of the seats
+        data["seats_left"] = format_seats_left(tr, v.what.seats_left);
     if (v.reservation)
         data["holding"] = {{"by", tr.format_event_time(v.reservation->expires_at)},
             {"order_path", path_of_purchase(v.reservation->order_id)}};
@@ -462,7 +462,7 @@ void add_seat_availability(nlohmann::json& data, const site::page_translator& tr
 void add_quantity_links(nlohmann::json& data, const product_view& v, checkout_fields entered)
 {
     data["quantity"] = v.quantity == 1 ? std::string() : std::to_string(v.quantity);
-    data["came_by"] = entered.came_by;
+    data["tracking_tag"] = entered.tracking_tag;
     data["source_query"] = source_tag_query(entered);
     data["has_quantities"] = v.limit.max_quantity > 1 && (!v.payment_options.empty() || v.quantity > 1);
     data["is_code_for_one"] = v.has_code && v.is_code_for_one;
@@ -483,15 +483,15 @@ void add_quantity_links(nlohmann::json& data, const product_view& v, checkout_fi
 nlohmann::json product_page_data(const context& ctx, const site::page_translator& tr, const product_view& v,
     const checkout_fields& entered, const visitor& who)
 {
-    nlohmann::json data{{"title", v.what.title}, {"about", markdown_to_html(v.what.about, 2)},
+    nlohmann::json data{{"title", v.what.title}, {"description", markdown_to_html(v.what.description, 2)},
         {"size", format_content_summary(tr, v.parts, v.what.title)}, {"term", format_access_term(tr, v.what)},
-        {"is_had", v.is_owned}, {"is_draft", !v.what.is_purchasable()},
+        {"is_owned", v.is_owned}, {"is_draft", !v.what.is_purchasable()},
         {"action", path_of_product(v.what.product_id) + "/order"},
         {"once", base::to_string(base::new_uuid())}, {"in_app", is_in_mini_app(who)}};
     if (v.what.unlocks_lessons())
         data["to_videos"] = path_to_videos(v.what);
     data["opens"] = to_string(v.what.opens);
-    data["how_it_opens"] = unlock_mode_text(tr, v.what.opens);
+    data["unlock_description"] = unlock_mode_text(tr, v.what.opens);
     data["adds_nothing"] = v.gain.adds_nothing;
     if (!v.renewal_start || v.gain.adds_nothing) // a renewal says until when it lasts
         data["gain"] = format_product_gain(tr, v.gain);
@@ -499,14 +499,14 @@ nlohmann::json product_page_data(const context& ctx, const site::page_translator
         data["ends"] = tr.format_last_day(*v.renewal_start);
     data["goods"] = item_links_json(tr, v.parts);
     for (const auto& p : v.items)
-        data["pieces"].push_back(
-            {{"gives", tr.text(p.about)}, {"note", p.note.empty() ? std::string() : tr.text(p.note)}});
+        data["unit_count"].push_back(
+            {{"gives", tr.text(p.description)}, {"note", p.note.empty() ? std::string() : tr.text(p.note)}});
     add_seat_availability(data, tr, v);
     data["listed_path"] = v.what.listed_path;
     data["listed_title"] = v.what.listed_title;
     if (v.waitlist && v.what.is_purchasable())
         data["line"] = waitlist_form_json(tr,
-            {.product_id = v.what.product_id, .quantity = entered.quantity, .came_by = entered.came_by},
+            {.product_id = v.what.product_id, .quantity = entered.quantity, .tracking_tag = entered.tracking_tag},
             *v.waitlist);
     data["is_by_piece"] = v.what.is_sold_per_unit;
     data["story"] = landing_page_json(tr, v.landing, v.parts.empty() ? std::string() : v.parts.front().cover);
@@ -564,7 +564,7 @@ nlohmann::json product_page_data(const context& ctx, const site::page_translator
     if (v.subscribed)
     { // a subscriber whose payment has failed may buy again, which replaces the subscription
         data["subscription"] = subscription_json(tr, *v.subscribed);
-        data["is_had"] = v.is_owned || !v.subscribed->unpaid_order_id;
+        data["is_owned"] = v.is_owned || !v.subscribed->unpaid_order_id;
     }
     if (v.refusal && !v.is_owned) // else the page says so anyway
         data[is_promo_code_error(*v.refusal) ? "code_error" : "error"] = order_error_text(tr, *v.refusal);
@@ -607,14 +607,14 @@ checkout_fields parse_checkout_query(const http::request& request)
 {
     checkout_fields entered;
     entered.code = request.query.get("code").value_or("");
-    entered.payment_option_key = request.query.get("way").value_or("");
+    entered.payment_option_key = request.query.get("payment_method").value_or("");
     if (const auto lesson = request.query.get("lesson"))
         entered.lesson_id =
             site::validate_number(*lesson, "lesson", 0, std::numeric_limits<std::int64_t>::max());
     if (const auto quantity = request.query.get("quantity"))
         entered.quantity =
             static_cast<int>(site::validate_number(*quantity, "quantity", 1, max_order_quantity));
-    entered.came_by = site::normalize_source_tag(request.query.get("from").value_or(""));
+    entered.tracking_tag = site::normalize_source_tag(request.query.get("from").value_or(""));
     entered.amount = request.query.get("amount").value_or("");
     entered.currency = request.query.get("currency").value_or("");
     return entered;
@@ -630,10 +630,10 @@ std::string checkout_path(const base::uuid& product_id, const checkout_fields& e
     add("code", entered.code);
     add("lesson", entered.lesson_id == 0 ? std::string() : std::to_string(entered.lesson_id));
     add("quantity", entered.quantity == 1 ? std::string() : std::to_string(entered.quantity));
-    add("from", entered.came_by);
+    add("from", entered.tracking_tag);
     add("amount", entered.amount);
     add("currency", entered.currency);
-    add("way", entered.payment_option_key);
+    add("payment_method", entered.payment_option_key);
     return path_of_product(product_id) + query;
 }
 
@@ -682,8 +682,8 @@ async::task<http::response> render_product_page(
                                          : entered.is_box_only     ? "purchase_box.part"
                                                                    : "product",
         data, reader_of(who));
-    const auto about = input::shorten(site::markdown_to_text(view.what.about), 200);
-    part.summary = about.empty() ? view.what.title : about;
+    const auto description = input::shorten(site::markdown_to_text(view.what.description), 200);
+    part.summary = description.empty() ? view.what.title : description;
     if (const auto picture = data["story"].value("picture", ""); !picture.empty())
         part.image = ctx.site_url + picture;
     if (view.is_sold_out)
@@ -711,7 +711,7 @@ async::task<http::response> shop_page(const context& ctx, http::request& request
     const auto lesson_id = query.id("lesson").value_or(0);
     checkout_fields entered;
     entered.lesson_id = lesson_id;
-    entered.came_by = site::normalize_source_tag(query.text("from").value_or(""));
+    entered.tracking_tag = site::normalize_source_tag(query.text("from").value_or(""));
     const bool is_front = query.text("front").has_value();
     query.reject_unread_fields();
     if (is_front)
@@ -737,7 +737,7 @@ async::task<http::response> seller_shop_page(const context& ctx, http::request& 
     if (!found)
         throw site::not_found("Seller not found.");
     checkout_fields entered;
-    entered.came_by = site::normalize_source_tag(request.query.get("from").value_or(""));
+    entered.tracking_tag = site::normalize_source_tag(request.query.get("from").value_or(""));
     auto data = product_list_json(site::page_translator(ctx.pages, who), shelf, who, entered);
     data["heading"] = found->name;
     data.erase("section_links"); // they may lead to other sellers

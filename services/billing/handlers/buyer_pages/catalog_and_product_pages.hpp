@@ -14,7 +14,7 @@ namespace coursegate::billing {
 // page, or 204 if nothing is on sale.
 async::task<http::response> shop_page(const context& ctx, http::request& request, const visitor& who);
 async::task<http::response> seller_shop_page(const context& ctx, http::request& request, const visitor& who);
-// ?code=: a promo code; ?lesson=: the lesson that the buyer came from; ?way=: the payment method that the buyer chose
+// ?code=: a promo code; ?lesson=: the lesson that the buyer came from; ?payment_method=: the payment method that the buyer chose
 // before signing in; ?quantity=: how many items; ?from=: the tracking tag, which the lists of products pass on.
 // ?amount= and ?currency=: what the buyer wants to pay for a product with a custom amount. No parameter orders
 // anything: shop.js sends the form if this browser has pressed "Buy". ?box=1: only the purchase box, which the
@@ -41,13 +41,13 @@ struct checkout_fields
     bool wants_offers = false;
     bool wants_renewal = false;
     int quantity = 1;
-    std::string came_by{};  // the ?from= tag
+    std::string tracking_tag{};  // the ?from= tag
     std::string amount{};   // as entered; only a product with a custom amount reads it
     std::string currency{}; // of `amount`: "RUB"
     bool is_box_only = false;
     std::optional<std::string> full_name{}; // nothing: the form did not ask for it
 };
-// Reads ?code=, ?way=, ?lesson=, ?quantity=, ?from=, ?amount= and ?currency=. Throws `request_error` naming "lesson"
+// Reads ?code=, ?payment_method=, ?lesson=, ?quantity=, ?from=, ?amount= and ?currency=. Throws `request_error` naming "lesson"
 // or "quantity".
 checkout_fields parse_checkout_query(const http::request& request);
 // The product's URL, with the parameters that parse_checkout_query() reads.

@@ -56,7 +56,7 @@ order_input build_order_input(const visitor& who, const base::uuid& product_id,
     out.expected = chosen.price;
     out.payment_method = chosen.provider;
     out.quantity = entered.quantity;
-    out.came_by = entered.came_by;
+    out.tracking_tag = entered.tracking_tag;
     if (!entered.email->empty() || provider_needs_email(chosen.provider))
         out.email = site::validate_email(*entered.email, "email");
     return out;
@@ -85,7 +85,7 @@ http::response sold_out_page(const context& ctx, const visitor& who, const base:
 {
     const nlohmann::json data{{"title", title}, {"product_path", path_of_product(product_id)},
         {"line_path", path_of_product(product_id) + "/waitlist"}, {"quantity", entered.quantity},
-        {"from", entered.came_by}};
+        {"from", entered.tracking_tag}};
     return to_response(ctx.pages.render_content("sold_out", data, reader_of(who)), 422);
 }
 
@@ -117,7 +117,7 @@ async::task<http::response> pay_in_other_currency(
                 continue;
             other.replacement.order_id = new_id;
             if (place_order(tx, other.replacement).refusal) // the rollback keeps the old order open
-                throw validation_error("way",
+                throw validation_error("payment_method",
                     texts::say(
                         "This payment method is currently unavailable. Your order is still awaiting payment."));
         }
@@ -137,8 +137,8 @@ std::string_view error_code_of(order_error r)
         return "price_changed";
     case order_error::bought_already:
         return "bought_already";
-    case order_error::too_many_pieces:
-        return "too_many_pieces";
+    case order_error::quantity_too_large:
+        return "quantity_too_large";
     case order_error::sold_out:
         return "sold_out";
     case order_error::cannot_renew:
@@ -159,7 +159,7 @@ async::task<http::response> handle_checkout(const context& ctx, http::request& r
 {
     const auto product_id = site::path_uuid(request, "product");
     auto f = site::submitted_form(request);
-    const auto option = f.text_if_sent("way"); // nothing: the buyer wants to see the price first
+    const auto option = f.text_if_sent("payment_method"); // nothing: the buyer wants to see the price first
     const auto once = option ? f.text("once") : f.text_or("once", "");
     const auto opens = f.text_if_sent(
         "opens"); // the unlock mode that the page showed; nothing: a page from the previous version
@@ -173,7 +173,7 @@ async::task<http::response> handle_checkout(const context& ctx, http::request& r
         f.text_or("lesson", "0"), "lesson", 0, std::numeric_limits<std::int64_t>::max());
     entered.quantity = static_cast<int>(
         site::validate_number(f.text_or("quantity", "1"), "quantity", 1, max_order_quantity));
-    entered.came_by = site::normalize_source_tag(f.text_or("from", ""));
+    entered.tracking_tag = site::normalize_source_tag(f.text_or("from", ""));
     entered.amount = f.text_or("amount", "");
     entered.currency = f.text_or("currency", "");
     f.reject_unread_fields();
@@ -248,7 +248,7 @@ async::task<http::response> handle_pay_order(const context& ctx, http::request& 
 {
     const auto order_id = site::path_uuid(request, "order");
     auto f = site::submitted_form(request);
-    const auto method = f.text("way");
+    const auto method = f.text("payment_method");
     f.reject_unread_fields();
     auto find = [&](db::transaction& tx) { return load_own_order(tx, who, order_id).product_id; };
     const auto product_id = co_await ctx.db.read_once(find);
@@ -280,7 +280,7 @@ async::task<http::response> buy_product_route(const context& ctx, http::request&
     order_input params;
     params.network = buyer_network(ctx, request);
     params.product_id = site::validate_uuid(body.text("product_id"), "product_id");
-    const auto method = body.optional_text("way").value_or("");
+    const auto method = body.optional_text("payment_method").value_or("");
     const auto in = parse_currency(body.text("currency"));
     if (!in)
         throw site::invalid("currency", "The currency must be one of RUB, UAH, USD, EUR, USDT, TON, XTR.");
@@ -288,12 +288,12 @@ async::task<http::response> buy_product_route(const context& ctx, http::request&
     if (!params.expected)
         throw site::invalid("amount", "Enter an amount such as 1500 or 1500.50.");
     if (method.empty() && params.expected->parts > 0)
-        throw site::invalid("way", "A payment method is required unless the price is 0.");
+        throw site::invalid("payment_method", "A payment method is required unless the price is 0.");
     params.quantity = body.optional_integer("quantity", 1, max_order_quantity).value_or(1);
-    params.came_by = site::normalize_source_tag(body.optional_text("from").value_or(""));
+    params.tracking_tag = site::normalize_source_tag(body.optional_text("from").value_or(""));
     const auto opens = body.optional_text("opens");
     if (opens && !parse_unlock_mode(*opens))
-        throw site::invalid("opens", "Must be one of no_videos, at_once, by_passing, mixed.");
+        throw site::invalid("opens", "Must be one of no_videos, at_once, on_progress, mixed.");
     const bool renews = body.optional_flag("renews").value_or(false);
     body.reject_unread_fields();
     if (renews) {
@@ -314,7 +314,7 @@ async::task<http::response> buy_product_route(const context& ctx, http::request&
         is_renewable = !out.refusal && (renews || can_order_renew(tx, out.order, method));
         if (!out.refusal && opens &&
             *opens != to_string(out.order.opens)) // the rollback takes the order back
-            throw site::request_error(site::error_kind::conflict, "opening_changed",
+            throw site::request_error(site::error_kind::conflict, "unlock_mode_changed",
                 "The seller has changed how videos unlock.", "opens");
         return out;
     };
@@ -334,8 +334,8 @@ async::task<http::response> buy_product_route(const context& ctx, http::request&
         {"title", placed.order.title}, {"path", path_of_purchase(order_id)},
         {"state", std::string(to_string(placed.order.state))}, {"quantity", placed.order.quantity},
         {"can_renew", is_renewable},
-        {"how_it_opens", unlock_mode_text(site::page_translator(ctx.pages, who), placed.order.opens)},
-        {"held_until", placed.order.holds_places && placed.order.state == order_state::open
+        {"unlock_description", unlock_mode_text(site::page_translator(ctx.pages, who), placed.order.opens)},
+        {"held_until", placed.order.holds_seats && placed.order.state == order_state::open
                            ? nlohmann::json(base::to_iso8601(placed.order.expires_at))
                            : nlohmann::json()},
         {"pay_url", payments.empty() ? std::string() : payments.front().pay_url}};

@@ -93,7 +93,7 @@ nlohmann::json landing_page_json(
     out["has_questions"] = out.contains("questions");
     for (const auto& a : s.allowances) {
         auto gives = tr.plural(
-            say("Up to {n} submission per day"), say("Up to {n} submissions per day"), a.units_a_day);
+            say("Up to {n} submission per day"), say("Up to {n} submissions per day"), a.submissions_per_day);
         if (a.due_hours.value_or(0) > 0)
             gives += " · " + tr.plural(say("feedback within {n} hour"), say("feedback within {n} hours"),
                                  *a.due_hours);

@@ -113,7 +113,7 @@ purchase_view load_purchase_view(db::transaction& tx, const visitor& who, const 
         out.payment_methods = list_payment_methods(tx, out.order.seller_id, who.user_id, out.left);
     if (!who.roles.empty())
         out.in_test_mode = providers_in_test_mode(tx, out.order.seller_id);
-    if (out.order.holds_places)
+    if (out.order.holds_seats)
         std::erase_if(out.payment_methods, is_slow_payment_method);
     out.in_other_currencies = other_currency_options(tx, out.order, who);
     if (out.order.email.empty() && who.email.empty())
@@ -221,7 +221,7 @@ std::string access_instructions(const site::page_translator& tr, const purchase_
     if (v.after.refund.is_used && !v.has_open_amount())
         return tr.text(say("You have used this purchase."));
     const auto& first = v.items.front();
-    return tr.text(first.note.empty() ? first.about : first.note);
+    return tr.text(first.note.empty() ? first.description : first.note);
 }
 
 status_message purchase_status_message(
@@ -231,7 +231,7 @@ status_message purchase_status_message(
     const auto by = tr.format_event_time(v.due_by());
     const auto until = [&](std::string_view without_seats) {
         return tr.text(
-            v.order.holds_places ? say("Your seat is reserved until {by}.") : without_seats, {{"by", by}});
+            v.order.holds_seats ? say("Your seat is reserved until {by}.") : without_seats, {{"by", by}});
     };
     switch (stage) {
     case purchase_status::needs_payment_method:
@@ -269,7 +269,7 @@ status_message purchase_status_message(
         return {tr.text(say("Payment failed")),
             tr.text(payment_failure_text(v.payments.front().detail)) + " " +
                 tr.text(say("You have not been charged.")) +
-                (v.order.holds_places || v.subscribed ? " " + until(say("Payment is due by {by}.")) : "")};
+                (v.order.holds_seats || v.subscribed ? " " + until(say("Payment is due by {by}.")) : "")};
     case purchase_status::partially_paid:
         return {tr.text(say("{amount} still due"), {{"amount", left}}),
             tr.text(say("We received part of your payment. Pay the rest by {by}, or it will be refunded."),
@@ -278,7 +278,7 @@ status_message purchase_status_message(
         if (v.order.begins_at && *v.order.begins_at > tr.now())
             return {tr.text(say("Paid")),
                 tr.text(say("Your renewal starts on {day}."), {{"day", tr.format_day(*v.order.begins_at)}})};
-        return {tr.text(v.order.is_given      ? say("A gift for you")
+        return {tr.text(v.order.is_complimentary      ? say("A gift for you")
                         : v.order.is_free()   ? say("Order confirmed")
                         : v.has_open_amount() ? say("Payment received. Thank you!")
                                               : say("Payment successful")),
@@ -300,7 +300,7 @@ status_message purchase_status_message(
                 tr.text(say("No payment is due. If you already paid, you will be refunded automatically."))};
         return {tr.text(say("This order has expired")),
             tr.text(
-                v.order.holds_places
+                v.order.holds_seats
                     ? say("Your seat is no longer reserved. If your payment is still processing, we will accept it "
                           "if a seat is available, or refund it otherwise.")
                     : say("If your payment is still processing, we will accept it and update this page."))};
@@ -324,13 +324,13 @@ nlohmann::json payment_buttons_json(const site::page_translator& tr, const purch
     }
     auto out = nlohmann::json::array();
     for (const auto& method : options)
-        out.push_back({{"way", method}, {"how", payment_method_label(tr, method, v.in_test_mode)},
+        out.push_back({{"payment_method", method}, {"how", payment_method_label(tr, method, v.in_test_mode)},
             {"sum", format_money(v.left, tr.language())}});
     for (const auto& other : v.in_other_currencies) {
         auto how = payment_method_label(tr, other.option.provider, v.in_test_mode);
         if (v.order.has_renewal_consent) // the buyer has agreed to no price in this currency
             how = tr.text(say("{method}. One payment, without automatic renewal."), {{"method", how}});
-        out.push_back({{"way", other.option.form_key()}, {"how", how},
+        out.push_back({{"payment_method", other.option.form_key()}, {"how", how},
             {"sum", format_money(other.option.price, tr.language())}});
     }
     return out;
@@ -348,7 +348,7 @@ std::string reorder_path(const order& o)
     checkout_fields entered;
     if (!o.paid_at) { // repeats the order that was not paid in time
         entered.quantity = o.quantity;
-        entered.came_by = o.came_by;
+        entered.tracking_tag = o.tracking_tag;
     }
     return checkout_path(o.product_id, entered);
 }
@@ -383,7 +383,7 @@ nlohmann::json purchase_page_data(const site::page_translator& tr, const purchas
         {"heading", message.heading}, {"sentence", message.sentence}, {"path", path},
         {"number", std::to_string(v.order.number)}, {"left", format_money(v.left, tr.language())},
         {"price", format_price(tr, v.order.total)}, {"waits", is_awaiting_provider(stage)},
-        {"is_open", stage == purchase_status::active}, {"is_given", v.order.is_given},
+        {"is_open", stage == purchase_status::active}, {"is_complimentary", v.order.is_complimentary},
         {"is_test", v.order.is_test}};
     if (stage == purchase_status::awaiting_payment) {
         const auto& p = v.payments.front();
@@ -391,7 +391,7 @@ nlohmann::json purchase_page_data(const site::page_translator& tr, const purchas
         data["has_pay_lines"] = !p.pay_text.empty();
         data["pay_lines"] = non_empty_lines(p.pay_text);
         data["by"] = tr.format_event_time(v.due_by());
-        data["holds_places"] = v.order.holds_places;
+        data["holds_seats"] = v.order.holds_seats;
         data["leads_on"] = leads_on && !p.pay_url.empty();
     }
     // A buyer who has chosen a payment method may still switch to another.
@@ -401,7 +401,7 @@ nlohmann::json purchase_page_data(const site::page_translator& tr, const purchas
     const bool can_pay = stage == purchase_status::needs_payment_method ||
                          stage == purchase_status::payment_failed || stage == purchase_status::partially_paid;
     auto options = can_pay || can_change ? payment_buttons_json(tr, v) : nlohmann::json::array();
-    if (!options.empty() && (can_pay || options.front()["way"] == v.payments.front().provider)) {
+    if (!options.empty() && (can_pay || options.front()["payment_method"] == v.payments.front().provider)) {
         if (can_pay)
             data["first"].push_back(options.front());
         options.erase(options.begin());
@@ -417,7 +417,7 @@ nlohmann::json purchase_page_data(const site::page_translator& tr, const purchas
     data["has_others"] = !options.empty();
     data["others"] = std::move(options);
     if (v.has_open_amount())
-        data["back"] = {{"way", v.what->listed_path}, {"what", v.what->listed_title}};
+        data["back"] = {{"action_path", v.what->listed_path}, {"what", v.what->listed_title}};
     else if (stage == purchase_status::active || stage == purchase_status::already_owned) {
         if (!v.what || v.what->unlocks_lessons())
             data["to_videos"] = v.what ? path_to_videos(*v.what) : "/dashboard";
@@ -480,7 +480,7 @@ nlohmann::json purchase_row_json(const site::page_translator& tr, const order& o
 {
     const auto path = path_of_purchase(o.order_id);
     return {{"path", path}, {"title", title_with_quantity(o.title, o.quantity)},
-        {"price", o.is_given ? tr.text(say("gift")) : format_price(tr, o.total)},
+        {"price", o.is_complimentary ? tr.text(say("gift")) : format_price(tr, o.total)},
         {"state", with_test_suffix(tr, order_status_label(tr, o), o.is_test)},
         {"to_pay", o.state == order_state::open},
         {"renew", can_renew ? "/shop/" + base::to_string(o.product_id) : std::string()},

@@ -26,7 +26,7 @@ std::vector<currency_option> other_currency_options(
         w.currency = price.currency;
         w.code = o.code;
         w.quantity = o.quantity;
-        w.came_by = o.came_by;
+        w.tracking_tag = o.tracking_tag;
         auto q = quote_order(tx, w);
         if (q.refusal && !w.code.empty()) {
             w.code.clear();
@@ -39,7 +39,7 @@ std::vector<currency_option> other_currency_options(
         prices.push_back(q.total);
     }
     std::vector<currency_option> out;
-    for (const auto& option : list_payment_options(tx, o.seller_id, prices, who, o.holds_places)) {
+    for (const auto& option : list_payment_options(tx, o.seller_id, prices, who, o.holds_seats)) {
         auto params = inputs.at(option.price.currency);
         params.payment_method = option.provider;
         if (!params.email.empty() || !provider_needs_email(option.provider))

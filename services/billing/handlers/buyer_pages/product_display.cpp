@@ -133,7 +133,7 @@ nlohmann::json product_card_json(const site::page_translator& tr, const product&
     const auto* price = preferred_price(p.prices, who);
     return {{"path", path_of_product(p.product_id)}, {"title", p.title},
         {"size", format_content_summary(tr, own, p.title)}, {"term", format_access_term(tr, p)},
-        {"places_left", format_seats_left(tr, p.places_left)},
+        {"seats_left", format_seats_left(tr, p.seats_left)},
         {"cover", own.empty() ? std::string() : own.front().cover},
         {"price", price ? format_price(tr, *price) : std::string()}};
 }
@@ -153,7 +153,7 @@ nlohmann::json item_links_json(const site::page_translator& tr, const std::vecto
     auto out = nlohmann::json::array();
     for (const auto& p : parts)
         if (!p.path.empty())
-            out.push_back({{"what", p.part}, {"way", p.path}, {"confirmation_path", p.confirmation_path},
+            out.push_back({{"what", p.part}, {"action_path", p.path}, {"confirmation_path", p.confirmation_path},
                 {"action_label", p.action_label.empty() ? std::string() : tr.text(p.action_label)}});
     return out;
 }
@@ -177,7 +177,7 @@ std::string payment_method_label(
     auto method = payment_method_label(tr, provider);
     if (std::ranges::count(in_test_mode, provider) == 0)
         return method;
-    return tr.text(say("{way}. Test mode: only staff see this payment method."), {{"way", method}});
+    return tr.text(say("{payment_method}. Test mode: only staff see this payment method."), {{"payment_method", method}});
 }
 
 std::string with_test_suffix(const site::page_translator& tr, const std::string& text, bool is_test)
@@ -217,7 +217,7 @@ payment_option payment_option::from_form_key(const std::string& key)
             return out;
         }
     }
-    throw site::invalid("way", "Invalid payment method.");
+    throw site::invalid("payment_method", "Invalid payment method.");
 }
 
 std::vector<payment_option> list_payment_options(db::transaction& tx, const base::uuid& seller_id,

@@ -29,13 +29,13 @@ std::string path_of_waitlist(const base::uuid& product_id)
 std::string waitlist_position_text(const site::page_translator& tr, const waitlist_entry& w)
 {
     return tr.text(
-        say("You are number {n} on the waitlist"), {{"n", tr.number(w.place_in_line.value_or(1))}});
+        say("You are number {n} on the waitlist"), {{"n", tr.number(w.waitlist_position.value_or(1))}});
 }
 
 // Why the person has no offer yet.
 std::string wait_reason_text(const site::page_translator& tr, const waitlist_entry& w)
 {
-    const auto free = w.places_left.value_or(w.quantity);
+    const auto free = w.seats_left.value_or(w.quantity);
     const texts::values entries{{"quantity", tr.number(w.quantity)}};
     if (free == 0)
         return w.quantity == 1
@@ -49,7 +49,7 @@ std::string wait_reason_text(const site::page_translator& tr, const waitlist_ent
 product load_waitlist_product(db::transaction& tx, const visitor& who, const base::uuid& product_id)
 {
     auto found = find_product(tx, product_id);
-    if (!found || (!(found->is_purchasable() && found->places_left) &&
+    if (!found || (!(found->is_purchasable() && found->seats_left) &&
                       list_waitlist_entries(tx, who.user_id, product_id).empty()))
         throw site::not_found("Waitlist not found.", "product_id");
     return std::move(*found);
@@ -98,12 +98,12 @@ async::task<http::response> waitlist_page(const context& ctx, http::request& req
     waitlist_input entered;
     entered.product_id = site::path_uuid(request, "product");
     entered.quantity = parse_seat_count(request.query.get("quantity").value_or("1"));
-    entered.came_by = site::normalize_source_tag(request.query.get("from").value_or(""));
+    entered.tracking_tag = site::normalize_source_tag(request.query.get("from").value_or(""));
     if (request.query.get("sign_in") && who.user_id.is_nil())
         co_return http::response::redirect(
             "/login?next=" + base::percent_encode(path_of_waitlist(entered.product_id) +
                                                   "?quantity=" + std::to_string(entered.quantity) +
-                                                  "&from=" + base::percent_encode(entered.came_by)));
+                                                  "&from=" + base::percent_encode(entered.tracking_tag)));
     co_return co_await render_waitlist_page(ctx, who, entered, std::string());
 }
 
@@ -115,7 +115,7 @@ async::task<http::response> handle_join_waitlist(
     auto f = site::submitted_form(request);
     entered.network = buyer_network(ctx, request);
     entered.quantity = parse_seat_count(f.text_or("quantity", "1"));
-    entered.came_by = site::normalize_source_tag(f.text_or("from", ""));
+    entered.tracking_tag = site::normalize_source_tag(f.text_or("from", ""));
     f.reject_unread_fields();
     auto body = [&](db::transaction& tx) { join_waitlist_as_visitor(tx, who, entered); };
     const auto error = co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact(body));
@@ -140,7 +140,7 @@ async::task<http::response> list_own_waitlists_route(
     site::query_reader(request).reject_unread_fields();
     auto body = [&](db::transaction& tx) { return list_waitlist_entries(tx, who.user_id); };
     const auto entries = co_await ctx.db.snapshot(body);
-    const nlohmann::json out{{"wishes", site::json_of(entries)}};
+    const nlohmann::json out{{"waitlist_entries", site::json_of(entries)}};
     co_return http::response::json(200, out);
 }
 
@@ -152,7 +152,7 @@ async::task<http::response> join_waitlist_route(
     params.product_id = site::path_uuid(request, "product_id");
     site::body_reader sent(request);
     params.quantity = sent.optional_integer("quantity", 1, max_order_quantity).value_or(1);
-    params.came_by = site::normalize_source_tag(sent.optional_text("from").value_or(""));
+    params.tracking_tag = site::normalize_source_tag(sent.optional_text("from").value_or(""));
     sent.reject_unread_fields();
     auto body = [&](db::transaction& tx) {
         join_waitlist_as_visitor(tx, who, params);
@@ -191,9 +191,9 @@ std::vector<site::inner_route> waitlist_routes(const context& ctx)
 nlohmann::json waitlist_form_json(
     const site::page_translator& tr, const waitlist_input& entered, const waitlist_status& status)
 {
-    nlohmann::json out{{"path", path_of_waitlist(entered.product_id)}, {"from", entered.came_by},
-        {"is_had", status.most_pieces == 0}, {"can_wait", status.free_pieces < status.most_pieces},
-        {"has_choice", status.most_pieces > 1}, {"has_free", status.free_pieces > 0}};
+    nlohmann::json out{{"path", path_of_waitlist(entered.product_id)}, {"from", entered.tracking_tag},
+        {"is_owned", status.max_quantity == 0}, {"can_wait", status.free_pieces < status.max_quantity},
+        {"has_choice", status.max_quantity > 1}, {"has_free", status.free_pieces > 0}};
     if (status.people > 0)
         out["people"] = tr.plural(
             say("{n} person is on the waitlist."), say("{n} people are on the waitlist."), status.people);
@@ -202,7 +202,7 @@ nlohmann::json waitlist_form_json(
         out["delay"] = wait_reason_text(tr, *status.entry);
     }
     const auto chosen = status.entry ? status.entry->quantity : entered.quantity;
-    for (int n = status.free_pieces + 1; n <= status.most_pieces; ++n)
+    for (int n = status.free_pieces + 1; n <= status.max_quantity; ++n)
         out["quantities"].push_back({{"n", n}, {"chosen", n == chosen}});
     return out;
 }

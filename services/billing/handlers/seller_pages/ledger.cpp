@@ -41,12 +41,12 @@ constexpr auto transaction_labels = std::to_array<std::pair<std::string_view, st
     {"/lost", say("chargeback")},
 });
 
-std::string transaction_label(const shop_translator& tr, std::string_view booking)
+std::string transaction_label(const shop_translator& tr, std::string_view transaction_key)
 {
     for (const auto& [end, name] : transaction_labels)
-        if (booking.ends_with(end))
+        if (transaction_key.ends_with(end))
             return tr.text(name);
-    return std::string(booking);
+    return std::string(transaction_key);
 }
 
 // The accounts "buyer" and "sales" have negative balances in the ledger. A page about one of them flips the
@@ -144,7 +144,7 @@ async::task<http::response> ledger_page(const context& ctx, http::request& reque
         data["totals"].push_back(tr.money_text(with_display_sign(m, account)));
     for (const auto& r : rows) {
         nlohmann::json one{{"when", tr.format_time(r.at)}, {"when_exactly", base::to_iso8601(r.at)},
-            {"what", with_test_suffix(tr, transaction_label(tr, r.booking), r.is_test)},
+            {"what", with_test_suffix(tr, transaction_label(tr, r.transaction_key), r.is_test)},
             {"number", r.order_number}, {"path", path_of_order(r.order_id)}, {"title", r.title},
             {"total", tr.money_text(with_display_sign(r.amount, account))}};
         for (const auto& [key, name] : account_names)
@@ -187,10 +187,10 @@ async::task<http::response> export_ledger_csv(const context& ctx, http::request&
                 format_csv_amount({is_in ? r.amount.parts : -r.amount.parts, r.amount.currency}, tr);
             out.rows +=
                 csv.format_row({site::format_date_time(r.at, tr.seen_by), std::to_string(r.order_number),
-                    r.title, r.email, with_test_suffix(tr, transaction_label(tr, r.booking), r.is_test),
+                    r.title, r.email, with_test_suffix(tr, transaction_label(tr, r.transaction_key), r.is_test),
                     tr.provider_label(r.provider), is_in ? amount : std::string(),
                     is_in ? std::string() : amount, std::string(to_string(r.amount.currency)),
-                    r.quantity ? std::to_string(*r.quantity) : std::string(), r.came_by});
+                    r.quantity ? std::to_string(*r.quantity) : std::string(), r.tracking_tag});
         }
         out.is_last = rows.size() < static_cast<std::size_t>(csv_rows_per_chunk);
         if (!rows.empty())

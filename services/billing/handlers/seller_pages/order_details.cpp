@@ -71,7 +71,7 @@ order_details load_order_details(db::transaction& tx, const visitor& who, const 
     const auto sold = find_product(tx, out.order.product_id).value();
     out.may_give = can_grant_free_access(who, sold);
     out.links = {tx, who, {out.order.user_id}, right::sales};
-    out.source = find_order_source(tx, out.order.seller_id, out.order.came_by);
+    out.source = find_order_source(tx, out.order.seller_id, out.order.tracking_tag);
     out.request = load_refund_request(tx, out.order);
     out.payments = list_order_payments(tx, order_id);
     out.refunds = list_order_refunds(tx, order_id);
@@ -105,14 +105,14 @@ struct order_presenter : shop_translator
                 all.emplace_back(*at, std::move(what));
         };
         const auto& o = w.order;
-        add(o.created_at, o.is_given
+        add(o.created_at, o.is_complimentary
                               ? text(say("Granted for free"))
                               : text(say("Order placed for {total}"), {{"total", money_text(o.total)}}));
         for (const auto& p : w.payments) {
             const auto method = with_test_suffix(*this, provider_label(p.provider), p.is_test);
-            add(p.created_at, text(say("Checkout started: {way}"), {{"way", method}}));
+            add(p.created_at, text(say("Checkout started: {payment_method}"), {{"payment_method", method}}));
             add(p.succeeded_at,
-                text(say("Paid {total}: {way}"), {{"total", money_text(p.amount)}, {"way", method}}));
+                text(say("Paid {total}: {payment_method}"), {{"total", money_text(p.amount)}, {"payment_method", method}}));
         }
         add(o.begins_at,
             text(requires_passed_lessons(o.opens) ? say("Access started") : say("Content unlocked")));
@@ -171,7 +171,7 @@ struct order_presenter : shop_translator
         for (const auto& r : w.refunds)
             if (r.state == refund_state::stuck)
                 out.push_back({{"refund_id", base::to_string(r.refund_id)}, {"total", money_text(r.amount)},
-                    {"way", provider_label(r.provider)},
+                    {"payment_method", provider_label(r.provider)},
                     {"detail", r.detail == "by_hand" ? std::string() : r.detail}});
         return out;
     }
@@ -282,7 +282,7 @@ std::string_view order_state_label(const order& o)
     case order_state::open:
         return say("awaiting payment");
     case order_state::paid:
-        return o.is_given ? say("gifted") : o.is_free() ? say("free order") : say("paid");
+        return o.is_complimentary ? say("gifted") : o.is_free() ? say("free order") : say("paid");
     case order_state::expired:
         return say("expired unpaid");
     case order_state::cancelled:
@@ -313,9 +313,9 @@ async::task<http::response> render_order_page(
 
     nlohmann::json data{{"error", error}, {"path", path_of_order(order_id)},
         {"number", std::to_string(o.number)},
-        {"state_word", with_test_suffix(presenter, presenter.text(order_state_label(o)), o.is_test)},
+        {"state_label", with_test_suffix(presenter, presenter.text(order_state_label(o)), o.is_test)},
         {"has_left", w.is_buyer_deleted}, {"order_title", title_with_quantity(o.title, o.quantity)},
-        {"source", o.came_by.empty() ? nullptr : order_source_json(presenter, w.source)},
+        {"source", o.tracking_tag.empty() ? nullptr : order_source_json(presenter, w.source)},
         {"is_test", o.is_test}, {"returned", format_refunded_items(presenter, o)},
         {"product_path", path_of_product_editor(o.product_id)}, {"code", o.code},
         {"orders_path", std::string(sales_path) + "/orders" + seller},
@@ -323,17 +323,17 @@ async::task<http::response> render_order_page(
             std::string(sales_path) + "/entries" + seller + "&order=" + base::to_string(order_id)},
         {"may_refund", w.may_refund}, {"may_give", w.may_give}, {"once", base::to_string(base::new_uuid())}};
     w.links.add_to(data, o.user_id, o.email);
-    if (!w.is_buyer_deleted && !o.is_given && rights_of(who, site::right::students).can_edit_any())
+    if (!w.is_buyer_deleted && !o.is_complimentary && rights_of(who, site::right::students).can_edit_any())
         data["write_path"] = "/admin/new-message?student=" + base::to_string(o.user_id);
-    data["total"] = o.is_given ? std::string() : format_price(presenter, o.total);
-    if (o.full_price.parts != o.total.parts && !o.is_given)
+    data["total"] = o.is_complimentary ? std::string() : format_price(presenter, o.total);
+    if (o.full_price.parts != o.total.parts && !o.is_complimentary)
         data["full_price"] = presenter.money_text(o.full_price);
     if (const auto& s = w.subscribed)
         data["subscription"] = {{"price", format_recurring_price(presenter, s->amount, s->term)},
             {"status", subscription_label(presenter, *s)}, {"may_end", w.may_refund && !s->is_cancelled()}};
     if (o.ends_at && o.paid_at)
         data["ends"] = presenter.format_expiry(*o.ends_at);
-    data["how_it_opens"] = unlock_mode_text(presenter, o.opens);
+    data["unlock_description"] = unlock_mode_text(presenter, o.opens);
     if (w.to_enrol)
         data["to_enrol"] = presenter.text(
             w.to_enrol->has_stepik

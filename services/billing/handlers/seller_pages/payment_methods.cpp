@@ -54,10 +54,10 @@ std::string account_status_label(const shop_translator& tr, const seller_account
 {
     if (a == nullptr)
         return tr.text(say("not set up"));
-    if (!a->is_on)
+    if (!a->is_enabled)
         return with_test_suffix(tr, tr.text(say("turned off")), a->mode.is_test);
-    if (!a->trouble.empty())
-        return tr.text(say("API keys rejected: {why}"), {{"why", a->trouble}});
+    if (!a->last_error.empty())
+        return tr.text(say("API keys rejected: {why}"), {{"why", a->last_error}});
     return tr.text(a->mode.is_test ? say("test mode: staff only") : say("operational"));
 }
 
@@ -92,8 +92,8 @@ async::task<http::response> payment_methods_page(
         if (a != nullptr && a->compared_at)
             compared_at = std::max(compared_at.value_or(*a->compared_at), *a->compared_at);
         data["providers"].push_back(
-            {{"name", tr.provider_label(p->name())}, {"state_word", account_status_label(tr, a)},
-                {"works", a != nullptr && a->is_on && a->trouble.empty() && !a->mode.is_test},
+            {{"name", tr.provider_label(p->name())}, {"state_label", account_status_label(tr, a)},
+                {"works", a != nullptr && a->is_enabled && a->last_error.empty() && !a->mode.is_test},
                 {"is_there", a != nullptr}, {"is_first", accounts.empty() && data["providers"].empty()},
                 {"path", std::string(sales_path) + "/money/" + std::string(p->name()) +
                              "?seller=" + data["seller"].get<std::string>()}});
@@ -102,7 +102,7 @@ async::task<http::response> payment_methods_page(
         data["compared"] = tr.time_ago(*compared_at);
     for (const auto& x : differences) {
         nlohmann::json one{{"sentence", discrepancy_text(tr, x)}, {"when", tr.format_time(x.found_at)},
-            {"path", std::string(sales_path) + "/differences/" + base::to_string(x.difference_id)}};
+            {"path", std::string(sales_path) + "/differences/" + base::to_string(x.discrepancy_id)}};
         if (x.order_id)
             one["order_path"] = path_of_order(*x.order_id);
         one["remedies"] = nlohmann::json::array();
@@ -129,7 +129,7 @@ async::task<http::response> handle_resolve_discrepancy(
     auto body = [&](db::transaction& tx) {
         const auto shops = load_managed_shops(tx, who, seller);
         const auto all = list_discrepancies(tx, shops.current().seller_id);
-        if (std::ranges::find(all, id, &discrepancy::difference_id) != all.end())
+        if (std::ranges::find(all, id, &discrepancy::discrepancy_id) != all.end())
             resolve_discrepancy(tx, by, id, *how);
         return shops.shop_page_path("/money");
     };

@@ -43,12 +43,12 @@ constexpr auto term_labels = std::to_array<std::pair<term, std::string_view>>({
 // The form's fields as entered, to fill the form in again after an error.
 struct product_fields
 {
-    std::string title, about, term = "forever", days, until, places, shares_places_with;
+    std::string title, description, term = "forever", days, until, capacity, shares_capacity_with;
     std::string opening{}; // empty: the form did not ask
     std::map<currency, std::string> prices{};
     std::set<std::string> opens{}; // "247644.0.17": course, module, lesson; "247644.0.0.<item>"
 };
-BOOST_DESCRIBE_STRUCT(product_fields, (), (title, about, term, days, until, places, shares_places_with))
+BOOST_DESCRIBE_STRUCT(product_fields, (), (title, description, term, days, until, capacity, shares_capacity_with))
 
 std::string content_key(const content& c)
 {
@@ -72,7 +72,7 @@ content parse_content_key(std::string_view key)
 
 product_fields read_product_fields(site::form& f)
 {
-    auto out = site::read_fields<product_fields>(f, {"days", "until", "places", "shares_places_with"});
+    auto out = site::read_fields<product_fields>(f, {"days", "until", "capacity", "shares_capacity_with"});
     for (const auto c : all_currencies)
         if (auto price = f.text_or(("price-" + std::string(to_string(c))).c_str(), ""); !price.empty())
             out.prices[c] = std::move(price);
@@ -86,14 +86,14 @@ product_fields to_form_fields(const product& p, const site::reader& seen_by)
 {
     product_fields out;
     out.title = p.title;
-    out.about = p.about;
+    out.description = p.description;
     out.term = to_string(p.term);
-    out.opening = requires_passed_lessons(p.opens) ? "by_passing" : "at_once";
+    out.opening = requires_passed_lessons(p.opens) ? "on_progress" : "at_once";
     out.days = p.days == 0 ? "" : std::to_string(p.days);
     if (p.until)
         out.until = site::format_iso_date(texts::within_last_day(*p.until), seen_by);
-    out.places = p.places ? std::to_string(*p.places) : "";
-    out.shares_places_with = p.shares_places_with ? base::to_string(*p.shares_places_with) : "";
+    out.capacity = p.capacity ? std::to_string(*p.capacity) : "";
+    out.shares_capacity_with = p.shares_capacity_with ? base::to_string(*p.shares_capacity_with) : "";
     for (const auto& m : p.prices)
         out.prices[m.currency] = shop_translator::format_plain_amount(m);
     for (const auto& c : p.contents)
@@ -114,7 +114,7 @@ std::optional<int> parse_capacity(const std::string& text)
 product parse_product_fields(product p, const product_fields& entered, const site::reader& seen_by)
 {
     p.title = entered.title;
-    p.about = entered.about;
+    p.description = entered.description;
     const auto t = parse_term(entered.term);
     if (!t)
         throw site::invalid("term", "The term must be one of forever, days, until, month, year.");
@@ -125,10 +125,10 @@ product parse_product_fields(product p, const product_fields& entered, const sit
     p.until.reset();
     if (const auto day = site::parse_day_range(entered.until, seen_by); day && p.term == term::until)
         p.until = day->to;
-    p.places = parse_capacity(entered.places);
-    p.shares_places_with.reset();
-    if (!entered.shares_places_with.empty())
-        p.shares_places_with = site::validate_uuid(entered.shares_places_with, "shares_places_with");
+    p.capacity = parse_capacity(entered.capacity);
+    p.shares_capacity_with.reset();
+    if (!entered.shares_capacity_with.empty())
+        p.shares_capacity_with = site::validate_uuid(entered.shares_capacity_with, "shares_capacity_with");
     p.prices.clear();
     for (const auto& [c, text] : entered.prices) {
         const auto m = site::parse_money_input(text, c, "prices");
@@ -282,8 +282,8 @@ void load_capacity(db::transaction& tx, product_form& f, const base::uuid& produ
     f.stock = stock_level_of(tx, product_id);
     f.with_capacity = list_seller_products(tx, f.shops.current().seller_id);
     std::erase_if(f.with_capacity, [&](const product& p) {
-        const bool is_chosen = f.saved && f.saved->shares_places_with == p.product_id;
-        return !is_chosen && (!p.places || p.shares_places_with || p.product_id == product_id);
+        const bool is_chosen = f.saved && f.saved->shares_capacity_with == p.product_id;
+        return !is_chosen && (!p.capacity || p.shares_capacity_with || p.product_id == product_id);
     });
 }
 
@@ -291,12 +291,12 @@ void add_capacity_fields(
     nlohmann::json& data, const shop_translator& tr, const product_form& f, const product_fields& entered)
 {
     data["level"] = format_stock_level(tr, f.stock);
-    data["shows_places"] = !entered.places.empty() || !entered.shares_places_with.empty();
+    data["shows_places"] = !entered.capacity.empty() || !entered.shares_capacity_with.empty();
     data["can_share"] = !f.with_capacity.empty();
     for (const auto& p : f.with_capacity) {
         const auto id = base::to_string(p.product_id);
         data["to_share"].push_back(
-            {{"value", id}, {"text", p.title}, {"chosen", entered.shares_places_with == id}});
+            {{"value", id}, {"text", p.title}, {"chosen", entered.shares_capacity_with == id}});
     }
 }
 
@@ -347,12 +347,12 @@ async::task<http::response> render_product_form(const context& ctx, const visito
     data["is_owner"] = f.shops.is_owner();
     data["shop_name"] = f.shops.current().name;
     add_form_error(data, error,
-        {"title", "contents", "prices", "days", "until", "about", "opens", "places", "shares_places_with"});
+        {"title", "contents", "prices", "days", "until", "description", "opens", "capacity", "shares_capacity_with"});
     data["can_pass"] = std::ranges::any_of(
-        f.shops.current().courses, [](const sold_course& c) { return c.for_buyers_since.has_value(); });
-    for (const auto o : {unlock_mode::at_once, unlock_mode::by_passing})
+        f.shops.current().courses, [](const sold_course& c) { return c.purchase_required_since.has_value(); });
+    for (const auto o : {unlock_mode::at_once, unlock_mode::on_progress})
         data["openings"].push_back({{"value", std::string(to_string(o))}, {"text", unlock_mode_text(tr, o)},
-            {"chosen", (entered.opening == "by_passing") == requires_passed_lessons(o)}});
+            {"chosen", (entered.opening == "on_progress") == requires_passed_lessons(o)}});
     data["heading"] = f.saved ? f.saved->title : tr.text(say("New product"));
     if (f.saved) {
         data["link"] = ctx.site_url + path_of_product(product_id);
@@ -362,7 +362,7 @@ async::task<http::response> render_product_form(const context& ctx, const visito
         data["saved"]["product_id"] = base::to_string(product_id);
         data["saved"]["is_on_sale"] = f.saved->state == "on_sale";
         data["saved"]["may_renew"] = f.saved->term == term::month || f.saved->term == term::year;
-        data["saved"]["how_it_opens"] = unlock_mode_text(tr, f.saved->opens);
+        data["saved"]["unlock_description"] = unlock_mode_text(tr, f.saved->opens);
         for (const auto& m : f.saved->prices)
             data["saved"]["understood"].push_back(tr.money_text(m));
         data["warnings"] = price_limit_warnings(tr, f.accounts, *f.saved);

@@ -59,7 +59,7 @@ nlohmann::json unlock_mode_prompt_json(
     auto out = nlohmann::json::array();
     for (const auto& p : products)
         out.push_back({{"product_id", base::to_string(p.product_id)}, {"product_title", p.title},
-            {"ticked", p.by_passing}, {"buyers", tr.plural(say("{n} buyer"), say("{n} buyers"), p.buyers)}});
+            {"ticked", p.on_progress}, {"buyers", tr.plural(say("{n} buyer"), say("{n} buyers"), p.buyers)}});
     return out;
 }
 
@@ -87,10 +87,10 @@ async::task<http::response> products_page(const context& ctx, http::request& req
         parts = load_product_contents(tx, ids);
         awaited = products_with_waitlist(tx, shops.current().seller_id);
         for (const auto& p : out)
-            if (p.places_left)
+            if (p.seats_left)
                 levels[p.product_id] = stock_level_of(tx, p.product_id);
         for (const auto& c : shops.current().courses)
-            if (c.for_buyers_since)
+            if (c.purchase_required_since)
                 outlines.emplace(c.course_id, load_course_outline(tx, c.course_id));
         return out;
     };
@@ -118,13 +118,13 @@ async::task<http::response> products_page(const context& ctx, http::request& req
     }
     data["any_withdrawn"] = !data["withdrawn"].empty();
     data["any_for_everybody"] = !std::ranges::all_of(
-        shops.current().courses, [](const auto& c) { return c.for_buyers_since.has_value(); });
+        shops.current().courses, [](const auto& c) { return c.purchase_required_since.has_value(); });
     for (const auto& c : shops.current().courses) {
-        nlohmann::json one{{"course_title", c.title}, {"is_for_buyers", c.for_buyers_since.has_value()},
+        nlohmann::json one{{"course_title", c.title}, {"is_for_buyers", c.purchase_required_since.has_value()},
             {"path", std::string(sales_path) + "/courses/" + std::to_string(c.course_id)}};
-        if (c.for_buyers_since) {
+        if (c.purchase_required_since) {
             one["may_free"] = site::rights_of(who, right::free_access).can_edit(c.course_id);
-            one["since"] = tr.format_day(*c.for_buyers_since);
+            one["since"] = tr.format_day(*c.purchase_required_since);
             one["free_lessons_path"] = "/admin/courses/" + std::to_string(c.course_id) + "/free-lessons";
             one["modules"] = free_lesson_checkboxes(c, outlines.at(c.course_id));
             if (const auto n = c.free_lessons.size(); n > 0)
@@ -149,9 +149,9 @@ async::task<http::response> handle_set_course_paywall(
     for (const auto& id : f.checked_boxes("free-"))
         free.push_back(site::validate_number(id, "free", 1, std::numeric_limits<std::int64_t>::max()));
     const bool has_answered = f.text_or("answered", "") == "yes";
-    std::vector<base::uuid> by_passing;
+    std::vector<base::uuid> on_progress;
     for (const auto& id : f.checked_boxes("passing-"))
-        by_passing.push_back(site::validate_uuid(id, "passing"));
+        on_progress.push_back(site::validate_uuid(id, "passing"));
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
     std::vector<product_of_course> to_ask;
@@ -165,8 +165,8 @@ async::task<http::response> handle_set_course_paywall(
         if (course == courses.end())
             throw site::not_found("This course has no seller.", "course");
         title = course->title;
-        const bool switches = yes != course->for_buyers_since.has_value();
-        if (course->for_buyers_since || !free.empty()) // lessons may become free
+        const bool switches = yes != course->purchase_required_since.has_value();
+        if (course->purchase_required_since || !free.empty()) // lessons may become free
             require_gift_permission(who, course_id);
         to_ask.clear();
         if (switches && yes && !has_answered)
@@ -174,7 +174,7 @@ async::task<http::response> handle_set_course_paywall(
         if (to_ask.empty()) {
             set_course_paywall(tx, by, site::rights_of(who), course_id, yes, free);
             if (switches)
-                set_unlock_modes(tx, by, course_id, by_passing);
+                set_unlock_modes(tx, by, course_id, on_progress);
         }
         return shops.shop_page_path("/products");
     };

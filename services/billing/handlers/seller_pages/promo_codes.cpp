@@ -25,19 +25,19 @@ using texts::say;
 // The form's fields as entered, to fill the form in again after an error.
 struct promo_code_fields
 {
-    std::string code, less = "10", in = "percent", product, most_uses, most_per_person = "1", until;
+    std::string code, amount_off = "10", in = "percent", product, max_redemptions, max_per_person = "1", until;
 };
-BOOST_DESCRIBE_STRUCT(promo_code_fields, (), (code, less, in, product, most_uses, most_per_person, until))
+BOOST_DESCRIBE_STRUCT(promo_code_fields, (), (code, amount_off, in, product, max_redemptions, max_per_person, until))
 
 promo_code_fields to_form_fields(const promo_code& c, const site::reader& seen_by)
 {
     promo_code_fields out;
     out.code = c.code;
-    out.less = c.less ? shop_translator::format_plain_amount(*c.less) : std::to_string(c.percent);
-    out.in = c.less ? to_string(c.less->currency) : "percent";
+    out.amount_off = c.amount_off ? shop_translator::format_plain_amount(*c.amount_off) : std::to_string(c.percent);
+    out.in = c.amount_off ? to_string(c.amount_off->currency) : "percent";
     out.product = c.product_id ? base::to_string(*c.product_id) : "";
-    out.most_uses = c.most_uses ? std::to_string(*c.most_uses) : "";
-    out.most_per_person = std::to_string(c.most_per_person);
+    out.max_redemptions = c.max_redemptions ? std::to_string(*c.max_redemptions) : "";
+    out.max_per_person = std::to_string(c.max_per_person);
     out.until = c.until ? site::format_iso_date(texts::within_last_day(*c.until), seen_by) : "";
     return out;
 }
@@ -53,20 +53,20 @@ promo_code parse_promo_code_fields(
     promo_code c, const promo_code_fields& entered, const site::reader& seen_by)
 {
     c.code = entered.code;
-    c.less.reset();
+    c.amount_off.reset();
     c.percent = 0;
     if (const auto in = parse_currency(entered.in))
-        c.less = site::parse_money_input(entered.less, *in, "less.amount").amount;
+        c.amount_off = site::parse_money_input(entered.amount_off, *in, "amount_off.amount").amount;
     else
         c.percent =
-            parse_int_or(entered.less.substr(0, entered.less.find_last_not_of("% ") + 1), "percent", 0);
+            parse_int_or(entered.amount_off.substr(0, entered.amount_off.find_last_not_of("% ") + 1), "percent", 0);
     c.product_id.reset();
     if (!entered.product.empty())
         c.product_id = site::validate_uuid(entered.product, "product");
-    c.most_uses.reset();
-    if (!entered.most_uses.empty())
-        c.most_uses = parse_int_or(entered.most_uses, "most_uses", 0);
-    c.most_per_person = parse_int_or(entered.most_per_person, "most_per_person", 1);
+    c.max_redemptions.reset();
+    if (!entered.max_redemptions.empty())
+        c.max_redemptions = parse_int_or(entered.max_redemptions, "max_redemptions", 0);
+    c.max_per_person = parse_int_or(entered.max_per_person, "max_per_person", 1);
     if (c.until && entered.until == to_form_fields(c, seen_by).until)
         return c; // the code of a live offer ends in the middle of a day
     c.until.reset();
@@ -79,14 +79,14 @@ promo_code parse_promo_code_fields(
 
 std::string format_discount(const shop_translator& tr, const promo_code& c)
 {
-    return c.less ? tr.text(say("{amount} off"), {{"amount", tr.money_text(*c.less)}})
+    return c.amount_off ? tr.text(say("{amount} off"), {{"amount", tr.money_text(*c.amount_off)}})
                   : tr.text(say("{percent}% off"), {{"percent", std::to_string(c.percent)}});
 }
 
 std::string format_code_usage(const shop_translator& tr, const promo_code& c)
 {
-    return c.most_uses ? tr.text(say("uses: {taken} of {most}"),
-                             {{"taken", tr.number(c.taken)}, {"most", tr.number(*c.most_uses)}})
+    return c.max_redemptions ? tr.text(say("uses: {taken} of {most}"),
+                             {{"taken", tr.number(c.taken)}, {"most", tr.number(*c.max_redemptions)}})
                        : tr.text(say("uses: {taken}"), {{"taken", tr.number(c.taken)}});
 }
 
@@ -119,14 +119,14 @@ async::task<http::response> render_promo_codes(const context& ctx, const visitor
     auto data = with_navigation_tabs(site::json_of(entered), tr, shops, "/codes");
     data["none"] = found.empty();
     data["large_codes"] = has_shop_permission(who, shops.current(), right::large_codes);
-    if (error.field == "percent" || error.field == "less.amount")
-        error.field = "less";
+    if (error.field == "percent" || error.field == "amount_off.amount")
+        error.field = "amount_off";
     else if (error.field == "product_id")
         error.field = "product";
-    add_form_error(data, error, {"code", "less", "product", "most_uses", "most_per_person", "until"});
+    add_form_error(data, error, {"code", "amount_off", "product", "max_redemptions", "max_per_person", "until"});
     data["changes"] = changed != found.end();
     data["form_first"] = changed != found.end() || !error.empty() || found.empty();
-    data["has_limits"] = error.field == "most_per_person" || !entered.most_uses.empty() ||
+    data["has_limits"] = error.field == "max_per_person" || !entered.max_redemptions.empty() ||
                          !entered.until.empty() || !entered.product.empty();
     data["action"] =
         std::string(sales_path) + "/codes/" + base::to_string(changes.value_or(base::new_uuid()));
@@ -143,7 +143,7 @@ async::task<http::response> render_promo_codes(const context& ctx, const visitor
             std::ranges::find(products, c.product_id.value_or(base::uuid{}), &product::product_id);
         nlohmann::json one{{"code", c.code}, {"discount", format_discount(tr, c)},
             {"uses", format_code_usage(tr, c)},
-            {"product_title", only == products.end() ? std::string() : only->title}, {"is_on", c.is_on},
+            {"product_title", only == products.end() ? std::string() : only->title}, {"is_enabled", c.is_enabled},
             {"path", std::string(sales_path) + "/codes/" + id},
             {"change_path", std::string(sales_path) + "/codes?seller=" + data["seller"].get<std::string>() +
                                 "&change=" + id + "#code-form"}};
@@ -206,14 +206,14 @@ async::task<http::response> handle_toggle_promo_code(
     const auto id = site::path_uuid(request, "id");
     auto f = site::submitted_form(request);
     const auto seller = f.text("seller");
-    const bool is_on = f.text("state") == "on";
+    const bool is_enabled = f.text("state") == "on";
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
     auto body = [&](db::transaction& tx) {
         const auto shops = load_managed_shops(tx, who, seller);
         for (auto& c : visible_promo_codes(tx, who, shops.current()))
-            if (c.code_id == id && c.is_on != is_on) {
-                c.is_on = is_on;
+            if (c.code_id == id && c.is_enabled != is_enabled) {
+                c.is_enabled = is_enabled;
                 authorize_and_save_code(tx, by, who, c);
             }
         return shops.shop_page_path("/codes");

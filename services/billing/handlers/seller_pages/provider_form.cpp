@@ -139,27 +139,27 @@ async::task<http::response> render_provider_form(const context& ctx, const visit
         {"money_path", shops.shop_page_path("/money")},
         {"action", std::string(sales_path) + "/money/" + name},
         {"seller", base::to_string(shops.current().seller_id)}, {"is_there", a.has_value()},
-        {"is_on", a && a->is_on}, {"trouble", a ? a->trouble : std::string()},
+        {"is_enabled", a && a->is_enabled}, {"last_error", a ? a->last_error : std::string()},
         {"has_secret", a && a->has_secret}};
     if (!form.help.empty())
         data["help"] = tr.text(form.help);
     if (!form.secret.empty())
         data["secret_name"] = tr.text(form.secret);
     if (a && !form.webhook_help.empty()) {
-        data["notices"] = tr.text(form.webhook_help);
-        data["notice_address"] = ctx.site_url + a->webhook_path;
+        data["notifications"] = tr.text(form.webhook_help);
+        data["webhook_address"] = ctx.site_url + a->webhook_path;
     }
     if (a && !form.webhook_secret.empty()) { // the provider shows this secret only when it has our URL
-        data["notice_secret_name"] = tr.text(form.webhook_secret);
-        data["has_notice_secret"] = a->has_webhook_secret;
+        data["webhook_secret_name"] = tr.text(form.webhook_secret);
+        data["has_webhook_secret"] = a->has_webhook_secret;
     }
     if (!form.caution.empty())
         data["caution"] = tr.text(form.caution);
-    data["works"] = a && a->is_on && a->trouble.empty() && error.empty();
+    data["works"] = a && a->is_enabled && a->last_error.empty() && error.empty();
     if (a)
         add_test_mode_data(data, *a, products);
     add_form_error(data, error,
-        {"shop_id", "details", "secret", "notice_secret", "currencies", "tax_system", "vat_code",
+        {"shop_id", "details", "secret", "webhook_secret", "currencies", "tax_system", "vat_code",
             "receipts"});
     for (const auto& s : form.settings) {
         const std::string key(s.name);
@@ -227,7 +227,7 @@ async::task<http::response> save_provider_form(const context& ctx, http::request
             f.text(std::string(s.name).c_str());
     params.secret = base::secret(std::string(base::trimmed(f.text_or("secret", ""))));
     if (!provider_form_of(name).webhook_secret.empty())
-        params.webhook_secret = base::secret(std::string(base::trimmed(f.text_or("notice_secret", ""))));
+        params.webhook_secret = base::secret(std::string(base::trimmed(f.text_or("webhook_secret", ""))));
     params.offers_renewal = entered.offers_renewal = f.text_or("offers_renewal", "") == "on";
     entered.currencies = f.checked_boxes("in-");
     for (const auto& in : entered.currencies)
@@ -239,9 +239,9 @@ async::task<http::response> save_provider_form(const context& ctx, http::request
         auto body = [&](db::transaction& tx) {
             params.seller_id = load_managed_shops(tx, who, seller).current().seller_id;
             const auto known = find_account_by_provider(tx, params.seller_id, name);
-            return known ? known->is_on : provider_form_of(name).caution.empty();
+            return known ? known->is_enabled : provider_form_of(name).caution.empty();
         };
-        params.is_on = co_await ctx.db.snapshot(body);
+        params.is_enabled = co_await ctx.db.snapshot(body);
         bool is_away = false;
         try {
             co_await ctx.payments.verify_and_save_account(by, params);
@@ -266,14 +266,14 @@ async::task<http::response> handle_toggle_provider(
     const auto name = request.path_parameters.at("provider");
     auto f = site::submitted_form(request);
     const auto seller = f.text("seller");
-    const bool is_on = f.text("state") == "on";
+    const bool is_enabled = f.text("state") == "on";
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
     auto body = [&](db::transaction& tx) {
         const auto shops = load_managed_shops(tx, who, seller);
         for (const auto& a : list_provider_accounts(tx, shops.current().seller_id))
             if (a.provider == name)
-                set_account_enabled(tx, by, a.account_id, is_on);
+                set_account_enabled(tx, by, a.account_id, is_enabled);
         return shops.shop_page_path("/money");
     };
     const auto path = co_await ctx.db.transact(body);

@@ -91,7 +91,7 @@ std::vector<setup_step> setup_steps(const overview& o)
         has_sold || std::ranges::any_of(o.products, [](const product& p) { return !p.prices.empty(); });
     const bool is_on_sale = has_sold || std::ranges::find(o.products, std::string("on_sale"),
                                             &product::state) != o.products.end();
-    const bool is_paid = has_sold || std::ranges::any_of(o.accounts, &seller_account::is_on);
+    const bool is_paid = has_sold || std::ranges::any_of(o.accounts, &seller_account::is_enabled);
     const auto offer = o.products.empty() ? o.shops.shop_page_path("/new-product")
                                           : path_of_product_editor(o.products.front().product_id);
     const auto owners = [&](std::string_view page) {
@@ -134,7 +134,7 @@ struct overview_presenter : shop_translator
         for (const auto& s : steps) {
             nlohmann::json one{{"is_done", s.is_done}, {"sentence", text(s.what)}, {"path", s.path}};
             if (!s.is_done && !s.path.empty() && std::exchange(is_next, false))
-                one["way"] = text(s.action_label);
+                one["action_label"] = text(s.action_label);
             out.push_back(std::move(one));
         }
         return std::ranges::all_of(steps, &setup_step::is_done) ? nlohmann::json::array() : out;
@@ -146,7 +146,7 @@ struct overview_presenter : shop_translator
         const auto add = [&](std::string sentence, std::string facts, std::string path,
                              std::string_view action_label) {
             out.push_back({{"sentence", std::move(sentence)}, {"facts", std::move(facts)},
-                {"path", std::move(path)}, {"way", text(action_label)}});
+                {"path", std::move(path)}, {"action_label", text(action_label)}});
         };
         for (const auto& r : o.requests)
             add(text(say("Refund requested for order {number}"), {{"number", std::to_string(r.number)}}),
@@ -169,12 +169,12 @@ struct overview_presenter : shop_translator
                         {"number", std::to_string(twice.number)}}),
                 twice.email + " · " + twice.title, path_of_order(twice.order_id), say("Issue refund"));
         for (const auto& a : o.accounts)
-            if (o.shops.is_owner() && a.is_on && (!a.trouble.empty() || a.mode.is_test))
-                add(text(a.trouble.empty()
+            if (o.shops.is_owner() && a.is_enabled && (!a.last_error.empty() || a.mode.is_test))
+                add(text(a.last_error.empty()
                              ? say("{provider} is using test keys, so it is not available to buyers")
                              : say("{provider} rejected your API keys"),
                         {{"provider", provider_label(a.provider)}}),
-                    a.trouble,
+                    a.last_error,
                     std::string(sales_path) + "/money/" + a.provider +
                         "?seller=" + base::to_string(o.shops.current().seller_id),
                     say("Update keys"));

@@ -102,7 +102,7 @@ async::task<http::response> save_order_notification_form(
 {
     auto f = site::submitted_form(request);
     const auto asked = f.text("seller");
-    const auto how = f.text("notices");
+    const auto how = f.text("notifications");
     f.reject_unread_fields();
     auto body = [&](db::transaction& tx) {
         const auto shops = load_managed_shops(tx, who, asked);

@@ -59,7 +59,7 @@ async::task<http::response> seller_waitlist_page(
         auto row = site::json_of(person);
         line.links.add_to(row, person.user_id, person.email);
         row["joined"] = tr.format_time(person.joined_at);
-        row["has_lapsed"] = person.lapses > 0;
+        row["has_lapsed"] = person.expired_offers > 0;
         if (person.offered_until)
             row["until"] = tr.format_time(*person.offered_until);
         else
@@ -76,7 +76,7 @@ async::task<http::response> seller_waitlist_route(
     const auto id = site::path_uuid(request, "product_id");
     site::query_reader(request).reject_unread_fields();
     const auto line = co_await load_seller_waitlist(ctx, who, id);
-    const nlohmann::json out{{"places_left", site::json_of(line.seats_left)}, {"held", line.held},
+    const nlohmann::json out{{"seats_left", site::json_of(line.seats_left)}, {"held", line.held},
         {"people", site::json_of(line.people)}};
     co_return http::response::json(200, out);
 }

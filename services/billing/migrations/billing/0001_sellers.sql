@@ -13,7 +13,7 @@ create table sellers (
 create table seller_courses (
     course_id bigint primary key,
     seller_id uuid not null references sellers,
-    for_buyers_since timestamptz, -- students who joined later must buy; null: no purchase is required
+    purchase_required_since timestamptz, -- students who joined later must buy; null: no purchase is required
     free_lessons bigint[] not null default '{}' -- open to everybody, even in a paywalled course
 );
 create index seller_courses_by_seller on seller_courses (seller_id);
@@ -23,7 +23,7 @@ create table sale_notification_settings (
     seller_id uuid not null references sellers,
     user_id uuid not null,
     how text not null check (how in ('each', 'daily')), -- no row: not at all
-    told_until timestamptz not null default now(), -- for `daily`: orders paid before this have been reported
+    notified_until timestamptz not null default now(), -- for `daily`: orders paid before this have been reported
     primary key (seller_id, user_id)
 );
 

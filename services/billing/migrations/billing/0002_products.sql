@@ -7,18 +7,18 @@ create table products (
     product_id uuid primary key,
     seller_id uuid not null references sellers,
     title text not null,
-    about text not null default '',
+    description text not null default '',
     term text not null check (term in ('forever', 'days', 'until', 'month', 'year')),
     days int check (days between 1 and 3650),
     until timestamptz,
     state text not null default 'draft' check (state in ('draft', 'on_sale', 'withdrawn')),
     created_at timestamptz not null default now(),
     -- Counts only in paywalled courses.
-    by_passing boolean not null default true,
-    most_per_order integer, -- null: ten
-    most_per_person integer, -- null: no limit
-    places int check (places between 0 and 10000), -- null: unlimited
-    shares_places_with uuid references products on delete set null, -- also takes that product's seats
+    on_progress boolean not null default true,
+    max_per_order integer, -- null: ten
+    max_per_person integer, -- null: no limit
+    capacity int check (capacity between 0 and 10000), -- null: unlimited
+    shares_capacity_with uuid references products on delete set null, -- also takes that product's seats
     -- stock_id is random: sellers choose product ids, and could choose the id of somebody else's stock.
     stock_id uuid not null unique default gen_random_uuid(),
     listed_by text, -- the slice; null: the seller keeps this product
@@ -35,7 +35,7 @@ create table products (
     constraint open_amounts_are_listed check (not has_open_amount or listed_by is not null)
 );
 create index products_by_seller on products (seller_id);
-create index products_that_share on products (shares_places_with) where shares_places_with is not null;
+create index products_that_share on products (shares_capacity_with) where shares_capacity_with is not null;
 
 -- What a product unlocks: a course, or some of its modules or lessons.
 create table product_contents (
@@ -66,16 +66,16 @@ create table promo_codes (
     amount bigint check (amount > 0),
     currency text,
     product_id uuid references products, -- null: for all of the seller's products
-    most_uses int check (most_uses > 0), -- null: unlimited
-    most_per_person int not null default 1 check (most_per_person > 0),
+    max_redemptions int check (max_redemptions > 0), -- null: unlimited
+    max_per_person int not null default 1 check (max_per_person > 0),
     until timestamptz,
     taken int not null default 0 check (taken >= 0), -- by orders that are open or paid
-    is_on boolean not null default true,
+    is_enabled boolean not null default true,
     created_at timestamptz not null default now(),
     unique (seller_id, code),
     check ((percent is null) <> (amount is null)),
     check ((amount is null) = (currency is null)),
-    constraint promo_codes_sold_out check (taken <= most_uses)
+    constraint promo_codes_sold_out check (taken <= max_redemptions)
 );
 
 -- Sellers see how many visitors of a product bought it. The rows identify nobody.

@@ -20,7 +20,7 @@ create table orders (
     full_price bigint not null check (full_price >= 0),
     total bigint not null check (total between 0 and full_price),
     code_id uuid references promo_codes,
-    holds_use boolean not null default false, -- counted in codes.taken
+    holds_redemption boolean not null default false, -- counted in codes.taken
     given_by text, -- who granted it for free; null: it was sold
     state text not null default 'open' check (state in ('open', 'paid', 'expired', 'cancelled', 'refunded')),
     created_at timestamptz not null default now(),
@@ -29,19 +29,19 @@ create table orders (
     begins_at timestamptz, -- the start of access
     ends_at timestamptz, -- null: never
     reminded boolean not null default false, -- the expiry reminder was sent
-    -- with by_passing_in: what product_unlock_mode() said when the order was placed
-    opens text not null default 'no_videos' check (opens in ('no_videos', 'at_once', 'by_passing', 'mixed')),
-    by_passing_in bigint[] not null default '{}',
+    -- with on_progress_courses: what product_unlock_mode() said when the order was placed
+    opens text not null default 'no_videos' check (opens in ('no_videos', 'at_once', 'on_progress', 'mixed')),
+    on_progress_courses bigint[] not null default '{}',
     ordinal bigint generated always as identity unique, -- across all sellers: the ledger check iterates by it
     counted_from timestamptz, -- when the first of these months began; null: at begins_at
     months int, -- from then to ends_at; null: those of its own term
-    came_from_lesson bigint,
+    source_lesson_id bigint,
     offers_consent text, -- the label of the consent checkbox; null: no consent
     quantity int not null default 1 check (quantity between 1 and 10),
     returned int not null default 0, -- items that were refunded one by one
-    came_by text not null default '', -- the ?from= tag; empty: none
-    holds_places boolean not null default false, -- its payment window is never extended
-    has_left_place boolean not null default false, -- paid, but the term has ended or the student is gone
+    tracking_tag text not null default '', -- the ?from= tag; empty: none
+    holds_seats boolean not null default false, -- its payment window is never extended
+    has_released_seat boolean not null default false, -- paid, but the term has ended or the student is gone
     -- The amount that the seller kept from items refunded under the refund schedule. The other items get no share of
     -- it.
     withheld bigint not null default 0 check (withheld >= 0),
@@ -53,7 +53,7 @@ create table orders (
     subscription_id uuid,
     period int,
     grace_until timestamptz, -- access lasts beyond ends_at, while the next period's payment is awaited
-    check (holds_use <= (code_id is not null)),
+    check (holds_redemption <= (code_id is not null)),
     constraint orders_returned_check check (returned between 0 and quantity)
 );
 create index orders_by_user on orders (user_id, created_at desc);
@@ -62,7 +62,7 @@ create index orders_with_network on orders (seller_id) where network is not null
 create index orders_to_expire on orders (expires_at) where state = 'open';
 create index orders_to_remind_of on orders (ends_at)
     where state = 'paid' and term in ('month', 'year') and not reminded;
-create index orders_with_code on orders (code_id, user_id) where holds_use;
+create index orders_with_code on orders (code_id, user_id) where holds_redemption;
 create index orders_with_modules on orders using gin (contents jsonb_path_ops) where contents @? '$[*].module_id';
 create index orders_of_nobody on orders (created_at) where email = '';
 -- For counting a seller's gifts of a day.
@@ -70,12 +70,12 @@ create index orders_given on orders (seller_id, created_at) where given_by is no
 create unique index orders_by_seller on orders (seller_id, number desc);
 create index orders_with_consent on orders (user_id) where offers_consent is not null;
 create index orders_by_payment on orders (paid_at) where paid_at is not null;
-create index orders_with_places on orders (product_id) include (user_id, state, opens, quantity, returned)
-    where state in ('open', 'paid') and not has_left_place;
-create index orders_to_leave_place on orders (ends_at)
-    where state = 'paid' and ends_at is not null and not has_left_place;
+create index orders_with_seats on orders (product_id) include (user_id, state, opens, quantity, returned)
+    where state in ('open', 'paid') and not has_released_seat;
+create index orders_to_release_seat on orders (ends_at)
+    where state = 'paid' and ends_at is not null and not has_released_seat;
 create unique index orders_by_period on orders (subscription_id, period) where subscription_id is not null;
-create index orders_by_source on orders (seller_id, came_by) where came_by <> '';
+create index orders_by_source on orders (seller_id, tracking_tag) where tracking_tag <> '';
 
 create table entitlements (
     order_id uuid not null references orders,
@@ -93,10 +93,10 @@ create index entitlements_by_user on entitlements (user_id);
 
 -- The response to a gift reveals whether an address has an account, so an author gets only a few a day.
 create table gift_lookups (
-    asked_by text not null, -- as the audit log has it
-    asked_at timestamptz not null default now()
+    requested_by text not null, -- as the audit log has it
+    requested_at timestamptz not null default now()
 );
-create index gift_lookups_by_asker on gift_lookups (asked_by, asked_at);
+create index gift_lookups_by_asker on gift_lookups (requested_by, requested_at);
 
 -- The goods in orders.contents, which never changes. An index can't find orders by an item inside that JSON.
 create table order_goods (

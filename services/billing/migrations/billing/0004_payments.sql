@@ -11,11 +11,11 @@ create table ledger_errors (
 
 create table ledger_check_cursor (
     -- one row: the cursor of the ledger check
-    is_one boolean primary key default true check (is_one),
-    seen_entry bigint not null default 0, -- of the ledger
-    seen_number bigint not null default 0, -- the position among older orders, which are rechecked in a loop
-    looked_at timestamptz,
-    seen_stock uuid -- null: the checker starts over
+    is_singleton boolean primary key default true check (is_singleton),
+    last_entry_id bigint not null default 0, -- of the ledger
+    last_order_number bigint not null default 0, -- the position among older orders, which are rechecked in a loop
+    checked_at timestamptz,
+    last_stock_id uuid -- null: the checker starts over
 );
 insert into ledger_check_cursor default values;
 
@@ -24,19 +24,19 @@ create table provider_accounts (
     account_id uuid primary key,
     seller_id uuid not null references sellers,
     provider text not null, -- yookassa, crypto_pay, stars, transfer
-    is_on boolean not null default true,
+    is_enabled boolean not null default true,
     settings jsonb not null, -- non-secret settings
     currencies text[] not null, -- accepted currencies
-    waits interval not null, -- the payment window: how long an order stays open
-    secret_box bytea,
-    notice_token text not null unique, -- part of the webhook URL
+    payment_window interval not null, -- the payment window: how long an order stays open
+    secret_ciphertext bytea,
+    webhook_token text not null unique, -- part of the webhook URL
     checked_at timestamptz not null default now(), -- when the keys were verified
-    trouble text not null default '', -- the provider's error
+    last_error text not null default '', -- the provider's error
     compared_until timestamptz, -- reconciled up to this time
     -- A refund whose webhook is lost is recorded at the next reconciliation, so that runs hourly.
     compare_at timestamptz not null default now() + interval '1 hour',
     created_at timestamptz not null default now(),
-    notice_secret_box bytea, -- Stripe signs its webhooks with a second secret
+    webhook_secret_ciphertext bytea, -- Stripe signs its webhooks with a second secret
     -- These two are what the provider reports when the keys are saved, and at each reconciliation.
     is_test boolean not null default false,
     issues_receipts boolean not null default false,
@@ -45,7 +45,7 @@ create table provider_accounts (
     unique (seller_id, provider)
 );
 
--- The row is committed before the provider is called. The caller holds a lease until `taken_until`.
+-- The row is committed before the provider is called. The caller holds a lease until `claimed_until`.
 create table payments (
     payment_id uuid primary key,
     order_id uuid not null references orders,
@@ -55,19 +55,19 @@ create table payments (
     state text not null default 'wanted'
         check (state in ('wanted', 'asked', 'open', 'succeeded', 'cancelled', 'failed')),
     request_key uuid not null, -- the idempotency key
-    asked_at timestamptz, -- the first call with this key
+    requested_at timestamptz, -- the first call with this key
     object_id text, -- the provider's
     pay_url text not null default '',
     pay_text text not null default '', -- payment instructions, instead of a URL
     detail text not null default '', -- the provider's reason for a cancellation or failure
-    look_at timestamptz, -- the next poll; null: wait for a webhook
-    looks int not null default 0, -- polls since the last webhook
-    taken_until timestamptz,
-    is_told_of boolean not null default false, -- a webhook arrived during a poll, so poll again
+    next_check_at timestamptz, -- the next poll; null: wait for a webhook
+    poll_count int not null default 0, -- polls since the last webhook
+    claimed_until timestamptz,
+    has_new_webhook boolean not null default false, -- a webhook arrived during a poll, so poll again
     created_at timestamptz not null default now(),
     succeeded_at timestamptz,
-    reversals_at timestamptz, -- the next poll for refunds and disputes; null: wait for a webhook
-    reversal_looks int not null default 0,
+    next_reversal_check_at timestamptz, -- the next poll for refunds and disputes; null: wait for a webhook
+    reversal_poll_count int not null default 0,
     chosen_at timestamptz, -- when the buyer chose this payment again; null: never
     is_prepayment boolean not null default false, -- as stated on the payment's receipt
     is_test boolean not null default false, -- stays when the account gets other keys
@@ -76,8 +76,8 @@ create table payments (
     unique (account_id, object_id) -- credited once
 );
 create index payments_by_order on payments (order_id);
-create index payments_to_look_at on payments (look_at) where look_at is not null;
-create index payments_with_reversals on payments (reversals_at) where reversals_at is not null and state = 'succeeded';
+create index payments_to_look_at on payments (next_check_at) where next_check_at is not null;
+create index payments_with_reversals on payments (next_reversal_check_at) where next_reversal_check_at is not null and state = 'succeeded';
 
 create table refunds (
     refund_id uuid primary key,
@@ -87,19 +87,19 @@ create table refunds (
     decided_by text not null, -- a person, or "billing" for an automatic refund of surplus money
     reason text not null, -- an internal note
     request_key uuid not null,
-    asked_at timestamptz,
+    requested_at timestamptz,
     object_id text,
     detail text not null default '', -- the provider's reason for the delay, or the proof of a manual refund
-    look_at timestamptz, -- these as above
-    looks int not null default 0,
-    taken_until timestamptz,
-    is_told_of boolean not null default false,
+    next_check_at timestamptz, -- these as above
+    poll_count int not null default 0,
+    claimed_until timestamptz,
+    has_new_webhook boolean not null default false,
     decided_at timestamptz not null default now(),
     returned_at timestamptz,
-    pieces int -- how many items it refunds; null: it refunds an amount
+    unit_count int -- how many items it refunds; null: it refunds an amount
 );
 create index refunds_by_payment on refunds (payment_id);
-create index refunds_to_look_at on refunds (look_at) where look_at is not null;
+create index refunds_to_look_at on refunds (next_check_at) where next_check_at is not null;
 
 -- Chargebacks, open or closed.
 create table disputes (
@@ -117,7 +117,7 @@ create index disputes_by_payment on disputes (payment_id);
 
 -- Discrepancies between a provider's records and ours, which staff resolve.
 create table discrepancies (
-    difference_id uuid primary key,
+    discrepancy_id uuid primary key,
     kind text not null check (kind in ('other_amount', 'other_order', 'unknown', 'not_paid', 'refunded_there')),
     account_id uuid not null references provider_accounts,
     object_id text not null,
@@ -135,10 +135,10 @@ create table discrepancies (
 );
 create index discrepancies_to_settle on discrepancies (account_id) where settled_at is null;
 
--- Double entry: the entries of one ledger transaction (`booking`) sum to 0. Rows are never updated or deleted.
+-- Double entry: the entries of one ledger transaction (`transaction_key`) sum to 0. Rows are never updated or deleted.
 create table ledger (
     entry_id bigint generated always as identity primary key,
-    booking text not null, -- the transaction's key, posted once: "payment/<id>/received"
+    transaction_key text not null, -- the transaction's key, posted once: "payment/<id>/received"
     account text not null check (account in ('provider', 'buyer', 'sales', 'fees', 'disputes')),
     seller_id uuid not null,
     provider text, -- of the account 'provider'
@@ -146,7 +146,7 @@ create table ledger (
     amount bigint not null check (amount <> 0), -- positive: into the account; negative: out of it
     order_id uuid not null,
     at timestamptz not null default now(),
-    unique (booking, account)
+    unique (transaction_key, account)
 );
 create index ledger_by_order on ledger (order_id);
 create index ledger_by_day on ledger (seller_id, at);
@@ -154,7 +154,7 @@ create index ledger_by_day on ledger (seller_id, at);
 create table refund_requests (
     order_id uuid primary key references orders on delete cascade,
     reason text not null,
-    asked_at timestamptz not null default now(),
+    requested_at timestamptz not null default now(),
     state text not null default 'asked' check (state in ('asked', 'granted', 'declined')),
     answer text not null default '' -- why the seller declined
 );
@@ -168,13 +168,13 @@ create table final_receipts (
     amount bigint, -- what was left of the payment on the day; null while it waits
     earlier_refunds uuid[] not null default '{}', -- which `amount` leaves out: these refunds return a prepayment
     due_at timestamptz,
-    look_at timestamptz, -- when the provider is asked next
-    looks int not null default 0,
+    next_check_at timestamptz, -- when the provider is asked next
+    poll_count int not null default 0,
     object_id text, -- the provider's
     detail text not null default '' -- why the provider has rejected
 );
 create index final_receipts_that_wait on final_receipts (product_id) where state = 'waiting';
-create index final_receipts_to_look_at on final_receipts (look_at) where look_at is not null;
+create index final_receipts_to_look_at on final_receipts (next_check_at) where next_check_at is not null;
 create index final_receipts_by_hand on final_receipts (due_at) where state = 'by_hand';
 
 -- Payments and refunds whose fiscal receipt the provider has not registered. A row is deleted when it does.

@@ -16,10 +16,10 @@ create table waitlist_entries (
     user_id uuid not null,
     quantity integer not null check (quantity between 1 and 10),
     currency text not null, -- of the order, while the product has a price in this currency
-    came_by text not null default '', -- goes into the order
+    tracking_tag text not null default '', -- goes into the order
     joined_at timestamptz not null default now(),
     since timestamptz not null default clock_timestamp(), -- sorts the waitlist; a lapsed offer renews it
-    lapses integer not null default 0,
+    expired_offers integer not null default 0,
     order_id uuid unique references orders on delete cascade, -- the offer
     offered_until timestamptz,
     mailbox_id uuid, -- like the next column, as in orders

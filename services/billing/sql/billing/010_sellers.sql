@@ -1,8 +1,8 @@
 -- Views and functions over the tables of migrations/billing/0001_sellers.sql.
 
 create or replace view v_reserved_courses as
-    select course_id, for_buyers_since as since, '/shop?course=' || course_id as path, free_lessons
-    from seller_courses where for_buyers_since is not null;
+    select course_id, purchase_required_since as since, '/shop?course=' || course_id as path, free_lessons
+    from seller_courses where purchase_required_since is not null;
 
 -- Whether the person is an admin or, in each course of the seller, an author or a member with all of `needed`.
 create or replace function can_manage_shop(person uuid, seller uuid, needed text[]) returns boolean language sql stable as $$
@@ -10,7 +10,7 @@ create or replace function can_manage_shop(person uuid, seller uuid, needed text
         and not exists (select from accounts.v_roles r where r.user_id = person
             and (r.role = 'admin' or (r.role = 'author' and r.course_id = c.course_id)))
         and not exists (select from accounts.v_team_members m
-            where m.user_id = person and m.course_id = c.course_id and m.rights @> needed)) $$;
+            where m.user_id = person and m.course_id = c.course_id and m.permissions @> needed)) $$;
 
 -- The footer of every page links to the seller's terms.
 create or replace view v_sellers_with_terms as

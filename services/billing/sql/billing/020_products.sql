@@ -2,7 +2,7 @@
 
 -- A product with its contents and prices, as parallel arrays.
 create or replace view product_rows as
-    select p.product_id, p.seller_id, p.title, p.about, p.term, p.days, p.until, p.state, p.created_at, c.*, r.*
+    select p.product_id, p.seller_id, p.title, p.description, p.term, p.days, p.until, p.state, p.created_at, c.*, r.*
     from products p
     cross join lateral (
         select coalesce(array_agg(course_id), '{}') as courses, coalesce(array_agg(module_id), '{}') as modules,
@@ -24,12 +24,12 @@ returns table (course_id bigint, lesson_id bigint, module_id bigint) language sq
     where c.item_id is null and (c.module_id is null or s.lesson_id is not null) $$;
 
 -- A product's current unlock mode, and the courses in which it unlocks by passing. Always one row.
-create or replace function product_unlock_mode(of_product uuid) returns table (opens text, by_passing_in bigint[])
+create or replace function product_unlock_mode(of_product uuid) returns table (opens text, on_progress_courses bigint[])
 language sql stable as $$
-    select case when count(*) = 0 then 'no_videos' when bool_and(by_rule) then 'by_passing'
+    select case when count(*) = 0 then 'no_videos' when bool_and(by_rule) then 'on_progress'
             when bool_or(by_rule) then 'mixed' else 'at_once' end,
         coalesce(array_agg(distinct course_id) filter (where by_rule), '{}')
-    from (select c.course_id, p.by_passing and s.for_buyers_since is not null as by_rule
+    from (select c.course_id, p.on_progress and s.purchase_required_since is not null as by_rule
         from billing.products p join billing.product_contents c using (product_id)
         left join billing.seller_courses s on s.course_id = c.course_id
         where p.product_id = of_product and c.item_id is null) lessons $$;
@@ -43,22 +43,22 @@ language sql stable as $$
             and coalesce(t.is_paused, not exists (select from billing.v_goods g where g.item_id = c.item_id))), false)
     from billing.product_contents c left join billing.v_goods_terms t using (item_id) where c.product_id = of_product $$;
 
--- `most`: how many items the buyer may order now; 0: none. `had`: the items that count against the buyer's limit.
+-- `max_count`: how many items the buyer may order now; 0: none. `had`: the items that count against the buyer's limit.
 -- `is_free_place`: the product is free and its seats are limited, so a mailbox gets one. Always one row. In plpgsql,
 -- so that an order of lessons plans little of this. available_seats() is in 050_stock.sql.
-create or replace function quantity_limit(of_product uuid, buyer uuid, out most int, out had int, out is_free_place boolean)
+create or replace function quantity_limit(of_product uuid, buyer uuid, out max_count int, out had int, out is_free_place boolean)
 language plpgsql stable as $$
 declare
     p billing.products;
     per_person int;
 begin
     select * into p from billing.products where product_id = of_product;
-    most := 1;
+    max_count := 1;
     had := 0;
     is_free_place := false;
     if p.term = 'forever' and not exists (select from billing.product_contents where product_id = of_product and item_id is null) then
-        per_person := p.most_per_person;
-        select case when bool_and(t.is_once is false) then least(10, p.most_per_order) else 1 end into most
+        per_person := p.max_per_person;
+        select case when bool_and(t.is_once is false) then least(10, p.max_per_order) else 1 end into max_count
         from billing.product_contents c left join billing.v_goods_terms t using (item_id) where c.product_id = of_product;
     end if;
     if exists (select from billing.prices where product_id = of_product and amount = 0) then
@@ -70,10 +70,10 @@ begin
     if per_person is not null then
         -- A new order replaces the buyer's unpaid one, unless a part of its money has come.
         select coalesce(sum(o.quantity - o.returned), 0) into had from billing.orders_of_person(buyer) o
-        where o.product_id = of_product and (o.user_id = buyer or not o.has_left_place) -- erasure frees a seat in a course
+        where o.product_id = of_product and (o.user_id = buyer or not o.has_released_seat) -- erasure frees a seat in a course
             and (o.state = 'paid' and coalesce(o.ends_at > now(), true)
             or o.state = 'open' and (o.user_id <> buyer or exists (select from billing.ledger l where l.order_id = o.order_id)));
-        most := greatest(0, least(most, per_person - had));
+        max_count := greatest(0, least(max_count, per_person - had));
     end if;
 end $$;
 

@@ -1,7 +1,7 @@
 -- Views and functions over the tables of migrations/billing/0004_payments.sql.
 
 -- The accounts that everybody may pay to. Whatever advertises a price reads this view.
-create or replace view public_accounts as select seller_id, provider, currencies from provider_accounts where is_on and not is_test;
+create or replace view public_accounts as select seller_id, provider, currencies from provider_accounts where is_enabled and not is_test;
 
 -- Test money is free, so it is accepted only from staff who could give the product away anyway. In plpgsql, so that
 -- payments to live accounts plan none of this.
@@ -13,7 +13,7 @@ end $$;
 -- A ledger transaction is inserted by a single statement.
 create or replace function check_ledger_balance() returns trigger language plpgsql as $$
 declare
-    wrong text := (select booking from added group by booking having sum(amount) <> 0 limit 1);
+    wrong text := (select transaction_key from added group by transaction_key having sum(amount) <> 0 limit 1);
 begin
     if wrong is not null then
         raise exception 'ledger transaction % does not balance', wrong using constraint = 'ledger_sums_up', errcode = 'check_violation';
@@ -46,27 +46,27 @@ create or replace view stale_code_holds as
     from orders o, lateral (
         select count(*) as unpaid_orders, min(e.created_at) as since from orders_of_person(o.user_id) e
         where e.code_id = o.code_id and e.paid_at is null) tried
-    where o.holds_use and o.state = 'open' and tried.since < now() - interval '10 minutes'
+    where o.holds_redemption and o.state = 'open' and tried.since < now() - interval '10 minutes'
         and not exists (select from ledger l where l.order_id = o.order_id);
 
--- Paid orders with items that a slice reports as returned and billing has not refunded. `pieces` is cumulative for the
--- order. A bundle has no price per item, so unless all items are returned, `pieces` is 0 and the seller is asked.
+-- Paid orders with items that a slice reports as returned and billing has not refunded. `unit_count` is cumulative for the
+-- order. A bundle has no price per item, so unless all items are returned, `unit_count` is 0 and the seller is asked.
 -- Disputed money can't be refunded, so the order waits for the end of its dispute.
 create or replace view due_returns as
-    select o.order_id, x.pieces, x.asked_by, x.items
+    select o.order_id, x.unit_count, x.requested_by, x.items
     from orders o join (
-        select r.order_id, count(*) as kinds, min(r.pieces) as least_pieces, max(r.pieces) as most_pieces,
-            min(coalesce(nullif(r.asked_by, ''), r.slice)) as asked_by, array_agg(r.item_id) as items
+        select r.order_id, count(*) as kinds, min(r.unit_count) as min_quantity, max(r.unit_count) as max_quantity,
+            min(coalesce(nullif(r.requested_by, ''), r.slice)) as requested_by, array_agg(r.item_id) as items
         from v_returned_goods r join order_goods using (order_id, item_id)
         where not exists (select from v_goods g where g.item_id = r.item_id and g.slice <> r.slice)
         group by r.order_id) back using (order_id)
-    cross join lateral (select back.asked_by, back.items,
-        case when back.kinds = jsonb_array_length(o.contents) and back.least_pieces > o.returned
-            then least(back.least_pieces, o.quantity) else 0 end as pieces) x
-    where o.state = 'paid' and back.most_pieces > o.returned
+    cross join lateral (select back.requested_by, back.items,
+        case when back.kinds = jsonb_array_length(o.contents) and back.min_quantity > o.returned
+            then least(back.min_quantity, o.quantity) else 0 end as unit_count) x
+    where o.state = 'paid' and back.max_quantity > o.returned
         and not exists (select from payments p join disputes d using (payment_id)
             where p.order_id = o.order_id and d.state = 'opened')
-        and (x.pieces > 0 or o.total > 0 and not exists (select from refund_requests q where q.order_id = o.order_id));
+        and (x.unit_count > 0 or o.total > 0 and not exists (select from refund_requests q where q.order_id = o.order_id));
 
 -- Under law 54-FZ, money for something that happens later is a prepayment, and a final receipt settles it on the day.
 -- Decided once, because each retry at the provider must send the same receipt. The self-employed (law 422-FZ) know no

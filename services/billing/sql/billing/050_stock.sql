@@ -1,7 +1,7 @@
 -- Views and functions over the tables of migrations/billing/0005_stock.sql.
 
 create or replace function seats_taken_by(o orders) returns int language sql immutable as $$
-    select case when o.state in ('open', 'paid') and not o.has_left_place then o.quantity - o.returned else 0 end $$;
+    select case when o.state in ('open', 'paid') and not o.has_released_seat then o.quantity - o.returned else 0 end $$;
 
 -- Counts seats from the orders; `held` is the unpaid part of `taken`. A student has one seat among the products that
 -- unlock lessons, so a renewal or a second pricing plan takes no further seat. Security definer, like
@@ -16,7 +16,7 @@ begin
                 case when opens = 'no_videos' then coalesce(sum(quantity - returned) filter (where state = 'paid'), 0)
                     else max((state = 'paid')::int) end as paid
             from (select user_id, state, quantity, returned, case when opens = 'no_videos' then opens end as opens
-                from billing.orders where product_id = any (sources) and state in ('open', 'paid') and not has_left_place) o
+                from billing.orders where product_id = any (sources) and state in ('open', 'paid') and not has_released_seat) o
             group by user_id, opens) buyers;
     else
         select coalesce(sum(billing.seats_taken_by(o)), 0),
@@ -27,25 +27,25 @@ end $$;
 
 -- Every stock as sellers and slices define it now.
 create or replace view stock_rules as
-    select p.stock_id, true as of_product, p.places as most, array(select q.product_id from products q
-        where p.product_id in (q.product_id, q.shares_places_with) order by 1) as sources
-    from products p where p.places is not null
+    select p.stock_id, true as of_product, p.capacity as max_count, array(select q.product_id from products q
+        where p.product_id in (q.product_id, q.shares_capacity_with) order by 1) as sources
+    from products p where p.capacity is not null
     union all
-    select stock_id, false, greatest(min(most), 0), array_agg(distinct item_id order by item_id)
-    from v_goods_stocks where most is not null group by stock_id;
+    select stock_id, false, greatest(min(max_count), 0), array_agg(distinct item_id order by item_id)
+    from v_goods_stocks where max_count is not null group by stock_id;
 
 create or replace view stock_levels as
     select r.*, coalesce(s.taken, (count_seats(r.of_product, r.sources)).taken) as taken
     from stock_rules r left join stocks s on s.stock_id = r.stock_id and s.sources = r.sources;
 
--- `taken` exceeds `most` after a limit was lowered.
-create or replace view v_stocks as select stock_id, most, taken, (count_seats(of_product, sources)).held from stock_levels;
+-- `taken` exceeds `max_count` after a limit was lowered.
+create or replace view v_stocks as select stock_id, max_count, taken, (count_seats(of_product, sources)).held from stock_levels;
 
 -- The stocks that a product draws from, and how many seats one item takes from each. With `of_order`, the goods are
 -- those of that order, not those that the product holds today. The fixed search_path keeps the cached plans:
 -- PostgreSQL replans whenever the callers' paths alternate.
 create or replace function product_stocks(product uuid, of_order uuid default null)
-returns table (stock_id uuid, of_product boolean, most int, sources uuid[], taken int, per_piece int)
+returns table (stock_id uuid, of_product boolean, max_count int, sources uuid[], taken int, per_piece int)
 language plpgsql stable rows 1 set search_path = pg_catalog, pg_temp
 set plan_cache_mode = force_generic_plan set enable_seqscan = off set jit = off as $$
 declare
@@ -53,7 +53,7 @@ declare
     drawn uuid[] := '{}';
 begin
     for stock_id in select o.stock_id from billing.products p join billing.products o
-        on o.product_id in (p.product_id, p.shares_places_with) where p.product_id = product and o.places is not null
+        on o.product_id in (p.product_id, p.shares_capacity_with) where p.product_id = product and o.capacity is not null
     loop
         return query select l.*, 1 from billing.stock_levels l where l.of_product and l.stock_id = product_stocks.stock_id;
     end loop;
@@ -61,7 +61,7 @@ begin
             where c.product_id = product and c.item_id is not null and of_order is null
         union all select g.item_id from billing.order_goods g where g.order_id = of_order
     loop -- a slice limits no item of another slice
-        drawn := drawn || array(select s.stock_id from billing.v_goods_stocks s where s.item_id = item and s.most is not null
+        drawn := drawn || array(select s.stock_id from billing.v_goods_stocks s where s.item_id = item and s.max_count is not null
             and not exists (select from billing.v_goods g where g.item_id = item and g.slice <> s.slice));
     end loop;
     for stock_id, per_piece in select d, count(*) from unnest(drawn) d group by d order by d loop
@@ -87,7 +87,7 @@ begin
                 and not exists (select from billing.ledger l where l.order_id = o.order_id);
         end if;
     end if;
-    return greatest(own, (s.most - s.taken + own * s.per_piece) / s.per_piece);
+    return greatest(own, (s.max_count - s.taken + own * s.per_piece) / s.per_piece);
 end $$;
 
 -- How many items `buyer` can order; null: unlimited. Takes no lock.
@@ -98,14 +98,14 @@ begin
 end $$;
 
 -- No row: the product is unlimited.
-create or replace view v_places_left as
-    select p.product_id, l.places_left from products p, available_seats(p.product_id, null) as l(places_left)
-    where l.places_left is not null;
+create or replace view v_seats_left as
+    select p.product_id, l.seats_left from products p, available_seats(p.product_id, null) as l(seats_left)
+    where l.seats_left is not null;
 
 -- Always one row.
-create or replace function product_capacity(product uuid) returns table (places int, shares_places_with uuid, places_left int)
+create or replace function product_capacity(product uuid) returns table (capacity int, shares_capacity_with uuid, seats_left int)
 language sql stable as $$
-    select p.places, p.shares_places_with, billing.available_seats(product, null) from billing.products p where p.product_id = product $$;
+    select p.capacity, p.shares_capacity_with, billing.available_seats(product, null) from billing.products p where p.product_id = product $$;
 
 -- The lock of all of a seller's stocks. It is the lock that numbers the seller's orders (set_order_number), so every new
 -- order holds it anyway, and a count that is made under this lock misses no order. Take it after orders and codes.
@@ -116,7 +116,7 @@ create or replace function lock_seller(seller uuid) returns void language sql as
 create or replace function lock_available_seats(product uuid, buyer uuid, of_order uuid default null) returns int language plpgsql as $$
 declare
     s record;
-    places int;
+    capacity int;
 begin
     perform billing.lock_seller(seller_id) from billing.products where product_id = product;
     set constraints billing.free_seats immediate; -- what this transaction has freed so far
@@ -124,9 +124,9 @@ begin
     for s in select * from billing.product_stocks(product, of_order) loop
         insert into billing.stocks as old values (s.stock_id, s.of_product, s.sources, s.taken) on conflict (stock_id)
         do update set of_product = s.of_product, sources = s.sources, taken = s.taken where old.sources <> s.sources;
-        places := least(places, billing.seats_in_stock(s, product, buyer));
+        capacity := least(capacity, billing.seats_in_stock(s, product, buyer));
     end loop;
-    return places;
+    return capacity;
 end $$;
 
 -- Keeps stocks.taken in step with an order. A product's stock is small and counts people, so it is recounted.
@@ -151,32 +151,32 @@ create constraint trigger free_seats after update on orders deferrable initially
         or new.user_id <> old.user_id and seats_taken_by(new) = seats_taken_by(old) and seats_taken_by(new) > 0)
     execute function update_stock_counts();
 
--- A person with an offer has left the waitlist: order_id is set, and place_in_line is null.
+-- A person with an offer has left the waitlist: order_id is set, and waitlist_position is null.
 create or replace view v_waiting as
     select product_id, user_id, quantity,
         case when order_id is null then
-            row_number() over (partition by product_id, order_id is null order by since, user_id)::int end as place_in_line,
+            row_number() over (partition by product_id, order_id is null order by since, user_id)::int end as waitlist_position,
         order_id
     from waitlist_entries;
 
 -- The waitlist entries that can become orders now, of one seller or (null) of all. A person with an unpaid order of
--- the product is skipped, because a new order would replace that one. `places_left` is null if the limit is gone.
+-- the product is skipped, because a new order would replace that one. `seats_left` is null if the limit is gone.
 create or replace function due_waitlist_entries(seller uuid)
-returns table (product_id uuid, user_id uuid, quantity int, since timestamptz, places_left int)
+returns table (product_id uuid, user_id uuid, quantity int, since timestamptz, seats_left int)
 language plpgsql stable set jit = off as $$
 declare
     line uuid;
-    places int;
+    capacity int;
 begin
     for line in select p.product_id from billing.products p
         where p.product_id in (select w.product_id from billing.waitlist_entries w where w.order_id is null)
             and coalesce(p.seller_id = seller, true) and p.state = 'on_sale' and coalesce(p.until > now(), true)
     loop
-        places := billing.available_seats(line, null);
-        continue when places = 0;
+        capacity := billing.available_seats(line, null);
+        continue when capacity = 0;
         continue when (billing.product_goods(line)).is_paused;
-        return query select w.product_id, w.user_id, w.quantity, w.since, places from billing.waitlist_entries w
-            where w.product_id = line and w.order_id is null and coalesce(w.quantity <= places, true)
+        return query select w.product_id, w.user_id, w.quantity, w.since, capacity from billing.waitlist_entries w
+            where w.product_id = line and w.order_id is null and coalesce(w.quantity <= capacity, true)
                 and not exists (select from billing.orders o
                     where o.user_id = w.user_id and o.product_id = line and o.state = 'open');
     end loop;
@@ -192,12 +192,12 @@ begin
         where order_id is null and seller_id = seller) then
         return 0;
     end if;
-    return (with due as (select product_id, least(sum(quantity), min(places_left)) as pieces
+    return (with due as (select product_id, least(sum(quantity), min(seats_left)) as unit_count
             from billing.due_waitlist_entries(seller) group by product_id),
-        claimed as (select s.stock_id, sum(d.pieces * s.per_piece)::int as places
+        claimed as (select s.stock_id, sum(d.unit_count * s.per_piece)::int as capacity
             from due d, billing.product_stocks(d.product_id) s group by s.stock_id)
-        select coalesce(greatest(0, min((s.most - s.taken) / s.per_piece))
-            - greatest(0, min((s.most - s.taken - coalesce(c.places, 0)) / s.per_piece)), 0)
+        select coalesce(greatest(0, min((s.max_count - s.taken) / s.per_piece))
+            - greatest(0, min((s.max_count - s.taken - coalesce(c.capacity, 0)) / s.per_piece)), 0)
         from billing.product_stocks(product) s left join claimed c using (stock_id));
 end $$;
 
@@ -212,7 +212,7 @@ begin
     where o.order_id = new.order_id and o.quantity <= m.quantity;
     return null;
 end $$;
-create or replace trigger inherit_waitlist_offer after insert on orders for each row when (new.holds_places and new.given_by is null)
+create or replace trigger inherit_waitlist_offer after insert on orders for each row when (new.holds_seats and new.given_by is null)
     execute function inherit_waitlist_offer();
 
 -- A waitlist entry ends when its offer is paid or cancelled, or when the person gets as many items in another way.

@@ -7,8 +7,8 @@ create or replace function placeholder_seller_id() returns uuid language sql imm
 -- somebody else's product or goods, and billing ignores the listing.
 -- Any currency of the seller pays a listing without a price.
 create or replace view judged_listings as
-    select l.slice, l.item_id, l.course_id, l.title, l.about, l.currency, l.amount, l.term, l.is_on_sale, l.sells_until,
-        l.happens_at, l.is_in_person, l.most_per_order, l.most_per_person, l.path, l.page_title, l.is_restricted,
+    select l.slice, l.item_id, l.course_id, l.title, l.description, l.currency, l.amount, l.term, l.is_on_sale, l.sells_until,
+        l.happens_at, l.is_in_person, l.max_per_order, l.max_per_person, l.path, l.page_title, l.is_restricted,
         l.staff_path, l.time_zone, coalesce(c.seller_id, placeholder_seller_id()) as seller_id, s.name as seller,
         case when exists (select from products p where p.product_id = l.item_id and (p.listed_by is distinct from l.slice
                     or p.seller_id <> placeholder_seller_id() and p.seller_id is distinct from c.seller_id))
@@ -20,15 +20,15 @@ create or replace view judged_listings as
             when not exists (select from public_accounts a
                 where a.seller_id = s.seller_id and (l.amount is null or l.currency = any (a.currencies))
                     and not (a.provider = 'transfer' and exists (
-                        select from v_goods_stocks i where i.item_id = l.item_id and i.most is not null))) then 'way_to_pay'
+                        select from v_goods_stocks i where i.item_id = l.item_id and i.max_count is not null))) then 'payment_method'
             else '' end as missing
     from v_listings l left join seller_courses c using (course_id) left join sellers s using (seller_id);
 
--- For the listing's own page. `is_on_sale`: billing takes orders now. `missing`: '', 'seller', 'terms', 'way_to_pay',
+-- For the listing's own page. `is_on_sale`: billing takes orders now. `missing`: '', 'seller', 'terms', 'payment_method',
 -- 'currency' (Stars buy nothing that takes place in person) or 'id'.
 create or replace view v_listed_products as
     select l.item_id,
-        l.missing in ('', 'way_to_pay') and l.is_on_sale and coalesce(l.sells_until > now(), true)
+        l.missing in ('', 'payment_method') and l.is_on_sale and coalesce(l.sells_until > now(), true)
             and exists (select from products p where p.product_id = l.item_id and p.state = 'on_sale') as is_on_sale,
         l.missing = '' as can_be_paid, l.missing, l.seller
     from judged_listings l;

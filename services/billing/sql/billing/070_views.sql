@@ -5,15 +5,15 @@
 create or replace view v_personal_data as
     select user_id, jsonb_build_object('order', number, 'title', title, 'state', o.state, 'total', total, 'currency', currency,
         'email', email, 'ordered_at', o.created_at, 'paid_at', paid_at)
-        || jsonb_strip_nulls(jsonb_build_object('came_from_lesson', came_from_lesson, 'refund_asked_at', r.asked_at,
+        || jsonb_strip_nulls(jsonb_build_object('source_lesson_id', source_lesson_id, 'refund_asked_at', r.requested_at,
             'refund_reason', r.reason, 'refund_answer', r.answer, 'quantity', nullif(quantity, 1),
-            'returned', nullif(returned, 0), 'came_by', nullif(came_by, ''), 'renewal_terms', renewal_consent,
+            'returned', nullif(returned, 0), 'tracking_tag', nullif(tracking_tag, ''), 'renewal_terms', renewal_consent,
             'subscription', s.state, 'subscription_cancelled_at', s.cancelled_at)) as data,
         case when given_by is null then array(select distinct (c->>'course_id')::bigint from jsonb_array_elements(contents) c) end as courses
     from orders o left join refund_requests r using (order_id) left join subscriptions s on s.subscription_id = o.order_id
     union all
     select user_id, jsonb_build_object('waits_for', p.title, 'quantity', quantity, 'joined_at', joined_at,
-        'came_by', came_by, 'lapsed_offers', lapses), null
+        'tracking_tag', tracking_tag, 'lapsed_offers', expired_offers), null
     from waitlist_entries join products p using (product_id);
 
 -- What the bot offers in a chat, and for how many Stars. A free product costs 0. The largest amount is that of
@@ -28,8 +28,8 @@ create or replace view v_star_offers as
 -- Problem: a provider rejects a seller's key (libs/faults).
 create or replace view v_problems as
     select 'payments' as kind, null as course_id, null as user_id, null as since, null as n, null as people,
-           s.name || ', ' || a.provider || ': ' || a.trouble as detail, null as reasons
-    from provider_accounts a join sellers s using (seller_id) where a.is_on and a.trouble <> '';
+           s.name || ', ' || a.provider || ': ' || a.last_error as detail, null as reasons
+    from provider_accounts a join sellers s using (seller_id) where a.is_enabled and a.last_error <> '';
 
 -- A buyer of a course is its student, so the limits on notifications to strangers do not apply.
 create or replace view v_buyers as
@@ -73,7 +73,7 @@ create or replace view v_order_emails as select order_id, email from orders wher
 -- Consent counts in the courses of the seller who received it. Courses without a seller share placeholder_seller_id(),
 -- so there it counts in the order's own.
 create or replace view v_offer_consents as
-    select o.user_id, o.created_at as given_at, o.offers_consent as words,
+    select o.user_id, o.created_at as given_at, o.offers_consent as consent_text,
         case when o.seller_id = placeholder_seller_id() then array(select course_id from order_courses c where c.order_id = o.order_id)
             else array(select course_id from seller_courses c where c.seller_id = o.seller_id) end as courses,
         case when o.seller_id = placeholder_seller_id() then o.title else s.name end as seller
@@ -84,7 +84,7 @@ create or replace view v_offer_consents as
 -- money is left out. An order is a sale while the seller keeps some of its money. `is_free`: a free registration that
 -- still holds.
 create or replace view v_paid_orders as
-    select o.order_id, o.seller_id, o.user_id, o.product_id, o.title, o.came_by, o.paid_at, o.currency, o.total,
+    select o.order_id, o.seller_id, o.user_id, o.product_id, o.title, o.tracking_tag, o.paid_at, o.currency, o.total,
         r.refunded, o.total - r.refunded as revenue, o.total > r.refunded as is_sale,
         o.total = 0 and o.state = 'paid' as is_free
     from orders o cross join lateral (select coalesce(sum(r.amount), 0)::bigint as refunded
@@ -100,7 +100,7 @@ create or replace view v_today as
                  revenue as amount
           from v_paid_orders where paid_at > now() - interval '25 hours' and total > 0 and is_sale
           union all
-          select 'refund_requests', o.seller_id, r.asked_at, '/admin/sales/orders/' || order_id, null, null
+          select 'refund_requests', o.seller_id, r.requested_at, '/admin/sales/orders/' || order_id, null, null
           from refund_requests r join orders o using (order_id) where r.state = 'asked' and o.state = 'paid'
           union all
           select 'transfers', o.seller_id, p.created_at, '/admin/sales/orders/' || order_id, p.currency, p.amount
@@ -148,24 +148,24 @@ create or replace view v_item_offers as
 
 -- Every order of an item, in any state. Amounts are in the currency's minor unit, and are those of the whole order,
 -- also where `is_alone` is false. `refunded` counts from the decision on, and leaves out surplus money. `refund_state`
--- is the worst of these refunds: 'stuck' (the seller has to act), 'under_way', 'returned', or null.
+-- is the worst of these refunds: 'stuck' (the seller has to act), 'in_progress', 'returned', or null.
 create or replace view v_goods_sales as
     select o.order_id, g.item_id, o.number, o.user_id, o.state, o.quantity,
         case when o.state = 'refunded' then o.quantity else o.returned end as returned,
-        o.currency, o.total, r.refunded, r.refund_state, o.came_by, o.created_at, o.paid_at,
-        o.given_by is not null as is_given, jsonb_array_length(o.contents) = 1 as is_alone, o.given_by
+        o.currency, o.total, r.refunded, r.refund_state, o.tracking_tag, o.created_at, o.paid_at,
+        o.given_by is not null as is_complimentary, jsonb_array_length(o.contents) = 1 as is_alone, o.given_by
     from orders o join order_goods g using (order_id) cross join lateral (
         select coalesce(sum(r.amount), 0)::bigint as refunded,
-            case when bool_or(r.state = 'stuck') then 'stuck' when bool_or(r.state <> 'returned') then 'under_way'
+            case when bool_or(r.state = 'stuck') then 'stuck' when bool_or(r.state <> 'returned') then 'in_progress'
                 when count(*) > 0 then 'returned' end as refund_state
         from payments p join refunds r using (payment_id) where p.order_id = o.order_id and r.decided_by <> 'billing') r;
 
 -- What everybody can buy now. `prices` maps each currency that can be paid to its amount in the currency's minor unit:
--- {"RUB": 150000, "XTR": 900}. `places_left` is null for an unlimited product. `whole_courses` are the courses that
+-- {"RUB": 150000, "XTR": 900}. `seats_left` is null for an unlimited product. `whole_courses` are the courses that
 -- the product unlocks whole, and `courses` are all of which it has a part.
 create or replace view v_storefront as
     select p.product_id, p.seller_id, p.title, '/shop/' || p.product_id as path, r.prices,
-        (select l.places_left from v_places_left l where l.product_id = p.product_id) as places_left,
+        (select l.seats_left from v_seats_left l where l.product_id = p.product_id) as seats_left,
         c.courses, c.whole_courses, p.created_at
     from products p
     cross join lateral (select jsonb_object_agg(o.currency, o.amount) as prices from v_offers o
@@ -183,7 +183,7 @@ create or replace view v_storefront as
 -- discount now.
 create or replace view v_promo_codes as
     select code_id, seller_id, code, percent, amount, currency, product_id, until, created_at,
-        is_on and coalesce(until > now(), true) and coalesce(taken < most_uses, true) as is_usable
+        is_enabled and coalesce(until > now(), true) and coalesce(taken < max_redemptions, true) as is_usable
     from promo_codes;
 
 -- Also of products that are not on sale. Amounts are in minor units.
@@ -198,7 +198,7 @@ create or replace view v_discounted_prices as
 
 -- Orders that came by a link with ?from=, and have been paid. Anybody can put any tag into a link, so a reader names
 -- the seller, too.
-create or replace view v_sales_by_source as select * from v_paid_orders where came_by <> '';
+create or replace view v_sales_by_source as select * from v_paid_orders where tracking_tag <> '';
 
 -- `happens_at` is set for a ticket. `has_open_amount`: the buyer chooses the amount.
 create or replace view v_product_terms as
@@ -206,15 +206,15 @@ create or replace view v_product_terms as
 
 -- For the model that drafts a post about a product.
 create or replace view v_product_descriptions as
-    select product_id, about from products;
+    select product_id, description from products;
 
 -- v_sales_by_source once for each course of the order's seller. Courses without a seller share
 -- placeholder_seller_id(), so their free seats count only for the course that gives them.
 create or replace view v_course_sales_by_source as
-    select c.course_id, o.order_id, o.came_by, o.user_id, o.currency, o.revenue, o.is_sale, o.is_free
+    select c.course_id, o.order_id, o.tracking_tag, o.user_id, o.currency, o.revenue, o.is_sale, o.is_free
     from seller_courses c join v_sales_by_source o using (seller_id)
     union all
-    select x.course_id, o.order_id, o.came_by, o.user_id, o.currency, o.revenue, o.is_sale, o.is_free
+    select x.course_id, o.order_id, o.tracking_tag, o.user_id, o.currency, o.revenue, o.is_sale, o.is_free
     from v_sales_by_source o
     cross join lateral (select distinct course_id from product_contents where product_id = o.product_id) x
     where o.seller_id = placeholder_seller_id();
@@ -259,9 +259,9 @@ begin
             (select count(*) from catalog.v_lesson_media m where m.course_id = s.course_id and m.lesson_id = s.lesson_id) as n,
             (select max(h.until) from held h
              where h.course_id = s.course_id and coalesce(h.lesson_id, s.lesson_id) = s.lesson_id and h.until > now()
-                and (not h.by_rule or p.by_passing and b.for_buyers_since is not null
+                and (not h.by_rule or p.on_progress and b.purchase_required_since is not null
                     or (s.course_id, s.lesson_id) in (select u.course_id, u.lesson_id from unlocked u))) as held_until,
-            b.for_buyers_since is not null and s.course_id not in (
+            b.purchase_required_since is not null and s.course_id not in (
                 select a.course_id from accounts.v_course_students a where a.user_id = buyer and a.has_access) as is_paywalled
         from products p join product_contents c on c.product_id = p.product_id and c.item_id is null
         join learning.v_structure s on s.course_id = c.course_id and not s.vanished

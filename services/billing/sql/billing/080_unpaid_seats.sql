@@ -4,24 +4,24 @@ create or replace function draws_from(o orders, sources uuid[]) returns boolean 
     select o.product_id = any (sources)
         or exists (select from billing.order_goods g where g.order_id = o.order_id and g.item_id = any (sources)) $$;
 
--- Whether the buyer must leave these seats to others. That is so if, with `pieces` more, unpaid orders would hold more
+-- Whether the buyer must leave these seats to others. That is so if, with `unit_count` more, unpaid orders would hold more
 -- seats than stay free, and the buyer's mailbox has held seats of the same stock for half an hour within a day, or holds
 -- some through another account. One order counts for ten minutes at most, so that a missed offer alone bars nobody.
-create or replace function is_hoarding(product uuid, buyer uuid, pieces int) returns boolean language plpgsql stable as $$
+create or replace function is_hoarding(product uuid, buyer uuid, unit_count int) returns boolean language plpgsql stable as $$
 declare
     s record;
 begin
-    if not exists (select from billing.orders_of_person(buyer) where holds_places and paid_at is null) then
+    if not exists (select from billing.orders_of_person(buyer) where holds_seats and paid_at is null) then
         return false;
     end if;
     for s in select * from billing.product_stocks(product) loop
         if (select sum(least(least(o.expires_at, now()) - o.created_at, interval '10 minutes')) >= interval '30 minutes'
                 or bool_or(o.state = 'open' and o.user_id <> buyer)
             from billing.orders_of_person(buyer) o
-            where o.created_at > now() - interval '1 day' and o.holds_places and o.paid_at is null
+            where o.created_at > now() - interval '1 day' and o.holds_seats and o.paid_at is null
                 and billing.draws_from(o, s.sources))
         then
-            if (billing.count_seats(s.of_product, s.sources)).held + 2 * pieces * s.per_piece > s.most - s.taken then
+            if (billing.count_seats(s.of_product, s.sources)).held + 2 * unit_count * s.per_piece > s.max_count - s.taken then
                 return true;
             end if;
         end if;
@@ -36,17 +36,17 @@ begin
     return array(select o.network from billing.product_stocks(product) s, billing.orders o
         where o.seller_id = (select seller_id from billing.products where product_id = product)
             and o.network is not null and o.state <> 'open' and billing.draws_from(o, s.sources)
-        group by s.stock_id, s.most, o.network
+        group by s.stock_id, s.max_count, o.network
         having sum(o.quantity) filter (where o.paid_at is null)
-            >= greatest(least(10, s.most), 1 + sum(o.quantity) filter (where o.paid_at is not null)));
+            >= greatest(least(10, s.max_count), 1 + sum(o.quantity) filter (where o.paid_at is not null)));
 end $$;
 
 -- An offer lasts an hour. It lasts only as long as an ordinary order if the buyer is hoarding, or if long offers would
 -- hold more than half of a stock and more than ten seats.
-create or replace function offer_duration(product uuid, buyer uuid, pieces int) returns interval language plpgsql stable set jit = off as $$
+create or replace function offer_duration(product uuid, buyer uuid, unit_count int) returns interval language plpgsql stable set jit = off as $$
 begin
-    return case when billing.is_hoarding(product, buyer, pieces) or exists (select from billing.product_stocks(product) s
-            where greatest(10, s.most / 2) < pieces + (
+    return case when billing.is_hoarding(product, buyer, unit_count) or exists (select from billing.product_stocks(product) s
+            where greatest(10, s.max_count / 2) < unit_count + (
                 select sum(o.quantity) from billing.waitlist_entries w join billing.orders o using (order_id)
                 where o.state = 'open' and o.expires_at > now() + interval '10 minutes' and billing.draws_from(o, s.sources)))
         then interval '10 minutes' else interval '1 hour' end;
@@ -80,6 +80,6 @@ create or replace function product_time_zone(product uuid) returns text language
 begin
     return coalesce((select min(time_zone) from billing.v_listings where item_id = product),
         (select n.time_zone from billing.product_contents c join accounts.v_roles r using (course_id)
-            join accounts.v_notice_settings n using (user_id)
+            join accounts.v_notification_settings n using (user_id)
         where c.product_id = product and r.role = 'author' order by n.time_zone = 'UTC', n.user_id limit 1));
 end $$;

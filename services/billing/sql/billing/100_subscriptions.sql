@@ -41,7 +41,7 @@ create or replace function next_period(last orders, out paid_until timestamptz, 
     out counted_from timestamptz, out months int) language plpgsql stable as $$
 declare
     length int := case last.term when 'month' then 1 when 'year' then 12 end;
-    zone text := (select time_zone from accounts.v_notice_settings where user_id = last.user_id);
+    zone text := (select time_zone from accounts.v_notification_settings where user_id = last.user_id);
     latest billing.orders;
 begin
     select * into latest from billing.orders e where e.user_id = last.user_id and e.state = 'paid'

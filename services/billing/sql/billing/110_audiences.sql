@@ -13,7 +13,7 @@ create or replace view v_audiences as
             -extract(epoch from created_at) from products where state <> 'draft' and not is_restricted
         union all select 'product_waitlist', product_id, seller_id, concat_ws(': ', listed_title, title),
             -extract(epoch from created_at) from products p
-            where places is not null or exists (select from waitlist_entries w where w.product_id = p.product_id)) a
+            where capacity is not null or exists (select from waitlist_entries w where w.product_id = p.product_id)) a
     join seller_courses c using (seller_id);
 
 -- An order belongs to the first course of its contents. An order is unpaid until the person gets that product.

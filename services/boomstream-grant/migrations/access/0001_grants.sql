@@ -4,7 +4,7 @@
 -- student in the same transaction and deletes it. Rows live for milliseconds, so vacuum runs early.
 create table reconcile_queue (
     user_id uuid primary key,
-    lane text not null check (lane in ('fresh', 'backfill')),
+    priority text not null check (priority in ('fresh', 'backfill')),
     since timestamptz not null default now()
 ) with (
     fillfactor = 70,
@@ -12,7 +12,7 @@ create table reconcile_queue (
     autovacuum_vacuum_scale_factor = 0,
     autovacuum_vacuum_cost_delay = 0
 );
-create index reconcile_queue_by_lane on reconcile_queue (lane, since);
+create index reconcile_queue_by_lane on reconcile_queue (priority, since);
 
 -- One row per reconciled account. Every change to a student's grants or buyers holds this row's lock, so a worker that
 -- reads them never races with a response that is being stored.
@@ -22,9 +22,9 @@ create table students (
     -- When the account was created, or linked to Stepik if that was later. Older passes are backfill.
     linked_at timestamptz not null,
     reconciled_at timestamptz not null default now(), -- updated at most every few minutes
-    look_again_at timestamptz -- when the next after_days date is due
+    recheck_at timestamptz -- when the next after_days date is due
 ) with (fillfactor = 70);
-create index students_to_look_at on students (look_again_at) where look_again_at is not null;
+create index students_to_look_at on students (recheck_at) where recheck_at is not null;
 
 -- A grant: (student, course, lesson, subscription). It is confirmed when each of its scopes has a live buyer, and stays
 -- confirmed when the author changes the lesson's videos.
@@ -41,16 +41,16 @@ create table grants (
     -- already: v_lesson_decision says so.
     closing boolean not null default false,
     cause text not null,
-    lane text not null check (lane in ('fresh', 'backfill')),
+    priority text not null check (priority in ('fresh', 'backfill')),
     attempts int not null default 0, -- calls that reached Boomstream
     provider_reason text,
-    next_try_at timestamptz,
+    next_attempt_at timestamptz,
     passed_after timestamptz,
     passed_before timestamptz,
     seen_at timestamptz,
-    wanted_at timestamptz not null default now(),
-    asked_at timestamptz,
-    asked_until timestamptz,
+    queued_at timestamptz not null default now(),
+    requested_at timestamptz,
+    request_deadline timestamptz,
     confirmed_at timestamptz,
     failed_at timestamptz,
     revoked_at timestamptz,
@@ -58,9 +58,9 @@ create table grants (
     revoke_reason text,
     end_date timestamptz,
     buyer_id uuid,
-    changed_at timestamptz not null default now(),
+    updated_at timestamptz not null default now(),
     entitled_by text, -- the slice on whose entitlement the grant depends; revoked_by names it when that has ended
-    moves boolean not null default false, -- the lesson was unlocked before, so no event is published for this grant
+    is_migration boolean not null default false, -- the lesson was unlocked before, so no event is published for this grant
     videos text[] not null default '{}', -- the lesson's videos in this subscription
     scopes text[] not null default '{*}', -- of the buyers that it needs
     open_scopes text[] not null default '{*}', -- those with a live buyer; empty unless confirmed and not closing
@@ -68,11 +68,11 @@ create table grants (
     constraint grants_closing check (not closing or state = 'confirmed'),
     constraint grants_revoked_by check ((revoked_by is not null) = (closing or state = 'revoked'))
 ) with (fillfactor = 70);
-create index grants_unfinished on grants (course_id, lane) where state in ('wanted', 'asked', 'failed');
+create index grants_unfinished on grants (course_id, priority) where state in ('wanted', 'asked', 'failed');
 -- A course's statistics count v_grants from these two alone, so they repeat the view's condition.
 create index grants_confirmed on grants (course_id, lesson_id, user_id)
     where state = 'confirmed' and entitled_by is distinct from 'canary';
-create index grants_by_confirmation on grants (course_id, confirmed_at) include (lane, passed_after)
+create index grants_by_confirmation on grants (course_id, confirmed_at) include (priority, passed_after)
     where confirmed_at is not null and entitled_by is distinct from 'canary';
 -- Finds grants whose entitlement may have ended while a Boomstream call was in flight.
 create index grants_to_look_at_again on grants (user_id) where entitled_by is not null and (state = 'asked' or closing);
@@ -86,16 +86,16 @@ create table buyers (
     subscription_code text not null,
     boom_media text not null,
     state text not null check (state in ('wanted', 'asked', 'live', 'closing', 'gone')),
-    lane text not null check (lane in ('fresh', 'backfill')),
+    priority text not null check (priority in ('fresh', 'backfill')),
     code_version int not null default 0, -- of the code in the box, or of the last one that was rejected
-    hash_box bytea, -- encrypted: (access.buyers, hash_box, buyer_id)
+    hash_ciphertext bytea, -- encrypted: (access.buyers, hash_ciphertext, buyer_id)
     ends_at timestamptz not null, -- the requested expiry
     end_date timestamptz, -- the expiry that Boomstream returned
     due_at timestamptz, -- when the next call is due; null: nothing to do
     extend boolean not null default false, -- live, and the call to make is updatebuyer
     flight int not null default 0,
-    asked_at timestamptz,
-    asked_until timestamptz, -- a call is in flight; past: its outcome is unknown
+    requested_at timestamptz,
+    request_deadline timestamptz, -- a call is in flight; past: its outcome is unknown
     failures int not null default 0, -- rejections in a row
     misses int not null default 0, -- calls in a row that never reached Boomstream
     reason text,
@@ -103,11 +103,11 @@ create table buyers (
     settled_at timestamptz not null default now(), -- reached this state, or its last call ended
     read_from timestamptz, -- a move that Boomstream has accepted: its list may be read from then on
     activations_left int, -- the last seen `Recovery` value; null: Boomstream did not report it
-    activations_most int, -- the highest ever seen: 0 means "used up" only below a higher one
+    max_activations int, -- the highest ever seen: 0 means "used up" only below a higher one
     used_up_at timestamptz, -- when the activations ran out
     renew boolean not null default false, -- live, and updatebuyer must add activations
     alias boolean not null default false, -- has a generated address, because the student's cannot hold this code
-    hash_hmac bytea, -- identifies the code in hash_box without revealing it
+    hash_hmac bytea, -- identifies the code in hash_ciphertext without revealing it
     move_at timestamptz, -- several projects share its code; migration is due from this time
     moved_from uuid, -- the buyer with a shared code that this one replaces
     must_move boolean not null default false, -- in a group, and unlocks videos that have gone to a single subscription
@@ -117,28 +117,28 @@ create table buyers (
     -- Wanted or closing after a call of unknown outcome, so Boomstream may or may not have it.
     is_uncertain boolean not null default false,
     failing_since timestamptz, -- the first of several unsuccessful calls in a row; valid while failures + misses > 0
-    constraint buyers_asked check (state <> 'asked' or asked_until is not null),
-    constraint buyers_known_hash check (state not in ('asked', 'live', 'closing') or hash_box is not null)
+    constraint buyers_asked check (state <> 'asked' or request_deadline is not null),
+    constraint buyers_known_hash check (state not in ('asked', 'live', 'closing') or hash_ciphertext is not null)
 ) with (fillfactor = 60);
 create index buyers_of_student on buyers (user_id, subscription_code, scope);
 create unique index one_live_buyer on buyers (user_id, subscription_code, scope) where state = 'live';
 create unique index one_coming_buyer on buyers (user_id, subscription_code, scope) where state in ('wanted', 'asked');
 -- The claim: at most one call at a time for a (student, subscription, scope), by whichever instance.
-create unique index one_call_in_flight on buyers (user_id, subscription_code, scope) where asked_until is not null;
-create index buyers_in_flight on buyers (asked_until) where asked_until is not null;
+create unique index one_call_in_flight on buyers (user_id, subscription_code, scope) where request_deadline is not null;
+create index buyers_in_flight on buyers (request_deadline) where request_deadline is not null;
 create index buyers_of_subscription on buyers (subscription_code);
 create index buyers_to_read on buyers (read_from) where read_from is not null;
 create index buyers_to_extend on buyers (course_id) where extend;
 create index buyers_used_up on buyers (user_id) where used_up_at is not null;
 -- New buyers that did not get the subscription's device limit.
-create index buyers_without_activations on buyers (subscription_code) where activations_most = 0 and state = 'live';
+create index buyers_without_activations on buyers (subscription_code) where max_activations = 0 and state = 'live';
 create index buyers_to_move on buyers (subscription_code, user_id)
     where move_at is not null and state in ('live', 'closing');
 create index buyers_moved on buyers (moved_from) where moved_from is not null;
 -- Not unique: a student has the same code in all groups of a project.
 create index buyers_by_code on buyers (hash_hmac) where hash_hmac is not null;
 create index buyers_failing on buyers (course_id) where failures + misses > 0;
-create index buyers_due on buyers (course_id, lane, follows, due_at) where due_at is not null;
+create index buyers_due on buyers (course_id, priority, follows, due_at) where due_at is not null;
 create index buyers_leaving_groups on buyers (course_id) where must_move and state <> 'gone';
 create index buyers_that_stay on buyers (user_id) where may_move and state = 'closing';
 
@@ -176,7 +176,7 @@ create table requests (
     state text not null default 'pending' check (state in ('pending', 'done', 'refused')),
     detail text not null default '',
     at timestamptz not null default now(), -- of `state`
-    for_student text, -- what the student reads; the reason is for colleagues
+    message_to_student text, -- what the student reads; the reason is for colleagues
     constraint requests_kind_check check (kind in ('grant', 'revoke', 'undone_grant', 'undone_revoke'))
 );
 create index requests_of_student on requests (user_id);

@@ -14,17 +14,17 @@ create table audits (
     state text not null default 'waiting' check (state in ('waiting', 'running', 'done', 'failed')),
     missing int not null default 0,
     extra int not null default 0,
-    wrong_end int not null default 0,
+    wrong_expiry int not null default 0,
     repaired int not null default 0,
     findings jsonb not null default '[]',
     detail text, -- why it failed
     claimed_until timestamptz, -- running; past: its instance is gone, it starts again
-    asked_at timestamptz not null default now(),
+    requested_at timestamptz not null default now(),
     started_at timestamptz,
     finished_at timestamptz,
     claims int not null default 0 -- numbers the claims, so that an instance notices when its own has expired
 );
-create index audits_open on audits (asked_at) where state in ('waiting', 'running');
+create index audits_open on audits (requested_at) where state in ('waiting', 'running');
 create unique index audits_daily on audits (course_id, daily_on, dry_run)
     where daily_on is not null and state <> 'failed';
 
@@ -37,7 +37,7 @@ create table provider_health (
     last_ok_at timestamptz,
     next_probe_at timestamptz not null default now(),
     probes int not null default 0, -- since the key failed
-    changed_at timestamptz not null default now(),
+    updated_at timestamptz not null default now(),
     reasons jsonb -- `problem` as phrases (texts/phrase.hpp)
 );
 
@@ -53,7 +53,7 @@ create table subscription_lists (
     subscription_code text primary key,
     next_at timestamptz not null,
     activations int, -- what Boomstream gives a new buyer; null: not known
-    ask_number_at timestamptz not null default '-infinity'
+    fetch_activations_at timestamptz not null default '-infinity'
 ) with (fillfactor = 50);
 
 -- User requests about buyers. Rows are kept 30 days.
@@ -72,15 +72,15 @@ create index buyer_requests_pending on buyer_requests (kind, at) where state = '
 
 -- External buyers: listed by Boomstream but not created by Coursegate. They are never changed until they are imported.
 create table external_buyers (
-    foreign_id uuid primary key,
+    external_buyer_id uuid primary key,
     course_id bigint not null, -- whose key sees them
     subscription_code text not null,
     hash_hmac bytea not null, -- to recognise the code later
-    hash_box bytea not null, -- encrypted: (access.external_buyers, hash_box, foreign_id)
+    hash_ciphertext bytea not null, -- encrypted: (access.external_buyers, hash_ciphertext, external_buyer_id)
     email text not null,
     ends_at timestamptz, -- null: never
     activations_left int,
-    left_alone boolean not null default false, -- staff chose to ignore it
+    is_ignored boolean not null default false, -- staff chose to ignore it
     found_at timestamptz not null default now(),
     unique (subscription_code, hash_hmac)
 );

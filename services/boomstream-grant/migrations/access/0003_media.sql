@@ -8,10 +8,10 @@ create table media (
     poster_url text not null default '', -- at Boomstream; it may hold the video's code, so nobody else reads it
     poster_id uuid, -- our ID, which changes with the image; null: no poster
     poster bytea, -- JPEG, at most 40 KB
-    ask_at timestamptz not null default now(), -- when to refresh
+    next_fetch_at timestamptz not null default now(), -- when to refresh
     primary key (course_id, boom_media)
 );
-create index media_due on media (ask_at);
+create index media_due on media (next_fetch_at);
 create unique index media_by_poster on media (poster_id);
 
 -- Incremented whenever the displayed metadata of a course's videos changes.
@@ -28,7 +28,7 @@ create table free_videos (
     subscription_code text not null,
     -- Copied from the catalog.
     is_wanted boolean not null default true,
-    asked_at timestamptz not null,
+    requested_at timestamptz not null,
     lesson_id bigint not null,
     part int not null,
     position int not null, -- in the course

@@ -2,28 +2,28 @@
 
 -- `videos` play through this grant. With `has_group_code`, so does every video of its subscription.
 create or replace view v_grants as
-    select grant_id, user_id, course_id, lesson_id, subscription_code, boom_media, state, cause, lane, attempts,
-           provider_reason, next_try_at, passed_after, passed_before, seen_at, wanted_at, asked_at, asked_until,
-           confirmed_at, revoked_at, revoked_by, revoke_reason, end_date, buyer_id::text as buyer_ref, changed_at,
+    select grant_id, user_id, course_id, lesson_id, subscription_code, boom_media, state, cause, priority, attempts,
+           provider_reason, next_attempt_at, passed_after, passed_before, seen_at, queued_at, requested_at, request_deadline,
+           confirmed_at, revoked_at, revoked_by, revoke_reason, end_date, buyer_id::text as buyer_ref, updated_at,
            entitled_by, coalesce(revoked_by = entitled_by, false) as has_lapsed,
            case when open_scopes = '{*}' then videos else open_scopes end as videos, open_scopes = '{*}' as has_group_code
     from grants where entitled_by is distinct from 'canary';
 
 create or replace view v_lesson_decision as
     select d.user_id, d.course_id, d.lesson_id, d.open, d.reason, d.detail, d.decided_at,
-           case when d.reason = 'closed_by_hand' then r.actor end as closed_by,
-           case when d.reason = 'closed_by_hand' then r.reason end as close_reason,
-           case when d.reason = 'granted_by_hand' then r.actor end as granted_by,
-           case when d.reason = 'granted_by_hand' then r.reason end as grant_reason
+           case when d.reason = 'locked_manually' then r.actor end as closed_by,
+           case when d.reason = 'locked_manually' then r.reason end as close_reason,
+           case when d.reason = 'granted_manually' then r.actor end as granted_by,
+           case when d.reason = 'granted_manually' then r.reason end as grant_reason
     from lesson_decisions d
     left join lateral (
         select actor, reason from requests
-        where d.reason in ('closed_by_hand', 'granted_by_hand') and user_id = d.user_id and course_id = d.course_id
-          and lesson_id = d.lesson_id and kind = case d.reason when 'closed_by_hand' then 'revoke' else 'grant' end
+        where d.reason in ('locked_manually', 'granted_manually') and user_id = d.user_id and course_id = d.course_id
+          and lesson_id = d.lesson_id and kind = case d.reason when 'locked_manually' then 'revoke' else 'grant' end
         order by requested_at desc, request_id desc limit 1) r on true;
 
 create or replace view v_requests as
-    select request_id, kind, user_id, course_id, lesson_id, state, detail, at, requested_at, for_student from requests;
+    select request_id, kind, user_id, course_id, lesson_id, state, detail, at, requested_at, message_to_student from requests;
 
 -- Keeps grants when the slice that entitled them is removed from the build, since nobody revoked them. A module that
 -- is only disabled held no entitlements, so its grants are revoked as usual.

@@ -5,8 +5,8 @@ create or replace view moving_buyers as
     select b.buyer_id, b.course_id, m.course_id is null as is_untried,
            exists (select from group_migrations o where o.course_id = b.course_id and o.is_stopped) as is_stopped
     from grants g join buyers b using (user_id, course_id, subscription_code) left join group_migrations m using (course_id, subscription_code)
-    where g.moves and g.state in ('wanted', 'asked', 'failed') and b.scope = any (g.scopes) and b.state in ('wanted', 'asked')
-        and b.lane = 'backfill';
+    where g.is_migration and g.state in ('wanted', 'asked', 'failed') and b.scope = any (g.scopes) and b.state in ('wanted', 'asked')
+        and b.priority = 'backfill';
 
 -- The students whose code of a former group still works, and those of them who have not moved yet.
 create or replace view v_group_migrations as
@@ -21,12 +21,12 @@ create or replace view v_provider_health as
     from provider_health h
     cross join (select circuit, per_second from call_budgets where provider = 'boomstream') b
     left join lateral (
-        select count(*) filter (where g.lane = 'fresh') as fresh, count(*) filter (where g.lane = 'backfill') as backfill
+        select count(*) filter (where g.priority = 'fresh') as fresh, count(*) filter (where g.priority = 'backfill') as backfill
         from grants g
         where g.course_id = h.course_id and g.state in ('wanted', 'asked', 'failed')) w on true;
 
 create or replace view v_audits as
-    select request_id, course_id, dry_run, state, missing, extra, wrong_end, repaired, started_at, finished_at, findings, detail
+    select request_id, course_id, dry_run, state, missing, extra, wrong_expiry, repaired, started_at, finished_at, findings, detail
     from audits;
 
 -- How many buyers at Boomstream have yet to get a course's new access expiry.
@@ -36,7 +36,7 @@ create or replace view v_pending_expiry_updates as
 create or replace view v_buyer_requests as select request_id, user_id, course_id, state, detail, at from buyer_requests;
 
 create or replace view v_external_buyers as
-    select foreign_id, course_id, subscription_code, email, ends_at, left_alone, found_at from external_buyers;
+    select external_buyer_id, course_id, subscription_code, email, ends_at, is_ignored, found_at from external_buyers;
 
 -- Students whose videos play on no further device, by course.
 create or replace view v_exhausted_activations as
@@ -48,7 +48,7 @@ create or replace view v_exhausted_activations as
 create or replace view v_audit_findings as
     select course_id, kind, subscription_code, buyers, detail, since from audit_findings
     union all
-    select course_id, 'external_buyers', '', count(*)::int, '', min(found_at) from external_buyers where not left_alone
+    select course_id, 'external_buyers', '', count(*)::int, '', min(found_at) from external_buyers where not is_ignored
     group by course_id
     union all
     select course_id, 'codes_shared', '', (select count(*)::int from buyers where move_at is not null and state = 'live'), detail, since
@@ -59,10 +59,10 @@ create or replace view v_waiting_calls as
     select course_id, count(*) filter (where state = 'wanted')::int as to_open,
            count(*) filter (where state = 'closing')::int as to_close,
            count(*) filter (where state = 'live')::int as to_change
-    from buyers where due_at is not null and asked_until is null and (state <> 'closing' or due_at < now() + interval '1 day')
+    from buyers where due_at is not null and request_deadline is null and (state <> 'closing' or due_at < now() + interval '1 day')
     group by course_id;
 
--- The code that unlocks one video to a student, or with a null video a group; encrypted for (access.buyers, hash_box,
+-- The code that unlocks one video to a student, or with a null video a group; encrypted for (access.buyers, hash_ciphertext,
 -- buyer_id).
 create or replace view v_buyer_hashes as
-    select user_id, subscription_code, buyer_id, hash_box, nullif(scope, '*') as boom_media from buyers where state = 'live';
+    select user_id, subscription_code, buyer_id, hash_ciphertext, nullif(scope, '*') as boom_media from buyers where state = 'live';

@@ -5,14 +5,14 @@
 create or replace view failing_calls as
     select kind, course_id, user_id, since, reason from (
         select case when state in ('wanted', 'asked') then 'grants_failing' else 'revocations_failing' end as kind,
-               course_id, user_id, coalesce(failing_since, asked_at, created_at) as since, reason,
-               lane = 'fresh' or due_at is null or sum(failures + misses) over (partition by course_id) >= 3 as counts
+               course_id, user_id, coalesce(failing_since, requested_at, created_at) as since, reason,
+               priority = 'fresh' or due_at is null or sum(failures + misses) over (partition by course_id) >= 3 as counts
         from buyers b
-        where (failures + misses > 0 or asked_until < now()) and state <> 'gone' and (state <> 'live' or extend)
+        where (failures + misses > 0 or request_deadline < now()) and state <> 'gone' and (state <> 'live' or extend)
           and (state <> 'wanted' or ends_at > now()) -- else access has ended, and no call will be made
           -- These are reported as `refused`.
           and not exists (select from grants g where g.user_id = b.user_id and g.subscription_code = b.subscription_code
-              and b.scope = any (g.scopes) and g.state = 'failed' and g.next_try_at is null)) unsuccessful
+              and b.scope = any (g.scopes) and g.state = 'failed' and g.next_attempt_at is null)) unsuccessful
     where counts and since < now() - interval '2 minutes';
 
 -- Calls that have been due for three minutes without an attempt, whatever holds them up. Backfill may take longer
@@ -22,7 +22,7 @@ create or replace view late_calls as
     from buyers
     where due_at < now() - interval '3 minutes' and created_at < now() - interval '3 minutes' and failures + misses = 0
       and (state <> 'wanted' or ends_at > now())
-      and (lane = 'fresh' and not follows and due_at > 'epoch'
+      and (priority = 'fresh' and not follows and due_at > 'epoch'
           or not exists (select from provider_health where last_ok_at > now() - interval '3 minutes'));
 
 -- The rows of `refused` name their student, so that readers count each student once.
@@ -35,8 +35,8 @@ create or replace view v_problems as
     from (table failing_calls union all table late_calls) c
     where course_id not in (select course_id from provider_health where not ok) group by kind, course_id
     union all
-    select 'refused', course_id, user_id, min(changed_at), count(*), count(distinct user_id), coalesce(provider_reason, ''), null
-    from v_grants where state = 'failed' and next_try_at is null group by course_id, user_id, coalesce(provider_reason, '')
+    select 'refused', course_id, user_id, min(updated_at), count(*), count(distinct user_id), coalesce(provider_reason, ''), null
+    from v_grants where state = 'failed' and next_attempt_at is null group by course_id, user_id, coalesce(provider_reason, '')
     union all
     select 'devices', course_id, user_id, min(used_up_at), null, 1, null, null
     from v_exhausted_activations group by course_id, user_id having not bool_and(renew) -- otherwise staff have already acted
@@ -45,7 +45,7 @@ create or replace view v_problems as
            concat_ws(': ', nullif(subscription_code, ''), nullif(detail, '')), null
     from v_audit_findings
     union all
-    select 'move_stopped', course_id, null, null, waiting, waiting, null, null from v_group_migrations where is_stopped and waiting > 0
+    select 'migration_stopped', course_id, null, null, waiting, waiting, null, null from v_group_migrations where is_stopped and waiting > 0
     union all
     select 'free_lessons', course_id, null, null, count(*), null, max(nullif(detail, '')), null
     from v_free_video_problems group by course_id;

@@ -7,7 +7,7 @@
 namespace coursegate::box_office {
 
 std::string code_rejection_reason(const std::string& code, const std::vector<public_key>& keys,
-    int show_number, const std::vector<ticket_type>& kinds)
+    int show_number, const std::vector<ticket_type>& ticket_types)
 {
     const auto facts = parse_ticket_code(code);
     if (!facts)
@@ -16,8 +16,8 @@ std::string code_rejection_reason(const std::string& code, const std::vector<pub
         return "forged";
     if (facts->show != static_cast<std::uint32_t>(show_number))
         return "other_show";
-    const auto of = std::ranges::find(kinds, int{facts->kind}, &ticket_type::number);
-    return of != kinds.end() && of->admits_to == "stream" ? "stream_only" : "";
+    const auto of = std::ranges::find(ticket_types, int{facts->kind}, &ticket_type::number);
+    return of != ticket_types.end() && of->admits_to == "stream" ? "stream_only" : "";
 }
 
 } // namespace coursegate::box_office

@@ -14,7 +14,7 @@ inline constexpr int max_entrances = 50; // per show, including revoked ones
 
 struct entrance
 {
-    base::uuid door_id{};
+    base::uuid entrance_id{};
     base::uuid show_id{};
     std::string title;
     bool shows_names = false;

@@ -11,7 +11,7 @@ void require_admission_to_venue(const ticket& t)
 {
     if (t.state != "valid")
         throw site::validation_error("ticket_id", say("This ticket has been returned."));
-    if (!t.has_door)
+    if (!t.has_entrance)
         throw site::validation_error("ticket_id", say("Ticket is for the live stream only"));
 }
 

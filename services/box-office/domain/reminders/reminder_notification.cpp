@@ -13,16 +13,16 @@ events::notification_requested reminder_notification(
     const show& s, const std::string& step, const reminder_recipient& who, base::time_point now)
 {
     const bool is_hour = step == "hour";
-    const bool watches = s.is_live && !who.has_door;
+    const bool watches = s.is_live && !who.has_entrance;
     events::notification_requested n(events::sender::course_update(s.course_id, !who.is_unasked), who.user_id,
         "show_reminder/" + base::to_string(s.show_id) + "/" + base::to_iso8601(s.starts_at) + "/" + step,
         is_hour ? say("Starting soon: “{title}”") : say("Reminder: “{title}”"),
         watches       ? say("The live stream starts {when}.")
         : s.is_online ? say("The event starts {when}, online.")
-                      : say("The event starts {when}. Venue: {place}"),
+                      : say("The event starts {when}. Venue: {venue}"),
         {{"title", s.title}});
     if (!s.is_online && !watches)
-        n.values["place"] = s.place.empty() ? "—" : s.place;
+        n.values["venue"] = s.venue.empty() ? "—" : s.venue;
     n.times = {{"when", s.starts_at}};
     n.set_event_zone(s.time_zone, !s.is_online && !watches);
     n.topic = "events";
@@ -30,7 +30,7 @@ events::notification_requested reminder_notification(
     n.until = std::min<base::time_point>(s.starts_at, now + std::chrono::hours(1));
     if (watches)
         n.set_link(s.live_path(), say("Go to live stream"));
-    else if (who.has_door)
+    else if (who.has_entrance)
         n.set_link("/tickets", say("My tickets"));
     else
         n.set_link(s.path(), say("View event"));

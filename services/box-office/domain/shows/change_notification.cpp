@@ -19,14 +19,14 @@ std::string_view change_notification_text(const show& before, const show& after)
     if (before.starts_at != after.starts_at)
         return after.is_online
                    ? say("“{title}” now starts {when} instead of {before}, online. Tickets stay valid.")
-                   : say("“{title}” now starts {when} instead of {before}. Venue: {place}. Tickets stay valid.");
+                   : say("“{title}” now starts {when} instead of {before}. Venue: {venue}. Tickets stay valid.");
     if (after.is_live)
         return after.is_online
                    ? say("“{title}” starts {when} and ends {over}. Watch the live stream on our site.")
-                   : say("“{title}” starts {when} and ends {over}. Venue: {place}. It will also be streamed live.");
+                   : say("“{title}” starts {when} and ends {over}. Venue: {venue}. It will also be streamed live.");
     return after.is_online
                ? say("“{title}” starts {when} and ends {over}, online. The link is on the event page.")
-               : say("“{title}” starts {when} and ends {over}. Venue: {place}.");
+               : say("“{title}” starts {when} and ends {over}. Venue: {venue}.");
 }
 
 std::string_view change_notification_heading(const show& before, const show& after)
@@ -35,7 +35,7 @@ std::string_view change_notification_heading(const show& before, const show& aft
         return say("Cancelled: {title}");
     if (before.starts_at != after.starts_at || before.ends_at != after.ends_at)
         return say("New time: {title}");
-    if (!after.is_online && before.place == after.place)
+    if (!after.is_online && before.venue == after.venue)
         return after.is_live ? say("Live stream added: {title}") : say("Live stream removed: {title}");
     return before.is_online && after.is_online ? say("New link: {title}") : say("New venue: {title}");
 }
@@ -45,7 +45,7 @@ std::string_view change_notification_heading(const show& before, const show& aft
 bool requires_notification(const show& before, const show& after)
 {
     return !before.is_draft() && (before.starts_at != after.starts_at || before.ends_at != after.ends_at ||
-                                     before.is_online != after.is_online || before.place != after.place ||
+                                     before.is_online != after.is_online || before.venue != after.venue ||
                                      before.join_url != after.join_url || before.state != after.state ||
                                      before.is_live != after.is_live);
 }
@@ -60,7 +60,7 @@ events::notification_requested show_change_notification(const show& before, cons
     if (after.is_cancelled()) // telegram-bot lets such a key pass the sender's daily limit
         n.fact += "/cancelled";
     if (!after.is_online)
-        n.values["place"] = after.place;
+        n.values["venue"] = after.venue;
     n.times = {{"when", after.starts_at}, {"before", before.starts_at}, {"over", after.ends_at}};
     n.set_event_zone(after.time_zone, !after.is_online);
     // Turning reminders off must not send anybody to a venue in vain.

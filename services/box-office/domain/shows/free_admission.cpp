@@ -21,7 +21,7 @@ bool is_capacity_raised(std::optional<int> before, std::optional<int> after)
 bool ticket_type_gives_more(
     const show& before, const ticket_type& old, const show& after, const ticket_type& k)
 {
-    return (k.is_on && (!old.is_on || is_capacity_raised(old.places, k.places))) ||
+    return (k.is_enabled && (!old.is_enabled || is_capacity_raised(old.capacity, k.capacity))) ||
            (old.admits_to != "both" && k.admits_to != old.admits_to) ||
            recording_days_of(after, k) > recording_days_of(before, old);
 }
@@ -29,25 +29,25 @@ bool ticket_type_gives_more(
 } // namespace
 
 std::optional<std::string> field_extending_free_admission(const show& before, const show& after,
-    const std::vector<ticket_type>& kinds_before, const std::vector<ticket_type>& kinds, bool has_channel)
+    const std::vector<ticket_type>& kinds_before, const std::vector<ticket_type>& ticket_types, bool has_channel)
 {
     if (!has_channel && std::ranges::all_of(kinds_before, is_almost_free))
         return std::nullopt;
     bool has_free_guests = after.audience == "course";
     bool has_unlimited_free_seats = has_free_guests;
-    for (const auto& k : kinds) {
-        const auto old = std::ranges::find(kinds_before, k.kind_id, &ticket_type::kind_id);
+    for (const auto& k : ticket_types) {
+        const auto old = std::ranges::find(kinds_before, k.ticket_type_id, &ticket_type::ticket_type_id);
         const bool is_new = old == kinds_before.end();
         if (!is_almost_free(k) && (is_new || !is_almost_free(*old)))
             continue;
         // With a price on its type, a free ticket would pass for a paid one when the show is moved.
         if (is_new || (has_channel && !is_almost_free(k)) || ticket_type_gives_more(before, *old, after, k))
-            return "kinds";
+            return "ticket_types";
         has_free_guests = true;
-        has_unlimited_free_seats |= k.is_on && !k.places && k.admits_to != "stream";
+        has_unlimited_free_seats |= k.is_enabled && !k.capacity && k.admits_to != "stream";
     }
-    if (has_unlimited_free_seats && is_capacity_raised(before.places, after.places))
-        return "places";
+    if (has_unlimited_free_seats && is_capacity_raised(before.capacity, after.capacity))
+        return "capacity";
     if (has_channel && has_free_guests && after.ends_at > before.ends_at)
         return "ends_at";
     return std::nullopt;

@@ -18,19 +18,19 @@ struct show
     int number = 0; // encoded in the QR code
     std::int64_t course_id = 0;
     std::string title;
-    std::string about; // Markdown
+    std::string description; // Markdown
     base::time_point starts_at{};
     base::time_point ends_at{};
     std::string time_zone; // IANA name of the zone in which the author typed the time
     bool is_online = false;
-    std::string place;                // the venue address; empty for an online show
+    std::string venue;                // the venue address; empty for an online show
     std::string join_url;             // of an online show that is not streamed here; may still be empty
-    std::optional<int> places{};      // capacity, excluding stream-only tickets; nullopt: unlimited
+    std::optional<int> capacity{};      // capacity, excluding stream-only tickets; nullopt: unlimited
     std::string audience = "tickets"; // "tickets", or "course": the course's students, without tickets
     std::string state = "draft";      // "draft", "announced", "cancelled"
     int sequence = 0;                 // increments with each change that people are notified of
     int version = 0;                  // increments with each change
-    base::time_point changed_at{};
+    base::time_point updated_at{};
     std::optional<base::uuid> poster_id{};
     bool is_live = false;   // streamed here, by stage
     int recording_days = 7; // from the end of the stream; 0: viewers get no recording
@@ -54,16 +54,16 @@ struct show
     }
 };
 
-// A row of `ticket_types` that belongs to a show. `kind_id` is also billing's item and product.
+// A row of `ticket_types` that belongs to a show. `ticket_type_id` is also billing's item and product.
 struct ticket_type
 {
-    base::uuid kind_id{};
+    base::uuid ticket_type_id{};
     int number = 0; // within its show; encoded in the QR code
     std::string title;
     std::string currency;
     std::int64_t amount = 0;             // in minor currency units
-    std::optional<int> places{};         // nullopt: only the show's limit applies
-    bool is_on = true;                   // false: no longer sold; its tickets stay valid
+    std::optional<int> capacity{};         // nullopt: only the show's limit applies
+    bool is_enabled = true;                   // false: no longer sold; its tickets stay valid
     std::string admits_to = "both";      // "door" or "stream" only where the show has a venue and a stream
     std::optional<int> recording_days{}; // nullopt: the show's default
 };
@@ -71,7 +71,7 @@ struct ticket_type
 // For how many days a ticket of this ticket type gives access to the recording. nullopt: the ticket has no stream.
 inline std::optional<int> recording_days_of(const show& s, const ticket_type& k)
 {
-    if (!s.is_live || k.admits_to == "door")
+    if (!s.is_live || k.admits_to == "entrance")
         return std::nullopt;
     return k.recording_days.value_or(s.recording_days);
 }

@@ -15,11 +15,11 @@ inline constexpr int max_recording_days = 3650;
 
 struct show_input
 {
-    // `state` is "draft" or "announced". number, sequence, version, changed_at and poster_id are not read.
+    // `state` is "draft" or "announced". number, sequence, version, updated_at and poster_id are not read.
     show details;
-    // Those on sale; the show's other ticket types are no longer sold. A nil kind_id means the show's ticket type with
+    // Those on sale; the show's other ticket types are no longer sold. A nil ticket_type_id means the show's ticket type with
     // the same title, else a new ticket type.
-    std::vector<ticket_type> kinds{};
+    std::vector<ticket_type> ticket_types{};
     std::optional<std::string> poster{}; // a JPEG; empty: remove the poster; nullopt: keep it
     std::optional<int> version{};        // that the author has seen, 0 for a new show; nullopt: any
 };

@@ -31,9 +31,9 @@ void require_stage_if_live(const show& s, bool is_stage_enabled)
 void normalize_show(show& s, bool is_stage_enabled, base::time_point now)
 {
     s.title = validate_required_text(s.title, "title", 100);
-    s.about = site::validate_markdown(s.about, "about", 4000);
+    s.description = site::validate_markdown(s.description, "description", 4000);
     s.host = site::validate_form_line(s.host, "host", 100);
-    s.place = s.is_online ? std::string() : validate_required_text(s.place, "place", 200);
+    s.venue = s.is_online ? std::string() : validate_required_text(s.venue, "venue", 200);
     s.join_url =
         s.is_online && !s.is_live ? site::validate_form_line(s.join_url, "join_url", 500) : std::string();
     if (!s.join_url.empty() && !site::is_web_url(s.join_url))

@@ -19,30 +19,30 @@ constexpr int max_ticket_types_ever = 50; // docs/reference/storage.md
 
 std::string ticket_type_field_name(std::size_t index, const std::string& member)
 {
-    return "kinds[" + std::to_string(index) + "]." + member;
+    return "ticket_types[" + std::to_string(index) + "]." + member;
 }
 
 } // namespace
 
 void normalize_ticket_types(show_input& desired)
 {
-    if (desired.details.is_for_course() && !desired.kinds.empty())
-        throw site::invalid("kinds", "An event for enrolled students cannot have ticket types.");
-    if (!desired.details.is_for_course() && desired.kinds.empty())
+    if (desired.details.is_for_course() && !desired.ticket_types.empty())
+        throw site::invalid("ticket_types", "An event for enrolled students cannot have ticket types.");
+    if (!desired.details.is_for_course() && desired.ticket_types.empty())
         throw site::validation_error(ticket_type_field_name(0, "amount"),
             say("Add at least one ticket type with a price. Enter 0 for a free ticket."));
-    if (desired.kinds.size() > max_ticket_types)
-        throw site::invalid("kinds", "An event can have up to 8 ticket types.");
+    if (desired.ticket_types.size() > max_ticket_types)
+        throw site::invalid("ticket_types", "An event can have up to 8 ticket types.");
     std::set<std::string> titles;
     std::set<bool> free; // the venue and the stream may each have a free ticket type
-    for (std::size_t i = 0; i < desired.kinds.size(); ++i) {
-        auto& k = desired.kinds[i];
+    for (std::size_t i = 0; i < desired.ticket_types.size(); ++i) {
+        auto& k = desired.ticket_types[i];
         k.title = validate_required_text(k.title, ticket_type_field_name(i, "title"), 40);
         if (!titles.insert(k.title).second)
             throw site::validation_error(
                 ticket_type_field_name(i, "title"), say("Two ticket types have this name."));
-        if (k.admits_to != "door" && k.admits_to != "stream" && k.admits_to != "both")
-            throw site::invalid(ticket_type_field_name(i, "admits_to"), "Must be door, stream or both.");
+        if (k.admits_to != "entrance" && k.admits_to != "stream" && k.admits_to != "both")
+            throw site::invalid(ticket_type_field_name(i, "admits_to"), "Must be entrance, stream or both.");
         if (!desired.details.has_venue_and_stream())
             k.admits_to = "both";
         if (!recording_days_of(desired.details, k))
@@ -50,7 +50,7 @@ void normalize_ticket_types(show_input& desired)
         if (k.amount == 0 && !free.insert(k.admits_to == "stream").second)
             throw site::validation_error(ticket_type_field_name(i, "amount"),
                 say("Only one ticket type can be free, so that no one gets two free seats."));
-        if (k.currency != desired.kinds.front().currency)
+        if (k.currency != desired.ticket_types.front().currency)
             throw site::invalid(ticket_type_field_name(i, "currency"),
                 "All ticket types of an event must use the same currency.");
         if (k.currency == "XTR" && k.amount > 0 && !desired.details.is_online && k.admits_to != "stream")
@@ -59,12 +59,12 @@ void normalize_ticket_types(show_input& desired)
     }
 }
 
-void validate_capacity(const seat_counter& taken_seats, const std::optional<base::uuid>& kind_id,
+void validate_capacity(const seat_counter& taken_seats, const std::optional<base::uuid>& ticket_type_id,
     std::optional<int> before, std::optional<int> capacity, const std::string& field)
 {
     if (!capacity || capacity == before)
         return;
-    const auto taken = taken_seats(kind_id);
+    const auto taken = taken_seats(ticket_type_id);
     if (*capacity < taken)
         throw site::validation_error(field,
             say("Seats already sold or reserved: {taken}. The limit cannot be lower than that."),
@@ -75,25 +75,25 @@ std::vector<ticket_type> merge_ticket_types(
     const seat_counter& taken_seats, const show_input& desired, std::vector<ticket_type> all)
 {
     for (auto& k : all) {
-        k.is_on = false;
+        k.is_enabled = false;
         if (!desired.details.has_venue_and_stream())
             k.admits_to = "both";
     }
-    for (std::size_t i = 0; i < desired.kinds.size(); ++i) {
-        auto requested = desired.kinds[i];
+    for (std::size_t i = 0; i < desired.ticket_types.size(); ++i) {
+        auto requested = desired.ticket_types[i];
         auto stored = std::ranges::find_if(all, [&](const ticket_type& k) {
-            if (!requested.kind_id.is_nil())
-                return k.kind_id == requested.kind_id && !k.is_on;
+            if (!requested.ticket_type_id.is_nil())
+                return k.ticket_type_id == requested.ticket_type_id && !k.is_enabled;
             return k.title == requested.title &&
-                   std::ranges::count(desired.kinds, k.kind_id, &ticket_type::kind_id) == 0;
+                   std::ranges::count(desired.ticket_types, k.ticket_type_id, &ticket_type::ticket_type_id) == 0;
         });
         if (stored == all.end()) {
-            if (!requested.kind_id.is_nil() &&
+            if (!requested.ticket_type_id.is_nil() &&
                 !desired.version) // else somebody may have deleted the ticket type meanwhile
                 throw site::invalid(
-                    ticket_type_field_name(i, "kind_id"), "Unknown or duplicate ticket type.");
+                    ticket_type_field_name(i, "ticket_type_id"), "Unknown or duplicate ticket type.");
             ticket_type added;
-            added.kind_id = base::new_uuid();
+            added.ticket_type_id = base::new_uuid();
             added.number = all.empty() ? 1 : all.back().number + 1;
             if (added.number > max_ticket_types_ever)
                 throw site::limit_reached(ticket_type_field_name(i, "title"),
@@ -102,11 +102,11 @@ std::vector<ticket_type> merge_ticket_types(
                         {}});
             stored = all.insert(all.end(), added);
         }
-        validate_capacity(taken_seats, stored->kind_id, stored->places, requested.places,
-            ticket_type_field_name(i, "places"));
-        requested.kind_id = stored->kind_id;
+        validate_capacity(taken_seats, stored->ticket_type_id, stored->capacity, requested.capacity,
+            ticket_type_field_name(i, "capacity"));
+        requested.ticket_type_id = stored->ticket_type_id;
         requested.number = stored->number;
-        requested.is_on = true;
+        requested.is_enabled = true;
         *stored = requested;
     }
     return all;
@@ -114,29 +114,29 @@ std::vector<ticket_type> merge_ticket_types(
 
 void reject_sold_ticket_downgrade(const seat_counter& taken_seats, const show& before,
     const show_input& desired, const std::vector<ticket_type>& kinds_before,
-    const std::vector<ticket_type>& kinds)
+    const std::vector<ticket_type>& ticket_types)
 {
     const auto& s = desired.details;
     for (std::size_t i = 0; i < kinds_before.size(); ++i) {
-        const auto &old = kinds_before[i], &k = kinds[i];
+        const auto &old = kinds_before[i], &k = ticket_types[i];
         const auto days = recording_days_of(s, k), sold_days = recording_days_of(before, old);
         const bool loses_days = days.value_or(-1) < sold_days.value_or(-1);
         // A sold ticket neither loses its seat nor gets one that the venue may not have.
         const bool moves = s.has_venue_and_stream() && !before.is_online &&
                            (k.admits_to == "stream") != (old.admits_to == "stream");
-        if ((!loses_days && !moves) || taken_seats(k.kind_id) == 0)
+        if ((!loses_days && !moves) || taken_seats(k.ticket_type_id) == 0)
             continue;
         if (!s.is_live)
             throw site::validation_error("is_live",
                 say("The live stream cannot be removed because tickets that include it have been sold."));
         const auto row = static_cast<std::size_t>(
-            std::ranges::find(desired.kinds, k.title, &ticket_type::title) - desired.kinds.begin());
+            std::ranges::find(desired.ticket_types, k.title, &ticket_type::title) - desired.ticket_types.begin());
         if (moves || !days)
             throw site::validation_error(ticket_type_field_name(row, "admits_to"),
                 say("“{kind}” tickets have been sold, so their admission cannot be changed. Stop selling them "
                     "and add a new ticket type."),
                 {{"kind", old.title}});
-        throw site::validation_error(k.is_on && (k.recording_days || old.recording_days)
+        throw site::validation_error(k.is_enabled && (k.recording_days || old.recording_days)
                                          ? ticket_type_field_name(row, "recording_days")
                                          : "recording_days",
             say("“{kind}” tickets have been sold with recording access. The number of days must be at "
@@ -151,14 +151,14 @@ void reject_giveaway_prices(
     if (std::ranges::none_of(before, [](const ticket_type& k) { return k.amount > 0; }))
         return;
     for (const auto& k : after) {
-        const auto old = std::ranges::find(before, k.kind_id, &ticket_type::kind_id);
+        const auto old = std::ranges::find(before, k.ticket_type_id, &ticket_type::ticket_type_id);
         const bool is_cheaper =
-            old == before.end() || !old->is_on || old->currency != k.currency || k.amount < old->amount;
-        if (!k.is_on || !is_cheaper ||
+            old == before.end() || !old->is_enabled || old->currency != k.currency || k.amount < old->amount;
+        if (!k.is_enabled || !is_cheaper ||
             !site::is_nominal_price({k.amount, base::parse_currency(k.currency).value()}))
             continue;
         const auto row =
-            std::ranges::find(desired.kinds, k.title, &ticket_type::title) - desired.kinds.begin();
+            std::ranges::find(desired.ticket_types, k.title, &ticket_type::title) - desired.ticket_types.begin();
         throw site::validation_error(ticket_type_field_name(static_cast<std::size_t>(row), "amount"),
             say("This price makes the ticket almost free, which requires permission from the course owner."));
     }

@@ -12,13 +12,13 @@
 namespace coursegate::box_office {
 
 // Counts the sold and reserved seats of one ticket type, or of the whole show for nullopt.
-using seat_counter = std::function<std::int64_t(const std::optional<base::uuid>& kind_id)>;
+using seat_counter = std::function<std::int64_t(const std::optional<base::uuid>& ticket_type_id)>;
 
 // Validates the ticket types, cleans their titles, and clears the fields that the event format does not use.
 void normalize_ticket_types(show_input& desired);
 
 // Rejects a new capacity that is lower than the number of seats already taken.
-void validate_capacity(const seat_counter& taken_seats, const std::optional<base::uuid>& kind_id,
+void validate_capacity(const seat_counter& taken_seats, const std::optional<base::uuid>& ticket_type_id,
     std::optional<int> before, std::optional<int> capacity, const std::string& field);
 
 // Applies the input to all stored ticket types of the show, and returns them ordered by number.
@@ -29,7 +29,7 @@ std::vector<ticket_type> merge_ticket_types(
 // merge_ticket_types() of `kinds_before`.
 void reject_sold_ticket_downgrade(const seat_counter& taken_seats, const show& before,
     const show_input& desired, const std::vector<ticket_type>& kinds_before,
-    const std::vector<ticket_type>& kinds);
+    const std::vector<ticket_type>& ticket_types);
 
 // Rejects a new, almost free price for a paid show. It applies to team members without the `free_access` permission.
 // `after` is merge_ticket_types() of `before`.

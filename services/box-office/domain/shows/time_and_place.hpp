@@ -19,7 +19,7 @@ inline std::string format_stream_start(const texts::localizer& tr, const show& s
 // A search for the address, which phones open in their map application.
 inline std::string map_url(const show& s)
 {
-    return "https://www.google.com/maps/search/?api=1&query=" + base::percent_encode(s.place);
+    return "https://www.google.com/maps/search/?api=1&query=" + base::percent_encode(s.venue);
 }
 
 } // namespace coursegate::box_office

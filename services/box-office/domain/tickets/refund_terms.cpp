@@ -27,7 +27,7 @@ std::string_view return_denial_reason(const ticket& t, base::time_point now)
 refund_terms calculate_refund_terms(
     const ticket& t, const std::optional<refund_policy>& policy, base::time_point now)
 {
-    if (!t.may_give_back)
+    if (!t.can_return)
         return {return_denial_reason(t, now)};
     if (!policy)
         return {say("This ticket has been returned.")};
@@ -41,8 +41,8 @@ refund_terms calculate_refund_terms(
         return out;
     // Nobody should lose a part of the price because the seller has cancelled the show.
     const int percent = policy->percent;
-    out.needs_answer = percent == 0 || (t.is_cancelled && percent < 100);
-    if (!out.needs_answer) {
+    out.needs_approval = percent == 0 || (t.is_cancelled && percent < 100);
+    if (!out.needs_approval) {
         out.percent = percent;
         out.amount.parts -= out.amount.parts * (100 - percent) / 100; // rounded as billing does
     }
@@ -53,7 +53,7 @@ void validate_return(const refund_terms& terms, std::int64_t amount, bool is_req
 {
     if (!terms.obstacle.empty())
         throw ticket_conflict_error(terms.obstacle);
-    if (terms.amount.parts != amount || terms.needs_answer != is_request)
+    if (terms.amount.parts != amount || terms.needs_approval != is_request)
         throw ticket_conflict_error(
             say("The refund terms have changed since you opened this page. Review them and try again."),
             "amount");

@@ -23,7 +23,7 @@ struct refund_policy
 struct refund_terms
 {
     std::string_view obstacle; // a translatable text; empty: the holder may return the ticket
-    bool needs_answer = false; // requires seller approval; otherwise the ticket is returned at once
+    bool needs_approval = false; // requires seller approval; otherwise the ticket is returned at once
     int percent = 100;         // of the price
     base::money amount{};      // to refund
 };

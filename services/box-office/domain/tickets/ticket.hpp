@@ -21,9 +21,9 @@ struct ticket
     std::int64_t course_id = 0;
     base::time_point starts_at{};
     base::time_point ends_at{};
-    base::uuid kind_id{};
+    base::uuid ticket_type_id{};
     int kind_number = 0;
-    std::string kind_title;
+    std::string ticket_type_title;
     base::uuid order_id{};
     int nth = 0;
     std::optional<base::uuid> buyer_id{}; // nullopt, here and for the holder: the account was deleted
@@ -34,11 +34,11 @@ struct ticket
     base::time_point created_at{};
     std::optional<base::time_point> scanned_at{}; // when an entrance first admitted the ticket
     bool is_cancelled = false;                    // the show
-    bool is_offered = false;                      // a transfer link is active
+    bool has_pending_transfer = false;                      // a transfer link is active
     std::string request;                          // refund request: asked, declined; empty: none
-    bool may_hand_over = false;                   // and name a companion
-    bool may_give_back = false;
-    bool has_door = false;                        // admits to a venue, so it has a QR code
+    bool can_transfer = false;                   // and name a companion
+    bool can_return = false;
+    bool has_entrance = false;                        // admits to a venue, so it has a QR code
     std::optional<int> recording_days{};          // nullopt: the ticket has no stream
     std::optional<base::time_point> watched_at{}; // when its holder began to watch with it
     bool may_watch = false;                       // the stream or its recording, now or later

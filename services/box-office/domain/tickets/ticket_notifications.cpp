@@ -18,7 +18,7 @@ events::notification_requested ticket_notification(events::sender from, const ti
     events::notification_requested n(from, recipient, std::move(fact), heading, text,
         {{"title", t.show_title}, {"number", std::to_string(t.number)}});
     n.topic = events::topics::purchases;
-    n.set_event_zone(t.time_zone, t.has_door);
+    n.set_event_zone(t.time_zone, t.has_entrance);
     n.times = {{"when", t.starts_at}};
     n.course_id = t.course_id;
     n.set_link("/tickets", say("My tickets"));
@@ -34,7 +34,7 @@ std::string transfer_deduplication_key(const ticket& t)
 std::string delivery_details(const ticket_delivery& d, const show& s, const texts::localizer& tr)
 {
     const auto& t = d.tickets.front();
-    auto out = (t.has_door ? s.place : tr.text(say("Online"))) + "\n" + t.kind_title + " × " +
+    auto out = (t.has_entrance ? s.venue : tr.text(say("Online"))) + "\n" + t.ticket_type_title + " × " +
                std::to_string(d.tickets.size());
     if (d.occasion == "made" && !d.is_gift)
         out += "\n" + tr.text(say("Order {number}. Total: {total}"),
@@ -50,7 +50,7 @@ std::string_view delivery_text(const ticket_delivery& d)
         return say("The event “{title}” has been cancelled. You can request a refund from your ticket page.");
     if (std::ranges::none_of(d.tickets, [&](const ticket& one) { return d.admits_recipient(one); }))
         return say("These tickets have since been transferred or returned.");
-    return t.has_door ? say("The event starts {when}. Show the QR code at the entrance.")
+    return t.has_entrance ? say("The event starts {when}. Show the QR code at the entrance.")
                       : say("The event starts {when}.");
 }
 
@@ -65,7 +65,7 @@ events::notification_requested delivery_notification(
         d.fact, d.tickets.size() > 1 ? say("Your tickets for “{title}”") : say("Your ticket for “{title}”"),
         delivery_text(d));
     n.details = delivery_details(d, s, tr);
-    if (d.tickets.size() == 1 && t.may_watch && !t.has_door)
+    if (d.tickets.size() == 1 && t.may_watch && !t.has_entrance)
         n.set_link(s.live_path(), say("Go to live stream"));
     if (d.occasion == "made")
         n.order_id = t.order_id;

@@ -16,7 +16,7 @@ constexpr int max_transfers = 20; // each one sends two notifications, and the c
 
 std::string_view transfer_denial_reason(const ticket& t, base::time_point now)
 {
-    if (t.may_hand_over)
+    if (t.can_transfer)
         return {};
     if (t.state != "valid")
         return say("This ticket has been returned.");

@@ -37,9 +37,9 @@ nlohmann::json entrance_json(
                           rights_of(who).can_edit(s.course_id) &&
                           (!one.shows_names || can_view_attendees(who, s));
     out["url"] =
-        has_link ? nlohmann::json(ctx.site_url + scanner_link_path(ctx.keys, one.door_id)) : nlohmann::json();
+        has_link ? nlohmann::json(ctx.site_url + scanner_link_path(ctx.keys, one.entrance_id)) : nlohmann::json();
     if (has_link)
-        record_link_viewer(tx, one.door_id, who.user_id);
+        record_link_viewer(tx, one.entrance_id, who.user_id);
     return out;
 }
 
@@ -66,7 +66,7 @@ nlohmann::json arrivals_chart_data(const site::page_translator& tr, const check_
         for (next = one.since - next > longest_pause ? one.since : next; next <= one.since; next += quarter) {
             chart.points.push_back(
                 {site::format_date_time(next, tr.seen_by).substr(11, 5), tr.format_time(next)});
-            chart.series.front().values.emplace_back(next == one.since ? one.came_in : 0);
+            chart.series.front().values.emplace_back(next == one.since ? one.checked_in : 0);
         }
     return site::chart_json(chart);
 }
@@ -83,10 +83,10 @@ nlohmann::json check_in_page_data(db::transaction& tx, const context& ctx, const
         {"zone", site::format_time_zone(tr, s.time_zone, s.starts_at)},
         {"once", base::to_string(base::new_uuid())}, {"edits", rights_of(who).can_edit(s.course_id)},
         {"is_without_tickets", s.is_for_course() && s.is_online},
-        {"is_closed", s.is_cancelled() || s.is_over(tr.now())}, {"in", report.came_in},
-        {"all", report.tickets}, {"has_entries", report.came_in > 0},
-        {"by_door", site::json_of(report.by_door)}, {"doubles", invalid_entries_view(report.doubles, tr)},
-        {"has_doubles", !report.doubles.empty()}, {"invalid", invalid_entries_view(report.invalid, tr)},
+        {"is_closed", s.is_cancelled() || s.is_over(tr.now())}, {"in", report.checked_in},
+        {"all", report.tickets}, {"has_entries", report.checked_in > 0},
+        {"by_entrance", site::json_of(report.by_entrance)}, {"duplicates", invalid_entries_view(report.duplicates, tr)},
+        {"has_doubles", !report.duplicates.empty()}, {"invalid", invalid_entries_view(report.invalid, tr)},
         {"has_invalid", !report.invalid.empty()}};
     data["arrivals"] = arrivals_chart_data(tr, report);
     for (const auto& one : list_entrances(tx, s.show_id)) {
@@ -98,11 +98,11 @@ nlohmann::json check_in_page_data(db::transaction& tx, const context& ctx, const
             const auto qr = images::make_qr_code(row["url"].get<std::string>());
             row.update({{"qr_side", qr.side}, {"qr_path", images::svg_path_of(qr)}});
         }
-        data["doors"].push_back(std::move(row));
+        data["entrances"].push_back(std::move(row));
     }
-    data["has_doors"] = data.contains("doors");
-    if (data.contains("doors"))
-        data["doors"].back()["is_newest"] = true;
+    data["has_entrances"] = data.contains("entrances");
+    if (data.contains("entrances"))
+        data["entrances"].back()["is_newest"] = true;
     return data;
 }
 
@@ -149,7 +149,7 @@ async::task<http::response> handle_revoke_scanner_link(
     const context& ctx, http::request& request, const visitor& who)
 {
     const auto show_id = site::path_uuid(request, "id");
-    const auto entrance_id = site::path_uuid(request, "door_id");
+    const auto entrance_id = site::path_uuid(request, "entrance_id");
     site::submitted_form(request).reject_unread_fields();
     auto body = [&](db::transaction& tx) {
         revoke_scanner_link(tx, who.as_actor(request), lock_editable_show(tx, who, show_id), entrance_id);
@@ -165,10 +165,10 @@ async::task<http::response> list_entrances_route(
     site::query_reader(request).reject_unread_fields();
     auto body = [&](db::transaction& tx) {
         const auto s = load_viewable_show(tx, who, show_id);
-        nlohmann::json out{{"doors", nlohmann::json::array()},
+        nlohmann::json out{{"entrances", nlohmann::json::array()},
             {"report", site::json_of(load_check_in_report(tx, show_id, can_view_attendees(who, s)))}};
         for (const auto& one : list_entrances(tx, show_id))
-            out["doors"].push_back(entrance_json(tx, ctx, who, s, one));
+            out["entrances"].push_back(entrance_json(tx, ctx, who, s, one));
         return out;
     };
     const auto found = co_await ctx.db.transact(body);
@@ -195,7 +195,7 @@ async::task<http::response> revoke_scanner_link_route(
     const context& ctx, http::request& request, const visitor& who)
 {
     const auto show_id = site::path_uuid(request, "show_id");
-    const auto entrance_id = site::path_uuid(request, "door_id");
+    const auto entrance_id = site::path_uuid(request, "entrance_id");
     site::body_reader(request).reject_unread_fields();
     const auto by = who.as_actor(request);
     auto work = [&](db::transaction& tx) {
@@ -213,10 +213,10 @@ std::vector<site::inner_route> check_in_admin_routes(const context& ctx)
     return {
         {"GET", "/admin/events/{id}/entrances", by(check_in_page)},
         {"POST", "/admin/events/{id}/entrances", by(handle_add_entrance)},
-        {"POST", "/admin/events/{id}/entrances/{door_id}/end", by(handle_revoke_scanner_link)},
+        {"POST", "/admin/events/{id}/entrances/{entrance_id}/end", by(handle_revoke_scanner_link)},
         {"GET", "/v1/shows/{show_id}/entrances", by(list_entrances_route)},
         {"POST", "/v1/shows/{show_id}/entrances", by(add_entrance_route)},
-        {"DELETE", "/v1/shows/{show_id}/entrances/{door_id}", by(revoke_scanner_link_route)},
+        {"DELETE", "/v1/shows/{show_id}/entrances/{entrance_id}", by(revoke_scanner_link_route)},
     };
 }
 

@@ -28,7 +28,7 @@ site::request_error inactive_link_error()
 
 entrance load_entrance_by_link(db::transaction& tx, const http::request& request)
 {
-    auto found = find_entrance(tx, request.path_parameters.at("secret_door"));
+    auto found = find_entrance(tx, request.path_parameters.at("secret_entrance"));
     if (!found)
         throw inactive_link_error();
     return std::move(*found);
@@ -75,7 +75,7 @@ async::task<http::response> scanner_page(const context& ctx, http::request& requ
         const auto at = load_entrance_by_link(tx, request);
         const auto s = find_show(tx, at.show_id).value();
         const texts::localizer tr(ctx.pages.translations(), {who.language, s.time_zone});
-        nlohmann::json data{{"door", at.title}, {"shows_names", at.shows_names}, {"event", s.title},
+        nlohmann::json data{{"entrance", at.title}, {"shows_names", at.shows_names}, {"event", s.title},
             {"link", request.path}, {"state", {{at.state, true}}}, {"in", 0}, {"all", 0},
             {"opens", tr.format_event_time(at.opens_at)}, {"once", base::to_string(base::new_uuid())}};
         if (at.state != "open")
@@ -93,10 +93,10 @@ async::task<http::response> scanner_page(const context& ctx, http::request& requ
             data.update(
                 {{"verdict", v.verdict}, {"is", {{v.verdict, true}}}, {"holder", v.name}, {"kind", v.kind}});
             if (v.first_at)
-                data["first"] = tr.format_time(*v.first_at) + " · " + v.first_door.value_or("");
+                data["first"] = tr.format_time(*v.first_at) + " · " + v.first_entrance.value_or("");
         }
         const auto today = count_todays_check_ins(tx, at.show_id);
-        data.update({{"in", today.came_in}, {"all", today.tickets}});
+        data.update({{"in", today.checked_in}, {"all", today.tickets}});
         return data;
     };
     const auto data = co_await ctx.db.transact(body);
@@ -137,7 +137,7 @@ async::task<http::response> upload_scans_route(const context& ctx, http::request
     for (auto& one : sent.objects("scans", max_scans_per_batch)) {
         const auto number = one.optional_integer("number", 1, INT32_MAX);
         scans.push_back({site::validate_uuid(one.text("scan_id"), one.field_path("scan_id")),
-            number ? "" : one.text("code"), one.flag("is_let_in"),
+            number ? "" : one.text("code"), one.flag("is_admitted"),
             site::validate_time(one.text("scanned_at"), one.field_path("scanned_at")), number,
             number && one.optional_flag("is_undone").value_or(false)});
         one.reject_unread_fields();
@@ -156,7 +156,7 @@ async::task<http::response> upload_scans_route(const context& ctx, http::request
 async::task<bool> is_valid_scanner_link(const context& ctx, http::request& request)
 {
     auto body = [&](db::transaction& tx) {
-        return find_entrance(tx, request.path_parameters.at("secret_door"));
+        return find_entrance(tx, request.path_parameters.at("secret_entrance"));
     };
     const auto found = co_await ctx.db.snapshot(body);
     co_return found.has_value() && accepts_scans(*found);
@@ -168,11 +168,11 @@ std::vector<site::inner_route> scanner_routes(const context& ctx)
 {
     const auto by = site::with_context(ctx);
     return {
-        {"GET", "/entrance/{secret_door}", by(scanner_page)},
-        {"POST", "/entrance/{secret_door}", by(scanner_page)},
-        {"GET", "/entrance/{secret_door}/reader.js", by(qr_worker_script)},
-        {"GET", "/entrance/{secret_door}/list", by(offline_ticket_list_route)},
-        {"POST", "/entrance/{secret_door}/scans", by(upload_scans_route),
+        {"GET", "/entrance/{secret_entrance}", by(scanner_page)},
+        {"POST", "/entrance/{secret_entrance}", by(scanner_page)},
+        {"GET", "/entrance/{secret_entrance}/reader.js", by(qr_worker_script)},
+        {"GET", "/entrance/{secret_entrance}/list", by(offline_ticket_list_route)},
+        {"POST", "/entrance/{secret_entrance}/scans", by(upload_scans_route),
             [&ctx](http::request& request) { return is_valid_scanner_link(ctx, request); }},
     };
 }

@@ -26,7 +26,7 @@ nlohmann::json revenue_json(const std::vector<revenue_row>& rows, const std::str
     for (const auto& t : rows) {
         const auto in = base::parse_currency(t.currency).value();
         out.push_back(
-            {{"currency", t.currency}, {"places", t.places}, {"paid", base::to_decimal_string({t.paid, in})},
+            {{"currency", t.currency}, {"capacity", t.capacity}, {"paid", base::to_decimal_string({t.paid, in})},
                 {"refunded", base::to_decimal_string({t.refunded, in})}});
         if (!name.empty())
             out.back()[name] = t.key;
@@ -38,19 +38,19 @@ nlohmann::json analytics_json(const show_analytics& n)
 {
     return {{"sold", n.sold}, {"held", n.held}, {"free", site::json_of(n.free)}, {"waiting", n.waiting},
         {"by_season", n.by_season}, {"came", n.came}, {"without_ticket", n.without_ticket},
-        {"kinds", site::json_of(n.kinds)}, {"totals", revenue_json(n.totals, "")},
-        {"days", revenue_json(n.days, "day")}, {"sources", revenue_json(n.sources, "came_by")}};
+        {"ticket_types", site::json_of(n.ticket_types)}, {"totals", revenue_json(n.totals, "")},
+        {"days", revenue_json(n.days, "day")}, {"sources", revenue_json(n.sources, "tracking_tag")}};
 }
 
 nlohmann::json overview_data(const show& s, const show_analytics& n)
 {
     auto data = analytics_json(n);
-    for (auto& row : data["kinds"]) {
+    for (auto& row : data["ticket_types"]) {
         row["has_limit"] = !row["free"].is_null();
         row["has_line"] = row["waiting"] != 0;
     }
     data.update({{"show_id", base::to_string(s.show_id)}, {"title", s.title},
-        {"sells", !s.is_draft() && !n.kinds.empty()}, {"has_limit", n.free.has_value()},
+        {"sells", !s.is_draft() && !n.ticket_types.empty()}, {"has_limit", n.free.has_value()},
         {"has_line", n.waiting > 0}, {"has_held", n.held > 0}, {"has_seasons", n.by_season > 0},
         {"lacks_tickets", n.without_ticket > 0}});
     return data;

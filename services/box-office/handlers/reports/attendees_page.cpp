@@ -88,15 +88,15 @@ std::string format_watched_minutes(const std::optional<std::int64_t>& seconds)
 nlohmann::json attendee_data(const texts::localizer& tr, const attendee_row& a)
 {
     nlohmann::json out{{"ticket_id", base::to_string(a.ticket_id)}, {"email", a.email}, {"kind", a.kind},
-        {"number", a.number == 0 ? "" : std::to_string(a.number)}, {"has_door", a.has_door},
+        {"number", a.number == 0 ? "" : std::to_string(a.number)}, {"has_entrance", a.has_entrance},
         {"is_in_today", a.is_in_today},
         {"came", a.checked_in_at ? tr.format_time(*a.checked_in_at) : std::string()},
         {"live", format_watched_minutes(a.live_seconds)},
         {"replayed", format_watched_minutes(a.recording_seconds)},
         {"stars", a.stars ? std::to_string(*a.stars) : ""}, {"feedback", a.feedback}};
-    if (a.free_places_missed > 0)
+    if (a.free_seats_missed > 0)
         out["missed"] = tr.plural(say("Registered for {n} other free event and never attended"),
-            say("Registered for {n} other free events and never attended"), a.free_places_missed);
+            say("Registered for {n} other free events and never attended"), a.free_seats_missed);
     return out;
 }
 
@@ -147,7 +147,7 @@ nlohmann::json attendees_page_data(
         {"may_check_in", is_check_in && may_edit(site::right::sales)},
         {"awaits_check_in", is_open && !s.is_online && !is_check_in},
         {"may_add_guest", is_open && !s.is_for_course() && may_edit(site::right::free_access)},
-        {"is_for_course", s.is_for_course() && s.is_online && !s.places}});
+        {"is_for_course", s.is_for_course() && s.is_online && !s.capacity}});
     const texts::localizer at_venue(
         ctx.pages.translations(), {who.language, s.time_zone}); // as on the scanners
     add_attendee_rows(data, tx, at_venue, who, s, people, asked);

@@ -19,10 +19,10 @@ constexpr const char* seasons_path = "/admin/events/season-passes";
 
 struct season_form_values
 {
-    std::string season_id, course_id, title, term, covers, currency, amount, is_on;
+    std::string season_id, course_id, title, term, covers, currency, amount, is_enabled;
 };
 BOOST_DESCRIBE_STRUCT(
-    season_form_values, (), (season_id, course_id, title, term, covers, currency, amount, is_on))
+    season_form_values, (), (season_id, course_id, title, term, covers, currency, amount, is_enabled))
 
 base::currency parse_season_currency(const std::string& word)
 {
@@ -53,7 +53,7 @@ nlohmann::json season_form_data(
     const bool is_sent = entered.season_id == sent.season_id;
     const auto& shown = is_sent ? sent : entered;
     auto out = site::json_of(shown);
-    out.update({{"is_on", shown.is_on == "on"}, {"is_year", shown.term == "year"},
+    out.update({{"is_enabled", shown.is_enabled == "on"}, {"is_year", shown.term == "year"},
         {"is_of_seller", shown.covers == "seller"}, {"fault", is_sent ? error.sentence : std::string()}});
     for (const auto* c : {"RUB", "UAH", "USD", "EUR", "USDT", "TON"})
         out["currencies"].push_back({{"value", c}, {"label", c}, {"is_chosen", shown.currency == c}});
@@ -74,14 +74,14 @@ async::task<http::response> render_seasons(
     bool is_sent_new = !error.empty();
     for (const auto& s : all) {
         const season_form_values stored{base::to_string(s.season_id), std::to_string(s.course_id), s.title,
-            s.term, s.covers, s.currency, base::to_decimal_string(price_of_season(s)), s.is_on ? "on" : ""};
+            s.term, s.covers, s.currency, base::to_decimal_string(price_of_season(s)), s.is_enabled ? "on" : ""};
         is_sent_new = is_sent_new && stored.season_id != sent.season_id;
-        data["seasons"].push_back(season_form_data(stored, sent, error));
-        data["seasons"].back().update(
-            {{"saved_title", s.title}, {"is_sold", s.is_on}, {"holders", std::to_string(s.holders)},
+        data["season_passes"].push_back(season_form_data(stored, sent, error));
+        data["season_passes"].back().update(
+            {{"saved_title", s.title}, {"is_sold", s.is_enabled}, {"holders", std::to_string(s.holders)},
                 {"price", base::format_money(price_of_season(s), who.language)},
                 {"course_title", site::find_course_title(courses, s.course_id)},
-                {"may_change", rights.can_edit(s.course_id)}, {"lacks_" + s.missing, s.is_on}});
+                {"may_change", rights.can_edit(s.course_id)}, {"lacks_" + s.missing, s.is_enabled}});
     }
     season_form_values fresh{is_sent_new ? sent.season_id : base::to_string(base::new_uuid()), "", "",
         "month", "course",
@@ -112,7 +112,7 @@ async::task<http::response> seasons_page(const context& ctx, http::request& requ
 async::task<http::response> handle_save_season(const context& ctx, http::request& request, const visitor& who)
 {
     auto f = site::submitted_form(request);
-    const auto entered = site::read_fields<season_form_values>(f, {"is_on"});
+    const auto entered = site::read_fields<season_form_values>(f, {"is_enabled"});
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
     auto save = [&](db::transaction& tx) {
@@ -121,7 +121,7 @@ async::task<http::response> handle_save_season(const context& ctx, http::request
         save_season_pass(tx, who, by,
             {site::validate_uuid(entered.season_id, "season_id"),
                 site::validate_stepik_id(entered.course_id, "course_id"), entered.title, entered.term,
-                entered.covers, entered.currency, price.amount.parts, entered.is_on == "on"});
+                entered.covers, entered.currency, price.amount.parts, entered.is_enabled == "on"});
     };
     const auto error = co_await site::catch_form_error(ctx.pages, who, ctx.db.transact(save));
     if (!error.empty())
@@ -133,9 +133,9 @@ async::task<http::response> list_seasons_route(const context& ctx, http::request
 {
     site::query_reader(request).reject_unread_fields();
     auto read = [&](db::transaction& tx) {
-        nlohmann::json out{{"seasons", nlohmann::json::array()}};
+        nlohmann::json out{{"season_passes", nlohmann::json::array()}};
         for (const auto& s : list_season_passes(tx, site::rights_of(who).viewable_courses()))
-            out["seasons"].push_back(season_json(s));
+            out["season_passes"].push_back(season_json(s));
         return out;
     };
     co_return http::response::json(200, co_await ctx.db.snapshot(read));
@@ -155,7 +155,7 @@ async::task<http::response> put_season_route(const context& ctx, http::request& 
     if (!price)
         throw site::invalid("amount", "Enter an amount such as 1500 or 1500.50.");
     desired.amount = price->parts;
-    desired.is_on = body.optional_flag("is_on").value_or(true);
+    desired.is_enabled = body.optional_flag("is_enabled").value_or(true);
     body.reject_unread_fields();
     const auto by = who.as_actor(request);
     auto save = [&](db::transaction& tx) {
@@ -168,9 +168,9 @@ async::task<http::response> own_seasons_route(const context& ctx, http::request&
 {
     site::query_reader(request).reject_unread_fields();
     auto read = [&](db::transaction& tx) {
-        nlohmann::json out{{"seasons", nlohmann::json::array()}};
+        nlohmann::json out{{"season_passes", nlohmann::json::array()}};
         for (const auto& s : list_season_offers(tx, who.user_id))
-            out["seasons"].push_back(season_json(s));
+            out["season_passes"].push_back(season_json(s));
         return out;
     };
     co_return http::response::json(200, co_await ctx.db.snapshot(read));
@@ -185,8 +185,8 @@ void add_season_offers_data(
     data["has_season"] =
         std::ranges::any_of(offers, [](const season_offer& s) { return s.held_until.has_value(); });
     for (const auto& s : offers)
-        data["seasons"].push_back({{"season_id", base::to_string(s.season_id)}, {"season_title", s.title},
-            {"season_about", s.about}, {"is_year", s.term == "year"}, {"is_on_sale", s.is_on_sale},
+        data["season_passes"].push_back({{"season_id", base::to_string(s.season_id)}, {"season_title", s.title},
+            {"season_about", s.description}, {"is_year", s.term == "year"}, {"is_on_sale", s.is_on_sale},
             {"season_price", base::format_money(price_of_season(s), tr.language())},
             {"held_until", s.held_until ? tr.format_last_day(*s.held_until) : std::string()}});
 }

@@ -54,7 +54,7 @@ std::string format_price(const site::page_translator& tr, const ticket_offer& k)
 
 bool is_sold_out(const ticket_offer& k)
 {
-    return k.places_left && *k.places_left <= 0;
+    return k.seats_left && *k.seats_left <= 0;
 }
 
 std::string tracking_query(const std::string& from, char joiner)
@@ -78,7 +78,7 @@ nlohmann::json show_summary_data(const site::page_translator& tr, const public_s
 {
     const auto& s = v.details;
     nlohmann::json out{{"title", s.title}, {"path", s.path()}, {"poster", s.poster_path()},
-        {"when", tr.format_event_time(s.starts_at, s.zone())}, {"place", s.place}, {"is_online", s.is_online},
+        {"when", tr.format_event_time(s.starts_at, s.zone())}, {"venue", s.venue}, {"is_online", s.is_online},
         {"is_live", s.is_live}, {"has_ended", s.is_over(tr.now())},
         {"has_ticket", v.visitor_admission.tickets > 0}, {"price", tr.text(say("For course students"))}};
     if (const auto cheapest = std::ranges::min_element(v.offers, {}, &ticket_offer::amount);
@@ -96,20 +96,20 @@ nlohmann::json show_summary_data(const site::page_translator& tr, const public_s
 nlohmann::json offer_data(
     const site::page_translator& tr, const show& s, const ticket_offer& k, const order_params& asked)
 {
-    const auto id = base::to_string(k.kind_id);
+    const auto id = base::to_string(k.ticket_type_id);
     const auto kept = tracking_query(asked.from, '&') +
                       (asked.code.empty() ? "" : "&code=" + base::percent_encode(asked.code));
-    nlohmann::json out{{"kind_id", id}, {"kind_title", k.title}, {"price", format_price(tr, k)},
+    nlohmann::json out{{"ticket_type_id", id}, {"ticket_type_title", k.title}, {"price", format_price(tr, k)},
         {"currency", k.currency}, {"decimal", base::to_decimal_string(price_of_offer(k))},
         {"is_sold_out", is_sold_out(k)}, {"choice_path", s.path() + "?kind=" + id + kept}};
     out["gives"] =
         s.is_live ? describe_admission(tr, !s.is_online && k.admits_to != "stream", k.recording_days) : "";
-    if (k.places_left && !is_sold_out(k))
-        out["left"] = tr.plural(say("{n} seat left"), say("{n} seats left"), *k.places_left);
+    if (k.seats_left && !is_sold_out(k))
+        out["left"] = tr.plural(say("{n} seat left"), say("{n} seats left"), *k.seats_left);
     if (k.open_order_id)
         out["order_path"] = "/purchases/" + base::to_string(*k.open_order_id);
-    else if (k.place_in_line)
-        out["place_in_line"] = tr.number(*k.place_in_line);
+    else if (k.waitlist_position)
+        out["waitlist_position"] = tr.number(*k.waitlist_position);
     else if (!k.can_be_ordered)
         out["is_closed"] = true;
     else
@@ -121,13 +121,13 @@ nlohmann::json offer_data(
 base::uuid preselected_ticket_type(const std::vector<ticket_offer>& offers, const order_params& asked)
 {
     const auto rank = [&](const ticket_offer& k) {
-        return base::to_string(k.kind_id) == asked.kind ? 0
+        return base::to_string(k.ticket_type_id) == asked.kind ? 0
                : k.open_order_id                        ? 1
-               : k.place_in_line                        ? 2
+               : k.waitlist_position                        ? 2
                : k.can_be_ordered && !is_sold_out(k)    ? 3
                                                         : 4;
     };
-    return std::ranges::min_element(offers, {}, rank)->kind_id;
+    return std::ranges::min_element(offers, {}, rank)->ticket_type_id;
 }
 
 nlohmann::json event_page_data(const context& ctx, const site::page_translator& tr, const visitor& who,
@@ -136,7 +136,7 @@ nlohmann::json event_page_data(const context& ctx, const site::page_translator& 
     const auto& s = v.details;
     const bool is_open = s.state == "announced" && !s.is_over(tr.now());
     auto data = show_summary_data(tr, v);
-    data.update({{"show_id", base::to_string(s.show_id)}, {"about", site::markdown_to_html(s.about, 2)},
+    data.update({{"show_id", base::to_string(s.show_id)}, {"description", site::markdown_to_html(s.description, 2)},
         {"starts_at", base::to_iso8601(s.starts_at)}, {"ends_at", base::to_iso8601(s.ends_at)},
         {"stream_when", format_stream_start(tr, s)}, {"map_url", map_url(s)}, {"host", s.host},
         {"organizer", v.organizer}, {"is_draft", s.is_draft()}, {"is_cancelled", s.is_cancelled()},
@@ -173,7 +173,7 @@ nlohmann::json event_page_data(const context& ctx, const site::page_translator& 
     data["has_choice"] = v.offers.size() > 1;
     for (const auto& k : v.offers) {
         data["offers"].push_back(offer_data(tr, s, k, asked));
-        data["offers"].back()["is_chosen"] = k.kind_id == preselected_ticket_type(v.offers, asked);
+        data["offers"].back()["is_chosen"] = k.ticket_type_id == preselected_ticket_type(v.offers, asked);
     }
     return data;
 }
@@ -253,7 +253,7 @@ async::task<http::response> event_page(const context& ctx, http::request& reques
     // Messengers keep a preview for days, so it has the date and never "today".
     part.summary = s.is_cancelled() ? tr.text(say("This event has been cancelled."))
                                     : tr.with_full_dates().format_event_time(s.starts_at, s.zone()) + " · " +
-                                          (s.is_online ? tr.text(say("Online")) : s.place);
+                                          (s.is_online ? tr.text(say("Online")) : s.venue);
     part.image = s.poster_id ? ctx.site_url + s.poster_path() : std::string();
     co_return to_response(part);
 }

@@ -49,7 +49,7 @@ show_form_values default_form_values(
     out.minutes = "120";
     out.where = "hall";
     out.audience = "tickets";
-    out.kinds.push_back({{}, tr.text(say("Ticket")), {}, {}, {}, {}, {}});
+    out.ticket_types.push_back({{}, tr.text(say("Ticket")), {}, {}, {}, {}, {}});
     out.recording_days = std::to_string(show().recording_days);
     out.currency = last_used_currency(tx, course_id);
     return out;
@@ -60,7 +60,7 @@ void apply_webinar_defaults(show_form_values& entered)
 {
     entered.where = "stream";
     entered.starts_at = site::to_time_input(base::now() + std::chrono::minutes(15), entered.time_zone).local;
-    entered.kinds.front().amount = "0";
+    entered.ticket_types.front().amount = "0";
     entered.opens_studio = "yes";
 }
 
@@ -71,8 +71,8 @@ show_form_values duplicate_form_values(db::transaction& tx, const show& original
     out.copy_of = base::to_string(original.show_id);
     out.starts_at = next_weekly_start(out.starts_at, site::to_time_input(base::now(), out.time_zone).local);
     out.repeat.clear();
-    for (auto& k : out.kinds)
-        k.kind_id.clear();
+    for (auto& k : out.ticket_types)
+        k.ticket_type_id.clear();
     return out;
 }
 
@@ -84,23 +84,23 @@ show load_original(db::transaction& tx, const visitor& who, const std::string& s
 nlohmann::json form_data(const site::page_translator& tr, const show_form& f)
 {
     auto entered = f.values;
-    if (!f.was_submitted || entered.kinds.empty())
-        entered.kinds.resize(std::clamp<std::size_t>(entered.kinds.size() + 3, 4, max_ticket_types));
+    if (!f.was_submitted || entered.ticket_types.empty())
+        entered.ticket_types.resize(std::clamp<std::size_t>(entered.ticket_types.size() + 3, 4, max_ticket_types));
     std::size_t filled = 1; // the blank rows behind these are collapsed
-    for (std::size_t row = 0; row < entered.kinds.size(); ++row)
-        if (const auto& k = entered.kinds[row]; !(k.kind_id + k.title + k.amount + k.places).empty())
+    for (std::size_t row = 0; row < entered.ticket_types.size(); ++row)
+        if (const auto& k = entered.ticket_types[row]; !(k.ticket_type_id + k.title + k.amount + k.capacity).empty())
             filled = row + 1;
     if (entered.currency.empty())
         entered.currency = tr.language() == "ru" ? "RUB" : tr.language() == "uk" ? "UAH" : "EUR";
     nlohmann::json data{{"show_id", base::to_string(f.show_id)}, {"typed", site::json_of(entered)},
         {"is_new", !f.stored}, {"is_draft", !f.stored || f.stored->is_draft()},
         {"where", {{entered.where, true}}}, {"is_for_course", entered.audience == "course"},
-        {"chooses_course", f.courses.size() > 1}, {"has_spare_rows", filled < entered.kinds.size()},
+        {"chooses_course", f.courses.size() > 1}, {"has_spare_rows", filled < entered.ticket_types.size()},
         {"heading", f.stored ? f.stored->title : tr.text(say("New event"))}, {"poster", f.poster_path}};
     data["has_kinds"] = !f.stored || f.stored->is_draft() || !f.stored->is_for_course();
-    for (std::size_t row = 0; row < entered.kinds.size(); ++row) {
-        auto one = site::json_of(entered.kinds[row]);
-        one["admits"] = {{entered.kinds[row].admits_to, true}};
+    for (std::size_t row = 0; row < entered.ticket_types.size(); ++row) {
+        auto one = site::json_of(entered.ticket_types[row]);
+        one["admits"] = {{entered.ticket_types[row].admits_to, true}};
         one["row"] = std::to_string(row);
         one["nth"] = std::to_string(row + 1);
         data[row < filled ? "rows" : "spare_rows"].push_back(std::move(one));
@@ -186,8 +186,8 @@ site::request_error map_error_to_form_row(
 {
     auto field = error.field();
     for (std::size_t i = 0; i < rows.size(); ++i)
-        if (const auto prefix = "kinds[" + std::to_string(i) + "]."; error.field().starts_with(prefix))
-            field = "kinds[" + std::to_string(rows[i]) + "]." + error.field().substr(prefix.size());
+        if (const auto prefix = "ticket_types[" + std::to_string(i) + "]."; error.field().starts_with(prefix))
+            field = "ticket_types[" + std::to_string(rows[i]) + "]." + error.field().substr(prefix.size());
     if (field == "is_live")
         field = "where";
     site::request_error out(

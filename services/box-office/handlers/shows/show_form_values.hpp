@@ -17,33 +17,33 @@ namespace coursegate::box_office {
 // Its inputs are named "kinds[<row>].<member>".
 struct ticket_type_form_values
 {
-    std::string kind_id, title, amount, places, remove, admits_to, recording_days;
+    std::string ticket_type_id, title, amount, capacity, remove, admits_to, recording_days;
 };
 BOOST_DESCRIBE_STRUCT(
-    ticket_type_form_values, (), (kind_id, title, amount, places, remove, admits_to, recording_days))
+    ticket_type_form_values, (), (ticket_type_id, title, amount, capacity, remove, admits_to, recording_days))
 
 struct show_form_values
 {
-    std::string version, course_id, title, about;
+    std::string version, course_id, title, description;
     std::string starts_at; // "2027-01-05T19:00", local time in time_zone
     std::string repeat;    // "first" or "second", if starts_at occurs twice due to a clock change
     std::string time_zone, minutes;
     std::string where; // "hall", "hall_and_stream", "stream", or "online" by a link to another site
-    std::string place, join_url, places, audience, currency, recording_days;
+    std::string venue, join_url, capacity, audience, currency, recording_days;
     std::string host{};
-    std::vector<ticket_type_form_values> kinds{};
+    std::vector<ticket_type_form_values> ticket_types{};
     std::string copy_of{};      // the show whose poster a duplicate gets
     std::string opens_studio{}; // not empty: the author came by "New webinar", and is about to stream
 
     site::time_input start() const { return {starts_at, time_zone, repeat}; }
 };
 BOOST_DESCRIBE_STRUCT(show_form_values, (),
-    (version, course_id, title, about, starts_at, repeat, time_zone, minutes, where, place, join_url, places,
-        audience, currency, recording_days, host, kinds, copy_of, opens_studio))
+    (version, course_id, title, description, starts_at, repeat, time_zone, minutes, where, venue, join_url, capacity,
+        audience, currency, recording_days, host, ticket_types, copy_of, opens_studio))
 
 // An input that was not sent is empty.
 show_form_values to_form_values(const site::multipart& form);
-show_form_values to_form_values(const show& s, const std::vector<ticket_type>& kinds);
+show_form_values to_form_values(const show& s, const std::vector<ticket_type>& ticket_types);
 
 // A draft without id and poster. `rows` gets the form's row for each ticket type of the input. Throws request_error
 // naming the input.

@@ -23,16 +23,16 @@ constexpr int max_capacity = 1'000'000;
 
 // `ticket_types` are structs with `currency` and `amount`. The API writes an amount as a decimal.
 template <class Kind>
-nlohmann::json show_json(const show& s, const std::vector<Kind>& kinds)
+nlohmann::json show_json(const show& s, const std::vector<Kind>& ticket_types)
 {
     auto out = site::json_of(s);
     out.erase("poster_id");
     out["path"] = s.path();
     out["poster_path"] = s.poster_id ? nlohmann::json(s.poster_path()) : nlohmann::json();
-    out["kinds"] = site::json_of(kinds);
-    for (std::size_t i = 0; i < kinds.size(); ++i)
-        out["kinds"][i]["amount"] =
-            base::to_decimal_string({kinds[i].amount, base::parse_currency(kinds[i].currency).value()});
+    out["ticket_types"] = site::json_of(ticket_types);
+    for (std::size_t i = 0; i < ticket_types.size(); ++i)
+        out["ticket_types"][i]["amount"] =
+            base::to_decimal_string({ticket_types[i].amount, base::parse_currency(ticket_types[i].currency).value()});
     return out;
 }
 
@@ -49,7 +49,7 @@ nlohmann::json cancellation_json(db::transaction& tx, const show& s)
     std::vector<base::money> sums;
     for (const auto& total : count.money)
         sums.push_back({total.amount, base::parse_currency(total.currency).value()});
-    return {{"is_cancelled", s.is_cancelled()}, {"people_to_tell", count_people_to_notify(tx, s.show_id)},
+    return {{"is_cancelled", s.is_cancelled()}, {"people_to_notify", count_people_to_notify(tx, s.show_id)},
         {"tickets", count.tickets}, {"money", site::json_of(sums)}, {"is_refund_ordered", count.is_ordered},
         {"orders", site::json_of(load_refund_progress(tx, s.show_id))}};
 }
@@ -57,7 +57,7 @@ nlohmann::json cancellation_json(db::transaction& tx, const show& s)
 ticket_type parse_ticket_type(site::body_reader& body)
 {
     ticket_type out;
-    out.kind_id = body.optional_text("kind_id", site::validate_uuid).value_or(base::uuid());
+    out.ticket_type_id = body.optional_text("ticket_type_id", site::validate_uuid).value_or(base::uuid());
     out.title = body.text("title");
     out.currency = body.text("currency");
     const auto currency = base::parse_currency(out.currency);
@@ -68,7 +68,7 @@ ticket_type parse_ticket_type(site::body_reader& body)
     if (!price)
         throw site::invalid(body.field_path("amount"), "Enter an amount such as 1500 or 1500.50.");
     out.amount = price->parts;
-    out.places = body.optional_integer("places", 1, max_capacity);
+    out.capacity = body.optional_integer("capacity", 1, max_capacity);
     out.admits_to = body.optional_text("admits_to").value_or(out.admits_to);
     out.recording_days = body.optional_integer("recording_days", 0, max_recording_days);
     body.reject_unread_fields();
@@ -85,7 +85,7 @@ show_input parse_show_input(const http::request& request, site::image_body sent)
     s.show_id = site::path_uuid(request, "show_id");
     s.course_id = body.integer("course_id");
     s.title = body.text("title");
-    s.about = body.optional_text("about").value_or("");
+    s.description = body.optional_text("description").value_or("");
     s.starts_at = site::validate_time(body.text("starts_at"), "starts_at");
     s.ends_at = site::validate_time(body.text("ends_at"), "ends_at");
     s.time_zone = site::canonical_zone_name(body.text("time_zone"));
@@ -94,14 +94,14 @@ show_input parse_show_input(const http::request& request, site::image_body sent)
     s.recording_days =
         body.optional_integer("recording_days", 0, max_recording_days).value_or(s.recording_days);
     s.host = body.optional_text("host").value_or("");
-    s.place = body.optional_text("place").value_or("");
+    s.venue = body.optional_text("venue").value_or("");
     s.join_url = body.optional_text("join_url").value_or("");
-    s.places = body.optional_integer("places", 1, max_capacity);
+    s.capacity = body.optional_integer("capacity", 1, max_capacity);
     s.audience = body.optional_text("audience").value_or("tickets");
     s.state = body.optional_text("state").value_or("draft");
     out.version = body.optional_integer("version", 0, 1'000'000'000);
-    for (auto& one : body.objects("kinds", max_ticket_types))
-        out.kinds.push_back(parse_ticket_type(one));
+    for (auto& one : body.objects("ticket_types", max_ticket_types))
+        out.ticket_types.push_back(parse_ticket_type(one));
     body.reject_unread_fields();
     return out;
 }

@@ -103,7 +103,7 @@ nlohmann::json cancellation_data(const site::page_translator& tr, const visitor&
     for (const auto& total : c.to_return.money)
         sums.push_back({total.amount, base::parse_currency(total.currency).value()});
     const auto& p = c.progress;
-    const auto orders = p.returned + p.under_way + p.not_begun + std::ssize(p.stuck_orders);
+    const auto orders = p.returned + p.in_progress + p.not_started + std::ssize(p.stuck_orders);
     nlohmann::json data{{"show_id", base::to_string(c.details.show_id)}, {"title", c.details.title},
         {"is_cancelled", c.details.is_cancelled()}, {"may_refund", may_refund(who, c.details)},
         {"to_tell", c.recipient_count == 0
@@ -113,7 +113,7 @@ nlohmann::json cancellation_data(const site::page_translator& tr, const visitor&
         {"sum", c.to_return.is_ordered ? std::string() : format_amounts(sums, tr.language())},
         {"tickets", tr.plural(say("{n} ticket"), say("{n} tickets"), c.to_return.tickets)},
         {"has_progress", c.to_return.is_ordered && orders > 0}, {"returned", std::to_string(p.returned)},
-        {"orders", std::to_string(orders)}, {"is_moving", p.under_way + p.not_begun > 0},
+        {"orders", std::to_string(orders)}, {"is_moving", p.in_progress + p.not_started > 0},
         {"is_done", p.returned == orders}, {"has_stuck", !p.stuck_orders.empty()}};
     for (const auto& order_id : p.stuck_orders)
         data["stuck"].push_back({{"order_id", order_id}, {"nth", std::to_string(data["stuck"].size() + 1)}});
@@ -161,14 +161,14 @@ nlohmann::json show_status_data(
 {
     const site::page_translator tr(ctx.pages, who);
     nlohmann::json out{{"show_id", base::to_string(s.show_id)}, {"show_title", s.title},
-        {"when", tr.format_event_time(s.starts_at, s.zone())}, {"place", s.place}, {"is_draft", s.is_draft()},
+        {"when", tr.format_event_time(s.starts_at, s.zone())}, {"venue", s.venue}, {"is_draft", s.is_draft()},
         {"has_studio", s.has_studio()}, {"is_cancelled", s.is_cancelled()}, {"link", ctx.site_url + s.path()},
         {"is_open", s.state == "announced" && !s.is_over(tr.now())}, {"sold", tr.number(status.sold)},
         {"is_free", status.is_free}, {"may_edit", site::rights_of(who).can_edit(s.course_id)},
         {"sold_label", status.is_free ? tr.plural(say("registration"), say("registrations"), status.sold)
                                       : tr.plural(say("ticket sold"), say("tickets sold"), status.sold)},
         // For a hybrid show, `sold` includes stream-only tickets, which take no seat.
-        {"places", s.places && !s.has_venue_and_stream() ? tr.number(*s.places) : std::string()},
+        {"capacity", s.capacity && !s.has_venue_and_stream() ? tr.number(*s.capacity) : std::string()},
         {"waiting", status.waiting == 0 ? std::string() : tr.number(status.waiting)},
         {"income", format_amounts(status.income, tr.language())},
         {"has_missing", !status.missing.empty() && site::rights_of(who).can_edit(s.course_id)},

@@ -43,7 +43,7 @@ async::task<http::response> render_refund_requests(
             data["requests"].push_back({{"ticket_id", base::to_string(r.requested_ticket.ticket_id)},
                 {"order_id", base::to_string(r.requested_ticket.order_id)},
                 {"number", std::to_string(r.requested_ticket.number)},
-                {"kind_title", r.requested_ticket.kind_title}, {"asked", tr.format_time(r.asked_at)},
+                {"ticket_type_title", r.requested_ticket.ticket_type_title}, {"asked", tr.format_time(r.requested_at)},
                 {"money", base::format_money(r.amount, tr.language())}});
         data["any"] = data.contains("requests");
         return data;
@@ -90,7 +90,7 @@ async::task<http::response> list_refund_requests_route(
     for (const auto& r : found)
         out["requests"].push_back({{"ticket_id", site::json_of(r.requested_ticket.ticket_id)},
             {"number", r.requested_ticket.number}, {"order_id", site::json_of(r.requested_ticket.order_id)},
-            {"asked_at", site::json_of(r.asked_at)}, {"currency", base::to_string(r.amount.currency)},
+            {"requested_at", site::json_of(r.requested_at)}, {"currency", base::to_string(r.amount.currency)},
             {"amount", base::to_decimal_string(r.amount)}});
     co_return http::response::json(200, out);
 }

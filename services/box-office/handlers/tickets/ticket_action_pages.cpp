@@ -29,9 +29,9 @@ nlohmann::json ticket_summary_data(
 {
     const auto s = find_show(tx, t.show_id).value();
     return {{"path", "/tickets/" + base::to_string(t.ticket_id)}, {"show_path", s.path()},
-        {"show_title", t.show_title}, {"kind_title", t.kind_title}, {"number", std::to_string(t.number)},
+        {"show_title", t.show_title}, {"ticket_type_title", t.ticket_type_title}, {"number", std::to_string(t.number)},
         {"when", site::page_translator(ctx.pages, who).format_event_time(s.starts_at, s.zone())},
-        {"place", s.place}};
+        {"venue", s.venue}};
 }
 
 // What a page adds to its data after a form.
@@ -50,18 +50,18 @@ async::task<http::response> render_action_page(
     auto read = [&](db::transaction& tx) {
         const auto t = load_own_ticket(tx, ticket_id, who.user_id);
         auto data = ticket_summary_data(tx, ctx, who, t);
-        data.update({{"name", t.holder_name}, {"is_offered", t.is_offered},
+        data.update({{"name", t.holder_name}, {"has_pending_transfer", t.has_pending_transfer},
             {"is_buyer", t.buyer_id == t.holder_id}, {"order_id", base::to_string(t.order_id)}});
         auto obstacle = transfer_denial_reason(t, base::now());
         if (page == "ticket_return") {
             const auto terms = load_refund_terms(tx, t);
             obstacle = terms.obstacle;
-            data.update({{"needs_answer", terms.needs_answer}, {"parts", std::to_string(terms.amount.parts)},
+            data.update({{"needs_approval", terms.needs_approval}, {"parts", std::to_string(terms.amount.parts)},
                 {"money", terms.amount.parts > 0 ? base::format_money(terms.amount, tr.language()) : ""},
                 {"percent", terms.percent < 100 ? std::to_string(terms.percent) : ""},
-                {"may_hand_over", t.may_hand_over}});
+                {"can_transfer", t.can_transfer}});
         }
-        data["obstacle"] = obstacle.empty() ? "" : tr.text(obstacle);
+        data["blocked_reason"] = obstacle.empty() ? "" : tr.text(obstacle);
         data["error"] = obstacle.empty() ? after.error : "";
         return data;
     };

@@ -20,7 +20,7 @@ site::stored_response ticket_response(const ticket& t)
     return site::json_response(
         200, {{"ticket_id", site::json_of(t.ticket_id)}, {"show_id", site::json_of(t.show_id)},
                  {"number", t.number}, {"name", t.holder_name}, {"state", t.state},
-                 {"is_offered", t.is_offered}, {"request", t.request}});
+                 {"has_pending_transfer", t.has_pending_transfer}, {"request", t.request}});
 }
 
 // Runs `action` on the caller's ticket of the path, and responds with its result.
@@ -94,11 +94,11 @@ async::task<http::response> get_refund_terms_route(
     const auto terms = co_await ctx.db.snapshot(read);
     nlohmann::json out{{"is_possible", terms.obstacle.empty()}};
     if (terms.obstacle.empty())
-        out.update({{"needs_answer", terms.needs_answer}, {"percent", terms.percent},
+        out.update({{"needs_approval", terms.needs_approval}, {"percent", terms.percent},
             {"currency", base::to_string(terms.amount.currency)},
             {"amount", base::to_decimal_string(terms.amount)}});
     else
-        out["obstacle"] = terms.obstacle;
+        out["blocked_reason"] = terms.obstacle;
     co_return http::response::json(200, out);
 }
 
@@ -113,7 +113,7 @@ async::task<http::response> return_ticket_route(
     const auto amount = base::parse_money(body.text("amount"), *currency);
     if (!amount)
         throw site::invalid("amount", "The amount must be a decimal number, such as 500.00.");
-    const bool needs_approval = body.flag("needs_answer");
+    const bool needs_approval = body.flag("needs_approval");
     body.reject_unread_fields();
     const auto ticket_id = site::path_uuid(request, "id");
     const auto by = who.as_actor(request);

@@ -104,7 +104,7 @@ site::calendar_event calendar_event_of(const context& ctx, const show& s, const 
     out.sequence = s.sequence;
     out.is_cancelled = s.is_cancelled();
     out.summary = s.title;
-    out.location = s.is_online ? tr.text(say("Online")) : s.place;
+    out.location = s.is_online ? tr.text(say("Online")) : s.venue;
     out.url = ctx.site_url + (s.is_live && s.is_online ? s.live_path() : s.path());
     out.description = out.url;
     if (s.has_venue_and_stream())

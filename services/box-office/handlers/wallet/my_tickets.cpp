@@ -47,26 +47,26 @@ nlohmann::json ticket_card_data(
 {
     const auto& t = own.details;
     nlohmann::json out{{"ticket_id", base::to_string(t.ticket_id)}, {"ticket_number", t.number},
-        {"kind_title", t.kind_title}, {"is", {{own.status, true}}}, {"code", own.code}};
-    if (own.status == "handed_over")
+        {"ticket_type_title", t.ticket_type_title}, {"is", {{own.status, true}}}, {"code", own.code}};
+    if (own.status == "transferred")
         return out;
-    out.update({{"companion", t.holder_name}, {"is_used", t.is_used()},
-        {"gives", s.is_live ? describe_admission(tr, t.has_door, t.recording_days) : ""},
-        {"is_offered", t.is_offered}, {"may_hand_over", t.may_hand_over},
-        {"may_give_back", t.may_give_back}});
+    out.update({{"attendee_name", t.holder_name}, {"is_used", t.is_used()},
+        {"gives", s.is_live ? describe_admission(tr, t.has_entrance, t.recording_days) : ""},
+        {"has_pending_transfer", t.has_pending_transfer}, {"can_transfer", t.can_transfer},
+        {"can_return", t.can_return}});
     if (t.state == "valid")
         out["request"][t.request] = true;
-    if (!own.code.empty() && t.has_door)
+    if (!own.code.empty() && t.has_entrance)
         out["qr"] = ticket_qr_data(ctx, own.code);
     return out;
 }
 
-void keep_tickets_of_order(wallet& all, const std::string& order_id, const std::string& kind_id)
+void keep_tickets_of_order(wallet& all, const std::string& order_id, const std::string& ticket_type_id)
 {
     for (auto& s : all.shows)
         std::erase_if(s.tickets, [&](const own_ticket& t) {
             return base::to_string(t.details.order_id) != order_id ||
-                   base::to_string(t.details.kind_id) != kind_id;
+                   base::to_string(t.details.ticket_type_id) != ticket_type_id;
         });
 }
 
@@ -91,7 +91,7 @@ async::task<http::response> own_tickets_page(const context& ctx, http::request& 
         const bool is_valid = valid != tickets.end();
         for (const auto& t : tickets) {
             auto line = ticket_card_data(ctx, tr, t, s);
-            line["is_open"] = is_valid && !has_next && t.details.has_door && &t == &*valid;
+            line["is_open"] = is_valid && !has_next && t.details.has_entrance && &t == &*valid;
             one[t.status == "valid" ? "valid" : "others"].push_back(std::move(line));
         }
         one["has_others"] = one.contains("others");
@@ -106,7 +106,7 @@ async::task<http::response> own_tickets_page(const context& ctx, http::request& 
         has_next = has_next || is_valid;
         const bool is_news =
             s.is_cancelled() && !s.is_over(tr.now()) &&
-            std::ranges::any_of(tickets, [](const auto& t) { return t.status != "handed_over"; });
+            std::ranges::any_of(tickets, [](const auto& t) { return t.status != "transferred"; });
         if (is_valid || is_news || watches)
             data[is_valid ? "ahead" : watches ? "recorded" : "called_off"].push_back(std::move(one));
         else
@@ -134,7 +134,7 @@ async::task<http::response> list_own_tickets(const context& ctx, http::request& 
     nlohmann::json out{{"tickets", nlohmann::json::array()}, {"awaited", found.awaited}};
     for (const auto& [s, channels, tickets] : found.shows)
         for (const auto& [t, status, code] : tickets) {
-            const bool is_held = status != "handed_over";
+            const bool is_held = status != "transferred";
             const auto link = is_held && t.may_watch                    ? ctx.site_url + s.live_path()
                               : code.empty()                            ? ""
                               : s.join_url.empty() && !channels.empty() ? ctx.site_url + "/channels"
@@ -142,10 +142,10 @@ async::task<http::response> list_own_tickets(const context& ctx, http::request& 
             out["tickets"].push_back({{"ticket_id", site::json_of(t.ticket_id)}, {"number", t.number},
                 {"show_id", site::json_of(s.show_id)}, {"title", s.title},
                 {"starts_at", site::json_of(s.starts_at)}, {"ends_at", site::json_of(s.ends_at)},
-                {"place", s.place}, {"kind", t.kind_title}, {"standing", status},
-                {"companion", text_if(is_held && !t.holder_name.empty(), t.holder_name)},
-                {"is_used", is_held && t.is_used()}, {"may_hand_over", is_held && t.may_hand_over},
-                {"may_give_back", is_held && t.may_give_back},
+                {"venue", s.venue}, {"kind", t.ticket_type_title}, {"status", status},
+                {"attendee_name", text_if(is_held && !t.holder_name.empty(), t.holder_name)},
+                {"is_used", is_held && t.is_used()}, {"can_transfer", is_held && t.can_transfer},
+                {"can_return", is_held && t.can_return},
                 {"address", text_if(!code.empty(), ticket_code_url(ctx.site_url, code))},
                 {"join_url", text_if(!link.empty(), link)}});
         }
@@ -159,7 +159,7 @@ nlohmann::json ticket_show_data(const context& ctx, const show& s, const visitor
     const auto tr = site::page_translator(ctx.pages, who).with_full_dates(); // tickets are kept offline
     return {{"show_title", s.title}, {"show_path", s.path()},
         {"when", tr.format_event_time(s.starts_at, s.zone())}, {"stream_when", format_stream_start(tr, s)},
-        {"map_url", map_url(s)}, {"place", s.place}, {"is_online", s.is_online}, {"is_live", s.is_live},
+        {"map_url", map_url(s)}, {"venue", s.venue}, {"is_online", s.is_online}, {"is_live", s.is_live},
         {"has_ended", s.is_over(tr.now())}, {"is_cancelled", s.is_cancelled()}};
 }
 

@@ -80,17 +80,17 @@ async::task<http::response> public_ticket_page(const context& ctx, http::request
     const site::page_translator tr(ctx.pages, who);
     const bool is_over = t.for_show.is_over(tr.now());
     auto data = ticket_show_data(ctx, t.for_show, who);
-    data.update({{"ticket_number", t.details.number}, {"kind_title", t.details.kind_title},
+    data.update({{"ticket_number", t.details.number}, {"ticket_type_title", t.details.ticket_type_title},
         {"is_used", t.details.is_used()},
         {"gives",
-            t.for_show.is_live ? describe_admission(tr, t.details.has_door, t.details.recording_days) : ""},
+            t.for_show.is_live ? describe_admission(tr, t.details.has_entrance, t.details.recording_days) : ""},
         {"watch_path", t.details.may_watch ? t.for_show.live_path() : ""},
         {"is_over", is_over && !t.for_show.is_cancelled()}, {"is_own", t.details.holder_id == who.user_id},
         {"as_of", tr.with_full_dates().format_event_time(tr.now())}});
     if (!is_over && !t.for_show.is_cancelled()) {
         data["admits"] = {{"first_code", t.code},
             {"google", site::google_calendar_url(calendar_event_of(ctx, t.for_show, tr))}};
-        if (t.details.has_door)
+        if (t.details.has_entrance)
             data["qr"] = ticket_qr_data(ctx, t.code);
     }
     auto part = ctx.pages.render_content("ticket", data, tr.seen_by);
@@ -114,7 +114,7 @@ std::string render_ticket_pdf(const context& ctx, const public_ticket_view& t, c
     const auto number =
         tr.text(say("Ticket {ticket_number}"), {{"ticket_number", std::to_string(t.details.number)}});
     pdf::page page(
-        pdf::a4_short, pdf::a4_long, t.for_show.title + " · " + number, language, t.for_show.changed_at);
+        pdf::a4_short, pdf::a4_long, t.for_show.title + " · " + number, language, t.for_show.updated_at);
     page.draw_text({left, 48, width, 20}, t.school, {"DejaVu Sans 12px", soft});
     double y = 76;
     y += page.draw_text({left, y, width, 96}, t.for_show.title, {"DejaVu Sans Bold 24px", ink}) + 14;
@@ -122,10 +122,10 @@ std::string render_ticket_pdf(const context& ctx, const public_ticket_view& t, c
              tr.with_full_dates().format_event_time(t.for_show.starts_at, t.for_show.zone()),
              {"DejaVu Sans Bold 14px", ink}) +
          6;
-    y += page.draw_text({left, y, width, 56}, t.details.has_door ? t.for_show.place : tr.text(say("Online")),
+    y += page.draw_text({left, y, width, 56}, t.details.has_entrance ? t.for_show.venue : tr.text(say("Online")),
              {"DejaVu Sans 14px", ink}) +
          14;
-    page.draw_text({left, y, width, 40}, t.details.kind_title, {"DejaVu Sans 14px", ink});
+    page.draw_text({left, y, width, 40}, t.details.ticket_type_title, {"DejaVu Sans 14px", ink});
     const auto qr = images::make_qr_code(ticket_code_url(ctx.site_url, t.code));
     page.draw_bit_matrix({340, 40, side, side}, qr.is_black, qr.side);
     page.draw_text({340, 44 + side, side, 20}, number, {"DejaVu Sans Bold 14px", ink, 1, true});

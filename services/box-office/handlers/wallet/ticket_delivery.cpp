@@ -41,7 +41,7 @@ delivery_draft draft_delivery(const context& ctx, db::transaction& tx, const std
         return site::icalendar_response("", {event}, base::now()).body;
     };
     for (const auto& t : held)
-        if (t.has_door && out.files.size() < events::max_attachments)
+        if (t.has_entrance && out.files.size() < events::max_attachments)
             out.files["ticket-" + std::to_string(t.number) + ".pdf"] =
                 ticket_pdf_renderer(ctx, tx, t, d->locale.language);
     return out;

@@ -19,24 +19,24 @@ create table shows (
     number integer generated always as identity unique, -- encoded in the QR code
     course_id bigint not null, -- whose seller sells it, and whose staff run it
     title text not null,
-    about text not null default '',
+    description text not null default '',
     starts_at timestamptz not null,
     ends_at timestamptz not null,
     time_zone text not null, -- IANA name of the zone in which the author typed the time
     is_online boolean not null,
-    place text not null default '', -- the venue address; public
-    host text not null default '', -- who presents it; public, like `about`
+    venue text not null default '', -- the venue address; public
+    host text not null default '', -- who presents it; public, like `description`
     join_url text not null default '', -- of an online show; only for those who are admitted
-    places integer check (places > 0), -- capacity across ticket types; null: unlimited
+    capacity integer check (capacity > 0), -- capacity across ticket types; null: unlimited
     audience text not null default 'tickets' check (audience in ('tickets', 'course')),
     state text not null default 'draft' check (state in ('draft', 'announced', 'cancelled')),
     sequence integer not null default 0, -- for calendars: increments with each change that holders are notified of
     version integer not null default 1, -- increments with each change, so that a second editor overwrites nothing unseen
     poster_id uuid, -- changes with each image, so that browsers may cache it indefinitely
-    changed_at timestamptz not null default now(),
+    updated_at timestamptz not null default now(),
     created_at timestamptz not null default now(),
     -- No reminder is sent right after a ticket is issued or the start time is announced.
-    timed_at timestamptz not null default now(), -- published, or last moved
+    scheduled_at timestamptz not null default now(), -- published, or last moved
     is_live boolean not null default false, -- streamed here; a show that is not online then has a venue, too
     recording_days integer not null default 7 check (recording_days between 0 and 3650), -- 0: no recording
     -- A ticket admits once a day. width_bucket(moment, day_starts) is the day of a moment, from 0.
@@ -53,26 +53,26 @@ create table posters (
     jpeg bytea not null
 );
 
--- What is sold: kind_id is billing's item_id, and the id of the product that billing keeps for the ticket type.
+-- What is sold: ticket_type_id is billing's item_id, and the id of the product that billing keeps for the ticket type.
 create table ticket_types (
-    kind_id uuid primary key,
+    ticket_type_id uuid primary key,
     show_id uuid references shows, -- null: a season pass
     course_id bigint not null,
     number smallint not null, -- within its show; encoded in the QR code
     title text not null,
     currency text not null,
     amount bigint not null check (amount >= 0), -- in minor currency units
-    places integer check (places > 0), -- null: only the show's limit applies
-    is_on boolean not null default true,
+    capacity integer check (capacity > 0), -- null: only the show's limit applies
+    is_enabled boolean not null default true,
     -- The show's hidden free ticket type, number 0: only holders of a season pass and the students of a show for the
     -- course order it.
     is_pass boolean not null default false,
     season text check (season in ('month', 'year')),
     season_of text check (season_of in ('course', 'seller')),
-    about text not null default '', -- of a season pass: what it admits to
+    description text not null default '', -- of a season pass: what it admits to
     -- Only a show with a venue and a stream has ticket types for one of them; elsewhere `both` is all that the show
     -- has.
-    admits_to text not null default 'both' check (admits_to in ('door', 'stream', 'both')),
+    admits_to text not null default 'both' check (admits_to in ('entrance', 'stream', 'both')),
     recording_days integer check (recording_days between 0 and 3650), -- null: the show's default
     unique (show_id, number),
     check ((show_id is null) = (season is not null)),

@@ -2,15 +2,15 @@
 
 create table clicks (
     show_id uuid not null references shows on delete cascade,
-    came_by text not null,
+    tracking_tag text not null,
     clicks integer not null default 1,
-    primary key (show_id, came_by)
+    primary key (show_id, tracking_tag)
 );
 
 -- Keeps a visitor from counting twice within a day; see site::visitor_mark().
 create table click_fingerprints (
     show_id uuid not null references shows on delete cascade,
-    mark integer not null,
+    fingerprint integer not null,
     hour timestamptz not null default date_trunc('hour', now(), 'UTC'),
-    primary key (show_id, mark)
+    primary key (show_id, fingerprint)
 );

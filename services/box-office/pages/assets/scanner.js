@@ -42,7 +42,7 @@ function showVerdict({ verdict, name, kind, first }, text, scan) {
   for (const line of byId('verdict').querySelectorAll('[data-for]')) line.hidden = !line.dataset.for.split(' ').includes(verdict);
   byId('holder').textContent = name ?? '';
   byId('kind').textContent = kind ?? '';
-  byId('first').textContent = first ? `${formatTime(first.at)} · ${first.door}` : '';
+  byId('first').textContent = first ? `${formatTime(first.at)} · ${first.entrance}` : '';
   byId('verdict').dataset.verdict = verdict;
   byId('verdict').classList.add('whole');
   byId('verdict').hidden = false;
@@ -52,10 +52,10 @@ function showVerdict({ verdict, name, kind, first }, text, scan) {
 
 // A later response changes nothing: the person has gone in, and the report lists the entry.
 function applyServerVerdict(scan, response) {
-  if (scan !== shown.scan || !scan.is_let_in) return;
+  if (scan !== shown.scan || !scan.is_admitted) return;
   if (response.verdict === 'in') byId('holder').textContent = response.name;
   else if (performance.now() - shown.at < OVERRIDE_WINDOW) {
-    scan.is_let_in = false;
+    scan.is_admitted = false;
     showVerdict({ ...response, first: scan.first }, shown.text, scan);
     scanStore.refresh();
   }
@@ -77,7 +77,7 @@ function showMatches(checkIn) {
 }
 
 function showState() {
-  if (scanStore.list) byId('undo').hidden = !lastManualScan?.is_let_in;
+  if (scanStore.list) byId('undo').hidden = !lastManualScan?.is_admitted;
   if (scanStore.list || scanStore.isClosed) {
     byId('open').hidden = scanStore.isClosed;
     byId('closed').hidden = !scanStore.isClosed;

@@ -55,16 +55,16 @@ export class ScanStore {
 
   // `entries` has each ticket's first entry of today at any entrance.
   index() {
-    const { tickets = [], entries = [], doors, door: entrance, opens_at: opensAt = 0 } = this.list ?? {};
+    const { tickets = [], entries = [], entrances, entrance: entrance, opens_at: opensAt = 0 } = this.list ?? {};
     this.scans = this.scans.filter(scan => scan.at >= (opensAt - MAX_CLOCK_SKEW) * 1000); // the show may have been postponed
     // A list that was requested after a scan had been sent knows better: staff may have undone the check-in.
     const isNews = scan => scan.code || !(scan.sentAt < this.list?.requestedAt);
     const undone = new Set(this.scans.filter(scan => scan.isUndone && isNews(scan)).map(scan => scan.number));
     this.tickets = new Map(tickets.map(([number, issue, name]) => [number, { issue, name }]));
     this.entries = new Map(entries.filter(([number, seconds]) => this.isToday(seconds * 1000) && !undone.has(number))
-      .map(([number, seconds, nth]) => [number, { at: seconds * 1000, door: doors[nth] }]));
-    for (const { number, at, is_let_in: isAdmitted, first } of this.scans.filter(scan => this.isToday(scan.at) && isNews(scan)))
-      if ((isAdmitted || first) && !this.entries.has(number)) this.entries.set(number, first ?? { at, door: entrance });
+      .map(([number, seconds, nth]) => [number, { at: seconds * 1000, entrance: entrances[nth] }]));
+    for (const { number, at, is_admitted: isAdmitted, first } of this.scans.filter(scan => this.isToday(scan.at) && isNews(scan)))
+      if ((isAdmitted || first) && !this.entries.has(number)) this.entries.set(number, first ?? { at, entrance: entrance });
   }
 
   // Midnight may have passed since index().
@@ -89,15 +89,15 @@ export class ScanStore {
 
   // A manual check-in has no code. Its number then marks it as unsent.
   async add({ code, number }, isAdmitted) {
-    const scan = { scan_id: newId(), code: code ?? number, isManual: !code, number, is_let_in: isAdmitted, at: this.now() };
+    const scan = { scan_id: newId(), code: code ?? number, isManual: !code, number, is_admitted: isAdmitted, at: this.now() };
     this.scans.push(scan);
-    if (isAdmitted) this.entries.set(number, { at: scan.at, door: this.list.door });
+    if (isAdmitted) this.entries.set(number, { at: scan.at, entrance: this.list.entrance });
     await this.save([scan]);
     return scan;
   }
 
   async undo(scan) {
-    Object.assign(scan, { code: scan.number, is_let_in: false, isUndone: true });
+    Object.assign(scan, { code: scan.number, is_admitted: false, isUndone: true });
     this.index();
     await this.save([scan]);
   }
@@ -143,16 +143,16 @@ export class ScanStore {
     if (this.isSending) return;
     this.isSending = true;
     for (let batch; (batch = this.unsent().slice(0, BATCH_SIZE)).length > 0;) {
-      const scans = batch.map(({ scan_id, code, number, isManual, isUndone, is_let_in, at }) =>
-        ({ scan_id, ...(isManual ? { number, is_undone: isUndone } : { code }), is_let_in, scanned_at: new Date(at).toISOString() }));
+      const scans = batch.map(({ scan_id, code, number, isManual, isUndone, is_admitted, at }) =>
+        ({ scan_id, ...(isManual ? { number, is_undone: isUndone } : { code }), is_admitted, scanned_at: new Date(at).toISOString() }));
       const response = await this.ask('/scans', { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: JSON.stringify({ scans }) });
       if (response?.status !== 200 || response.body.scans?.length !== batch.length) break;
       response.body.scans.forEach((verdict, nth) => {
         const scan = batch[nth];
-        if (verdict.first_at) scan.first = { at: Date.parse(verdict.first_at), door: verdict.first_door };
+        if (verdict.first_at) scan.first = { at: Date.parse(verdict.first_at), entrance: verdict.first_entrance };
         this.answered(scan, verdict);
         scan.sentAt = Date.now();
-        if (scan.is_let_in === scans[nth].is_let_in) delete scan.code;
+        if (scan.is_admitted === scans[nth].is_admitted) delete scan.code;
       });
       this.index();
       await this.save(batch);

@@ -33,10 +33,10 @@ export async function createSignatureVerifier(fallback) {
 export async function validateTicket(text, scanStore, isSigned) {
   const read = parseTicketCode(text);
   if (!read) return { verdict: 'garbage' };
-  const { keys, show, kinds } = scanStore.list;
+  const { keys, show, ticket_types } = scanStore.list;
   if (!keys[read.key] || !await isSigned(read, keys[read.key])) return { verdict: 'forged' };
   if (read.show !== show) return { verdict: 'other_show' };
-  if (scanStore.list.stream_kinds?.includes(read.kind)) return { verdict: 'stream_only', kind: kinds[read.kind] };
+  if (scanStore.list.stream_kinds?.includes(read.kind)) return { verdict: 'stream_only', kind: ticket_types[read.kind] };
   const known = scanStore.tickets.get(read.number);
   const isNewer = !known || (known.issue > 0 && read.issue > known.issue); // sold or transferred since the last list
   const first = scanStore.firstEntryToday(read.number);
@@ -44,5 +44,5 @@ export async function validateTicket(text, scanStore, isSigned) {
   if (known?.issue === 0) verdict = 'returned';
   else if (known && read.issue < known.issue) verdict = 'replaced';
   else if (first) verdict = 'double';
-  return { verdict, name: isNewer ? '' : known.name, kind: kinds[read.kind], first, read };
+  return { verdict, name: isNewer ? '' : known.name, kind: ticket_types[read.kind], first, read };
 }

@@ -14,12 +14,12 @@ create or replace trigger record_postponed before update of starts_at on shows f
 -- A ticket type for the stream only takes no seat in the venue, and Stars may buy it.
 create or replace view show_sizes as
     select s.show_id, k.places_of_kinds, k.costs_money,
-        not s.is_online or coalesce(s.places, k.places_of_kinds) is not null as needs_pass
+        not s.is_online or coalesce(s.capacity, k.places_of_kinds) is not null as needs_pass
     from shows s cross join lateral (
-        select case when every(places is not null) filter (where admits_to <> 'stream')
-                then (sum(places) filter (where admits_to <> 'stream'))::integer end as places_of_kinds,
+        select case when every(capacity is not null) filter (where admits_to <> 'stream')
+                then (sum(capacity) filter (where admits_to <> 'stream'))::integer end as places_of_kinds,
             coalesce(bool_or(amount > 0), false) as costs_money
-        from ticket_types where show_id = s.show_id and is_on and not is_pass) k;
+        from ticket_types where show_id = s.show_id and is_enabled and not is_pass) k;
 
 -- Whether the show's stream has ended, and the ticket type gives neither a seat nor a recording. Reopening the stream
 -- undoes this.
@@ -27,68 +27,68 @@ create or replace function is_ticket_type_expired(s shows, k ticket_types) retur
 language sql stable security definer set search_path = tickets, pg_temp as $$
     select (s.is_online or k.admits_to = 'stream') and exists (select from tickets.v_streams t
         where t.show_id = s.show_id and t.ended_at is not null
-            and (coalesce(k.recording_days, s.recording_days) = 0 or t.began_at is null))
+            and (coalesce(k.recording_days, s.recording_days) = 0 or t.started_at is null))
 $$;
 
 -- A draft has nothing here, so nobody has ordered its ticket types. A ticket type that is no longer sold stays, for
 -- its orders.
 create or replace view sold_ticket_types as
-    select k.kind_id, k.show_id, s.course_id, s.title as page_title, s.title || ': ' || k.title as title, s.about,
-        k.currency, k.amount, k.places, case when k.admits_to <> 'stream' then s.places end as places_of_show,
+    select k.ticket_type_id, k.show_id, s.course_id, s.title as page_title, s.title || ': ' || k.title as title, s.description,
+        k.currency, k.amount, k.capacity, case when k.admits_to <> 'stream' then s.capacity end as places_of_show,
         s.starts_at, s.ends_at, s.is_online or k.admits_to = 'stream' as is_online,
-        k.is_on and s.state = 'announced' and (not k.is_pass or exists (select from show_sizes z
+        k.is_enabled and s.state = 'announced' and (not k.is_pass or exists (select from show_sizes z
             where z.show_id = s.show_id and z.needs_pass and (z.costs_money or s.audience = 'course')))
             and not (s.is_live and is_ticket_type_expired(s, k)) as is_on_sale,
         k.is_pass, s.state = 'cancelled' as is_cancelled, s.time_zone
     from ticket_types k join shows s using (show_id) where s.state <> 'draft';
 
 create or replace view v_goods as
-    select kind_id as item_id, course_id, title, '/tickets' as path from sold_ticket_types
-    union all select kind_id, course_id, title, '/events' from ticket_types where season is not null;
+    select ticket_type_id as item_id, course_id, title, '/tickets' as path from sold_ticket_types
+    union all select ticket_type_id, course_id, title, '/events' from ticket_types where season is not null;
 
 -- Billing does not know drafts. A show's ID becomes that of a stock as soon as its seats are limited.
 create or replace view v_item_ids as
-    select show_id as item_id, null::text as owner from shows union all select kind_id, null from ticket_types;
+    select show_id as item_id, null::text as owner from shows union all select ticket_type_id, null from ticket_types;
 
-create or replace view v_goods_actions as select kind_id as item_id, 'My tickets' as action_label from sold_ticket_types;
+create or replace view v_goods_actions as select ticket_type_id as item_id, 'My tickets' as action_label from sold_ticket_types;
 
 create or replace view v_goods_displays as
-    select k.kind_id as item_id, '/events/' || show_id || '/posters/' || s.poster_id as image_path,
-        '/tickets?item=' || k.kind_id as confirmation_path
+    select k.ticket_type_id as item_id, '/events/' || show_id || '/posters/' || s.poster_id as image_path,
+        '/tickets?item=' || k.ticket_type_id as confirmation_path
     from ticket_types k join shows s using (show_id) where s.state <> 'draft';
 
 create or replace view v_goods_terms as
-    select kind_id as item_id, false as is_once, not is_on_sale as is_paused,
-        'You get your ticket right away.' as about,
+    select ticket_type_id as item_id, false as is_once, not is_on_sale as is_paused,
+        'You get your ticket right away.' as description,
         'A refund cancels the tickets and releases their seats.' as on_refund
     from sold_ticket_types;
 
 -- A show without a limit of its own is as large as its ticket types together, and passes take from those seats.
 create or replace view v_stocks as
-    select kind_id as item_id, kind_id as stock_id, places as most from sold_ticket_types where places is not null
-    union all select kind_id, show_id, places_of_show from sold_ticket_types where places_of_show is not null
-    union all select k.kind_id, pass.kind_id, z.places_of_kinds
+    select ticket_type_id as item_id, ticket_type_id as stock_id, capacity as max_count from sold_ticket_types where capacity is not null
+    union all select ticket_type_id, show_id, places_of_show from sold_ticket_types where places_of_show is not null
+    union all select k.ticket_type_id, pass.ticket_type_id, z.places_of_kinds
     from ticket_types pass join ticket_types k using (show_id) join shows s using (show_id) join show_sizes z using (show_id)
-    where pass.is_pass and k.is_on and k.admits_to <> 'stream' and s.state <> 'draft' and s.places is null
+    where pass.is_pass and k.is_enabled and k.admits_to <> 'stream' and s.state <> 'draft' and s.capacity is null
         and z.places_of_kinds is not null;
 
 -- Latecomers may buy until the show ends. Free seats invite bots, so an account gets one.
 create or replace view v_listings as
-    select kind_id as item_id, course_id, title, about, currency, amount, 'forever' as term, is_on_sale,
+    select ticket_type_id as item_id, course_id, title, description, currency, amount, 'forever' as term, is_on_sale,
         ends_at as sells_until, case when not is_cancelled then starts_at end as happens_at, not is_online as is_in_person,
-        case when amount = 0 then 1 else 10 end as most_per_order, case when amount = 0 then 1 end as most_per_person,
+        case when amount = 0 then 1 else 10 end as max_per_order, case when amount = 0 then 1 end as max_per_person,
         '/events/' || show_id as path, page_title, is_pass as is_restricted,
         '/admin/events/' || show_id || '/edit' as staff_path, time_zone
     from sold_ticket_types
     union all -- a season pass may admit to a venue, so Stars don't buy it
-    select kind_id, course_id, title, about, currency, amount, season, is_on, null, null, true, 1, null, '/events', null,
+    select ticket_type_id, course_id, title, description, currency, amount, season, is_enabled, null, null, true, 1, null, '/events', null,
         false, '/admin/events/season-passes', null
     from ticket_types where season is not null;
 
 -- `show_changed` signals that a row has changed. Drafts and the link of an online show are excluded.
 create or replace view v_shows as
-    select show_id, number, course_id, title, about, starts_at, ends_at, time_zone, is_online, place, places, audience,
-        state, sequence, changed_at, '/events/' || show_id as path,
+    select show_id, number, course_id, title, description, starts_at, ends_at, time_zone, is_online, venue, capacity, audience,
+        state, sequence, updated_at, '/events/' || show_id as path,
         '/events/' || show_id || '/posters/' || poster_id as poster_path, is_live
     from shows where state <> 'draft';
 
@@ -106,7 +106,7 @@ $$;
 
 -- A ticket type's id is also the id of its product in billing.
 create or replace view v_ticket_types as
-    select show_id, kind_id from ticket_types where is_on and not is_pass;
+    select show_id, ticket_type_id from ticket_types where is_enabled and not is_pass;
 
 create or replace view v_show_posters as
     select show_id, s.poster_id, p.jpeg from posters p join shows s using (show_id) where s.state <> 'draft';

@@ -2,7 +2,7 @@
 
 create or replace function record_show_scheduled() returns trigger language plpgsql as $$
 begin
-    new.timed_at := now();
+    new.scheduled_at := now();
     return new;
 end $$;
 create or replace trigger record_scheduled before update of starts_at, state on shows for each row

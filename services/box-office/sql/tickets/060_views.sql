@@ -4,9 +4,9 @@ create or replace view v_personal_data as
     select * from tickets_personal_data
     union all select * from wallet_personal_data
     union all select * from reminders_personal_data
-    union all select * from door_personal_data
-    union all select r.user_id, jsonb_build_object('event', s.title, 'saw_link_of_door', d.title), null
-    from entrance_link_viewers r join entrances d using (door_id) join shows s using (show_id);
+    union all select * from entrance_personal_data
+    union all select r.user_id, jsonb_build_object('event', s.title, 'saw_link_of_entrance', d.title), null
+    from entrance_link_viewers r join entrances d using (entrance_id) join shows s using (show_id);
 
 create or replace view v_problems as
     select * from tickets_problems;
@@ -26,16 +26,16 @@ create or replace view own_shows as
         max(recording_days) as recording_days
     from (select t.holder_id as user_id, t.show_id, true as has_ticket,
             not s.is_live or not s.is_online and k.admits_to <> 'stream' as has_seat,
-            case when k.admits_to <> 'door' then coalesce(k.recording_days, s.recording_days) end as recording_days
-        from tickets t join ticket_types k using (kind_id) join shows s on s.show_id = t.show_id where t.state = 'valid'
+            case when k.admits_to <> 'entrance' then coalesce(k.recording_days, s.recording_days) end as recording_days
+        from tickets t join ticket_types k using (ticket_type_id) join shows s on s.show_id = t.show_id where t.state = 'valid'
         union all select c.user_id, s.show_id, false, false,
-            case when not s.is_online or s.places is null then s.recording_days end
+            case when not s.is_online or s.capacity is null then s.recording_days end
         from recent_shows s join accounts.v_course_students c using (course_id)
         where s.audience = 'course' and c.has_access
         union all select b.user_id, s.show_id, false, false, s.recording_days
-        from billing.v_bought_goods b join ticket_types k on k.kind_id = b.item_id and k.season is not null
+        from billing.v_bought_goods b join ticket_types k on k.ticket_type_id = b.item_id and k.season is not null
         join (shows s join recent_shows using (show_id)) on b.since < s.ends_at and b.until > s.starts_at
-            and k.kind_id = any (array(select kind_id from seasons_of_stream(s)))) reasons
+            and k.ticket_type_id = any (array(select ticket_type_id from seasons_of_stream(s)))) reasons
     group by user_id, show_id;
 
 -- /events and stage's /live take their recordings from here, too.
@@ -46,26 +46,26 @@ create or replace view v_home_items as
     cross join lateral (select s.is_live and o.recording_days is not null as may_watch,
         t.ended_at + o.recording_days * interval '24 hours' as until) w
     cross join lateral (values
-        ('live', '/live/' || show_id, w.may_watch and t.began_at is not null and t.ended_at is null),
+        ('live', '/live/' || show_id, w.may_watch and t.started_at is not null and t.ended_at is null),
         ('recording', '/live/' || show_id, w.may_watch and t.has_recording and w.until > now()),
         ('ticket', '/tickets', o.has_seat and s.ends_at > now()),
         ('event', case when w.may_watch then '/live/' else '/events/' end || show_id,
-            not o.has_seat and s.ends_at > now() and t.ended_at is null and not (w.may_watch and t.began_at is not null)),
+            not o.has_seat and s.ends_at > now() and t.ended_at is null and not (w.may_watch and t.started_at is not null)),
         ('tickets', '/tickets', o.has_ticket)) i (kind, path, applies)
     where i.applies and (s.state = 'announced' or i.kind = 'tickets');
 
 create or replace view v_library_items as
     select b.user_id, 'season_pass' as kind, k.course_id, k.title, '/events' as path, min(b.since) as since,
         max(b.until) as until, null::text as time_zone, false as is_at_venue
-    from billing.v_bought_goods b join ticket_types k on k.kind_id = b.item_id
-    where k.season is not null and b.until > now() group by b.user_id, k.kind_id
+    from billing.v_bought_goods b join ticket_types k on k.ticket_type_id = b.item_id
+    where k.season is not null and b.until > now() group by b.user_id, k.ticket_type_id
     union all select user_id, 'streams', null, null, '/live', null, null, null, false
     from v_home_items where path like '/live/%'
     union all select holder_id, 'tickets', null, null, '/tickets', null, null, null, false from tickets
     union all select buyer_id, 'tickets', null, null, '/tickets', null, null, null, false from tickets;
 
 create or replace view v_goods_ownership as
-    select distinct a.user_id, k.kind_id as item_id, false as is_had,
+    select distinct a.user_id, k.ticket_type_id as item_id, false as is_owned,
         'You already have a ticket or pass for this event.' as note
     from ticket_types k join shows s using (show_id) cross join lateral (
         select t.holder_id as user_id from tickets t where t.show_id = s.show_id and t.state = 'valid'

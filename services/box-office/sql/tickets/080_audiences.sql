@@ -4,7 +4,7 @@
 -- Checked in, or watched the stream or its recording. A row for each time.
 create or replace view arrivals as
     select t.show_id, t.holder_id as user_id, c.scanned_at as since
-    from tickets t join scans c using (ticket_id) where c.is_let_in
+    from tickets t join scans c using (ticket_id) where c.is_admitted
     union all select show_id, user_id, since from tickets.v_watchers join shows using (show_id) where until >= postponed_at;
 
 -- Each person once. The rows of erased accounts are left out.
@@ -24,8 +24,8 @@ create or replace view v_event_orders as
     select s.show_id, o.user_id, o.order_id, o.currency, o.total
     from shows s join billing.v_seller_courses c using (course_id) join billing.v_paid_orders o using (seller_id)
     left join v_registered r on r.show_id = s.show_id and r.user_id = o.user_id
-    where o.revenue > 0 and (o.came_by = 'live-' || s.number or o.paid_at >= r.since)
-        and not exists (select from ticket_types k where k.show_id = s.show_id and k.kind_id = o.product_id)
+    where o.revenue > 0 and (o.tracking_tag = 'live-' || s.number or o.paid_at >= r.since)
+        and not exists (select from ticket_types k where k.show_id = s.show_id and k.ticket_type_id = o.product_id)
         and not exists (select from billing.v_product_terms t where t.product_id = o.product_id and t.has_open_amount);
 
 -- Orders are the seller's, so their right is needed in all of the seller's courses.
@@ -41,4 +41,4 @@ create or replace view v_audience_members as
     union all select 'attended', show_id, course_id, user_id from v_attended join shows using (show_id)
     union all select 'event_buyers', show_id, course_id, user_id from v_event_orders join shows using (show_id)
     union all select 'waitlist', k.show_id, k.course_id, w.user_id
-    from ticket_types k join billing.v_waiting w on w.product_id = k.kind_id where w.order_id is null;
+    from ticket_types k join billing.v_waiting w on w.product_id = k.ticket_type_id where w.order_id is null;

@@ -16,55 +16,55 @@
 namespace coursegate::box_office {
 namespace {
 
-constexpr db::statement select_entrance_by_secret{"doors.by_secret", R"(
-    select door_id, show_id, title, shows_names, opens_at, closes_at, state from tickets.door_facts where secret_hash = $1)"};
+constexpr db::statement select_entrance_by_secret{"entrances.by_secret", R"(
+    select entrance_id, show_id, title, shows_names, opens_at, closes_at, state from tickets.entrance_facts where secret_hash = $1)"};
 
-constexpr db::statement select_entrances_of_show{"doors.of_show", R"(
-    select door_id, show_id, title, shows_names, opens_at, closes_at, state from tickets.door_facts
-    where show_id = $1 and secret_hash is not null order by created_at, door_id)"};
+constexpr db::statement select_entrances_of_show{"entrances.of_show", R"(
+    select entrance_id, show_id, title, shows_names, opens_at, closes_at, state from tickets.entrance_facts
+    where show_id = $1 and secret_hash is not null order by created_at, entrance_id)"};
 
-constexpr db::statement insert_entrance{"doors.add", R"(
-    insert into tickets.entrances (door_id, show_id, title, secret_hash, shows_names) values ($1, $2, $3, $4, $5))"};
+constexpr db::statement insert_entrance{"entrances.add", R"(
+    insert into tickets.entrances (entrance_id, show_id, title, secret_hash, shows_names) values ($1, $2, $3, $4, $5))"};
 
-constexpr db::statement update_entrance_ended{"doors.end", R"(
-    update tickets.entrances set ended_at = now() where door_id = $1 and ended_at is null returning title)"};
+constexpr db::statement update_entrance_ended{"entrances.end", R"(
+    update tickets.entrances set ended_at = now() where entrance_id = $1 and ended_at is null returning title)"};
 
-constexpr db::statement insert_link_viewer{"doors.insert_link_viewer", R"(
-    insert into tickets.entrance_link_viewers (door_id, user_id) values ($1, $2) on conflict do nothing)"};
+constexpr db::statement insert_link_viewer{"entrances.insert_link_viewer", R"(
+    insert into tickets.entrance_link_viewers (entrance_id, user_id) values ($1, $2) on conflict do nothing)"};
 
-constexpr db::statement anonymize_link_viewer_rows{"doors.anonymize_reader",
+constexpr db::statement anonymize_link_viewer_rows{"entrances.anonymize_reader",
     "update tickets.entrance_link_viewers set user_id = gen_random_uuid() where user_id = $1"};
 
-constexpr db::statement count_entries_of_today{"doors.count_today",
-    "select count(*) as came_in from tickets.entries where show_id = $1 and nth = 1 and is_today"};
+constexpr db::statement count_entries_of_today{"entrances.count_today",
+    "select count(*) as checked_in from tickets.entries where show_id = $1 and nth = 1 and is_today"};
 
-constexpr db::statement count_expected_tickets{"doors.count_tickets", R"(
-    select count(*) as tickets from tickets.tickets t join tickets.ticket_types k using (kind_id)
+constexpr db::statement count_expected_tickets{"entrances.count_tickets", R"(
+    select count(*) as tickets from tickets.tickets t join tickets.ticket_types k using (ticket_type_id)
     where t.show_id = $1 and k.admits_to <> 'stream'
-      and (state = 'valid' or exists (select from tickets.scans c where c.ticket_id = t.ticket_id and c.is_let_in)))"};
+      and (state = 'valid' or exists (select from tickets.scans c where c.ticket_id = t.ticket_id and c.is_admitted)))"};
 
-constexpr db::statement count_by_entrance{"doors.count_by_entrance", R"(
-    select d.door_id, d.title, coalesce(e.came_in, 0) as came_in,
-      (select count(*) from tickets.scans c where c.door_id = d.door_id and not c.is_let_in
-        and c.objection is distinct from 'undone') as turned_away
+constexpr db::statement count_by_entrance{"entrances.count_by_entrance", R"(
+    select d.entrance_id, d.title, coalesce(e.checked_in, 0) as checked_in,
+      (select count(*) from tickets.scans c where c.entrance_id = d.entrance_id and not c.is_admitted
+        and c.rejection_reason is distinct from 'undone') as rejected_scans
     from tickets.entrances d
-    left join (select door_id, count(*) as came_in from (select distinct on (ticket_id) door_id from tickets.entries
-      where show_id = $1 and nth = 1 order by ticket_id, scanned_at) earliest group by 1) e using (door_id)
-    where d.show_id = $1 order by d.created_at, d.door_id)"};
+    left join (select entrance_id, count(*) as checked_in from (select distinct on (ticket_id) entrance_id from tickets.entries
+      where show_id = $1 and nth = 1 order by ticket_id, scanned_at) earliest group by 1) e using (entrance_id)
+    where d.show_id = $1 order by d.created_at, d.entrance_id)"};
 
-constexpr db::statement count_by_quarter_hour{"doors.count_by_time", R"(
-    select date_bin('15 minutes', scanned_at, 'epoch') as since, count(*) as came_in
+constexpr db::statement count_by_quarter_hour{"entrances.count_by_time", R"(
+    select date_bin('15 minutes', scanned_at, 'epoch') as since, count(*) as checked_in
     from tickets.entries where show_id = $1 and nth = 1 group by 1 order by 1)"};
 
-constexpr db::statement select_invalid_entries{"doors.wrong_entries", R"(
-    select t.ticket_id, t.number, k.title as kind, w.why, e.scanned_at, e.door, f.first_at, f.first_door,
+constexpr db::statement select_invalid_entries{"entrances.wrong_entries", R"(
+    select t.ticket_id, t.number, k.title as kind, w.why, e.scanned_at, e.entrance, f.first_at, f.first_entrance,
       case when $2 then t.name else '' end as name
     from tickets.entries e
     join tickets.ticket_names t using (ticket_id)
-    join tickets.ticket_types k using (kind_id)
-    join lateral (values ('double', e.nth > 1), ('returned', t.state = 'returned'), ('replaced', e.objection = 'replaced'))
+    join tickets.ticket_types k using (ticket_type_id)
+    join lateral (values ('double', e.nth > 1), ('returned', t.state = 'returned'), ('replaced', e.rejection_reason = 'replaced'))
       w (why, holds) on w.holds
-    left join lateral (select e.first_at, e.first_door) f on w.why = 'double'
+    left join lateral (select e.first_at, e.first_entrance) f on w.why = 'double'
     where e.show_id = $1 order by e.scanned_at, e.scan_id)"};
 
 std::string entrance_audit_target(const show& s, const base::uuid& entrance_id)
@@ -93,7 +93,7 @@ entrance add_entrance(db::transaction& tx, const base::keyring& keys, const site
     const auto secret = derive_scanner_secret(keys, entrance_id);
     tx.exec(
         insert_entrance, entrance_id, s.show_id, name, db::bytea_param(link_lookup_key(secret)), shows_names);
-    site::write_audit(tx, "box-office", by, "door.create", entrance_audit_target(s, entrance_id), nullptr,
+    site::write_audit(tx, "box-office", by, "entrance.create", entrance_audit_target(s, entrance_id), nullptr,
         {{"event", s.title}, {"title", name}, {"shows_names", shows_names}});
     return find_entrance(tx, secret).value();
 }
@@ -102,10 +102,10 @@ void revoke_scanner_link(
     db::transaction& tx, const site::actor& by, const show& s, const base::uuid& entrance_id)
 {
     const auto all = list_entrances(tx, s.show_id);
-    if (std::ranges::none_of(all, [&](const entrance& o) { return o.door_id == entrance_id; }))
-        throw site::not_found("Entrance not found for this event.", "door_id");
+    if (std::ranges::none_of(all, [&](const entrance& o) { return o.entrance_id == entrance_id; }))
+        throw site::not_found("Entrance not found for this event.", "entrance_id");
     if (const auto title = db::get_first<std::string>(tx.exec(update_entrance_ended, entrance_id), "title"))
-        site::write_audit(tx, "box-office", by, "door.end", entrance_audit_target(s, entrance_id),
+        site::write_audit(tx, "box-office", by, "entrance.end", entrance_audit_target(s, entrance_id),
             {{"event", s.title}, {"title", *title}}, nullptr);
 }
 
@@ -123,19 +123,19 @@ void anonymize_link_viewer(db::transaction& tx, const base::uuid& user_id)
 check_in_count count_todays_check_ins(db::transaction& tx, const base::uuid& show_id)
 {
     return {db::get<std::int64_t>(tx.exec(count_expected_tickets, show_id)[0], "tickets"),
-        db::get<std::int64_t>(tx.exec(count_entries_of_today, show_id)[0], "came_in")};
+        db::get<std::int64_t>(tx.exec(count_entries_of_today, show_id)[0], "checked_in")};
 }
 
 check_in_report load_check_in_report(db::transaction& tx, const base::uuid& show_id, bool with_names)
 {
     check_in_report out;
     out.tickets = db::get<std::int64_t>(tx.exec(count_expected_tickets, show_id)[0], "tickets");
-    out.by_door = db::read_all<entrance_counts>(tx.exec(count_by_entrance, show_id));
+    out.by_entrance = db::read_all<entrance_counts>(tx.exec(count_by_entrance, show_id));
     out.by_time = db::read_all<check_in_interval>(tx.exec(count_by_quarter_hour, show_id));
-    for (const auto& one : out.by_door)
-        out.came_in += one.came_in;
+    for (const auto& one : out.by_entrance)
+        out.checked_in += one.checked_in;
     for (auto& one : db::read_all<invalid_entry>(tx.exec(select_invalid_entries, show_id, with_names)))
-        (one.why == "double" ? out.doubles : out.invalid).push_back(std::move(one));
+        (one.why == "double" ? out.duplicates : out.invalid).push_back(std::move(one));
     return out;
 }
 

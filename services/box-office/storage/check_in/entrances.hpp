@@ -18,7 +18,7 @@
 
 namespace coursegate::box_office {
 
-BOOST_DESCRIBE_STRUCT(entrance, (), (door_id, show_id, title, shows_names, opens_at, closes_at, state))
+BOOST_DESCRIBE_STRUCT(entrance, (), (entrance_id, show_id, title, shows_names, opens_at, closes_at, state))
 
 // In any state; nullopt for a secret that no entrance has.
 std::optional<entrance> find_entrance(db::transaction& tx, std::string_view secret);
@@ -41,25 +41,25 @@ void anonymize_link_viewer(db::transaction& tx, const base::uuid& user_id);
 struct check_in_count
 {
     std::int64_t tickets = 0;
-    std::int64_t came_in = 0;
+    std::int64_t checked_in = 0;
 };
 check_in_count count_todays_check_ins(db::transaction& tx, const base::uuid& show_id);
 
 struct entrance_counts
 {
-    base::uuid door_id{};
+    base::uuid entrance_id{};
     std::string title;
-    std::int64_t came_in = 0;     // tickets whose first entry was here
-    std::int64_t turned_away = 0; // scans of this show's genuine codes
+    std::int64_t checked_in = 0;     // tickets whose first entry was here
+    std::int64_t rejected_scans = 0; // scans of this show's genuine codes
 };
-BOOST_DESCRIBE_STRUCT(entrance_counts, (), (door_id, title, came_in, turned_away))
+BOOST_DESCRIBE_STRUCT(entrance_counts, (), (entrance_id, title, checked_in, rejected_scans))
 
 struct check_in_interval
 {
     base::time_point since{};
-    std::int64_t came_in = 0;
+    std::int64_t checked_in = 0;
 };
-BOOST_DESCRIBE_STRUCT(check_in_interval, (), (since, came_in))
+BOOST_DESCRIBE_STRUCT(check_in_interval, (), (since, checked_in))
 
 // A check-in that should have been rejected.
 struct invalid_entry
@@ -70,23 +70,23 @@ struct invalid_entry
     std::string kind;
     std::string why; // double, returned, replaced
     base::time_point scanned_at{};
-    std::string door;
+    std::string entrance;
     std::optional<base::time_point> first_at{}; // of a duplicate: the ticket's first entry of that day
-    std::optional<std::string> first_door{};
+    std::optional<std::string> first_entrance{};
 };
 BOOST_DESCRIBE_STRUCT(
-    invalid_entry, (), (ticket_id, number, name, kind, why, scanned_at, door, first_at, first_door))
+    invalid_entry, (), (ticket_id, number, name, kind, why, scanned_at, entrance, first_at, first_entrance))
 
 struct check_in_report
 {
     std::int64_t tickets = 0; // valid, or admitted
-    std::int64_t came_in = 0;
-    std::vector<entrance_counts> by_door{};
+    std::int64_t checked_in = 0;
+    std::vector<entrance_counts> by_entrance{};
     std::vector<check_in_interval> by_time{};
-    std::vector<invalid_entry> doubles{};
+    std::vector<invalid_entry> duplicates{};
     std::vector<invalid_entry> invalid{}; // returned tickets and replaced codes that were admitted
 };
-BOOST_DESCRIBE_STRUCT(check_in_report, (), (tickets, came_in, by_door, by_time, doubles, invalid))
+BOOST_DESCRIBE_STRUCT(check_in_report, (), (tickets, checked_in, by_entrance, by_time, duplicates, invalid))
 
 check_in_report load_check_in_report(db::transaction& tx, const base::uuid& show_id, bool with_names);
 

@@ -13,18 +13,18 @@ constexpr db::statement lock_listed_ticket{"manual.lock_ticket",
     "select from tickets.tickets where ticket_id = $1 and show_id = $2 for no key update"};
 
 constexpr db::statement insert_list_entrance{"manual.add_entrance", R"(
-    insert into tickets.entrances (door_id, show_id, title, shows_names) values (gen_random_uuid(), $1, $2, false)
+    insert into tickets.entrances (entrance_id, show_id, title, shows_names) values (gen_random_uuid(), $1, $2, false)
     on conflict do nothing)"};
 
 constexpr db::statement select_entry_of_today{"manual.entry_of_today",
     "select from tickets.entries where show_id = $1 and ticket_id = $2 and is_today"};
 
 constexpr db::statement insert_manual_scan{"manual.check_in", R"(
-    select v.is_new_entry from tickets.entrances d, tickets.record_scan(d.door_id, gen_random_uuid(), $2::bigint, null, null, now()) v
+    select v.is_new_entry from tickets.entrances d, tickets.record_scan(d.entrance_id, gen_random_uuid(), $2::bigint, null, null, now()) v
     where d.show_id = $1 and d.secret_hash is null)"};
 
 constexpr db::statement undo_entries_of_today{"manual.undo", R"(
-    update tickets.scans set is_let_in = false, objection = 'undone'
+    update tickets.scans set is_admitted = false, rejection_reason = 'undone'
     where scan_id in (select scan_id from tickets.entries where show_id = $1 and ticket_id = $2 and is_today))"};
 
 ticket lock_ticket_for_check_in(db::transaction& tx, const show& s, const base::uuid& ticket_id)

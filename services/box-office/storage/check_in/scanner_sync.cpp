@@ -16,43 +16,43 @@ namespace {
 
 // Every list is ordered, because the response's entity tag is a hash of this text.
 constexpr db::statement select_offline_ticket_list{"scans.list", R"(
-    select jsonb_build_object('show', s.number, 'time_zone', s.time_zone, 'door', d.title,
+    select jsonb_build_object('show', s.number, 'time_zone', s.time_zone, 'entrance', d.title,
       'opens_at', extract(epoch from d.opens_at)::bigint, 'closes_at', extract(epoch from d.closes_at)::bigint,
       'day_starts', array(select extract(epoch from midnight)::bigint from unnest(s.day_starts) midnight order by 1),
       'keys', jsonb_object($2::bigint[]::text[], $3::text[]),
-      'kinds', (select coalesce(jsonb_object_agg(k.number, k.title), '{}') from tickets.ticket_types k where k.show_id = s.show_id),
+      'ticket_types', (select coalesce(jsonb_object_agg(k.number, k.title), '{}') from tickets.ticket_types k where k.show_id = s.show_id),
       'stream_kinds', array(select k.number from tickets.ticket_types k where k.show_id = s.show_id and k.admits_to = 'stream' order by 1),
-      'doors', (select jsonb_agg(o.title order by o.door_id) from tickets.entrances o where o.show_id = s.show_id),
+      'entrances', (select jsonb_agg(o.title order by o.entrance_id) from tickets.entrances o where o.show_id = s.show_id),
       'tickets', (select coalesce(jsonb_agg(jsonb_build_array(t.number, case when t.state = 'valid' then t.issue else 0 end,
             case when $4 then t.name else '' end)
           order by t.number), '[]')
-        from tickets.ticket_names t join tickets.ticket_types k using (kind_id)
+        from tickets.ticket_names t join tickets.ticket_types k using (ticket_type_id)
         where t.show_id = s.show_id and k.admits_to <> 'stream'),
       'entries', (select coalesce(jsonb_agg(jsonb_build_array(t.number, floor(extract(epoch from e.scanned_at))::bigint,
-            (select count(*) from tickets.entrances o where o.show_id = s.show_id and o.door_id < e.door_id)) order by t.number), '[]')
+            (select count(*) from tickets.entrances o where o.show_id = s.show_id and o.entrance_id < e.entrance_id)) order by t.number), '[]')
         from tickets.entries e join tickets.tickets t using (ticket_id)
         where e.show_id = s.show_id and e.nth = 1 and e.is_today))::text as list
-    from tickets.door_facts d join tickets.shows s using (show_id) where d.door_id = $1)"};
+    from tickets.entrance_facts d join tickets.shows s using (show_id) where d.entrance_id = $1)"};
 
 constexpr db::statement lock_scanned_tickets{"scans.lock_tickets", R"(
     select from tickets.tickets where show_id = $1 and number = any($2::bigint[]) order by ticket_id for no key update)"};
 
 constexpr db::statement insert_scan{"scans.insert_scan", R"(
-    select $2::uuid as scan_id, coalesce(v.objection, 'in') as verdict, v.first_at, v.first_door, k.title as kind,
+    select $2::uuid as scan_id, coalesce(v.rejection_reason, 'in') as verdict, v.first_at, v.first_entrance, k.title as kind,
       v.is_new_entry, t.ticket_id, case when $7 then t.name else '' end as name
     from tickets.record_scan($1, $2, $3::bigint, $4, $5, $6) v, tickets.ticket_names t
-    join tickets.ticket_types k using (kind_id)
+    join tickets.ticket_types k using (ticket_type_id)
     where t.number = $3::bigint)"};
 
 // A link undoes only its own manual check-ins, so that it cannot make a scanned ticket refundable.
 constexpr db::statement undo_manual_scan{"scans.undo_manual", R"(
-    update tickets.scans set is_let_in = false, objection = 'undone'
-    where door_id = $1 and scan_id = $2 and is_manual and is_let_in returning ticket_id)"};
+    update tickets.scans set is_admitted = false, rejection_reason = 'undone'
+    where entrance_id = $1 and scan_id = $2 and is_manual and is_admitted returning ticket_id)"};
 
 // The stored key narrows the search. Only the name decides, or the link would tell which addresses hold a ticket.
 constexpr db::statement select_matching_tickets{"scans.matching_tickets", R"(
     select t.number, case when $3 then t.name else '' end as name, k.title as kind
-    from tickets.ticket_names t join tickets.ticket_types k using (kind_id)
+    from tickets.ticket_names t join tickets.ticket_types k using (ticket_type_id)
     where t.show_id = $1 and t.state = 'valid' and k.admits_to <> 'stream' and (t.number::text = $2
       or case when $3 and accounts.search_matches(t.search_key, $2) then accounts.search_matches(accounts.search_key(t.name), $2) end)
     order by t.number limit 10)",
@@ -68,14 +68,14 @@ void audit_manual_scan(db::transaction& tx, const entrance& d, const char* what,
 scan_result record_scan(db::transaction& tx, const entrance& d, const scan& one)
 {
     if (one.is_undone) {
-        for (const auto& row : tx.exec(undo_manual_scan, d.door_id, one.scan_id))
+        for (const auto& row : tx.exec(undo_manual_scan, d.entrance_id, one.scan_id))
             audit_manual_scan(tx, d, "ticket.undo_check_in", row);
         return {one.scan_id, "undone"};
     }
     const auto code = parse_ticket_code(one.code);
     const auto rows =
-        tx.exec(insert_scan, d.door_id, one.scan_id, one.number ? *one.number : std::int64_t{code->ticket},
-            one.number ? std::nullopt : std::optional<int>(code->issue), one.is_let_in, one.scanned_at,
+        tx.exec(insert_scan, d.entrance_id, one.scan_id, one.number ? *one.number : std::int64_t{code->ticket},
+            one.number ? std::nullopt : std::optional<int>(code->issue), one.is_admitted, one.scanned_at,
             d.shows_names);
     if (rows.empty())
         return {one.scan_id, "unknown"};
@@ -101,19 +101,19 @@ std::string offline_ticket_list_json(db::transaction& tx, const entrance& d)
         keys.push_back(base::to_base64(k.key));
     }
     return db::get<std::string>(
-        tx.exec(select_offline_ticket_list, d.door_id, numbers, keys, d.shows_names)[0], "list");
+        tx.exec(select_offline_ticket_list, d.entrance_id, numbers, keys, d.shows_names)[0], "list");
 }
 
 std::vector<scan_result> record_scans(db::transaction& tx, const entrance& d, const std::vector<scan>& scans)
 {
     const auto keys = list_public_keys(tx);
     const int show_number = find_show(tx, d.show_id).value().number;
-    const auto kinds = list_ticket_types(tx, d.show_id);
+    const auto ticket_types = list_ticket_types(tx, d.show_id);
     std::vector<scan_result> out;
     std::vector<std::int64_t> numbers;
     for (const auto& one : scans) {
         out.push_back(
-            {one.scan_id, one.number ? "" : code_rejection_reason(one.code, keys, show_number, kinds)});
+            {one.scan_id, one.number ? "" : code_rejection_reason(one.code, keys, show_number, ticket_types)});
         if (out.back().verdict.empty())
             numbers.push_back(one.number ? *one.number : parse_ticket_code(one.code).value().ticket);
     }

@@ -30,7 +30,7 @@ struct scan
 {
     base::uuid scan_id{};
     std::string code;
-    std::optional<bool> is_let_in{}; // what the device showed; nullopt: the verdict decides
+    std::optional<bool> is_admitted{}; // what the device showed; nullopt: the verdict decides
     base::time_point scanned_at{};
     std::optional<std::int64_t> number{}; // a manual check-in has the ticket's number instead of a code
     bool is_undone = false;               // takes back the manual check-in with this id
@@ -44,9 +44,9 @@ struct scan_result
     std::string name{};
     std::string kind{};
     std::optional<base::time_point> first_at{}; // the ticket's earliest other entry of that day
-    std::optional<std::string> first_door{};
+    std::optional<std::string> first_entrance{};
 };
-BOOST_DESCRIBE_STRUCT(scan_result, (), (scan_id, verdict, name, kind, first_at, first_door))
+BOOST_DESCRIBE_STRUCT(scan_result, (), (scan_id, verdict, name, kind, first_at, first_entrance))
 
 // Verifies the codes, stores each scan id once, and returns a verdict for each scan, in order. The tickets are locked,
 // so of two entrances that scan a ticket at the same moment one gets `double`. A crash before COMMIT stores nothing.

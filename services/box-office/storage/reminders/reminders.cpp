@@ -12,7 +12,7 @@
 
 namespace coursegate::box_office {
 
-BOOST_DESCRIBE_STRUCT(reminder_recipient, (), (user_id, is_holder, is_unasked, has_door))
+BOOST_DESCRIBE_STRUCT(reminder_recipient, (), (user_id, is_holder, is_unasked, has_entrance))
 
 namespace {
 
@@ -28,7 +28,7 @@ BOOST_DESCRIBE_STRUCT(pending_reminder, (), (show_id, step))
 constexpr db::statement select_pending_reminders{"tickets.open_reminders", R"(
     select s.show_id, r.step from tickets.reminder_steps r
     join tickets.shows s on s.starts_at <= now() + r.opens and s.starts_at > now() + r.closes
-    where s.state = 'announced' and s.timed_at <= s.starts_at - r.opens - r.known_for
+    where s.state = 'announced' and s.scheduled_at <= s.starts_at - r.opens - r.known_for
     order by s.starts_at)"};
 
 // A change of the show waits for this transaction, or is seen by it.
@@ -45,12 +45,12 @@ constexpr db::statement insert_due_reminders{"tickets.insert_due_reminders", R"(
         cross join (
             select user_id, bool_or(why = 'ticket') as is_holder
             from tickets.v_admitted where show_id = $1 group by user_id) a
-        join accounts.v_notice_settings n using (user_id)
-        where s.show_id = $1 and s.timed_at <= s.starts_at - r.opens - r.known_for
+        join accounts.v_notification_settings n using (user_id)
+        where s.show_id = $1 and s.scheduled_at <= s.starts_at - r.opens - r.known_for
             and not exists (select from tickets.reminders m
                 where (m.show_id, m.starts_at, m.step, m.user_id) = (s.show_id, s.starts_at, r.step, a.user_id))
             and (select min(t.held_since) > s.starts_at - r.opens - r.known_for or bool_and(t.scanned) from (
-                select t.held_since, exists (select from tickets.scans c where c.ticket_id = t.ticket_id and c.is_let_in) as scanned
+                select t.held_since, exists (select from tickets.scans c where c.ticket_id = t.ticket_id and c.is_admitted) as scanned
                 from tickets.tickets t where t.holder_id = a.user_id and t.show_id = s.show_id and t.state = 'valid') t) is not true
             and (r.step = 'hour' and a.is_holder
                 or tickets.is_quiet_time(now(), n.quiet_from, n.quiet_to, n.time_zone) is not true)
@@ -60,7 +60,7 @@ constexpr db::statement insert_due_reminders{"tickets.insert_due_reminders", R"(
         select show_id, starts_at, step, user_id from due order by user_id on conflict do nothing returning user_id)
     select user_id, is_holder, not tickets.has_asked_to_attend(show_id, user_id) as is_unasked,
         exists (select from tickets.ticket_facts f
-        where f.holder_id = due.user_id and f.show_id = $1 and f.state = 'valid' and f.has_door) as has_door
+        where f.holder_id = due.user_id and f.show_id = $1 and f.state = 'valid' and f.has_entrance) as has_entrance
     from due join new using (user_id))"};
 
 constexpr db::statement delete_past_reminders{

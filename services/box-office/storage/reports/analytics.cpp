@@ -12,34 +12,34 @@ namespace {
 constexpr std::size_t max_sources_shown = 50; // anyone can invent a value for ?from=
 
 constexpr db::statement select_ticket_type_sales{"tickets.select_ticket_type_sales", R"(
-    select k.kind_id, k.title, s.sold, s.held,
-      case when k.is_on then (select places_left::int from billing.v_places_left where product_id = k.kind_id)
+    select k.ticket_type_id, k.title, s.sold, s.held,
+      case when k.is_enabled then (select seats_left::int from billing.v_seats_left where product_id = k.ticket_type_id)
         else 0 end as free,
-      (select count(*)::int from billing.v_waiting where product_id = k.kind_id and order_id is null) as waiting,
+      (select count(*)::int from billing.v_waiting where product_id = k.ticket_type_id and order_id is null) as waiting,
       k.admits_to <> 'stream' as takes_place
     from tickets.ticket_types k, lateral (
       select coalesce(sum(quantity - returned) filter (where state = 'paid'), 0)::int as sold,
         coalesce(sum(quantity) filter (where state = 'open'), 0)::int as held
-      from billing.v_goods_sales where item_id = k.kind_id) s
+      from billing.v_goods_sales where item_id = k.ticket_type_id) s
     where k.show_id = $1 and not k.is_pass order by k.number)"};
 
 constexpr db::statement select_revenue{"tickets.select_revenue", R"(
-    select case when day is not null then 'days' when came_by is not null then 'sources' else 'totals' end as list,
-      coalesce(day, came_by, '') as key, currency,
-      coalesce(sum(quantity - returned) filter (where state = 'paid'), 0)::int as places,
+    select case when day is not null then 'days' when tracking_tag is not null then 'sources' else 'totals' end as list,
+      coalesce(day, tracking_tag, '') as key, currency,
+      coalesce(sum(quantity - returned) filter (where state = 'paid'), 0)::int as capacity,
       coalesce(sum(total) filter (where is_alone), 0)::bigint as paid,
       coalesce(sum(refunded) filter (where is_alone), 0)::bigint as refunded
     from (select s.*, to_char(s.paid_at at time zone $2, 'YYYY-MM-DD') as day
-      from tickets.ticket_types k join billing.v_goods_sales s on s.item_id = k.kind_id
+      from tickets.ticket_types k join billing.v_goods_sales s on s.item_id = k.ticket_type_id
       where k.show_id = $1 and s.paid_at is not null) sales
-    group by currency, grouping sets ((), (day), (came_by))
-    order by day desc, places desc, key, currency)"};
+    group by currency, grouping sets ((), (day), (tracking_tag))
+    order by day desc, capacity desc, key, currency)"};
 
 constexpr db::statement count_show_tickets{"tickets.count_show_tickets", R"(
     select count(*) filter (where t.state = 'valid' and k.is_pass)::int as by_season,
-      count(*) filter (where exists (select from tickets.scans where ticket_id = t.ticket_id and is_let_in)
+      count(*) filter (where exists (select from tickets.scans where ticket_id = t.ticket_id and is_admitted)
         or s.is_live and tickets.watched_at(t) is not null)::int as came
-    from tickets.tickets t join tickets.ticket_types k using (kind_id) join tickets.shows s on s.show_id = t.show_id where t.show_id = $1)"};
+    from tickets.tickets t join tickets.ticket_types k using (ticket_type_id) join tickets.shows s on s.show_id = t.show_id where t.show_id = $1)"};
 
 } // namespace
 
@@ -49,7 +49,7 @@ show_analytics load_show_analytics(db::transaction& tx, const show& s)
     int taken = 0; // of the show's seats
     bool is_limited = true;
     for (const auto& row : tx.exec(select_ticket_type_sales, s.show_id)) {
-        const auto& k = out.kinds.emplace_back(db::read<ticket_type_sales>(row));
+        const auto& k = out.ticket_types.emplace_back(db::read<ticket_type_sales>(row));
         out.sold += k.sold;
         out.held += k.held;
         out.waiting += k.waiting;
@@ -62,8 +62,8 @@ show_analytics load_show_analytics(db::transaction& tx, const show& s)
     const auto counts = tx.exec(count_show_tickets, s.show_id);
     out.by_season = s.is_for_course() ? 0 : db::get<int>(counts[0], "by_season");
     out.came = db::get<int>(counts[0], "came");
-    if (out.free && s.places) // the ticket types and the pass share the show's seats
-        out.free = std::clamp(*s.places - taken - out.by_season, 0, *out.free);
+    if (out.free && s.capacity) // the ticket types and the pass share the show's seats
+        out.free = std::clamp(*s.capacity - taken - out.by_season, 0, *out.free);
     for (const auto& r : tx.exec(select_revenue, s.show_id, s.time_zone)) {
         const auto list = db::get<std::string>(r, "list");
         (list == "days"         ? out.days

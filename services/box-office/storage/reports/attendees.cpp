@@ -7,7 +7,7 @@ namespace coursegate::box_office {
 
 BOOST_DESCRIBE_STRUCT(participant, (), (user_id, is_registered, has_attended, is_waiting, has_bought))
 BOOST_DESCRIBE_STRUCT(attendee_row, (),
-    (ticket_id, number, name, email, kind, is_free, came_at, free_places_missed, user_id, has_door,
+    (ticket_id, number, name, email, kind, is_free, came_at, free_seats_missed, user_id, has_entrance,
         checked_in_at, is_in_today, live_seconds, recording_seconds, stars, feedback))
 
 namespace {
@@ -23,7 +23,7 @@ constexpr db::statement select_participants{"tickets.select_participants", R"(
 constexpr db::statement select_attendees{"tickets.select_listed_holders", R"(
     with page as materialized (
       select * from (
-        select t.ticket_id, t.number, t.kind_id, t.holder_id as user_id, t.name, t.search_key from tickets.ticket_names t
+        select t.ticket_id, t.number, t.ticket_type_id, t.holder_id as user_id, t.name, t.search_key from tickets.ticket_names t
         where t.show_id = $1 and t.state = 'valid' and t.number > $4::bigint
           and ($7::uuid[] is null or coalesce(t.holder_id, $9) = any ($7))
           and not ($3 and (select came_at is not null from tickets.attendances a where a.ticket_id = t.ticket_id))
@@ -38,18 +38,18 @@ constexpr db::statement select_attendees{"tickets.select_listed_holders", R"(
       order by $7 is not null and (number::text = $2) is not true, number, user_id offset $6 limit $5)
     select coalesce(p.ticket_id, $9) as ticket_id, coalesce(p.number, 0) as number, p.user_id, p.name,
       coalesce((select email from accounts.v_emails where user_id = p.user_id), '') as email, coalesce(k.title, '') as kind,
-      coalesce(k.amount = 0, false) as is_free, coalesce(k.admits_to <> 'stream', false) as has_door,
+      coalesce(k.amount = 0, false) as is_free, coalesce(k.admits_to <> 'stream', false) as has_entrance,
       (select came_at from tickets.attendances where ticket_id = p.ticket_id) as came_at, c.*, w.*, (
         select case when bool_or(h.came_at is not null) then 0
           else count(distinct h.show_id) filter (where h.is_free and s.state = 'announced' and s.ends_at < now()
             and h.show_id <> $1 and exists (select from tickets.attendances a
               where a.show_id = h.show_id and a.came_at is not null)) end::int
         from tickets.attendances h join tickets.shows s using (show_id)
-        where h.holder_id = p.user_id and s.course_id = this.course_id) as free_places_missed
-    from page p join tickets.shows this on this.show_id = $1 left join tickets.ticket_types k using (kind_id)
+        where h.holder_id = p.user_id and s.course_id = this.course_id) as free_seats_missed
+    from page p join tickets.shows this on this.show_id = $1 left join tickets.ticket_types k using (ticket_type_id)
     cross join lateral (select max(scanned_at) as checked_in_at, coalesce(width_bucket(max(scanned_at), this.day_starts)
         = width_bucket(now(), this.day_starts), false) as is_in_today
-      from tickets.scans where ticket_id = p.ticket_id and is_let_in) c
+      from tickets.scans where ticket_id = p.ticket_id and is_admitted) c
     cross join lateral (select (sum(seconds) filter (where not is_recording))::bigint as live_seconds,
         (sum(seconds) filter (where is_recording))::bigint as recording_seconds, max(stars) as stars,
         coalesce(max(feedback), '') as feedback
@@ -66,10 +66,10 @@ constexpr db::statement count_attendance{"tickets.count_attendance", R"(
 // A ticket that its holder has just returned still counts: billing learns of that a moment later.
 constexpr db::statement select_orders_without_ticket{"tickets.select_orders_without_ticket", R"(
     select s.order_id, coalesce(e.email, '') as email, s.paid_at
-    from tickets.ticket_types k join billing.v_goods_sales s on s.item_id = k.kind_id
+    from tickets.ticket_types k join billing.v_goods_sales s on s.item_id = k.ticket_type_id
       left join accounts.v_emails e using (user_id)
     where k.show_id = $1 and s.state = 'paid' and s.quantity - s.returned > (select count(*) from tickets.tickets t
-      where t.order_id = s.order_id and t.kind_id = k.kind_id and t.returned_by is distinct from 'order')
+      where t.order_id = s.order_id and t.ticket_type_id = k.ticket_type_id and t.returned_by is distinct from 'order')
     order by s.paid_at)"};
 
 template <class Row>

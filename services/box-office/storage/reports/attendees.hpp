@@ -28,16 +28,16 @@ struct attendee
     std::optional<base::time_point> came_at{}; // to an entrance or to the stream
     // The course's past shows with an entrance or a stream for which the holder took a free seat. 0 if the holder came
     // to any show.
-    int free_places_missed = 0;
+    int free_seats_missed = 0;
 };
 BOOST_DESCRIBE_STRUCT(
-    attendee, (), (ticket_id, number, name, email, kind, is_free, came_at, free_places_missed))
+    attendee, (), (ticket_id, number, name, email, kind, is_free, came_at, free_seats_missed))
 
 // A row of the page: a ticket, or a person without one, whose `number` is 0.
 struct attendee_row : attendee
 {
     std::optional<base::uuid> user_id{}; // nullopt: the account was deleted
-    bool has_door = false;
+    bool has_entrance = false;
     std::optional<base::time_point> checked_in_at{}; // the latest day's
     bool is_in_today = false;
     // Of the person, not of the ticket. nullopt: has not watched.

@@ -13,9 +13,9 @@ constexpr db::statement delete_old_click_fingerprints{
 } // namespace
 
 void record_click(
-    db::transaction& tx, const base::uuid& show_id, const std::string& came_by, std::int32_t mark)
+    db::transaction& tx, const base::uuid& show_id, const std::string& tracking_tag, std::int32_t mark)
 {
-    tx.exec(call_count_click, show_id, came_by, mark);
+    tx.exec(call_count_click, show_id, tracking_tag, mark);
 }
 
 void purge_click_fingerprints(db::transaction& tx)

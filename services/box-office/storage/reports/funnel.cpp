@@ -33,14 +33,14 @@ constexpr db::statement select_funnel_counts{"tickets.funnel_counts", R"(
 
 constexpr db::statement select_funnel_revenue{"tickets.funnel_revenue", R"(
     select part, currency, count(*)::int as orders, sum(revenue)::bigint as revenue
-    from (select 'tickets' as part, order_id from tickets.ticket_types k join billing.v_goods_sales s on s.item_id = k.kind_id
+    from (select 'tickets' as part, order_id from tickets.ticket_types k join billing.v_goods_sales s on s.item_id = k.ticket_type_id
         where k.show_id = $1 and s.is_alone and s.total > 0
       union all select 'tips', order_id from tickets.v_tips where show_id = $1
       union all select 'products', order_id from tickets.v_event_orders where show_id = $1 and $2
       union all select 'offered', order_id from tickets.shows s join billing.v_seller_courses using (course_id)
         join billing.v_paid_orders o using (seller_id)
-        where s.show_id = $1 and $2 and o.came_by <> '' and o.came_by = 'live-' || s.number
-          and o.product_id not in (select kind_id from tickets.ticket_types where show_id = $1)
+        where s.show_id = $1 and $2 and o.tracking_tag <> '' and o.tracking_tag = 'live-' || s.number
+          and o.product_id not in (select ticket_type_id from tickets.ticket_types where show_id = $1)
           and order_id not in (select order_id from tickets.v_tips where show_id = $1)) parts
     join billing.v_paid_orders using (order_id) where is_sale group by 1, 2 order by 2)",
     db::keep_custom_plan};
@@ -48,19 +48,19 @@ constexpr db::statement select_funnel_revenue{"tickets.funnel_revenue", R"(
 // A row for each source and currency. Gifts came by no link.
 constexpr db::statement select_event_sources{"tickets.funnel_sources", R"(
     with named as materialized (select * from billing.v_sources where course_id = any ($2::bigint[])),
-    counts as (select came_by, clicks, 0 as seats, null as currency, 0 as revenue from tickets.clicks where show_id = $1
-      union all select came_by, 0, case when state = 'paid' then quantity - returned else 0 end, s.currency,
+    counts as (select tracking_tag, clicks, 0 as seats, null as currency, 0 as revenue from tickets.clicks where show_id = $1
+      union all select tracking_tag, 0, case when state = 'paid' then quantity - returned else 0 end, s.currency,
         case when is_alone then total - refunded else 0 end
-      from tickets.ticket_types k join billing.v_goods_sales s on s.item_id = k.kind_id
-      where k.show_id = $1 and s.paid_at is not null and not s.is_given),
-    sums as (select coalesce(n.title, came_by) as title, coalesce(n.note, '') as note, coalesce(n.path, '') as path,
+      from tickets.ticket_types k join billing.v_goods_sales s on s.item_id = k.ticket_type_id
+      where k.show_id = $1 and s.paid_at is not null and not s.is_complimentary),
+    sums as (select coalesce(n.title, tracking_tag) as title, coalesce(n.note, '') as note, coalesce(n.path, '') as path,
         n.happens_at, currency, sum(revenue)::bigint as revenue, sum(sum(clicks)) over source as clicks,
         sum(sum(seats)) over source as seats
-      from counts left join named n using (came_by) group by 1, 2, 3, 4, 5
-      window source as (partition by coalesce(n.title, came_by), coalesce(n.path, '')))
+      from counts left join named n using (tracking_tag) group by 1, 2, 3, 4, 5
+      window source as (partition by coalesce(n.title, tracking_tag), coalesce(n.path, '')))
     select title, note, path, happens_at, currency, revenue, clicks::int, seats::int
-    from (select *, dense_rank() over (order by seats desc, clicks desc, title, path) as place from sums) ranked
-    where place <= 50 order by place, currency)",
+    from (select *, dense_rank() over (order by seats desc, clicks desc, title, path) as ordinal from sums) ranked
+    where ordinal <= 50 order by ordinal, currency)",
     db::keep_custom_plan};
 
 base::money read_revenue(const pqxx::row& row)

@@ -18,47 +18,47 @@ namespace {
 constexpr std::int64_t max_seasons_per_course = 20; // docs/reference/storage.md
 
 constexpr db::statement select_seasons{"tickets.seasons_of", R"(
-    select kind_id as season_id, course_id, title, season as term, season_of as covers, currency, amount, is_on,
-        (select count(distinct user_id) from billing.v_bought_goods where item_id = k.kind_id and until > now()) as holders,
-        coalesce((select missing from billing.v_listed_products where item_id = k.kind_id), '') as missing
+    select ticket_type_id as season_id, course_id, title, season as term, season_of as covers, currency, amount, is_enabled,
+        (select count(distinct user_id) from billing.v_bought_goods where item_id = k.ticket_type_id and until > now()) as holders,
+        coalesce((select missing from billing.v_listed_products where item_id = k.ticket_type_id), '') as missing
     from tickets.ticket_types k
-    where season is not null and ($1::bigint[] is null or course_id = any ($1)) and kind_id = coalesce($2, kind_id)
-    order by is_on desc, course_id, amount, kind_id)"};
+    where season is not null and ($1::bigint[] is null or course_id = any ($1)) and ticket_type_id = coalesce($2, ticket_type_id)
+    order by is_enabled desc, course_id, amount, ticket_type_id)"};
 
 constexpr db::statement lock_seasons_of_course{"tickets.lock_seasons_of_course",
-    "select pg_advisory_xact_lock(hashtextextended('tickets.seasons/' || $1::bigint, 0))"};
+    "select pg_advisory_xact_lock(hashtextextended('tickets.season_passes/' || $1::bigint, 0))"};
 
 constexpr db::statement select_season_quota{"tickets.select_season_quota",
-    "select count(*) as seasons from tickets.ticket_types where course_id = $1 and season is not null"};
+    "select count(*) as season_passes from tickets.ticket_types where course_id = $1 and season is not null"};
 
 constexpr db::statement select_courses_of_seller{"tickets.courses_of_same_seller", R"(
     select o.course_id from billing.v_seller_courses c join billing.v_seller_courses o using (seller_id)
     where c.course_id = $1)"};
 
 constexpr db::statement upsert_season{"tickets.save_season", R"(
-    insert into tickets.ticket_types as k (kind_id, course_id, number, title, season, season_of, currency, amount, is_on, about)
+    insert into tickets.ticket_types as k (ticket_type_id, course_id, number, title, season, season_of, currency, amount, is_enabled, description)
     values ($1, $2, 0, $3, $4, $5, $6, $7, $8, $9)
-    on conflict (kind_id) do update set title = $3, currency = $6, amount = $7, is_on = $8
+    on conflict (ticket_type_id) do update set title = $3, currency = $6, amount = $7, is_enabled = $8
     where k.course_id = $2 and k.season is not null)"};
 
 constexpr db::statement select_season_offers{"tickets.season_offers", R"(
-    with offers as (select k.kind_id as season_id, k.title, k.about, k.season as term, k.currency, k.amount, h.*,
-            exists (select from billing.v_listed_products where item_id = k.kind_id and is_on_sale and can_be_paid) as is_on_sale,
+    with offers as (select k.ticket_type_id as season_id, k.title, k.description, k.season as term, k.currency, k.amount, h.*,
+            exists (select from billing.v_listed_products where item_id = k.ticket_type_id and is_on_sale and can_be_paid) as is_on_sale,
             s.starts_at < coalesce(h.held_until, now()) + ('1 ' || k.season)::interval as would_admit
         from tickets.ticket_types k left join tickets.shows s on s.show_id = $2 cross join lateral (
             select max(until) as held_until, coalesce(bool_or(since < s.ends_at and until > s.starts_at), false) as admits
-            from billing.v_bought_goods where item_id = k.kind_id and user_id = $1 and until > now()) h
+            from billing.v_bought_goods where item_id = k.ticket_type_id and user_id = $1 and until > now()) h
         where k.season is not null and ($2::uuid is null or s.state = 'announced' and s.ends_at > now()
-            and k.kind_id in (select kind_id from tickets.seasons_for(s))))
-    select season_id, title, about, term, currency, amount, is_on_sale,
+            and k.ticket_type_id in (select ticket_type_id from tickets.seasons_for(s))))
+    select season_id, title, description, term, currency, amount, is_on_sale,
         case when $2 is null or admits then held_until end as held_until
     from offers where case when $2 is null then is_on_sale or held_until is not null
         when exists (select from offers where admits) then admits
-        else is_on_sale and would_admit and exists (select from tickets.ticket_types where show_id = $2 and is_on and amount > 0) end
+        else is_on_sale and would_admit and exists (select from tickets.ticket_types where show_id = $2 and is_enabled and amount > 0) end
     order by held_until nulls last, amount, season_id limit 20)"};
 
 constexpr db::statement upsert_pass{"tickets.upsert_pass", R"(
-    insert into tickets.ticket_types (kind_id, show_id, course_id, number, title, currency, amount, is_pass)
+    insert into tickets.ticket_types (ticket_type_id, show_id, course_id, number, title, currency, amount, is_pass)
     values (gen_random_uuid(), $1, $2, 0, $3, 'RUB', 0, true)
     on conflict (show_id, number) do update set title = $3)"};
 
@@ -71,7 +71,7 @@ void validate_new_season(db::transaction& tx, const season_pass& s)
 {
     site::claim_item_id(tx, s.season_id, "season_id");
     const auto quota = tx.exec(select_season_quota, s.course_id)[0];
-    if (db::get<std::int64_t>(quota, "seasons") >= max_seasons_per_course)
+    if (db::get<std::int64_t>(quota, "season_passes") >= max_seasons_per_course)
         throw season_limit_error();
 }
 
@@ -115,9 +115,9 @@ season_pass save_season_pass(
         return *before;
     if (!site::rights_of(who, site::right::free_access).can_edit(desired.course_id))
         reject_giveaway_season_price(before, desired);
-    const auto about = describe_season_pass(desired, course.front().title, who.language);
+    const auto description = describe_season_pass(desired, course.front().title, who.language);
     tx.exec(upsert_season, desired.season_id, desired.course_id, desired.title, desired.term, desired.covers,
-        desired.currency, desired.amount, desired.is_on, about);
+        desired.currency, desired.amount, desired.is_enabled, description);
     events::listings_changed e;
     e.course_id = desired.course_id;
     outbox::add(tx, "box-office", e, site::cause_of(by));

@@ -18,7 +18,7 @@
 namespace coursegate::box_office {
 
 BOOST_DESCRIBE_STRUCT(
-    season_pass, (), (season_id, course_id, title, term, covers, currency, amount, is_on, holders, missing))
+    season_pass, (), (season_id, course_id, title, term, covers, currency, amount, is_enabled, holders, missing))
 
 // nullopt: of all courses.
 std::vector<season_pass> list_season_passes(
@@ -34,7 +34,7 @@ struct season_offer
 {
     base::uuid season_id{};
     std::string title;
-    std::string about; // a sentence in the author's language
+    std::string description; // a sentence in the author's language
     std::string term;
     std::string currency;
     std::int64_t amount = 0;
@@ -42,7 +42,7 @@ struct season_offer
     std::optional<base::time_point> held_until{}; // the visitor holds the season pass
 };
 BOOST_DESCRIBE_STRUCT(
-    season_offer, (), (season_id, title, about, term, currency, amount, is_on_sale, held_until))
+    season_offer, (), (season_id, title, description, term, currency, amount, is_on_sale, held_until))
 
 // The season passes that are on sale or that the person holds. With `show_id`: the season pass that admits the person
 // to this show, else those whose purchase now would. A nil `user_id` is an anonymous visitor.

@@ -18,28 +18,28 @@ constexpr db::statement select_is_visible{"tickets.is_visible_to",
     "select 1 from tickets.shows s where show_id = $1 and tickets.is_visible_to(s, $2)"};
 
 constexpr db::statement select_ticket_type_offers{"tickets.offers_of", R"(
-    select k.kind_id, k.title, k.currency, k.amount,
-        (select places_left::int from billing.v_places_left where product_id = k.kind_id) as places_left,
-        exists (select from billing.v_listed_products where item_id = k.kind_id and is_on_sale and can_be_paid)
+    select k.ticket_type_id, k.title, k.currency, k.amount,
+        (select seats_left::int from billing.v_seats_left where product_id = k.ticket_type_id) as seats_left,
+        exists (select from billing.v_listed_products where item_id = k.ticket_type_id and is_on_sale and can_be_paid)
             as can_be_ordered,
-        (select order_id from billing.v_goods_sales where item_id = k.kind_id and user_id = $2 and state = 'open'
+        (select order_id from billing.v_goods_sales where item_id = k.ticket_type_id and user_id = $2 and state = 'open'
          order by created_at desc limit 1) as open_order_id,
-        (select place_in_line from billing.v_waiting where product_id = k.kind_id and user_id = $2) as place_in_line,
+        (select waitlist_position from billing.v_waiting where product_id = k.ticket_type_id and user_id = $2) as waitlist_position,
         k.admits_to, (select coalesce(k.recording_days, s.recording_days) from tickets.shows s
-         where s.show_id = k.show_id and s.is_live and k.admits_to <> 'door') as recording_days
+         where s.show_id = k.show_id and s.is_live and k.admits_to <> 'entrance') as recording_days
     from tickets.ticket_types k join tickets.shows e using (show_id)
-    where k.show_id = $1 and k.is_on and not (e.is_live and tickets.is_ticket_type_expired(e, k)) and (not k.is_pass
-        or exists (select from billing.v_listed_products where item_id = k.kind_id and is_on_sale)
-        and exists (select from tickets.v_listing_guests where item_id = k.kind_id and user_id = $2))
+    where k.show_id = $1 and k.is_enabled and not (e.is_live and tickets.is_ticket_type_expired(e, k)) and (not k.is_pass
+        or exists (select from billing.v_listed_products where item_id = k.ticket_type_id and is_on_sale)
+        and exists (select from tickets.v_listing_guests where item_id = k.ticket_type_id and user_id = $2))
     order by k.number)"};
 
 constexpr db::statement select_ticket_type_prices{"tickets.prices_of", R"(
-    select k.kind_id, k.title, k.currency, k.amount,
-        (select places_left::int from billing.v_places_left where product_id = k.kind_id) as places_left,
-        false as can_be_ordered, null::uuid as open_order_id, null::int as place_in_line, k.admits_to,
+    select k.ticket_type_id, k.title, k.currency, k.amount,
+        (select seats_left::int from billing.v_seats_left where product_id = k.ticket_type_id) as seats_left,
+        false as can_be_ordered, null::uuid as open_order_id, null::int as waitlist_position, k.admits_to,
         null::int as recording_days
     from tickets.ticket_types k join tickets.shows e using (show_id)
-    where k.show_id = $1 and k.is_on and not k.is_pass and not (e.is_live and tickets.is_ticket_type_expired(e, k)))"};
+    where k.show_id = $1 and k.is_enabled and not k.is_pass and not (e.is_live and tickets.is_ticket_type_expired(e, k)))"};
 
 constexpr db::statement select_count_held{"tickets.count_held_tickets",
     "select count(*) as n from tickets.tickets where holder_id = $2 and show_id = $1 and state = 'valid'"};
@@ -47,7 +47,7 @@ constexpr db::statement select_admission{"tickets.admission_of", R"(
     select exists (select from tickets.v_admitted where show_id = $1 and user_id = $2) as is_admitted,
         case when s.is_live and s.state = 'announced' and tickets.is_still_watchable(s, r.days) then r.days end
             as recording_days,
-        coalesce(r.is_viewer and (s.is_online or (select not bool_or(f.has_door) from tickets.ticket_facts f
+        coalesce(r.is_viewer and (s.is_online or (select not bool_or(f.has_entrance) from tickets.ticket_facts f
             where f.show_id = $1 and f.holder_id = $2 and f.state = 'valid')), false) as only_watches
     from tickets.shows s, (select max(recording_days) as days, bool_or(why <> 'staff') as is_viewer
         from tickets.v_stream_rights where show_id = $1 and user_id = $2) r

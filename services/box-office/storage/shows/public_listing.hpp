@@ -27,19 +27,19 @@ std::optional<show> find_visible_show(
 // A ticket type on sale, as billing knows it now.
 struct ticket_offer
 {
-    base::uuid kind_id{};
+    base::uuid ticket_type_id{};
     std::string title;
     std::string currency;
     std::int64_t amount = 0;          // in minor currency units
-    std::optional<int> places_left{}; // nullopt: no limit
+    std::optional<int> seats_left{}; // nullopt: no limit
     bool can_be_ordered = false;
     std::optional<base::uuid> open_order_id{}; // the visitor's unpaid order, or offer of the waitlist
-    std::optional<int> place_in_line{};
+    std::optional<int> waitlist_position{};
     std::string admits_to;
     std::optional<int> recording_days{}; // nullopt: the ticket has no stream
 };
 BOOST_DESCRIBE_STRUCT(ticket_offer, (),
-    (kind_id, title, currency, amount, places_left, can_be_ordered, open_order_id, place_in_line, admits_to,
+    (ticket_type_id, title, currency, amount, seats_left, can_be_ordered, open_order_id, waitlist_position, admits_to,
         recording_days))
 
 // The pass comes first, for a person who may order it (storage/season_passes).

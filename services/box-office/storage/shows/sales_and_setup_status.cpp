@@ -15,28 +15,28 @@ constexpr db::statement select_show_status{"tickets.status_of", R"(
     select t.*, case when s.state = 'cancelled' or s.ends_at <= now() then '{}' else array_remove(array[
             case when s.state = 'draft' then 'announcement' end,
             (select coalesce(p.missing, case when c.seller_id is null then 'seller' end)
-             from tickets.ticket_types k left join billing.v_listed_products p on p.item_id = k.kind_id
+             from tickets.ticket_types k left join billing.v_listed_products p on p.item_id = k.ticket_type_id
              left join billing.v_seller_courses c on c.course_id = k.course_id
-             where k.show_id = s.show_id and k.is_on and k.amount > 0
-                 and (p.missing is null or p.missing in ('seller', 'terms', 'way_to_pay')) limit 1),
+             where k.show_id = s.show_id and k.is_enabled and k.amount > 0
+                 and (p.missing is null or p.missing in ('seller', 'terms', 'payment_method')) limit 1),
             case when s.is_online and not s.is_live and s.join_url = ''
                 and not exists (select from telegram.v_show_channels g where g.show_id = s.show_id) then 'link' end,
             case when s.is_live and s.state = 'announced' and not exists (
                 select from tickets.v_streams v where v.show_id = s.show_id and v.has_had_picture) then 'stream' end,
             case when not s.is_online and s.state = 'announced'
                 and not exists (select from tickets.entrances d where d.show_id = s.show_id and d.ended_at is null
-                    and d.secret_hash is not null) then 'door' end,
+                    and d.secret_hash is not null) then 'entrance' end,
             case when s.poster_id is null then 'poster' end], null) end as missing,
         not exists (select from tickets.ticket_types k where k.show_id = s.show_id and k.amount > 0) as is_free
     from tickets.shows s cross join tickets.show_totals(s.show_id) t where s.show_id = $1)"};
 
 constexpr db::statement select_refund_progress{"tickets.refund_progress_of", R"(
     select count(*) filter (where o.state <> 'paid' and o.refund_state = 'returned') as returned,
-        count(*) filter (where o.state <> 'paid' and o.refund_state = 'under_way') as under_way,
-        count(*) filter (where o.state = 'paid' and o.refund_state is distinct from 'stuck') as not_begun,
+        count(*) filter (where o.state <> 'paid' and o.refund_state = 'in_progress') as in_progress,
+        count(*) filter (where o.state = 'paid' and o.refund_state is distinct from 'stuck') as not_started,
         coalesce(array_agg(o.order_id::text order by o.number) filter (where o.refund_state = 'stuck'), '{}') as stuck_orders
-    from tickets.ticket_types k join billing.v_goods_sales o on o.item_id = k.kind_id
-    where k.show_id = $1 and o.total > 0 and not o.is_given)"};
+    from tickets.ticket_types k join billing.v_goods_sales o on o.item_id = k.ticket_type_id
+    where k.show_id = $1 and o.total > 0 and not o.is_complimentary)"};
 
 constexpr db::statement select_last_currency{"tickets.last_currency_of", R"(
     select k.currency from tickets.shows s join tickets.ticket_types k using (show_id)

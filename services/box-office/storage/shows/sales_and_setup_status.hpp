@@ -24,7 +24,7 @@ struct show_status
     std::int64_t held = 0;             // seats of unpaid orders
     std::int64_t waiting = 0;          // people
     std::vector<base::money> income{}; // less refunds; empty: none
-    // Of "announcement", "seller", "terms", "way_to_pay", "link", "stream", "door", "poster". Empty once the show is over or cancelled.
+    // Of "announcement", "seller", "terms", "payment_method", "link", "stream", "door", "poster". Empty once the show is over or cancelled.
     std::vector<std::string> missing{};
     bool is_free = false; // no ticket type has a price; not part of the API response
 };
@@ -36,11 +36,11 @@ show_status load_show_status(db::transaction& tx, const show& s);
 struct refund_progress
 {
     std::int64_t returned = 0;
-    std::int64_t under_way = 0;
-    std::int64_t not_begun = 0;
+    std::int64_t in_progress = 0;
+    std::int64_t not_started = 0;
     std::vector<std::string> stuck_orders{}; // their ids; the seller has to act
 };
-BOOST_DESCRIBE_STRUCT(refund_progress, (), (returned, under_way, not_begun, stuck_orders))
+BOOST_DESCRIBE_STRUCT(refund_progress, (), (returned, in_progress, not_started, stuck_orders))
 
 refund_progress load_refund_progress(db::transaction& tx, const base::uuid& show_id);
 

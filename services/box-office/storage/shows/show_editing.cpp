@@ -33,34 +33,34 @@ constexpr db::statement select_show_quota{"tickets.select_show_quota", R"(
         exists (select from catalog.v_course_titles where course_id = $1) as has_course)"};
 
 constexpr db::statement upsert_show{"tickets.save_show", R"(
-    insert into tickets.shows as s (show_id, course_id, title, about, starts_at, ends_at, time_zone, is_online, place,
-        join_url, places, audience, state, sequence, poster_id, is_live, recording_days, host)
+    insert into tickets.shows as s (show_id, course_id, title, description, starts_at, ends_at, time_zone, is_online, venue,
+        join_url, capacity, audience, state, sequence, poster_id, is_live, recording_days, host)
     values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17, $18)
-    on conflict (show_id) do update set title = $3, about = $4, starts_at = $5, ends_at = $6, time_zone = $7,
-        is_online = $8, place = $9, join_url = $10, places = $11, audience = $12, state = $13, sequence = $14,
-        poster_id = $15, is_live = $16, recording_days = $17, host = $18, version = s.version + 1, changed_at = now()
+    on conflict (show_id) do update set title = $3, description = $4, starts_at = $5, ends_at = $6, time_zone = $7,
+        is_online = $8, venue = $9, join_url = $10, capacity = $11, audience = $12, state = $13, sequence = $14,
+        poster_id = $15, is_live = $16, recording_days = $17, host = $18, version = s.version + 1, updated_at = now()
     where s.course_id = $2 returning *)"};
 
 constexpr db::statement upsert_ticket_type{"tickets.save_kind", R"(
-    insert into tickets.ticket_types (kind_id, show_id, course_id, number, title, currency, amount, places, is_on, admits_to,
+    insert into tickets.ticket_types (ticket_type_id, show_id, course_id, number, title, currency, amount, capacity, is_enabled, admits_to,
         recording_days)
     values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11)
-    on conflict (kind_id) do update set title = $5, currency = $6, amount = $7, places = $8, is_on = $9,
+    on conflict (ticket_type_id) do update set title = $5, currency = $6, amount = $7, capacity = $8, is_enabled = $9,
         admits_to = $10, recording_days = $11)"};
 // A show that is postponed after its entrances have opened keeps its tickets, so the first evening's scans must not
 // count.
 constexpr db::statement delete_scans_before_opening{"tickets.delete_scans_before_opening", R"(
-    delete from tickets.scans c using tickets.door_facts d
-    where d.show_id = $1 and c.door_id = d.door_id and c.scanned_at < d.opens_at)"};
+    delete from tickets.scans c using tickets.entrance_facts d
+    where d.show_id = $1 and c.entrance_id = d.entrance_id and c.scanned_at < d.opens_at)"};
 constexpr db::statement delete_unsold_ticket_types{"tickets.delete_unsold_kinds",
-    "delete from tickets.ticket_types where show_id = $1 and not is_on and not is_pass"};
+    "delete from tickets.ticket_types where show_id = $1 and not is_enabled and not is_pass"};
 
 // Paid units and those that an unpaid order holds: of one ticket type, or with a null $2 of all ticket types that take
 // the show's seats.
 constexpr db::statement select_taken_seats{"tickets.select_taken_seats", R"(
     select coalesce(sum(o.quantity - o.returned), 0)::bigint as n
-    from tickets.ticket_types k join billing.v_goods_sales o on o.item_id = k.kind_id
-    where k.show_id = $1 and coalesce(k.kind_id = $2, k.admits_to <> 'stream') and o.state in ('open', 'paid'))"};
+    from tickets.ticket_types k join billing.v_goods_sales o on o.item_id = k.ticket_type_id
+    where k.show_id = $1 and coalesce(k.ticket_type_id = $2, k.admits_to <> 'stream') and o.state in ('open', 'paid'))"};
 
 constexpr db::statement select_included_channel{
     "tickets.select_included_channel", "select from telegram.v_show_channels where show_id = $1"};
@@ -77,13 +77,13 @@ constexpr db::statement delete_draft_rows{"tickets.delete_draft", R"(
     delete from tickets.shows where show_id = $1)"};
 
 // What the audit log keeps. The link lets people in, so the log only says whether there is one.
-nlohmann::json show_audit_json(const show& s, const std::vector<ticket_type>& kinds)
+nlohmann::json show_audit_json(const show& s, const std::vector<ticket_type>& ticket_types)
 {
     auto out = site::json_of(s);
-    for (const auto* name : {"number", "version", "changed_at", "join_url"})
+    for (const auto* name : {"number", "version", "updated_at", "join_url"})
         out.erase(name);
     out["has_link"] = !s.join_url.empty();
-    out["kinds"] = site::json_of(kinds);
+    out["ticket_types"] = site::json_of(ticket_types);
     return out;
 }
 
@@ -105,8 +105,8 @@ void validate_new_show(db::transaction& tx, const show& s)
 // Writes the show's row, and notifies the people affected. `before` of a new show is an empty draft.
 show store_show(db::transaction& tx, const show& before, const show& s)
 {
-    const auto after = db::read<show>(tx.exec(upsert_show, s.show_id, s.course_id, s.title, s.about,
-        s.starts_at, s.ends_at, s.time_zone, s.is_online, s.place, s.join_url, s.places, s.audience, s.state,
+    const auto after = db::read<show>(tx.exec(upsert_show, s.show_id, s.course_id, s.title, s.description,
+        s.starts_at, s.ends_at, s.time_zone, s.is_online, s.venue, s.join_url, s.capacity, s.audience, s.state,
         before.sequence + (requires_notification(before, s) ? 1 : 0), s.poster_id, s.is_live,
         s.recording_days, s.host)[0]);
     publish_show_change(tx, before, after);
@@ -136,41 +136,41 @@ show save_show(db::transaction& tx, const site::visitor& who, const site::actor&
     normalize_ticket_types(desired);
     if (is_new)
         validate_new_show(tx, s);
-    const seat_counter taken_seats = [&](const std::optional<base::uuid>& kind_id) {
-        return db::get<std::int64_t>(tx.exec(select_taken_seats, s.show_id, kind_id)[0], "n");
+    const seat_counter taken_seats = [&](const std::optional<base::uuid>& ticket_type_id) {
+        return db::get<std::int64_t>(tx.exec(select_taken_seats, s.show_id, ticket_type_id)[0], "n");
     };
     const auto kinds_before = list_ticket_types(tx, s.show_id);
-    const auto kinds = merge_ticket_types(taken_seats, desired, kinds_before);
+    const auto ticket_types = merge_ticket_types(taken_seats, desired, kinds_before);
     s.sequence = before.sequence;
     s.poster_id = apply_poster_change(tx, before, desired.poster);
     const auto was = is_new ? nlohmann::json() : show_audit_json(before, kinds_before);
-    if (was == show_audit_json(s, kinds) && s.join_url == before.join_url)
+    if (was == show_audit_json(s, ticket_types) && s.join_url == before.join_url)
         return before;
     if (desired.version && *desired.version != before.version)
         throw show_outdated_error();
     if (!is_new)
         validate_show_update(before, s);
     if (!before.is_draft() && !site::rights_of(who, site::right::free_access).can_edit(s.course_id))
-        reject_giveaway_prices(desired, kinds_before, kinds);
+        reject_giveaway_prices(desired, kinds_before, ticket_types);
     if (s.is_over(base::now()) && (requires_notification(before, s) || before.is_draft()))
         throw show_in_past_error();
-    reject_sold_ticket_downgrade(taken_seats, before, desired, kinds_before, kinds);
+    reject_sold_ticket_downgrade(taken_seats, before, desired, kinds_before, ticket_types);
 
     const auto after = store_show(tx, before, s);
     // This follows the write, because a past show gives its channel again once it is moved to the future.
     if (!before.is_draft()) {
         const bool has_channel = !tx.exec(select_included_channel, s.show_id).empty();
-        if (const auto field = field_extending_free_admission(before, s, kinds_before, kinds, has_channel))
+        if (const auto field = field_extending_free_admission(before, s, kinds_before, ticket_types, has_channel))
             site::require_free_access(who, s.course_id, *field);
     }
     if (after.starts_at > before.starts_at)
         tx.exec(delete_scans_before_opening, s.show_id);
-    for (const auto& k : kinds)
-        tx.exec(upsert_ticket_type, k.kind_id, s.show_id, s.course_id, k.number, k.title, k.currency,
-            k.amount, k.places, k.is_on, k.admits_to, k.recording_days);
+    for (const auto& k : ticket_types)
+        tx.exec(upsert_ticket_type, k.ticket_type_id, s.show_id, s.course_id, k.number, k.title, k.currency,
+            k.amount, k.capacity, k.is_enabled, k.admits_to, k.recording_days);
     // The ticket types say which tickets take the show's seats, so this check comes after them.
     validate_capacity(taken_seats, std::nullopt,
-        s.is_online == before.is_online ? before.places : std::nullopt, s.places, "places");
+        s.is_online == before.is_online ? before.capacity : std::nullopt, s.capacity, "capacity");
     if (before.is_draft()) {
         ensure_pass_ticket_type(tx, after, who.language);
         tx.exec(delete_unsold_ticket_types, s.show_id); // billing has never seen these ticket types
@@ -180,7 +180,7 @@ show save_show(db::transaction& tx, const site::visitor& who, const site::actor&
     else if (s.poster_id != before.poster_id)
         tx.exec(upsert_poster, s.show_id, db::bytea_param(*desired.poster));
     site::write_audit(tx, "box-office", by, is_new ? "show.create" : "show.change", show_audit_target(s), was,
-        show_audit_json(after, kinds));
+        show_audit_json(after, ticket_types));
     return after;
 }
 

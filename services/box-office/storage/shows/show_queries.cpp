@@ -13,7 +13,7 @@ constexpr db::statement lock_show_by_id{
 constexpr db::statement select_ticket_types_of_show{"tickets.select_kinds_of_show",
     "select * from tickets.ticket_types where show_id = $1 and not is_pass order by number"};
 constexpr db::statement select_organizer{"tickets.select_organizer", R"(
-    select coalesce((select p.seller from tickets.ticket_types k join billing.v_listed_products p on p.item_id = k.kind_id
+    select coalesce((select p.seller from tickets.ticket_types k join billing.v_listed_products p on p.item_id = k.ticket_type_id
         where k.show_id = $1 and p.seller <> '' limit 1), (select name from catalog.v_school), '') as name)"};
 constexpr db::statement select_channels_of_show{"tickets.select_channels_of_show",
     "select coalesce(string_agg(title, ', ' order by title), '') as titles from telegram.v_show_channels where show_id = $1"};

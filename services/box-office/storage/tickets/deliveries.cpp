@@ -25,11 +25,11 @@ constexpr db::statement select_delivery{"tickets.select_delivery", R"(
     from tickets.deliveries d join tickets.tickets t on t.ticket_id = d.ticket_ids[1]
     cross join lateral (select case d.occasion when 'made' then t.buyer_id else t.holder_id end as owner_id) r
     left join accounts.v_merged_accounts j on j.user_id = r.owner_id
-    join accounts.v_notice_settings s on s.user_id = coalesce(j.joined_to, r.owner_id)
+    join accounts.v_notification_settings s on s.user_id = coalesce(j.merged_into, r.owner_id)
     where d.fact = $1)"};
 
 constexpr db::statement select_delivered_order{"tickets.select_delivered_order",
-    "select number, total, currency, is_given from billing.v_goods_sales where order_id = $1"};
+    "select number, total, currency, is_complimentary from billing.v_goods_sales where order_id = $1"};
 
 constexpr db::statement delete_delivery{
     "tickets.delete_delivery", "delete from tickets.deliveries where fact = $1"};
@@ -67,7 +67,7 @@ std::optional<ticket_delivery> find_delivery(db::transaction& tx, const std::str
         out.order_number = db::get<std::int64_t>(order, "number");
         out.total = {db::get<std::int64_t>(order, "total"),
             base::parse_currency(db::get<std::string>(order, "currency")).value()};
-        out.is_gift = db::get<bool>(order, "is_given");
+        out.is_gift = db::get<bool>(order, "is_complimentary");
     }
     return out;
 }

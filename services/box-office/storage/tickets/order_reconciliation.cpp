@@ -20,7 +20,7 @@ constexpr db::statement select_unreconciled_of_buyer{"tickets.select_unreconcile
 constexpr db::statement select_unreconciled_of_all{"tickets.select_unreconciled_of_all", R"(
     with live as (select show_id from tickets.shows where ends_at > now() - interval '1 day')
     select distinct order_id from tickets.unreconciled_orders(array(
-      select b.order_id from live join tickets.ticket_types k using (show_id) join billing.v_bought_goods b on b.item_id = k.kind_id
+      select b.order_id from live join tickets.ticket_types k using (show_id) join billing.v_bought_goods b on b.item_id = k.ticket_type_id
       union select order_id from live join tickets.tickets using (show_id) where state = 'valid')))"};
 
 // The last change of each ticket: money for a show that is refunded creates a ticket, and returns it at once.

@@ -21,43 +21,43 @@ constexpr db::statement select_return_terms{"tickets.return_terms",
 
 constexpr db::statement update_returned{"tickets.update_returned", R"(
     update tickets.tickets set state = 'returned', returned_at = clock_timestamp(), returned_by = $2,
-      return_asked_by = $3, return_percent = $4, offer_hash = null, request = ''
+      return_requested_by = $3, return_percent = $4, transfer_token_hash = null, request = ''
     where ticket_id = $1)"};
 
 constexpr db::statement update_request{"tickets.set_request",
-    "update tickets.tickets set request = $2, asked_at = coalesce(asked_at, now()) where ticket_id = $1"};
+    "update tickets.tickets set request = $2, requested_at = coalesce(requested_at, now()) where ticket_id = $1"};
 
 constexpr db::statement select_requests{"tickets.requests", R"(
     select r.*, b.currency, b.piece from tickets.ticket_requests r join billing.v_return_terms b using (order_id)
-    where r.show_id = $1 order by r.asked_at)"};
+    where r.show_id = $1 order by r.requested_at)"};
 
 constexpr db::statement select_waiting_request{
     "tickets.waiting_request", "select * from tickets.ticket_requests where ticket_id = $1 and show_id = $2"};
 
 constexpr db::statement select_refund_approvers{"tickets.select_refund_approvers", R"(
     select user_id from accounts.v_roles where course_id = $1 and role = 'author'
-    union select user_id from accounts.v_team_members where course_id = $1 and rights @> '{sales,refunds}')"};
+    union select user_id from accounts.v_team_members where course_id = $1 and permissions @> '{sales,refunds}')"};
 
 // The orders that are paid count, so that the count is right also before their tickets are issued.
 constexpr db::statement select_returns{"tickets.count_returns", R"(
-    select b.currency, sum(p.pieces) as pieces, count(*) as orders,
-      coalesce(sum(b.rest * p.pieces / (g.quantity - g.returned)) filter (where b.is_alone), 0)::bigint as amount
-    from tickets.ticket_types k join billing.v_bought_goods g on g.item_id = k.kind_id
+    select b.currency, sum(p.unit_count) as unit_count, count(*) as orders,
+      coalesce(sum(b.rest * p.unit_count / (g.quantity - g.returned)) filter (where b.is_alone), 0)::bigint as amount
+    from tickets.ticket_types k join billing.v_bought_goods g on g.item_id = k.ticket_type_id
     join billing.v_return_terms b using (order_id)
-    cross join lateral (select g.quantity - greatest(g.returned, count(*)) as pieces from tickets.tickets t
-      where t.order_id = g.order_id and t.kind_id = k.kind_id and t.returned_by <> 'order') p
-    where k.show_id = $1 and p.pieces > 0 group by b.currency order by b.currency)"};
+    cross join lateral (select g.quantity - greatest(g.returned, count(*)) as unit_count from tickets.tickets t
+      where t.order_id = g.order_id and t.ticket_type_id = k.ticket_type_id and t.returned_by <> 'order') p
+    where k.show_id = $1 and p.unit_count > 0 group by b.currency order by b.currency)"};
 
 constexpr db::statement select_returned_show{
     "tickets.is_show_returned", "select from tickets.refunded_shows where show_id = $1"};
 
 constexpr db::statement insert_returned_show{"tickets.return_show",
-    "insert into tickets.refunded_shows (show_id, asked_by) values ($1, $2) on conflict do nothing"};
+    "insert into tickets.refunded_shows (show_id, requested_by) values ($1, $2) on conflict do nothing"};
 
 // A ticket that is being issued at this moment is left to the sweep.
 constexpr db::statement update_all_returned{"tickets.return_all", R"(
     update tickets.tickets set state = 'returned', returned_at = clock_timestamp(), returned_by = 'staff',
-      return_asked_by = $2, offer_hash = null, request = ''
+      return_requested_by = $2, transfer_token_hash = null, request = ''
     where ticket_id in (select ticket_id from tickets.tickets where show_id = $1 and state = 'valid'
       order by ticket_id for update))"};
 
@@ -106,7 +106,7 @@ void notify_tickets_returned(db::transaction& tx, const std::vector<ticket>& ret
 refund_terms load_refund_terms(db::transaction& tx, const ticket& t)
 {
     return calculate_refund_terms(
-        t, t.may_give_back ? find_refund_policy(tx, t.order_id) : std::nullopt, base::now());
+        t, t.can_return ? find_refund_policy(tx, t.order_id) : std::nullopt, base::now());
 }
 
 ticket return_ticket(db::transaction& tx, const base::keyring& keys, const site::actor& by,
@@ -119,7 +119,7 @@ ticket return_ticket(db::transaction& tx, const base::keyring& keys, const site:
         return t;
     const auto terms = load_refund_terms(tx, t);
     validate_return(terms, amount, is_request);
-    if (terms.needs_answer)
+    if (terms.needs_approval)
         request_refund_approval(tx, t);
     else {
         tx.exec(update_returned, ticket_id, "holder", by.name(), terms.percent);
@@ -133,7 +133,7 @@ std::vector<ticket_refund_request> list_refund_requests(db::transaction& tx, con
 {
     std::vector<ticket_refund_request> out;
     for (const auto& row : tx.exec(select_requests, show_id))
-        out.push_back({db::read<ticket>(row), db::get<base::time_point>(row, "asked_at"), unit_price(row)});
+        out.push_back({db::read<ticket>(row), db::get<base::time_point>(row, "requested_at"), unit_price(row)});
     return out;
 }
 
@@ -166,7 +166,7 @@ return_totals count_returns(db::transaction& tx, const base::uuid& show_id)
     return_totals out;
     out.is_ordered = !tx.exec(select_returned_show, show_id).empty();
     for (const auto& row : tx.exec(select_returns, show_id)) {
-        out.tickets += db::get<std::int64_t>(row, "pieces");
+        out.tickets += db::get<std::int64_t>(row, "unit_count");
         out.orders += db::get<std::int64_t>(row, "orders");
         if (const auto amount = db::get<std::int64_t>(row, "amount"); amount > 0)
             out.money.push_back({db::get<std::string>(row, "currency"), amount});

@@ -25,7 +25,7 @@ ticket return_ticket(db::transaction& tx, const base::keyring& keys, const site:
 struct ticket_refund_request
 {
     ticket requested_ticket;
-    base::time_point asked_at{};
+    base::time_point requested_at{};
     base::money amount{};
 };
 // The requests that wait for the seller, the oldest first.

@@ -21,18 +21,18 @@ constexpr db::statement select_last_key{
 
 // An offline scanner may not know a new key, so a ticket keeps the key that it was issued with.
 constexpr db::statement select_key_at_issue_time{"tickets.key_of_day", R"(
-    select number, private_box from tickets.keys where stolen_at is null
+    select number, private_key_ciphertext from tickets.keys where compromised_at is null
     order by case when created_at <= $1 then number end desc nulls last, number limit 1)"};
 
 constexpr db::statement select_accepted_keys{"tickets.public_keys",
-    "select number, public_key from tickets.keys where stolen_at is null order by number"};
+    "select number, public_key from tickets.keys where compromised_at is null order by number"};
 
 // Of two transactions that make the same number, the second one takes the key of the first.
 constexpr db::statement insert_signing_key{"tickets.add_key",
-    "insert into tickets.keys (number, public_key, private_box) values ($1, $2, $3) on conflict do nothing"};
+    "insert into tickets.keys (number, public_key, private_key_ciphertext) values ($1, $2, $3) on conflict do nothing"};
 
 constexpr db::statement update_compromised_keys{"tickets.mark_keys_stolen",
-    "update tickets.keys set stolen_at = now() where number < $1 and stolen_at is null"};
+    "update tickets.keys set compromised_at = now() where number < $1 and compromised_at is null"};
 
 constexpr db::statement select_ticket_by_number{
     "tickets.ticket_by_number", "select * from tickets.ticket_facts where number = $1::bigint"};
@@ -80,7 +80,7 @@ std::string current_ticket_code(db::transaction& tx, const base::keyring& keys, 
     if (rows.empty())
         throw std::runtime_error("no ticket signing key found");
     const int number = db::get<int>(rows[0], "number");
-    return signed_ticket_code(keys, number, db::get_bytes(rows[0], "private_box"), t);
+    return signed_ticket_code(keys, number, db::get_bytes(rows[0], "private_key_ciphertext"), t);
 }
 
 std::map<std::string, std::string> ticket_qr_codes(
@@ -88,9 +88,9 @@ std::map<std::string, std::string> ticket_qr_codes(
 {
     std::map<std::string, std::string> out;
     for (const auto& t : all) {
-        if (out.size() == 10 || t.state != "valid" || t.scanned_at || t.is_cancelled || !t.has_door)
+        if (out.size() == 10 || t.state != "valid" || t.scanned_at || t.is_cancelled || !t.has_entrance)
             continue;
-        const auto caption = "#" + std::to_string(t.number) + " · " + t.show_title + " · " + t.kind_title +
+        const auto caption = "#" + std::to_string(t.number) + " · " + t.show_title + " · " + t.ticket_type_title +
                              (t.holder_name.empty() ? "" : " · " + t.holder_name);
         out[caption] = events::encrypt_attachment(keys, "/T/" + current_ticket_code(tx, keys, t));
     }

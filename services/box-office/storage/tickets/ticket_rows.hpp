@@ -11,9 +11,9 @@
 namespace coursegate::box_office {
 
 BOOST_DESCRIBE_STRUCT(ticket, (),
-    (ticket_id, number, show_id, show_number, show_title, course_id, starts_at, ends_at, kind_id, kind_number,
-        kind_title, order_id, nth, buyer_id, holder_id, holder_name, issue, state, created_at, scanned_at,
-        is_cancelled, is_offered, request, may_hand_over, may_give_back, has_door, recording_days, watched_at,
+    (ticket_id, number, show_id, show_number, show_title, course_id, starts_at, ends_at, ticket_type_id, kind_number,
+        ticket_type_title, order_id, nth, buyer_id, holder_id, holder_name, issue, state, created_at, scanned_at,
+        is_cancelled, has_pending_transfer, request, can_transfer, can_return, has_entrance, recording_days, watched_at,
         time_zone, may_watch))
 
 // Writes the audit log. `what` is "ticket.hand_over".

@@ -20,11 +20,11 @@ constexpr db::statement lock_held_ticket{"tickets.lock_held_ticket",
 constexpr db::statement update_merged_tickets{"tickets.join_tickets", R"(
     update tickets.tickets set buyer_id = case when buyer_id = $1 then $2 else buyer_id end,
       holder_id = case when holder_id = $1 then $2 else holder_id end,
-      offer_hash = case when holder_id is distinct from $1 then offer_hash end
+      transfer_token_hash = case when holder_id is distinct from $1 then transfer_token_hash end
     where buyer_id = $1 or holder_id = $1)"};
 
 constexpr db::statement clear_deleted_holder{"tickets.clear_deleted_holder",
-    "update tickets.tickets set holder_id = null, holder_name = '', offer_hash = null where holder_id = $1"};
+    "update tickets.tickets set holder_id = null, holder_name = '', transfer_token_hash = null where holder_id = $1"};
 
 constexpr db::statement clear_deleted_buyer{
     "tickets.clear_deleted_buyer", "update tickets.tickets set buyer_id = null where buyer_id = $1"};

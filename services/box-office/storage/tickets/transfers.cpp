@@ -14,20 +14,20 @@ namespace coursegate::box_office {
 namespace {
 
 constexpr db::statement update_transfer_link{"tickets.set_offer",
-    "update tickets.tickets set offer_hash = $2, offered_at = now() where ticket_id = $1"};
+    "update tickets.tickets set transfer_token_hash = $2, offered_at = now() where ticket_id = $1"};
 
 constexpr db::statement update_claim_link{"tickets.set_claim_link", R"(
-    update tickets.tickets set offer_hash = $2, offered_at = null where ticket_id = $1 and holder_id = buyer_id)"};
+    update tickets.tickets set transfer_token_hash = $2, offered_at = null where ticket_id = $1 and holder_id = buyer_id)"};
 
 constexpr db::statement lock_offered_ticket{
-    "tickets.lock_offer", "select from tickets.tickets where offer_hash = $1 for update"};
+    "tickets.lock_offer", "select from tickets.tickets where transfer_token_hash = $1 for update"};
 
 constexpr db::statement select_offered_ticket{"tickets.find_offer", R"(
     select f.* from tickets.tickets t join tickets.ticket_facts f using (ticket_id)
-    where t.offer_hash = $1 and (f.is_offered or t.offered_at is null and f.may_hand_over))"};
+    where t.transfer_token_hash = $1 and (f.has_pending_transfer or t.offered_at is null and f.can_transfer))"};
 
 constexpr db::statement update_holder{"tickets.update_holder", R"(
-    update tickets.tickets set holder_id = $2, holder_name = '', issue = issue + 1, offer_hash = null,
+    update tickets.tickets set holder_id = $2, holder_name = '', issue = issue + 1, transfer_token_hash = null,
       request = case when request = 'declined' then request else '' end
     where ticket_id = $1)"};
 

@@ -15,8 +15,8 @@ namespace {
 
 constexpr db::statement select_awaited_tickets{"tickets.awaited_tickets", R"(
     select distinct s.title from billing.v_bought_goods b
-    join tickets.ticket_types k on k.kind_id = b.item_id join tickets.shows s using (show_id)
-    where b.user_id = $1 and not exists (select from tickets.tickets t where t.order_id = b.order_id and t.kind_id = k.kind_id))"};
+    join tickets.ticket_types k on k.ticket_type_id = b.item_id join tickets.shows s using (show_id)
+    where b.user_id = $1 and not exists (select from tickets.tickets t where t.order_id = b.order_id and t.ticket_type_id = k.ticket_type_id))"};
 
 constexpr db::statement select_name_of_school{"tickets.name_of_school", "select name from catalog.v_school"};
 
@@ -42,11 +42,11 @@ constexpr db::statement select_calendar_shows{"tickets.calendar_shows", R"(
     select s.* from tickets.shows s
     where s.state <> 'draft' and s.ends_at > now() - interval '1 year' and s.show_id in (
         select t.show_id from tickets.tickets t join tickets.shows c using (show_id)
-        where t.holder_id = $1 and (t.state = 'valid' or (c.state = 'cancelled' and t.returned_at >= c.timed_at))
+        where t.holder_id = $1 and (t.state = 'valid' or (c.state = 'cancelled' and t.returned_at >= c.scheduled_at))
         union select c.show_id from accounts.v_course_students u join tickets.shows c using (course_id)
         where u.user_id = $1 and u.has_access and c.audience = 'course'
         union select c.show_id from billing.v_bought_goods b
-        join tickets.ticket_types k on k.kind_id = b.item_id and k.season is not null
+        join tickets.ticket_types k on k.ticket_type_id = b.item_id and k.season is not null
         join tickets.shows c on b.since < c.ends_at and b.until > c.starts_at
         join tickets.shows_without_pass z on z.show_id = c.show_id
         where b.user_id = $1 and $1 in (select user_id from tickets.season_holders(c)))
@@ -55,7 +55,7 @@ constexpr db::statement select_calendar_shows{"tickets.calendar_shows", R"(
 std::string ticket_status_for_user(const ticket& t, const base::uuid& user_id)
 {
     if (t.holder_id != user_id)
-        return "handed_over";
+        return "transferred";
     if (t.state != "valid")
         return "returned";
     if (t.is_cancelled)

@@ -17,7 +17,7 @@ namespace coursegate::box_office {
 struct own_ticket
 {
     ticket details;
-    // Why the ticket does not admit this person: "returned", "handed_over", "cancelled", "over"; else "valid".
+    // Why the ticket does not admit this person: "returned", "transferred", "cancelled", "over"; else "valid".
     std::string status;
     std::string code; // of a valid ticket; else empty
 };

@@ -15,18 +15,18 @@ namespace {
 
 nlohmann::json quota_json(const quota& q)
 {
-    return {{"units_a_day", q.a_day}, {"left", q.left}, {"next_at", json_of(q.next_at)},
+    return {{"submissions_per_day", q.a_day}, {"left", q.left}, {"next_at", json_of(q.next_at)},
         {"until", json_of(q.until)}};
 }
 
 nlohmann::json buyer_task_json(const task& t)
 {
-    const bool has_answer = has_ended(t.state) && !t.said.empty();
+    const bool has_answer = has_ended(t.state) && !t.result.empty();
     return {{"task_id", json_of(t.task_id)}, {"number", t.number}, {"package_id", json_of(t.package_id)},
         {"lesson_id", json_of(t.lesson_id)}, {"reply_to", json_of(t.reply_to)}, {"title", t.title},
         {"state", json_of(t.state)}, {"created_at", json_of(t.created_at)}, {"due_at", json_of(t.due_at)},
         {"ended_at", json_of(t.ended_at)},
-        {"answer", has_answer ? nlohmann::json(t.said) : nlohmann::json()}};
+        {"answer", has_answer ? nlohmann::json(t.result) : nlohmann::json()}};
 }
 
 submission_input parse_submission_body(site::body_reader& body)
@@ -35,7 +35,7 @@ submission_input parse_submission_body(site::body_reader& body)
     out.task_id = body.optional_text("task_id", site::validate_uuid).value_or(base::new_uuid());
     out.package_id = site::validate_uuid(body.text("package_id"), "package_id");
     out.content.address = body.optional_text("address").value_or("");
-    out.content.words = body.optional_text("words").value_or("");
+    out.content.comment = body.optional_text("comment").value_or("");
     out.content.lesson_id = body.optional_integer("lesson_id");
     out.content.reply_to = body.optional_text("reply_to", site::validate_uuid);
     return out;
@@ -81,7 +81,7 @@ async::task<http::response> create_submission_route(
         const auto used = create_submission(tx, by, buyer_of(who), w, ctx.limits);
         auto response = quota_json(used.left);
         if (!used.created) {
-            response["error"] = slug::no_unit_left;
+            response["error"] = slug::no_submissions_left;
             response["message"] = "No units are available right now.";
             return site::json_response(409, response);
         }

@@ -52,7 +52,7 @@ legacy_result lease_pending_tasks_route(const context& ctx, http::request& reque
     had.worker_id = worker_of(who).worker_id;
     auto body = [&](db::transaction& tx) {
         auto listed = list_tasks(tx, site::rights_of(who), had, max_pending);
-        std::erase_if(listed, [](const task& t) { return t.begun; });
+        std::erase_if(listed, [](const task& t) { return t.is_started; });
         std::ranges::reverse(listed);
         listed.resize(std::min<std::size_t>(listed.size(), static_cast<std::size_t>(limit)));
         for (auto& t :

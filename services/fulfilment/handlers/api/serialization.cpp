@@ -12,7 +12,7 @@ nlohmann::json json_of(const package& p)
 {
     auto out = site::json_of(p);
     out.update({{"lease_seconds", json_of(p.lease)}, {"retry_seconds", json_of(p.retry_delay)},
-        {"due_seconds", json_of(p.due)}, {"address_kinds", json_of(p.address_kinds)}});
+        {"due_seconds", json_of(p.due)}, {"link_types", json_of(p.link_types)}});
     out["required_fields"] = out["optional_fields"] = nlohmann::json::array();
     for (const auto& f : p.fields)
         out[f.is_required ? "required_fields" : "optional_fields"].push_back(f.name);
@@ -23,10 +23,10 @@ nlohmann::json json_of(const task& t)
 {
     nlohmann::json out{{"task_id", json_of(t.task_id)}, {"number", t.number},
         {"package_id", json_of(t.package_id)}, {"course_id", t.course_id}, {"title", t.title},
-        {"category", t.category}, {"address", json_or_null(t.address)}, {"words", t.words},
-        {"fields", t.fields}, {"file", json_or_null(t.file)}, {"state", json_of(t.state)}, {"tries", t.tries},
+        {"category", t.category}, {"address", json_or_null(t.address)}, {"comment", t.comment},
+        {"fields", t.fields}, {"file", json_or_null(t.file)}, {"state", json_of(t.state)}, {"attempt_count", t.attempt_count},
         {"created_at", json_of(t.created_at)}, {"due_at", json_of(t.due_at)},
-        {"ended_at", json_of(t.ended_at)}, {"said", json_or_null(t.said)},
+        {"ended_at", json_of(t.ended_at)}, {"result", json_or_null(t.result)},
         {"lesson_id", json_of(t.lesson_id)}, {"reply_to", json_of(t.reply_to)}};
     const bool is_leased = t.state == task_state::leased;
     out["token"] = is_leased ? nlohmann::json(t.token) : nlohmann::json();
@@ -53,26 +53,26 @@ package parse_package_body(site::body_reader& body)
     package out;
     out.course_id = body.integer("course_id");
     out.title = body.text("title");
-    out.about = body.optional_text("about").value_or("");
+    out.description = body.optional_text("description").value_or("");
     out.category = body.optional_text("category").value_or("");
-    out.units_a_day = body.optional_integer("units_a_day", 0, many).value_or(out.units_a_day);
+    out.submissions_per_day = body.optional_integer("submissions_per_day", 0, many).value_or(out.submissions_per_day);
     out.features = body.optional_texts("features").value_or(std::vector<std::string>());
     out.ranges = body.optional_texts("ranges").value_or(std::vector<std::string>());
-    for (const auto& word : body.optional_texts("address_kinds").value_or(std::vector<std::string>())) {
+    for (const auto& word : body.optional_texts("link_types").value_or(std::vector<std::string>())) {
         const auto kind = parse_link_type(word);
         if (!kind)
             throw site::invalid(
-                "address_kinds", "Each value must be one of t.me, youtube, instagram, tiktok, github, any.");
-        out.address_kinds.push_back(*kind);
+                "link_types", "Each value must be one of t.me, youtube, instagram, tiktok, github, any.");
+        out.link_types.push_back(*kind);
     }
-    out.takes_file = body.optional_flag("takes_file").value_or(false);
+    out.accepts_file = body.optional_flag("accepts_file").value_or(false);
     for (const auto& name : body.optional_texts("required_fields").value_or(std::vector<std::string>()))
         out.fields.push_back({name, true});
     for (const auto& name : body.optional_texts("optional_fields").value_or(std::vector<std::string>()))
         out.fields.push_back({name, false});
     out.lease =
         std::chrono::seconds(body.optional_integer("lease_seconds", 0, many).value_or(out.lease.count()));
-    out.most_tries = body.optional_integer("most_tries", 0, many).value_or(out.most_tries);
+    out.max_attempts = body.optional_integer("max_attempts", 0, many).value_or(out.max_attempts);
     out.retry_delay = std::chrono::seconds(
         body.optional_integer("retry_seconds", 0, many).value_or(out.retry_delay.count()));
     if (const auto due = body.optional_integer("due_seconds"))

@@ -29,7 +29,7 @@ api_result lease_tasks_route(const context& ctx, http::request& request, const v
     what.category = site::validate_line(body.optional_text("category").value_or(""), "category", 50);
     lease_request params;
     params.who = worker_of(who, site::validate_line(body.optional_text("worker").value_or(""), "worker", 50));
-    params.max_tasks = body.optional_integer("most", 1, 50).value_or(1);
+    params.max_tasks = body.optional_integer("max_tasks", 1, 50).value_or(1);
     const std::chrono::seconds wait(
         body.optional_integer("wait", 0, task_queue::max_wait.count()).value_or(0));
     body.reject_unread_fields();

@@ -67,7 +67,7 @@ async_response render_submission(const context& ctx, const visitor& who, base::u
     const nlohmann::json data{{"from", path}, {"title", t->title}, {"number", std::to_string(t->number)},
         {"heading", std::move(heading)}, {"sentence", std::move(sentence)},
         {"is_done", t->state == task_state::done}, {"is_open", !has_ended(t->state)},
-        {"lines", text_lines_json(t->said)}, {"has_answer", has_ended(t->state) && !t->said.empty()},
+        {"lines", text_lines_json(t->result)}, {"has_answer", has_ended(t->state) && !t->result.empty()},
         {"sent", submission_json(tr, *t)}, {"package_path", path_of_package(t->package_id)},
         {"can_cancel", t->state == task_state::waiting},
         {"reply_path",
@@ -116,15 +116,15 @@ homework_view load_homework_view(db::transaction& tx, const visitor& who, const 
     const auto whose = buyer_of(who);
     homework_view out;
     out.all = list_owned_packages(tx, whose);
-    const auto is_it = [&](const owned_package& h) { return h.what.package_id == what.package_id; };
-    if (what.package_id && std::ranges::none_of(out.all, is_it)) { // a package that has ended
+    const auto is_singleton = [&](const owned_package& h) { return h.what.package_id == what.package_id; };
+    if (what.package_id && std::ranges::none_of(out.all, is_singleton)) { // a package that has ended
         auto old = find_owned_package(tx, whose, *what.package_id);
         if (!old)
             throw package_not_found();
         out.all.push_back(std::move(*old));
     }
     if (what.package_id)
-        out.chosen = static_cast<std::size_t>(std::ranges::find_if(out.all, is_it) - out.all.begin());
+        out.chosen = static_cast<std::size_t>(std::ranges::find_if(out.all, is_singleton) - out.all.begin());
     else if (out.all.size() == 1)
         out.chosen = 0;
     if (what.package_id && what.reply_to)
@@ -149,7 +149,7 @@ nlohmann::json selected_package_json(
 {
     auto out = owned_package_json(tr, h);
     const auto& p = h.what;
-    out["about_html"] = site::markdown_to_html(p.about, 3);
+    out["about_html"] = site::markdown_to_html(p.description, 3);
     auto details = p.features;
     details.insert(details.end(), p.ranges.begin(), p.ranges.end());
     out["details"] = details;
@@ -157,7 +157,7 @@ nlohmann::json selected_package_json(
     out["is_over"] = h.left.left == 0 && !h.left.next_at;
     out["action"] = path_of_packages() + "/" + base::to_string(p.package_id);
     out["once"] = base::to_string(base::new_uuid());
-    out["takes_file"] = p.takes_file;
+    out["accepts_file"] = p.accepts_file;
     out["inputs"] = form_inputs_json(tr, p, entered);
     return out;
 }
@@ -173,7 +173,7 @@ nlohmann::json lesson_or_reply_form_json(const homework_view& view, const submis
             {"is_chosen", l.lesson_id == entered.content.lesson_id}});
     if (view.earlier)
         out["reply"] = {{"task_id", base::to_string(view.earlier->task_id)},
-            {"lines", text_lines_json(view.earlier->said)}};
+            {"lines", text_lines_json(view.earlier->result)}};
     return out;
 }
 
@@ -202,7 +202,7 @@ nlohmann::json submission_row_json(const site::page_translator& tr, const task& 
         {"lesson", t.lesson_title.value_or("")}, {"state", submission_status_label(tr, t)},
         {"is_done", t.state == task_state::done}, {"is_open", !has_ended(t.state)},
         {"when", tr.time_ago(t.ended_at.value_or(t.created_at))},
-        {"lines", has_ended(t.state) ? text_lines_json(t.said) : nlohmann::json::array()}};
+        {"lines", has_ended(t.state) ? text_lines_json(t.result) : nlohmann::json::array()}};
 }
 
 async_response render_homework_page(
@@ -269,7 +269,7 @@ submission_input read_submission_form(const http::request& request, const packag
     const auto read = [&](const std::function<std::string(const std::string&)>& text) {
         out.task_id = site::validate_uuid(text("once"), "once");
         out.content.address = text("address");
-        out.content.words = text("words");
+        out.content.comment = text("comment");
         if (const auto lesson = text("lesson"); !lesson.empty())
             out.content.lesson_id = site::validate_stepik_id(lesson, "lesson");
         if (const auto earlier = text("reply_to"); !earlier.empty())

@@ -68,20 +68,20 @@ nlohmann::json submission_json(const site::page_translator& tr, const task& t)
     add(tr.text(say("File")), t.file);
     for (const auto& [name, text] : t.fields)
         add(name, text);
-    add(tr.text(say("Comment")), t.words);
+    add(tr.text(say("Comment")), t.comment);
     add(tr.text(say("Sent")), tr.format_time(t.created_at));
     return out;
 }
 
 std::string submission_summary(const task& t)
 {
-    if (t.reply_to && !t.words.empty())
-        return truncate_text(t.words, max_summary_length);
+    if (t.reply_to && !t.comment.empty())
+        return truncate_text(t.comment, max_summary_length);
     std::string_view address = t.address;
     for (const std::string_view front : {"https://", "http://", "www."})
         if (address.starts_with(front))
             address.remove_prefix(front.size());
-    const auto& text = t.file.empty() ? t.words : t.file;
+    const auto& text = t.file.empty() ? t.comment : t.file;
     if (address.empty())
         return truncate_text(text, max_summary_length);
     // A host is never cut, because its end says where the link leads.
@@ -107,23 +107,23 @@ nlohmann::json form_inputs_json(
     };
     const bool is_reply = entered.content.reply_to.has_value();
     if (is_reply) {
-        auto& reply = add("words", tr.text(say("Your reply or question")), "words", entered.content.words);
+        auto& reply = add("comment", tr.text(say("Your reply or question")), "comment", entered.content.comment);
         reply["is_comment"] = reply["is_needed"] = true;
     }
-    if (!p.address_kinds.empty()) {
+    if (!p.link_types.empty()) {
         auto& link = add("address", tr.text(say("Link")), "address", entered.content.address);
         link["is_link"] = true;
-        link["is_needed"] = !p.takes_file && !is_reply;
-        link["help"] = link_examples(p.address_kinds);
+        link["is_needed"] = !p.accepts_file && !is_reply;
+        link["help"] = link_examples(p.link_types);
     }
-    if (p.takes_file) {
+    if (p.accepts_file) {
         auto& file = add("file", tr.text(say("File")), "file", "");
         file["is_file"] = true;
-        file["is_needed"] = p.address_kinds.empty() && !is_reply;
-        file["most_bytes"] = max_file_bytes;
+        file["is_needed"] = p.link_types.empty() && !is_reply;
+        file["max_bytes"] = max_file_bytes;
         file["too_large"] = tr.text(file_too_large_text(p));
         file["help"] =
-            p.address_kinds.empty()
+            p.link_types.empty()
                 ? tr.text(say("Up to 5 MB."))
                 : tr.text(say("Attach a file instead of the link or in addition to it. Up to 5 MB."));
     }
@@ -135,7 +135,7 @@ nlohmann::json form_inputs_json(
             p.fields[i].is_required;
     }
     if (!is_reply)
-        add("words", tr.text(say("Comment")), "words", entered.content.words)["is_comment"] = true;
+        add("comment", tr.text(say("Comment")), "comment", entered.content.comment)["is_comment"] = true;
     for (auto& one : out) {
         std::string by;
         for (const auto* text : {"wrong", "help"})

@@ -29,13 +29,13 @@ constexpr std::string_view packages_tab = "/packages";
 // The form's inputs by name, as entered, to fill the form in again after an error.
 using package_fields = std::map<std::string, std::string>;
 
-constexpr std::array<std::string_view, 12> package_inputs{"course", "title", "about", "units_a_day",
+constexpr std::array<std::string_view, 12> package_inputs{"course", "title", "description", "submissions_per_day",
     "due_hours", "needed_fields", "other_fields", "features", "ranges", "category", "lease_minutes",
-    "most_tries"};
+    "max_attempts"};
 
 // An error in one of these inputs is shown beside the input.
 constexpr std::array<std::string_view, 5> validated_inputs{
-    "title", "units_a_day", "due_hours", "lease_minutes", "most_tries"};
+    "title", "submissions_per_day", "due_hours", "lease_minutes", "max_attempts"};
 
 std::string path_of_package_form(const base::uuid& package_id)
 {
@@ -72,11 +72,11 @@ std::string join_lines(const std::vector<std::string>& lines)
 
 package_fields to_form_fields(const package& p)
 {
-    package_fields out{{"course", std::to_string(p.course_id)}, {"title", p.title}, {"about", p.about},
-        {"units_a_day", std::to_string(p.units_a_day)}, {"category", p.category},
+    package_fields out{{"course", std::to_string(p.course_id)}, {"title", p.title}, {"description", p.description},
+        {"submissions_per_day", std::to_string(p.submissions_per_day)}, {"category", p.category},
         {"features", join_lines(p.features)}, {"ranges", join_lines(p.ranges)},
         {"lease_minutes", std::to_string(std::chrono::ceil<std::chrono::minutes>(p.lease).count())},
-        {"most_tries", std::to_string(p.most_tries)}};
+        {"max_attempts", std::to_string(p.max_attempts)}};
     if (p.due)
         out["due_hours"] = std::to_string(std::chrono::ceil<std::chrono::hours>(*p.due).count());
     std::vector<std::string> needed, others;
@@ -84,10 +84,10 @@ package_fields to_form_fields(const package& p)
         (f.is_required ? needed : others).push_back(f.name);
     out["needed_fields"] = join_lines(needed);
     out["other_fields"] = join_lines(others);
-    for (const auto kind : p.address_kinds)
+    for (const auto kind : p.link_types)
         out["kind-" + std::string(to_string(kind))] = "on";
-    if (p.takes_file)
-        out["takes_file"] = "on";
+    if (p.accepts_file)
+        out["accepts_file"] = "on";
     return out;
 }
 
@@ -98,8 +98,8 @@ package_fields read_package_fields(site::form& f)
         out[std::string(input)] = f.text_or(input.data(), "");
     for (const auto& kind : f.checked_boxes("kind-"))
         out["kind-" + kind] = "on";
-    if (f.text_or("takes_file", "") == "on")
-        out["takes_file"] = "on";
+    if (f.text_or("accepts_file", "") == "on")
+        out["accepts_file"] = "on";
     return out;
 }
 
@@ -119,21 +119,21 @@ package parse_package_fields(package p, const package_fields& entered)
 {
     p.course_id = site::validate_stepik_id(entered.at("course"), "course");
     p.title = entered.at("title");
-    p.about = entered.at("about");
+    p.description = entered.at("description");
     p.category = entered.at("category");
-    p.units_a_day = parse_number_field(entered, "units_a_day", 1, 1000);
+    p.submissions_per_day = parse_number_field(entered, "submissions_per_day", 1, 1000);
     p.features = non_empty_lines(entered.at("features"));
     p.ranges = non_empty_lines(entered.at("ranges"));
     p.lease = std::chrono::minutes(parse_number_field(entered, "lease_minutes", 1, 7 * 24 * 60));
-    p.most_tries = parse_number_field(entered, "most_tries", 1, 100);
+    p.max_attempts = parse_number_field(entered, "max_attempts", 1, 100);
     p.due.reset();
     if (!entered.at("due_hours").empty())
         p.due = std::chrono::hours(parse_number_field(entered, "due_hours", 1, 365 * 24));
-    p.address_kinds.clear();
+    p.link_types.clear();
     for (const auto kind : all_link_types())
         if (entered.contains("kind-" + std::string(to_string(kind))))
-            p.address_kinds.push_back(kind);
-    p.takes_file = entered.contains("takes_file");
+            p.link_types.push_back(kind);
+    p.accepts_file = entered.contains("accepts_file");
     p.fields.clear();
     for (const auto& name : non_empty_lines(entered.at("needed_fields")))
         p.fields.push_back({name, true});
@@ -144,7 +144,7 @@ package parse_package_fields(package p, const package_fields& entered)
 
 std::string format_daily_limit(const site::page_translator& tr, const package& p)
 {
-    return tr.plural(say("{n} submission per day"), say("{n} submissions per day"), p.units_a_day);
+    return tr.plural(say("{n} submission per day"), say("{n} submissions per day"), p.submissions_per_day);
 }
 
 std::string format_storage_usage(
@@ -182,13 +182,13 @@ page_response render_package_form(const context& ctx, const visitor& who, base::
     const auto view = co_await ctx.db.snapshot(body);
     const site::page_translator tr(ctx.pages, who);
     package beginning;
-    beginning.address_kinds = {link_type::any};
+    beginning.link_types = {link_type::any};
     const auto entered = sent ? *sent : to_form_fields(view.saved.value_or(beginning));
 
     nlohmann::json data{{"action", path_of_package_form(package_id)},
         {"package_id", base::to_string(package_id)}, {"is_saved", view.saved.has_value()},
         {"heading", view.saved ? view.saved->title : tr.text(say("New package"))},
-        {"no_course", view.courses.empty()}, {"takes_file", entered.contains("takes_file")}};
+        {"no_course", view.courses.empty()}, {"accepts_file", entered.contains("accepts_file")}};
     for (const auto& [input, text] : entered)
         data["typed_" + input] = text;
     const bool is_beside = std::ranges::find(validated_inputs, error.field) != validated_inputs.end();
@@ -207,7 +207,7 @@ page_response render_package_form(const context& ctx, const visitor& who, base::
     if (view.saved)
         data["preview"].push_back(
             {{"package_title", view.saved->title}, {"amount", format_daily_limit(tr, *view.saved)},
-                {"about_html", site::markdown_to_html(view.saved->about, 3)},
+                {"about_html", site::markdown_to_html(view.saved->description, 3)},
                 {"inputs", form_inputs_json(tr, *view.saved, {})}});
     data["room"] = format_storage_usage(tr, view.stored, ctx.limits);
     co_return render_staff_page(ctx, who, "package_form", packages_tab, std::move(data), error.sentence);

@@ -62,7 +62,7 @@ nlohmann::json task_row_json(const site::page_translator& tr, const task& t)
     if (t.state != task_state::waiting && !t.worker.empty())
         facts += " · " + t.worker;
     nlohmann::json out{{"path", path}, {"sent", sent.empty() ? t.title : sent}, {"facts", std::move(facts)},
-        {"reason", t.state == task_state::failed ? t.said : std::string()}, {"late", ""},
+        {"reason", t.state == task_state::failed ? t.result : std::string()}, {"late", ""},
         {"can_send_back", t.state == task_state::failed}};
     if (t.is_late(tr.now()))
         out["late"] = tr.text(say("was due {when}"), {{"when", tr.format_time(*t.due_at)}});

@@ -37,7 +37,7 @@ std::string task_status_text(const site::page_translator& tr, const task& t, boo
 {
     switch (t.state) {
     case task_state::waiting:
-        return t.free_at > tr.now() ? tr.text(say("next retry {when}"), {{"when", tr.format_time(t.free_at)}})
+        return t.available_at > tr.now() ? tr.text(say("next retry {when}"), {{"when", tr.format_time(t.available_at)}})
                                     : tr.text(say("awaiting review"));
     case task_state::leased:
         return is_mine
@@ -92,7 +92,7 @@ page_response render_task_page(
         {"is_mine", is_mine && can_change}, {"can_take", t.state == task_state::waiting && can_change},
         {"can_send_back", t.state == task_state::failed && can_change},
         {"can_cancel", next_state(t.state, task_trigger::cancelled).has_value() && can_change},
-        {"has_answer", has_ended(t.state) && !t.said.empty()}, {"lines", text_lines_json(t.said)},
+        {"has_answer", has_ended(t.state) && !t.result.empty()}, {"lines", text_lines_json(t.result)},
         {"has_past", !view.past.empty()}, {"past", nlohmann::json::array()}};
     view.links.add_to(data, t.user_id);
     data["external_id"] = view.external_id;
@@ -102,10 +102,10 @@ page_response render_task_page(
                           : tr.text(say("due {when}"), {{"when", tr.format_time(*t.due_at)}});
     if (const auto& e = view.earlier)
         data["earlier"] = {{"number", std::to_string(e->number)}, {"path", path_of_task(e->task_id)},
-            {"lines", text_lines_json(e->said)}};
+            {"lines", text_lines_json(e->result)}};
     for (const auto& l : view.past)
         data["past"].push_back({{"when", tr.format_time(l.ended_at)}, {"worker", l.worker},
-            {"outcome", lease_outcome_text(tr, l)}, {"lines", text_lines_json(l.said)}});
+            {"outcome", lease_outcome_text(tr, l)}, {"lines", text_lines_json(l.result)}});
     co_return render_staff_page(ctx, who, "task_review", "", std::move(data), error);
 }
 
@@ -192,14 +192,14 @@ page_response handle_task_result(const context& ctx, http::request& request, con
     auto r = make_lease_report(who, request, id);
     r.token = site::validate_number(f.text("token"), "token", 0, std::numeric_limits<std::int64_t>::max());
     r.kind = f.text("word") == "done" ? report_kind::done : report_kind::failed;
-    const auto entered = f.text("said");
+    const auto entered = f.text("result");
     f.reject_unread_fields();
     auto work = [&]() -> async::task<void> {
         r.message = validate_multiline_text(
-            entered, "said", r.kind == report_kind::done ? max_result_length : max_reason_length, 1);
+            entered, "result", r.kind == report_kind::done ? max_result_length : max_reason_length, 1);
         const auto result = co_await report_with_lease_retry(ctx, who, r);
         if (result.outcome == report_outcome::lost || result.outcome == report_outcome::ended)
-            throw site::invalid("said",
+            throw site::invalid("result",
                 input::error_message{
                     std::string(
                         say("This submission is no longer assigned to you. Here is the text you entered:")),

@@ -5,16 +5,16 @@ create table packages (
     package_id uuid primary key,
     course_id bigint not null,
     title text not null,
-    about text not null default '',
+    description text not null default '',
     category text not null default '',
-    units_a_day int not null check (units_a_day > 0),
+    submissions_per_day int not null check (submissions_per_day > 0),
     features text[] not null default '{}', -- lines that the author writes, as buyers read them
     ranges text[] not null default '{}', -- the same: "5 to 20 pages"
-    address_kinds text[] not null default '{}', -- allowed link types; empty: no link is requested
-    takes_file boolean not null default false,
+    link_types text[] not null default '{}', -- allowed link types; empty: no link is requested
+    accepts_file boolean not null default false,
     fields jsonb not null default '[]', -- custom fields: [{"name": "Group", "required": true}]
     lease_seconds int not null check (lease_seconds > 0),
-    most_tries int not null check (most_tries > 0),
+    max_attempts int not null check (max_attempts > 0),
     -- the delay after the first failed attempt; doubles each time
     retry_seconds int not null check (retry_seconds >= 0),
     due_seconds int check (due_seconds > 0), -- after the unit was used; null: nothing was promised
@@ -42,15 +42,15 @@ create table tasks (
     user_id uuid not null, -- the buyer; a pseudonym, once the account is deleted
     day date not null, -- the buyer's day whose quota it uses
     address text not null default '',
-    words text not null default '',
+    comment text not null default '',
     fields jsonb not null default '{}', -- {"Group": "B2"}
     state text not null default 'waiting' check (state in ('waiting', 'leased', 'done', 'failed', 'cancelled')),
-    tries int not null default 0, -- leases that ended without a result
-    free_at timestamptz not null default now(), -- while it waits: when it may be leased
+    attempt_count int not null default 0, -- leases that ended without a result
+    available_at timestamptz not null default now(), -- while it waits: when it may be leased
     due_at timestamptz,
     token bigint not null default 0, -- the fencing token of the last lease; older tokens are stale
     worker_id uuid, -- the current or last worker
-    begun boolean not null default false, -- the worker has reported that it has begun
+    is_started boolean not null default false, -- the worker has reported that it has begun
     leased_at timestamptz,
     leased_until timestamptz,
     created_at timestamptz not null default now(),
@@ -59,7 +59,7 @@ create table tasks (
     check (state <> 'leased' or (worker_id is not null and leased_at is not null and leased_until is not null)),
     check ((ended_at is null) = (state in ('waiting', 'leased')))
 ) with (autovacuum_vacuum_scale_factor = 0.01, autovacuum_vacuum_cost_delay = 0);
-create index tasks_waiting on tasks (package_id, free_at) where state = 'waiting';
+create index tasks_waiting on tasks (package_id, available_at) where state = 'waiting';
 create index tasks_leased on tasks (leased_until) where state = 'leased';
 create index tasks_by_order on tasks (order_id, package_id, day) where state <> 'cancelled';
 create index tasks_by_user on tasks (user_id, number);
@@ -79,7 +79,7 @@ create table lease_results (
     leased_at timestamptz not null,
     ended_at timestamptz not null,
     outcome text not null check (outcome in ('done', 'failed', 'expired', 'cancelled')),
-    said text not null default '' -- the result, or why there is none
+    result text not null default '' -- the result, or why there is none
 );
 create unique index leases_one_result on lease_results (task_id) where outcome = 'done';
 create index leases_by_task on lease_results (task_id, token);
@@ -111,7 +111,7 @@ create index task_topics_by_earlier on task_topics (reply_to) where reply_to is 
 -- The last notification of waiting work in each course.
 create table backlog_notifications (
     course_id bigint primary key,
-    told_at timestamptz not null
+    notified_at timestamptz not null
 );
 
 create sequence lease_tokens;

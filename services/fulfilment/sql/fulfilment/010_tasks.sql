@@ -2,9 +2,9 @@
 
 -- A task with its display columns. "fulfilment.lease" adds the same to the tasks that it has just changed.
 create or replace view task_rows as
-    select t.task_id, t.number, t.package_id, t.order_id, t.user_id, t.day, t.address, t.words, t.fields, t.state,
-        t.tries, t.free_at, t.due_at, t.token, t.worker_id, t.begun, t.leased_at, t.leased_until, t.created_at,
-        t.ended_at, p.course_id, p.title, p.category, coalesce(f.name, '') as file, coalesce(l.said, '') as said,
+    select t.task_id, t.number, t.package_id, t.order_id, t.user_id, t.day, t.address, t.comment, t.fields, t.state,
+        t.attempt_count, t.available_at, t.due_at, t.token, t.worker_id, t.is_started, t.leased_at, t.leased_until, t.created_at,
+        t.ended_at, p.course_id, p.title, p.category, coalesce(f.name, '') as file, coalesce(l.result, '') as result,
         coalesce(w.name, '') as worker
     from tasks t join packages p using (package_id) left join files f using (task_id)
     left join lease_results l on l.token = t.token left join workers w on w.worker_id = t.worker_id;
@@ -12,4 +12,4 @@ create or replace view task_rows as
 -- The course's authors, and the members of its team who review homework.
 create or replace function reviewers_of(course bigint) returns table (user_id uuid) language sql stable as $$
     select user_id from accounts.v_roles where role = 'author' and course_id = course
-    union select user_id from accounts.v_team_members where course_id = course and 'homework' = any (rights) $$;
+    union select user_id from accounts.v_team_members where course_id = course and 'homework' = any (permissions) $$;

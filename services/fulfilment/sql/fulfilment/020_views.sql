@@ -7,7 +7,7 @@ create or replace view v_goods as
 -- `courses` keeps an author out of the account of somebody who has sent work to others.
 create or replace view v_personal_data as
     select t.user_id, jsonb_strip_nulls(jsonb_build_object('package', p.title, 'created_at', t.created_at, 'address', t.address,
-        'words', t.words, 'fields', t.fields, 'file', f.name, 'state', t.state, 'ended_at', t.ended_at, 'answer', l.said,
+        'comment', t.comment, 'fields', t.fields, 'file', f.name, 'state', t.state, 'ended_at', t.ended_at, 'answer', l.result,
         'lesson', nullif(o.lesson_title, ''))) as data,
         array[p.course_id] as courses
     from tasks t join packages p using (package_id) left join files f using (task_id) left join task_topics o using (task_id)
@@ -15,17 +15,17 @@ create or replace view v_personal_data as
 
 -- Published for web-gateway: the homework shown on a lesson page. The paths are those of domain/url_paths.hpp.
 create or replace view v_lesson_tasks as
-    select t.user_id, p.course_id, o.lesson_id, t.number, t.state, coalesce(t.ended_at, t.created_at) as changed_at,
-        coalesce(case when o.reply_to is not null then nullif(t.words, '') end,
-            nullif(t.address, ''), f.name, nullif(t.words, ''), p.title) as sent,
-        case when t.state = 'done' then coalesce(l.said, '') else '' end as answer,
+    select t.user_id, p.course_id, o.lesson_id, t.number, t.state, coalesce(t.ended_at, t.created_at) as updated_at,
+        coalesce(case when o.reply_to is not null then nullif(t.comment, '') end,
+            nullif(t.address, ''), f.name, nullif(t.comment, ''), p.title) as sent,
+        case when t.state = 'done' then coalesce(l.result, '') else '' end as answer,
         '/work?task=' || t.task_id as path, '/work?package=' || t.package_id || '&reply_to=' || t.task_id as reply_path
     from tasks t join task_topics o using (task_id) join packages p using (package_id) left join files f using (task_id)
     left join lease_results l on l.token = t.token
     where t.state <> 'cancelled' and o.lesson_id is not null;
 
 -- Buyers read before they pay how much a package gives a day, and how soon the feedback comes.
-create or replace view v_allowances as select package_id as item_id, units_a_day, due_seconds from packages;
+create or replace view v_allowances as select package_id as item_id, submissions_per_day, due_seconds from packages;
 
 -- Published for billing: a purchase whose attempt is used has no button for a refund.
 create or replace view v_submissions as
@@ -43,7 +43,7 @@ create or replace view v_current_packages as
         exists (select from buyer_days d join tasks t using (user_id, package_id, day)
             where d.user_id = b.user_id and d.package_id = p.package_id and t.order_id = b.order_id
                 and d.ends_at > now() and t.state <> 'cancelled'
-            group by d.ends_at having count(*) >= p.units_a_day) as is_used_today
+            group by d.ends_at having count(*) >= p.submissions_per_day) as is_used_today
     from billing.v_bought_goods b join packages p on p.package_id = b.item_id
     where b.since <= now() and coalesce(b.until > now(), true);
 

@@ -3,7 +3,7 @@
 -- Billing lists the buyers. Sending homework accepts a package that was a gift.
 create or replace view v_contacts as
     select o.user_id, p.course_id from billing.v_goods_sales o join packages p on p.package_id = o.item_id
-    where o.is_given and exists (select from tasks t where t.user_id = o.user_id and t.order_id = o.order_id offset 0);
+    where o.is_complimentary and exists (select from tasks t where t.user_id = o.user_id and t.order_id = o.order_id offset 0);
 
 create or replace view v_contact_activity as
     select t.user_id, 'homework' as kind, array[p.course_id] as courses, true as for_authors, t.number, p.title,

@@ -6,7 +6,7 @@ create or replace function is_revoked_with_creator(l links) returns boolean lang
         exists (select from accounts.v_link_revocations where user_id = l.made_by and revoked_at > l.created_at)
         or not exists (select from accounts.v_roles where user_id = l.made_by and coalesce(course_id = l.course_id, true)
             union all select from accounts.v_team_members
-            where user_id = l.made_by and course_id = l.course_id and rights @> '{free_access}')) $$;
+            where user_id = l.made_by and course_id = l.course_id and permissions @> '{free_access}')) $$;
 
 -- The first reason why a link cannot be used, or 'open'.
 create or replace function state_of(l links) returns text language sql stable as $$

@@ -2,7 +2,7 @@
 
 -- The event log cursor. It starts at the current end of the log.
 create table event_log_cursor (
-    is_the_one boolean primary key default true check (is_the_one),
+    is_singleton boolean primary key default true check (is_singleton),
     xid xid8 not null,
     seq bigint not null
 );
@@ -27,8 +27,8 @@ create table pending_events (
     lesson_id bigint,
     stepik_user_id bigint,
     request_id uuid,
-    parked_at timestamptz, -- it was among the dead letters at that time
-    helped_at timestamptz, -- when monitor asked to check the student of a lost pass again
+    dead_lettered_at timestamptz, -- it was among the dead letters at that time
+    resynced_at timestamptz, -- when monitor asked to check the student of a lost pass again
     primary key (event_id, queue)
 );
 
@@ -40,34 +40,34 @@ create table grant_timings (
     passed_after timestamptz,
     passed_before timestamptz,
     seen_at timestamptz not null,
-    asked_at timestamptz,
+    requested_at timestamptz,
     confirmed_at timestamptz not null,
-    told_at timestamptz,
+    notified_at timestamptz,
     exported_at timestamptz -- exported to the trace collector
 );
 create index grant_timings_by_time on grant_timings (confirmed_at);
 
 -- Canary runs. A run entitles the canary student to a lesson until the run locks it again.
 create table canary_runs (
-    round_id uuid primary key, -- also the ID of the sync request
+    run_id uuid primary key, -- also the ID of the sync request
     user_id uuid not null,
     course_id bigint not null,
     lesson_id bigint, -- null: there is no video to try
-    began_at timestamptz not null default now(),
+    started_at timestamptz not null default now(),
     opened_at timestamptz,
     closed_at timestamptz,
     ended_at timestamptz,
-    piece text not null default '', -- the component that failed
+    component text not null default '', -- the component that failed
     detail text not null default ''
 );
-create index canary_runs_by_time on canary_runs (began_at);
+create index canary_runs_by_time on canary_runs (started_at);
 create index canary_runs_open on canary_runs (user_id) where opened_at is not null and closed_at is null;
 
 -- Outages that affected students.
 create table outages (
     part text not null,
-    began_at timestamptz not null default now(),
+    started_at timestamptz not null default now(),
     ended_at timestamptz,
-    primary key (part, began_at)
+    primary key (part, started_at)
 );
 create unique index outages_open on outages (part) where ended_at is null;

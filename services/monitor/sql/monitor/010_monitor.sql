@@ -2,10 +2,10 @@
 
 -- A school that enables monitor later sees its last day's figures at once. These videos bypass the event log, so they
 -- reach neither the counters behind the alerts nor the trace collector.
-insert into grant_timings (grant_id, course_id, lesson_id, passed_after, passed_before, seen_at, asked_at, confirmed_at, exported_at)
-    select grant_id, course_id, lesson_id, passed_after, passed_before, seen_at, asked_at, confirmed_at, now()
+insert into grant_timings (grant_id, course_id, lesson_id, passed_after, passed_before, seen_at, requested_at, confirmed_at, exported_at)
+    select grant_id, course_id, lesson_id, passed_after, passed_before, seen_at, requested_at, confirmed_at, now()
     from access.v_grants
-    where lane = 'fresh' and seen_at is not null and confirmed_at > now() - interval '24 hours'
+    where priority = 'fresh' and seen_at is not null and confirmed_at > now() - interval '24 hours'
         and coalesce(passed_after, seen_at) > confirmed_at - interval '1 day'
         and not exists (select from grant_timings)
     on conflict do nothing;
@@ -18,9 +18,9 @@ create or replace view v_entitlements as
 
 -- An outage concerns every author, so Today shows it.
 create or replace view v_today as
-    select 'outages' as kind, null::bigint[] as courses, began_at as since, '/admin/problems' as path,
+    select 'outages' as kind, null::bigint[] as courses, started_at as since, '/admin/problems' as path,
            null::text as currency, null::bigint as amount, null::text as title, null::text as time_zone, false as is_at_venue
     from outages where ended_at is null;
 
 -- The canary student gets no certificate and is on no leaderboard.
-create or replace view v_canary as select user_id from canary_runs order by began_at desc limit 1;
+create or replace view v_canary as select user_id from canary_runs order by started_at desc limit 1;

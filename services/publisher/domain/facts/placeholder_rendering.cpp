@@ -62,11 +62,11 @@ std::string format_price(const post_facts& f, const texts::localizer& v)
 
 std::string format_seats_left(const post_facts& f, const texts::localizer& v)
 {
-    if (!f.places_left)
+    if (!f.seats_left)
         return "";
-    const auto rendered = *f.places_left == 0
+    const auto rendered = *f.seats_left == 0
                               ? v.text(say("Sold out"))
-                              : v.plural(say("{n} seat left"), say("{n} seats left"), *f.places_left);
+                              : v.plural(say("{n} seat left"), say("{n} seats left"), *f.seats_left);
     return map_first_character(rendered, input::lower_case);
 }
 
@@ -83,7 +83,7 @@ bool fill_line(site::text_line& line, const std::vector<placeholder>& placeholde
             if (found == placeholders.end() || found->value.empty())
                 return false;
             const bool is_capital =
-                !has_words && (name == "price" || name == "term" || name == "places_left");
+                !has_words && (name == "price" || name == "term" || name == "seats_left");
             span.text = is_capital ? map_first_character(found->value, input::upper_case) : found->value;
         }
         has_words = has_words || std::ranges::any_of(input::to_code_points(span.text), is_phrase);
@@ -165,7 +165,7 @@ std::vector<placeholder> placeholders_of(const post_facts& f, std::string_view l
         const auto description = site::render_message(description_lines(f)).plain;
         out.push_back({"description", sanitize_line(description, max_value_length)});
         out.push_back({"price", format_price(f, v)});
-        out.push_back({"places_left", format_seats_left(f, v)});
+        out.push_back({"seats_left", format_seats_left(f, v)});
     }
     if (f.kind == "product" || f.kind == "course") {
         out.push_back({"term", format_access_term(f, v)});
@@ -177,10 +177,10 @@ std::vector<placeholder> placeholders_of(const post_facts& f, std::string_view l
 }
 
 rendered_text render_post_text(std::string_view text, const post_facts& f, std::string_view locale,
-    std::string_view link, std::string_view ad_mark, std::string_view note)
+    std::string_view link, std::string_view ad_label, std::string_view note)
 {
     const auto placeholders = placeholders_of(f, locale, link);
-    const auto mark = sanitize_line(ad_mark, max_ad_label_length);
+    const auto mark = sanitize_line(ad_label, max_ad_label_length);
     const auto capacity = max_message_length - (mark.empty() ? 0 : input::to_code_points(mark).size() + 2);
 
     post_lines lines;

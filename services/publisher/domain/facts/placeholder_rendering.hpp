@@ -38,9 +38,9 @@ struct rendered_text
     std::size_t length = 0;    // as Telegram counts it; never above max_message_length
     bool is_truncated = false; // lines are left out for their length
 };
-// `link` is the value of {{link}}. `note` becomes the first line and `ad_mark` the last; both are plain text and
+// `link` is the value of {{link}}. `note` becomes the first line and `ad_label` the last; both are plain text and
 // are cut at their limits. If facts have grown so much that the message is too long, its last lines are left out.
 rendered_text render_post_text(std::string_view text, const post_facts& f, std::string_view locale,
-    std::string_view link, std::string_view ad_mark = {}, std::string_view note = {});
+    std::string_view link, std::string_view ad_label = {}, std::string_view note = {});
 
 } // namespace coursegate::publisher

@@ -31,7 +31,7 @@ std::string poster_url(
 {
     auto drawn = std::to_string(revision) + (f.is_cancelled ? " cancelled" : "");
     for (const auto& s : placeholders_of(f, "en", ""))
-        if (s.name != "places_left" && s.name != "description") // not on the poster
+        if (s.name != "seats_left" && s.name != "description") // not on the poster
             drawn += "\n" + s.value;
     return site_url + "/posters/" + base::to_string(post_id) + "/" +
            base::to_hex(base::sha256(drawn)).substr(0, 16) + ".jpg";

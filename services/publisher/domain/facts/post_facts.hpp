@@ -33,7 +33,7 @@ struct post_facts
     bool is_online = false;
     bool is_cancelled = false;
 
-    std::optional<std::int64_t> places_left;
+    std::optional<std::int64_t> seats_left;
     std::int64_t lessons = 0; // 0: unknown, or the subject is no whole course
 
     bool has_subject() const { return kind != "none"; }

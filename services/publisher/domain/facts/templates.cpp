@@ -16,7 +16,7 @@ constexpr std::array<template_row, 36> template_rows{{
     {"product", "en", "Announcement",
         "**{{title}}** is now available.\n\n"
         "{{description}}\n\n"
-        "Price: {{price}}\nAccess {{term}}\n{{places_left}}\n\n"
+        "Price: {{price}}\nAccess {{term}}\n{{seats_left}}\n\n"
         "See what is inside: {{link}}"},
     {"product", "en", "Invitation",
         "Ready to go further with “{{course}}”?\n\n"
@@ -24,12 +24,12 @@ constexpr std::array<template_row, 36> template_rows{{
         "{{link}}"},
     {"product", "en", "Reminder",
         "In case you missed it: **{{title}}**\n\n"
-        "Price: {{price}}\n{{places_left}}\n\n"
+        "Price: {{price}}\n{{seats_left}}\n\n"
         "Get it here: {{link}}"},
     {"product", "ru", "Анонс",
         "Открыли продажи: **{{title}}**\n\n"
         "{{description}}\n\n"
-        "Стоимость: {{price}}\nДоступ {{term}}\n{{places_left}}\n\n"
+        "Стоимость: {{price}}\nДоступ {{term}}\n{{seats_left}}\n\n"
         "Что внутри и как оплатить: {{link}}"},
     {"product", "ru", "Приглашение",
         "Хотите разобраться в теме глубже? Вот что мы подготовили к курсу «{{course}}»: **{{title}}**\n\n"
@@ -37,12 +37,12 @@ constexpr std::array<template_row, 36> template_rows{{
         "Посмотрите, подходит ли вам: {{link}}"},
     {"product", "ru", "Напоминание",
         "Напоминаем тем, кто откладывал: **{{title}}**\n\n"
-        "Стоимость: {{price}}\n{{places_left}}\n\n"
+        "Стоимость: {{price}}\n{{seats_left}}\n\n"
         "Оформить заказ: {{link}}"},
     {"product", "uk", "Анонс",
         "Відкриваємо продаж: **{{title}}**\n\n"
         "{{description}}\n\n"
-        "Вартість: {{price}}\nДоступ {{term}}\n{{places_left}}\n\n"
+        "Вартість: {{price}}\nДоступ {{term}}\n{{seats_left}}\n\n"
         "Усі подробиці тут: {{link}}"},
     {"product", "uk", "Запрошення",
         "Цікавить курс «{{course}}»? Тоді зверніть увагу: **{{title}}**\n\n"
@@ -50,7 +50,7 @@ constexpr std::array<template_row, 36> template_rows{{
         "Погляньте, чи вам це до душі: {{link}}"},
     {"product", "uk", "Нагадування",
         "Нагадуємо, якщо ви ще вагаєтеся: **{{title}}**\n\n"
-        "Вартість: {{price}}\n{{places_left}}\n\n"
+        "Вартість: {{price}}\n{{seats_left}}\n\n"
         "Замовити: {{link}}"},
     {"course", "en", "Announcement",
         "Enrollment is open: **{{title}}**\n"
@@ -59,7 +59,7 @@ constexpr std::array<template_row, 36> template_rows{{
         "The course has {{lessons}}.\n"
         "Price: {{price}}\n"
         "Access {{term}}\n"
-        "{{places_left}}\n"
+        "{{seats_left}}\n"
         "\n"
         "Syllabus and sign-up: {{link}}"},
     {"course", "en", "Invitation",
@@ -68,12 +68,12 @@ constexpr std::array<template_row, 36> template_rows{{
         "Have a look at the syllabus: {{link}}"},
     {"course", "en", "Reminder",
         "Still thinking about **{{title}}**? Read the syllabus and decide.\n\n"
-        "Price: {{price}}\n{{places_left}}\n\n"
+        "Price: {{price}}\n{{seats_left}}\n\n"
         "{{link}}"},
     {"course", "ru", "Анонс",
         "Идёт набор на курс **{{title}}**\n\n"
         "{{description}}\n\n"
-        "В программе {{lessons}}.\nСтоимость: {{price}}\nДоступ {{term}}\n{{places_left}}\n\n"
+        "В программе {{lessons}}.\nСтоимость: {{price}}\nДоступ {{term}}\n{{seats_left}}\n\n"
         "Программа и запись: {{link}}"},
     {"course", "ru", "Приглашение",
         "Давно собирались взяться за учёбу? На курсе **{{title}}** разбираем всё по порядку, шаг за шагом.\n\n"
@@ -81,12 +81,12 @@ constexpr std::array<template_row, 36> template_rows{{
         "Загляните в программу: {{link}}"},
     {"course", "ru", "Напоминание",
         "Всё ещё присматриваетесь к курсу **{{title}}**? Прочитайте программу и решайте.\n\n"
-        "Стоимость: {{price}}\n{{places_left}}\n\n"
+        "Стоимость: {{price}}\n{{seats_left}}\n\n"
         "{{link}}"},
     {"course", "uk", "Анонс",
         "Триває набір на курс **{{title}}**\n\n"
         "{{description}}\n\n"
-        "У програмі {{lessons}}.\nВартість: {{price}}\nДоступ {{term}}\n{{places_left}}\n\n"
+        "У програмі {{lessons}}.\nВартість: {{price}}\nДоступ {{term}}\n{{seats_left}}\n\n"
         "Програма й реєстрація: {{link}}"},
     {"course", "uk", "Запрошення",
         "Давно хотіли опанувати щось нове? Курс **{{title}}** веде до мети крок за кроком.\n\n"
@@ -94,7 +94,7 @@ constexpr std::array<template_row, 36> template_rows{{
         "Перегляньте програму: {{link}}"},
     {"course", "uk", "Нагадування",
         "Досі придивляєтеся до курсу **{{title}}**? Програма допоможе визначитися.\n\n"
-        "Вартість: {{price}}\n{{places_left}}\n\n"
+        "Вартість: {{price}}\n{{seats_left}}\n\n"
         "{{link}}"},
     {"show", "en", "Announcement",
         "Save the date: **{{title}}**\n\n"
@@ -107,12 +107,12 @@ constexpr std::array<template_row, 36> template_rows{{
         "When: {{date}}, {{time}}\n"
         "Where: {{place}}\n"
         "Admission: {{price}}\n"
-        "{{places_left}}\n"
+        "{{seats_left}}\n"
         "\n"
         "Book your seat: {{link}}"},
     {"show", "en", "Reminder",
         "A reminder: **{{title}}** starts on {{date}} at {{time}}.\n\n"
-        "Where: {{place}}\n{{places_left}}\n\n"
+        "Where: {{place}}\n{{seats_left}}\n\n"
         "All you need to know: {{link}}"},
     {"show", "ru", "Анонс",
         "Отметьте в календаре: **{{title}}**\n\n"
@@ -121,11 +121,11 @@ constexpr std::array<template_row, 36> template_rows{{
         "Подробности и запись: {{link}}"},
     {"show", "ru", "Приглашение",
         "Приходите, будем рады вас видеть: **{{title}}**\n\n"
-        "Когда: {{date}}, {{time}}\nГде: {{place}}\nУчастие: {{price}}\n{{places_left}}\n\n"
+        "Когда: {{date}}, {{time}}\nГде: {{place}}\nУчастие: {{price}}\n{{seats_left}}\n\n"
         "Занять место: {{link}}"},
     {"show", "ru", "Напоминание",
         "Не пропустите: **{{title}}**\n\n"
-        "Начинаем {{date}} в {{time}}.\nГде: {{place}}\n{{places_left}}\n\n"
+        "Начинаем {{date}} в {{time}}.\nГде: {{place}}\n{{seats_left}}\n\n"
         "Всё нужное по ссылке: {{link}}"},
     {"show", "uk", "Анонс",
         "Занотуйте собі дату: **{{title}}**\n\n"
@@ -134,11 +134,11 @@ constexpr std::array<template_row, 36> template_rows{{
         "Подробиці й реєстрація: {{link}}"},
     {"show", "uk", "Запрошення",
         "Щиро запрошуємо: **{{title}}**\n\n"
-        "Коли: {{date}}, {{time}}\nДе: {{place}}\nУчасть: {{price}}\n{{places_left}}\n\n"
+        "Коли: {{date}}, {{time}}\nДе: {{place}}\nУчасть: {{price}}\n{{seats_left}}\n\n"
         "Долучайтеся: {{link}}"},
     {"show", "uk", "Нагадування",
         "Не проґавте: **{{title}}**\n\n"
-        "Початок: {{date}}, {{time}}\nДе: {{place}}\n{{places_left}}\n\n"
+        "Початок: {{date}}, {{time}}\nДе: {{place}}\n{{seats_left}}\n\n"
         "Усе потрібне за посиланням: {{link}}"},
     {"lesson", "en", "Announcement",
         "We have opened a lesson from “{{course}}” to everyone: **{{title}}**\n\nWatch it here: {{link}}"},

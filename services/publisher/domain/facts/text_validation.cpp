@@ -384,7 +384,7 @@ text_validation validate_author_text(
     }
     // Telegram takes no empty message, and the seats left can vanish without a new approval.
     auto least = f;
-    least.places_left.reset();
+    least.seats_left.reset();
     if (errors.all.empty() && base::trimmed(render_post_text(text, least, "en", "link").plain).empty())
         errors.add("empty", true, "");
     return {errors.all, find_contradictions(prose, f, published_at)};

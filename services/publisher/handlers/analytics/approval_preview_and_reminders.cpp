@@ -28,7 +28,7 @@ nlohmann::json preview_json(
         return out;
     };
     nlohmann::json out{{"title", p.subject_title}, {"state", p.state},
-        {"is_out", is_published(tx, p.post_id)}, {"held_because", site::json_of(p.held_because)},
+        {"is_published", is_published(tx, p.post_id)}, {"hold_reason", site::json_of(p.hold_reason)},
         {"revision", p.revision}, {"facts_digest", site::json_or_null(review.facts_digest)},
         {"send_at", site::json_of(p.send_at)}, {"poster_url", nullptr}, {"channels", to.titles},
         {"link", nullptr}, {"button", post_button_label(ctx.pages.translations(), p.locale, p.subject_kind)},
@@ -42,7 +42,7 @@ nlohmann::json preview_json(
     out["link"] = link;
     for (std::size_t i = 0; i < p.texts.size(); ++i)
         out["texts"].push_back(
-            {{"html", render_post_text(p.texts[i], *review.current, p.locale, link, p.ad_mark).html},
+            {{"html", render_post_text(p.texts[i], *review.current, p.locale, link, p.ad_label).html},
                 {"faults", sentences(review.checks[i].errors)},
                 {"marks", sentences(review.checks[i].warnings)}});
     return out;

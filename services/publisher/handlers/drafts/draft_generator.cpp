@@ -24,7 +24,7 @@ std::optional<draft_brief> load_draft_brief(db::transaction& tx, const claimed_d
     const auto f = p ? load_post_facts(tx, p->subject_kind, p->subject_id, p->course_id) : std::nullopt;
     if (!f || f->is_cancelled || p->state == "cancelled")
         return std::nullopt;
-    return draft_brief{*f, p->locale, load_subject_description(tx, *p), draft.wish};
+    return draft_brief{*f, p->locale, load_subject_description(tx, *p), draft.prompt};
 }
 
 // Retries once if the text fails validation.

@@ -51,7 +51,7 @@ draft request_draft(db::transaction& tx, const context& ctx, const visitor& who,
     if ((kind == "text" ? models.text : models.image).url.empty())
         throw site::not_found("No AI model of this type is configured.", "kind");
     return enqueue_draft(tx, who, who.as_actor(request), p, kind,
-        site::validate_form_line(prompt, "wish", 500), models.tokens_a_day);
+        site::validate_form_line(prompt, "prompt", 500), models.tokens_a_day);
 }
 
 // `revision` is the one that the person has seen, so a draft never replaces a change that the person does not know of.
@@ -82,7 +82,7 @@ nlohmann::json drafts_page_data(db::transaction& tx, const context& ctx, const v
     nlohmann::json data{{"post_path", p.path()}, {"post_locale", p.locale},
         {"revision", std::to_string(p.revision)}, {"is_approved", p.state != "draft"},
         {"may_take", accepts_drafts(tx, p, who)}, {"is_working", is_working},
-        {"wish", all.empty() ? "" : all.front().wish}};
+        {"prompt", all.empty() ? "" : all.front().prompt}};
     add_drafts_data(tx, ctx, p, who, data);
     if (is_working)
         data.erase("drafting"); // the page reloads itself, which would lose a typed prompt
@@ -90,8 +90,8 @@ nlohmann::json drafts_page_data(db::transaction& tx, const context& ctx, const v
         auto shown = one.text.value_or("");
         if (f)
             shown = render_post_text(shown, *f, p.locale, ctx.settings.site_url + f->path).plain;
-        data["drafts"].push_back({{"draft_id", base::to_string(one.draft_id)}, {"asked", one.wish},
-            {"when", tr.format_time(one.asked_at)}, {"is_picture", one.kind == "picture"},
+        data["drafts"].push_back({{"draft_id", base::to_string(one.draft_id)}, {"asked", one.prompt},
+            {"when", tr.format_time(one.requested_at)}, {"is_picture", one.kind == "picture"},
             {"is_open", one.is_pending()}, {"is_repeated", one.calls > (one.state == "running" ? 1 : 0)},
             {"is_ready", one.state == "ready"}, {"failed_" + one.failure.value_or("not"), true},
             {"shown", shown}, {"is_first", &one == &all.front()}});
@@ -108,7 +108,7 @@ async::task<http::response> render_drafts_page(const context& ctx, const http::r
     auto data = co_await ctx.db.snapshot(read);
     data["error"] = error;
     if (!prompt.empty())
-        data["wish"] = prompt;
+        data["prompt"] = prompt;
     auto part = ctx.pages.render_content("drafts", data, reader_of(who));
     part.is_wide = true;
     if (data["is_working"])
@@ -127,7 +127,7 @@ async::task<http::response> handle_prompt_form(
 {
     auto f = site::submitted_form(request);
     const auto kind = f.text_or("kind", "text");
-    const auto prompt = f.text("wish");
+    const auto prompt = f.text("prompt");
     f.reject_unread_fields();
     auto ask = [&](db::transaction& tx) { request_draft(tx, model.ctx, who, request, kind, prompt); };
     const auto error = co_await site::catch_form_error_text(model.ctx.pages, who, model.ctx.db.transact(ask));
@@ -180,7 +180,7 @@ async::task<http::response> request_draft_route(
 {
     site::body_reader body(request);
     const auto kind = body.optional_text("kind").value_or("text");
-    const auto prompt = body.optional_text("wish").value_or("");
+    const auto prompt = body.optional_text("prompt").value_or("");
     body.reject_unread_fields();
     const auto by = who.as_actor(request);
     auto ask = [&](db::transaction& tx) {

@@ -14,7 +14,7 @@ namespace coursegate::publisher {
 post_form to_post_form(site::form& f)
 {
     auto out = site::read_fields<post_form>(f, {"text2", "has_poster", "when", "send_at", "time_zone",
-                                                   "repeat", "if_late", "is_trusted", "confirms_marks"});
+                                                   "repeat", "if_late", "is_trusted", "confirms_warnings"});
     std::erase(out.text1, '\r');
     std::erase(out.text2, '\r');
     for (const auto& id : f.checked_boxes("channel."))
@@ -30,7 +30,7 @@ post_form to_post_form(const post_input& stored)
         is_timed ? p.send_at : std::chrono::floor<std::chrono::hours>(base::now()) + std::chrono::hours(24),
         p.time_zone);
     return {std::to_string(p.revision), std::to_string(p.course_id), p.subject_kind, p.subject_id, p.locale,
-        p.texts.at(0), p.texts.size() > 1 ? p.texts[1] : "", p.ad_mark, p.has_poster ? "on" : "",
+        p.texts.at(0), p.texts.size() > 1 ? p.texts[1] : "", p.ad_label, p.has_poster ? "on" : "",
         is_timed ? "at" : "now", time.local, p.time_zone, time.repeat, p.if_late, p.is_trusted ? "on" : "",
         {}, {}, stored.channel_ids};
 }
@@ -48,7 +48,7 @@ post_input apply_form_values(post_input onto, const post_form& submitted)
     p.texts = {submitted.text1};
     if (!base::trimmed(submitted.text2).empty())
         p.texts.push_back(submitted.text2);
-    p.ad_mark = submitted.ad_mark;
+    p.ad_label = submitted.ad_label;
     p.has_poster = !submitted.has_poster.empty();
     if (!submitted.when.empty()) {
         p.time_zone = submitted.time_zone;

@@ -55,7 +55,7 @@ nlohmann::json preview_data(
                              : "");
     for (std::size_t i = 0; i < p.texts.size(); ++i) {
         nlohmann::json one{
-            {"number", i + 1}, {"html", render_post_text(p.texts[i], f, p.locale, link, p.ad_mark).html}};
+            {"number", i + 1}, {"html", render_post_text(p.texts[i], f, p.locale, link, p.ad_label).html}};
         const auto length = worst_case_length(p.texts[i], f);
         if (length <= max_text_length)
             one["room"] = tr.plural(say("{n} character left"), say("{n} characters left"),
@@ -95,7 +95,7 @@ nlohmann::json form_options_data(db::transaction& tx, const context& ctx, const 
     out["has_channels"] = out.contains("channels");
     // The sentence about Russian law is in this collapsible section, and the author should read it before the first
     // approval.
-    out["shows_ad_mark"] = !p.ad_mark.empty() || (p.state.empty() && p.locale == "ru");
+    out["shows_ad_mark"] = !p.ad_label.empty() || (p.state.empty() && p.locale == "ru");
     out["is_timed"] = submitted.when == "at";
     out["if_late"] = {{submitted.if_late, true}};
     return out;
@@ -137,10 +137,10 @@ nlohmann::json post_page_data(db::transaction& tx, const context& ctx, const vis
     nlohmann::json data{{"post_id", base::to_string(post_id)}, {"typed", site::json_of(submitted)},
         {"heading", review.current ? review.current->title : p.subject_title}, {"is_gone", !review.current},
         {"event_path", p.subject_kind == "show" && review.current ? "/admin/events/" + p.subject_id : ""},
-        {"is_stored", !p.state.empty()}, {"is_cancelled", p.state == "cancelled"}, {"is_out", has_left},
+        {"is_stored", !p.state.empty()}, {"is_cancelled", p.state == "cancelled"}, {"is_published", has_left},
         {"may_change", may_change}, {"has_form", has_form}, {"has_second", p.texts.size() > 1},
-        {"held", {{p.held_because.value_or("none"), true}}}, {"copy_id", base::to_string(base::new_uuid())},
-        {"is_confirmed", submitted.confirms_marks == review.warnings_digest}, {"plain_texts", p.texts}};
+        {"held", {{p.hold_reason.value_or("none"), true}}}, {"copy_id", base::to_string(base::new_uuid())},
+        {"is_confirmed", submitted.confirms_warnings == review.warnings_digest}, {"plain_texts", p.texts}};
     data["is_planned"] = p.state == "approved" && !has_left;
     data["has_model"] = !ctx.settings.models.text.url.empty();
     if (review.current)
@@ -149,7 +149,7 @@ nlohmann::json post_page_data(db::transaction& tx, const context& ctx, const vis
         data.update(form_options_data(tx, ctx, who, p, *review.current, submitted));
     if (has_form && !has_left)
         for (const auto& twin : find_nearby_posts_on_subject(tx, p, submitted.channel_ids))
-            data["twins"].push_back(calendar_entry_data(tr, twin));
+            data["similar_posts"].push_back(calendar_entry_data(tr, twin));
     if (!p.state.empty()) {
         data["entry"] = calendar_entry_data(tr, load_post_entry(tx, post_id));
         add_sections_data(tx, ctx, stored.fields, who, data);
@@ -254,7 +254,7 @@ void apply_template(post_form& submitted, const std::string& chosen)
 std::string validate_ad_label(const context& ctx, const visitor& who, const post_form& submitted)
 {
     try {
-        site::validate_form_line(submitted.ad_mark, "ad_mark", max_ad_label_length);
+        site::validate_form_line(submitted.ad_label, "ad_label", max_ad_label_length);
         return "";
     }
     catch (const site::request_error& no) {
@@ -288,7 +288,7 @@ async::task<http::response> handle_post_form(const context& ctx, http::request& 
         if (params.is_approved_next)
             approve_post(tx, who, by, post_id,
                 {p.revision, submitted.facts_digest,
-                    submitted.confirms_marks == check_post_facts_and_texts(tx, p).warnings_digest});
+                    submitted.confirms_warnings == check_post_facts_and_texts(tx, p).warnings_digest});
     };
     const auto error = co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact(save));
     if (error.empty())

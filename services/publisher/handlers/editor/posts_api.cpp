@@ -36,12 +36,12 @@ nlohmann::json post_details_json(db::transaction& tx, const context& ctx, const 
     out.erase("model_texts");
     out.update({{"status", load_post_entry(tx, p.post_id).status}, {"path", p.path()},
         {"placements", site::json_of(list_placements(tx, p.post_id))},
-        {"twins", site::json_of(find_nearby_posts_on_subject(tx, p, to_post_input(tx, p).channel_ids))},
-        {"facts_digest", site::json_or_null(review.facts_digest)}, {"looks", nlohmann::json::array()}});
+        {"similar_posts", site::json_of(find_nearby_posts_on_subject(tx, p, to_post_input(tx, p).channel_ids))},
+        {"facts_digest", site::json_or_null(review.facts_digest)}, {"previews", nlohmann::json::array()}});
     for (std::size_t i = 0; i < review.checks.size(); ++i) {
         const auto filled = render_post_text(
-            p.texts[i], *review.current, p.locale, ctx.settings.site_url + sample_link, p.ad_mark);
-        out["looks"].push_back({{"html", filled.html}, {"length", filled.length},
+            p.texts[i], *review.current, p.locale, ctx.settings.site_url + sample_link, p.ad_label);
+        out["previews"].push_back({{"html", filled.html}, {"length", filled.length},
             {"faults", findings_json(review.checks[i].errors)},
             {"marks", findings_json(review.checks[i].warnings)}});
     }
@@ -51,7 +51,7 @@ nlohmann::json post_details_json(db::transaction& tx, const context& ctx, const 
 approval parse_approval(site::body_reader& body, int revision)
 {
     return {
-        revision, body.optional_text("facts_digest"), body.optional_flag("confirms_marks").value_or(false)};
+        revision, body.optional_text("facts_digest"), body.optional_flag("confirms_warnings").value_or(false)};
 }
 
 int parse_revision(site::body_reader& body)
@@ -67,7 +67,7 @@ post save_post_from_body(db::transaction& tx, const visitor& who, const site::ac
     p.texts = body.optional_texts("texts").value_or(p.texts);
     p.locale = body.optional_text("locale").value_or(p.locale);
     p.time_zone = body.optional_text("time_zone").value_or(p.time_zone);
-    p.ad_mark = body.optional_text("ad_mark").value_or(p.ad_mark);
+    p.ad_label = body.optional_text("ad_label").value_or(p.ad_label);
     p.if_late = body.optional_text("if_late").value_or(p.if_late);
     p.has_poster = body.optional_flag("has_poster").value_or(p.has_poster);
     p.is_trusted = body.optional_flag("is_trusted").value_or(p.is_trusted);

@@ -181,7 +181,7 @@ void add_sending_data(
     for (const auto& o : all) {
         auto row = site::json_of(o);
         row["is"][o.state] = true;
-        for (const auto* const code : {"channel_gone", "deleted_by_hand", "late_skipped", "show_began",
+        for (const auto* const code : {"channel_gone", "deleted_manually", "late_skipped", "show_began",
                  "show_cancelled", "skipped", "unknown_message"})
             if (o.reason == code) {
                 row["why"][code] = true;

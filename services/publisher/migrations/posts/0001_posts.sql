@@ -12,7 +12,7 @@ create table posts (
     texts text[] not null check (cardinality(texts) between 1 and 2),
     -- What a model has last written for this post. Errors that stem from these texts can't be confirmed.
     model_texts text[] not null default '{}',
-    ad_mark text not null default '', -- the ad disclosure that a law may require
+    ad_label text not null default '', -- the ad disclosure that a law may require
     has_poster boolean not null default true,
     -- The texts are unchanged templates, and the author allows publishing when its facts change after approval.
     is_trusted boolean not null default false,
@@ -21,7 +21,7 @@ create table posts (
     -- held: approved, but needs reapproval. done: no placement waits. cancelled: what is published is unpublished. A
     -- post that is published never becomes a draft again: a correction is saved and approved in one transaction.
     state text not null default 'draft' check (state in ('draft', 'approved', 'held', 'done', 'cancelled')),
-    held_because text check (held_because in ('facts_changed', 'subject_gone', 'late')),
+    hold_reason text check (hold_reason in ('facts_changed', 'subject_gone', 'late')),
     approved_facts jsonb, -- what the approver saw
     revision integer not null default 1, -- grows with each change; an approval names the revision that was seen
     created_by uuid,
@@ -30,7 +30,7 @@ create table posts (
     approved_at timestamptz,
     -- Null: the approvers have been notified.
     ask_approval_at timestamptz default now() + interval '5 minutes',
-    check ((state = 'held') = (held_because is not null))
+    check ((state = 'held') = (hold_reason is not null))
 );
 create index posts_by_time on posts (course_id, send_at);
 create index posts_by_subject on posts (subject_kind, subject_id);
@@ -44,7 +44,7 @@ create table placements (
     post_id uuid not null references posts on delete cascade,
     channel_id uuid not null, -- telegram.v_channels
     variant smallint not null default 1 check (variant in (1, 2)), -- which of the post's texts
-    -- In the URL of the post's link, /p/<code>. Orders from there have came_by = 'post-<code>'.
+    -- In the URL of the post's link, /p/<code>. Orders from there have tracking_tag = 'post-<code>'.
     code text not null unique default left(replace(gen_random_uuid()::text, '-', ''), 12),
     -- asked: requested from telegram-bot. unsure: Telegram received the call and never responded.
     state text not null default 'waiting'
@@ -52,26 +52,26 @@ create table placements (
     reason text not null default '',
     sent_at timestamptz,
     url text, -- of the message in Telegram
-    asked_revision integer not null default 0, -- of the last post_requested
+    requested_revision integer not null default 0, -- of the last post_requested
     attempt integer not null default 0,
-    asked_at timestamptz, -- of the last post_requested
+    requested_at timestamptz, -- of the last post_requested
     quick_edits integer not null default 0, -- in a row, each within 15 minutes of the last
     not_after timestamptz, -- as in post_requested
-    asked_content text not null default '', -- text and image of the last post_requested
+    requested_content text not null default '', -- text and image of the last post_requested
     is_awaited boolean not null default false, -- the last post_requested has no outcome yet
     first_facts jsonb, -- with which the post was published
     last_facts jsonb, -- the last that were known
     is_gone boolean not null default false, -- the post says that its subject is gone
     follows_until timestamptz, -- later changes of the facts cause no edit
     is_stale boolean not null default false, -- the post was corrected or cancelled since
-    trouble_since timestamptz, -- needs attention: state is refused or unsure, or an edit has failed
+    problem_since timestamptz, -- needs attention: state is refused or unsure, or an edit has failed
     retried_at timestamptz,
     unique (post_id, channel_id)
 );
-create index placements_awaited on placements (asked_at) where is_awaited;
+create index placements_awaited on placements (requested_at) where is_awaited;
 create index placements_followed on placements (follows_until) where follows_until is not null;
 create index placements_stale on placements (post_id) where is_stale;
-create index placements_in_trouble on placements (trouble_since) where trouble_since is not null;
+create index placements_in_trouble on placements (problem_since) where problem_since is not null;
 
 -- The backgrounds of posters, uploaded by the author or made by a model.
 create table pictures (

@@ -7,9 +7,9 @@ create table drafts (
     post_id uuid references posts on delete set null, -- the cost outlives the post
     course_id bigint not null,
     kind text not null check (kind in ('picture', 'text')),
-    wish text not null,
-    asked_by uuid,
-    asked_at timestamptz not null default now(),
+    prompt text not null,
+    requested_by uuid,
+    requested_at timestamptz not null default now(),
     state text not null default 'waiting' check (state in ('waiting', 'running', 'ready', 'failed')),
     due_at timestamptz not null default now(), -- of the next call; while running: when the call counts as lost
     calls integer not null default 0, -- fences an instance whose call has counted as lost
@@ -22,8 +22,8 @@ create table drafts (
     finished_at timestamptz,
     check ((state = 'failed') = (failure is not null))
 );
-create index drafts_of_post on drafts (post_id, asked_at);
-create index drafts_by_time on drafts (asked_at);
-create index drafts_by_person on drafts (asked_by);
+create index drafts_of_post on drafts (post_id, requested_at);
+create index drafts_by_time on drafts (requested_at);
+create index drafts_by_person on drafts (requested_by);
 create index drafts_due on drafts (due_at) where state in ('waiting', 'running');
 create unique index drafts_one_open on drafts (post_id, kind) where state in ('waiting', 'running');

@@ -24,7 +24,7 @@ create index clicks_by_post on clicks (post_id);
 -- and hundreds of IPv4 addresses share each value.
 create table click_fingerprints (
     code text not null,
-    mark integer not null,
+    fingerprint integer not null,
     hour timestamptz not null,
-    primary key (code, mark)
+    primary key (code, fingerprint)
 );

@@ -3,8 +3,8 @@
 create or replace function mark_placements_stale() returns trigger language plpgsql as $$
 begin
     update posts.placements set is_stale = state in ('asked', 'sent', 'unsure'),
-        trouble_since = case when new.state <> 'cancelled' or state <> 'refused' then trouble_since end
-    where post_id = new.post_id and asked_revision > 0;
+        problem_since = case when new.state <> 'cancelled' or state <> 'refused' then problem_since end
+    where post_id = new.post_id and requested_revision > 0;
     return null;
 end $$;
 create or replace trigger posts_changed after update on posts for each row
@@ -26,14 +26,14 @@ create or replace function may_post_in(p posts, channel uuid) returns boolean la
         or exists (select from accounts.v_roles r where r.user_id = p.approved_by
             and (r.role = 'admin' or r.role = 'author' and r.course_id = c.course_id))
         or exists (select from accounts.v_team_members m where m.user_id = p.approved_by
-            and m.course_id = c.course_id and 'sales' = any (m.rights))
+            and m.course_id = c.course_id and 'sales' = any (m.permissions))
         or exists (select from accounts.v_roles a join accounts.v_roles b using (user_id, role)
             where role = 'author' and a.course_id = p.course_id and b.course_id = c.course_id)))
 $$;
 
 -- What a person has to approve; material_changes() in domain/facts compares the same members.
 create or replace function material_facts(facts jsonb) returns jsonb language sql immutable
-return facts - array['title', 'description', 'course', 'path', 'places_left', 'lessons'];
+return facts - array['title', 'description', 'course', 'path', 'seats_left', 'lessons'];
 
 -- Whether a post that is published has to be checked, given the current facts `f` (null: gone). Seats left and other
 -- facts that nobody approves cause an edit every 15 minutes at most; selling the last seat, after one minute. A show's
@@ -43,19 +43,19 @@ create or replace function needs_edit(l placements, f jsonb) returns boolean lan
     select case when f is null then not l.is_gone
         when l.is_gone then true
         when material_facts(f) <> material_facts(l.last_facts) and not (l.quick_edits >= 5
-            and f -> 'places_left' <> l.last_facts -> 'places_left'
+            and f -> 'seats_left' <> l.last_facts -> 'seats_left'
             and material_facts(f) - '{prices,is_lowest_price}'::text[] = material_facts(l.last_facts) - '{prices,is_lowest_price}'::text[])
             then true
-        else f <> l.last_facts and l.asked_at < now() - case
-            when f ->> 'places_left' = '0' and l.last_facts ->> 'places_left' <> '0' then interval '1 minute'
+        else f <> l.last_facts and l.requested_at < now() - case
+            when f ->> 'seats_left' = '0' and l.last_facts ->> 'seats_left' <> '0' then interval '1 minute'
             else interval '15 minutes' end end
 $$;
 
 create or replace view sending_today as
     select case l.state when 'unsure' then 'post_unsure' else 'post_refused' end as kind, array[p.course_id] as courses,
-        min(l.trouble_since) as since, '/admin/posts/' || p.post_id || '#outcomes' as path, null::text as currency,
+        min(l.problem_since) as since, '/admin/posts/' || p.post_id || '#outcomes' as path, null::text as currency,
         null::bigint as amount
-    from placements l join posts p using (post_id) where l.trouble_since > now() - interval '7 days'
+    from placements l join posts p using (post_id) where l.problem_since > now() - interval '7 days'
     group by 1, p.post_id;
 
 -- Computed from the rows alone, so the problem shows also while publisher or telegram-bot is down.
@@ -64,8 +64,8 @@ create or replace view sending_problems as
         null::bigint as people, null::text as detail, null::jsonb as reasons
     from (select post_id, course_id, due_at as since from due_posts
             where send_at < now() - interval '2 minutes' and due_at < now() - interval '2 minutes'
-        union all select post_id, p.course_id, l.asked_at from placements l join posts p using (post_id)
-            where l.is_awaited and l.asked_at < now() - interval '10 minutes') overdue
+        union all select post_id, p.course_id, l.requested_at from placements l join posts p using (post_id)
+            where l.is_awaited and l.requested_at < now() - interval '10 minutes') overdue
     group by course_id;
 
 -- What a course may advertise: its seller's products that hold a part of the course. A ticket is advertised as its
@@ -76,8 +76,8 @@ returns table (course_id bigint, product_id uuid, title text, created_at timesta
 language sql stable as $$
     select c.course_id, w.product_id, w.title, w.created_at,
         w.courses = array[c.course_id] and c.course_id = any (w.whole_courses),
-        jsonb_build_object('title', w.title, 'description', left(d.about, 1500), 'path', w.path, 'prices', w.prices,
-            'places_left', w.places_left,
+        jsonb_build_object('title', w.title, 'description', left(d.description, 1500), 'path', w.path, 'prices', w.prices,
+            'seats_left', w.seats_left,
             'term', t.term, 'days', coalesce(t.days, 0), 'until', floor(extract(epoch from t.until))::bigint,
             'lessons', (select count(*) from learning.v_structure s
                 where s.course_id = any (w.whole_courses) and not s.vanished and w.courses <@ w.whole_courses))
@@ -94,21 +94,21 @@ set plan_cache_mode = force_generic_plan as $$
 begin
     return (
         with kinds as materialized (
-            select w.prices, w.places_left from tickets.v_ticket_types k
-            cross join lateral (select * from billing.v_storefront where product_id = k.kind_id offset 0) w
+            select w.prices, w.seats_left from tickets.v_ticket_types k
+            cross join lateral (select * from billing.v_storefront where product_id = k.ticket_type_id offset 0) w
             where k.show_id = show
         ), offered as (
             select prices from kinds
-            where places_left is distinct from 0 or not exists (select from kinds where places_left is distinct from 0)
+            where seats_left is distinct from 0 or not exists (select from kinds where seats_left is distinct from 0)
         )
         select jsonb_build_object(
             'prices', (select coalesce(jsonb_object_agg(currency, amount), '{}') from (
                 select p.key as currency, min(p.value::bigint) as amount
                 from offered, jsonb_each_text(prices) p group by p.key) lowest),
             'is_lowest_price', (select count(distinct prices) > 1 from offered),
-            'places_left', (select greatest(max(places_left), least(sum(places_left), show_places
+            'seats_left', (select greatest(max(seats_left), least(sum(seats_left), show_places
                     - coalesce((select taken + held from billing.v_stocks where stock_id = show), 0)))
-                from kinds having bool_and(places_left is not null))));
+                from kinds having bool_and(seats_left is not null))));
 end $$;
 
 -- A post states only what the database says about its subject. domain/facts/post_facts.hpp describes the members. Null
@@ -129,12 +129,12 @@ begin
         from posts.advertised_products() p where p.course_id = course and p.is_course
         order by p.created_at, p.product_id limit 1;
     elsif kind = 'show' then
-        select jsonb_build_object('title', s.title, 'description', left(s.about, 1500), 'path', s.path,
+        select jsonb_build_object('title', s.title, 'description', left(s.description, 1500), 'path', s.path,
                 'time_zone', s.time_zone,
                 'starts_at', floor(extract(epoch from s.starts_at))::bigint,
                 'place', case when s.is_online then '' else s.place end, 'is_online', s.is_online,
                 'is_cancelled', s.state = 'cancelled')
-            || case when s.state = 'cancelled' then '{}' else posts.ticket_facts(s.show_id, s.places) end into known
+            || case when s.state = 'cancelled' then '{}' else posts.ticket_facts(s.show_id, s.capacity) end into known
         from tickets.v_shows s
         where s.show_id = as_uuid and s.course_id = course;
     elsif kind = 'none' and id = '' and course_title is not null then
@@ -146,5 +146,5 @@ begin
     end if;
     return jsonb_build_object('kind', kind, 'description', '', 'course', coalesce(course_title, ''), 'prices', '{}'::jsonb,
         'is_lowest_price', false, 'term', '', 'days', 0, 'until', null, 'starts_at', null, 'time_zone', '', 'place', '',
-        'is_online', false, 'is_cancelled', false, 'places_left', null, 'lessons', 0) || known;
+        'is_online', false, 'is_cancelled', false, 'seats_left', null, 'lessons', 0) || known;
 end $$;

@@ -1,9 +1,9 @@
 -- Views and functions over the tables of migrations/posts/0003_clicks.sql.
 
--- Every /p/<code>. `is_out`: readers can have the link. Before that, only the author's previews have it.
+-- Every /p/<code>. `is_published`: readers can have the link. Before that, only the author's previews have it.
 create or replace view links as
     select code, post_id, variant, channel_id, 'telegram' as place, url,
-        state in ('asked', 'sent', 'unsure') or sent_at is not null as is_out
+        state in ('asked', 'sent', 'unsure') or sent_at is not null as is_published
     from placements
     union all
     select code, post_id, variant, null, place, null, true from text_exports;
@@ -11,7 +11,7 @@ create or replace view links as
 -- The reader waits for this call, so it gives up on a lock soon.
 create or replace function count_click(of_code text, by_mark integer) returns void language plpgsql set lock_timeout = '500ms' as $$
 begin
-    with link as (select code, post_id from posts.links where code = of_code and is_out),
+    with link as (select code, post_id from posts.links where code = of_code and is_published),
     marked as (insert into posts.click_fingerprints select code, by_mark, date_trunc('hour', now(), 'UTC') from link
         on conflict do nothing returning hour)
     insert into posts.clicks as c (code, hour, post_id, clicks) select code, hour, post_id, 1 from link, marked

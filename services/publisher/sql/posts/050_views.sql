@@ -12,6 +12,6 @@ create or replace view v_today as
     from (select * from editor_today union all select * from sending_today) t;
 
 create or replace view v_sources as
-    select 'post-' || l.code as came_by, p.course_id, coalesce(nullif(p.subject_title, ''), left(p.texts[1], 60)) as title,
+    select 'post-' || l.code as tracking_tag, p.course_id, coalesce(nullif(p.subject_title, ''), left(p.texts[1], 60)) as title,
         'Post' as note, '/admin/posts/' || post_id as path, p.send_at as happens_at
     from posts p join links l using (post_id);

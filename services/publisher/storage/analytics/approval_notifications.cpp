@@ -9,7 +9,7 @@ namespace {
 
 constexpr db::statement select_post_approvers{"posts.select_post_approvers", R"(
     select user_id from accounts.v_roles where role = 'author' and course_id = $1
-    union select user_id from accounts.v_team_members where course_id = $1 and 'sales' = any(rights))"};
+    union select user_id from accounts.v_team_members where course_id = $1 and 'sales' = any(permissions))"};
 
 constexpr db::statement select_approval_due{"posts.select_approval_due",
     "select from posts.posts where state = 'draft' and ask_approval_at <= now() limit 1"};

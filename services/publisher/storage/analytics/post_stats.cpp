@@ -15,7 +15,7 @@ namespace {
 constexpr db::statement select_posts_with_results{"posts.select_posts_with_results", R"(
     select post_id from posts.posts p
     where ($1::bigint[] is null or course_id = any($1))
-      and exists (select from posts.links l where l.post_id = p.post_id and l.is_out)
+      and exists (select from posts.links l where l.post_id = p.post_id and l.is_published)
       and (send_at > now() - make_interval(days => $2)
         or exists (select from posts.text_exports c where c.post_id = p.post_id and c.created_at > now() - make_interval(days => $2)))
     order by send_at desc limit 2000)"};
@@ -33,12 +33,12 @@ constexpr db::statement select_link_results{"posts.select_link_results", R"(
       (select coalesce(sum(c.clicks), 0) from posts.clicks c where c.code = l.code) as clicks,
       coalesce(o.orders, 0) as orders, coalesce(o.registrations, 0) as registrations,
       coalesce(o.buyers, 0) as buyers, o.currency, o.amount
-    from chosen join posts.posts p using (post_id) join posts.links l on l.post_id = p.post_id and l.is_out
+    from chosen join posts.posts p using (post_id) join posts.links l on l.post_id = p.post_id and l.is_published
     left join telegram.v_channels h on h.channel_id = l.channel_id
     left join lateral (select currency, sum(revenue)::bigint as amount, count(*) filter (where is_sale) as orders,
         count(*) filter (where is_free) as registrations, count(*) filter (where nth = 1) as buyers
       from (select s.*, row_number() over (partition by s.user_id) as nth from billing.v_course_sales_by_source s
-        where s.course_id = p.course_id and s.came_by = 'post-' || l.code) s
+        where s.course_id = p.course_id and s.tracking_tag = 'post-' || l.code) s
       group by currency) o on true
     order by p.send_at desc, p.post_id, l.variant, l.channel_id is null, channel, l.place, l.code)",
     db::keep_custom_plan};
@@ -55,7 +55,7 @@ constexpr db::statement select_later_purchases{"posts.select_later_purchases", R
     from (select order_id, bool_or(by_post) over (partition by user_id) as came_by_post,
         bool_or(by_post) over (partition by order_id) as is_counted
       from (select s.order_id, s.user_id, true as by_post from posts.posts p join posts.links l using (post_id)
-          join billing.v_course_sales_by_source s on s.course_id = p.course_id and s.came_by = 'post-' || l.code
+          join billing.v_course_sales_by_source s on s.course_id = p.course_id and s.tracking_tag = 'post-' || l.code
           where p.post_id = $1
         union all select order_id, user_id, false from tickets.v_event_orders where show_id = $2) orders) marked
     join billing.v_paid_orders using (order_id) where came_by_post and not is_counted group by 1)",

@@ -13,7 +13,7 @@ namespace coursegate::publisher {
 
 std::optional<base::uuid> find_post_by_link(db::transaction& tx, const std::string& code);
 
-// Counts one click, unless the link is not published yet or `mark` has counted for it within a day. One statement.
+// Counts one click, unless the link is not published yet or `fingerprint` has counted for it within a day. One statement.
 void record_unique_click(db::transaction& tx, const std::string& code, std::int32_t mark);
 
 // Deletes the visitor hashes of yesterday, and sums up hours that are older than 90 days.

@@ -10,7 +10,7 @@
 namespace coursegate::publisher {
 
 BOOST_DESCRIBE_STRUCT(claimed_draft, (),
-    (draft_id, post_id, course_id, kind, wish, calls, rejected_answer, rejected_for, was_lost))
+    (draft_id, post_id, course_id, kind, prompt, calls, rejected_answer, rejected_for, was_lost))
 
 namespace {
 
@@ -22,21 +22,21 @@ constexpr db::statement select_draft_quota{"drafts.share", R"(
       (select count(*) from drafts_in_quota($1) where state in ('waiting', 'running')) as open)"};
 
 constexpr db::statement insert_draft{"drafts.insert", R"(
-    insert into drafts (post_id, course_id, kind, wish, asked_by, tokens) values ($1, $2, $3, $4, $5, $6)
+    insert into drafts (post_id, course_id, kind, prompt, requested_by, tokens) values ($1, $2, $3, $4, $5, $6)
     returning *)"};
 
 constexpr db::statement select_drafts{"drafts.of_post", R"(
-    select draft_id, kind, wish, state, text, failure, calls, tokens, asked_at from drafts
+    select draft_id, kind, prompt, state, text, failure, calls, tokens, requested_at from drafts
     where post_id = $1 and ($2::uuid is null or draft_id = $2)
-    order by state in ('waiting', 'running') desc, asked_at desc limit 10)"};
+    order by state in ('waiting', 'running') desc, requested_at desc limit 10)"};
 
 constexpr db::statement select_draft_image{"drafts.select_draft_image", R"(
     select picture from drafts where post_id = $1 and draft_id = $2 and picture is not null)"};
 
 constexpr db::statement select_subject_description{"drafts.description", R"(
-    select left(about, 1500) as about from tickets.v_shows where $1 = 'show' and show_id::text = $2
+    select left(description, 1500) as description from tickets.v_shows where $1 = 'show' and show_id::text = $2
     union all
-    select left(about, 1500) from billing.v_product_descriptions where $1 = 'product' and product_id::text = $2)"};
+    select left(description, 1500) from billing.v_product_descriptions where $1 = 'product' and product_id::text = $2)"};
 
 constexpr db::statement update_due_draft{"drafts.claim", R"(
     with due as (
@@ -45,7 +45,7 @@ constexpr db::statement update_due_draft{"drafts.claim", R"(
     update drafts d set state = 'running', due_at = now() + $1 * interval '1 second',
       calls = calls + case when was_lost then 0 else 1 end
     from due where d.draft_id = due.draft_id
-    returning d.draft_id, post_id, course_id, kind, wish, calls, rejected_answer, rejected_for, was_lost)"};
+    returning d.draft_id, post_id, course_id, kind, prompt, calls, rejected_answer, rejected_for, was_lost)"};
 
 constexpr db::statement update_called_draft{"drafts.settle", R"(
     update drafts set state = $3, tokens = tokens + $4, text = $5, picture = $6, failure = $7,
@@ -55,10 +55,10 @@ constexpr db::statement update_called_draft{"drafts.settle", R"(
     returning coalesce(failure, state) as outcome)"};
 
 constexpr db::statement delete_old_drafts{"drafts.purge", R"(
-    delete from drafts where asked_at < now() - interval '7 days')"};
+    delete from drafts where requested_at < now() - interval '7 days')"};
 
 constexpr db::statement update_draft_people{"drafts.move_people", R"(
-    update drafts set asked_by = $2, wish = case when $2::uuid is null then '' else wish end where asked_by = $1)"};
+    update drafts set requested_by = $2, prompt = case when $2::uuid is null then '' else prompt end where requested_by = $1)"};
 
 // Holds the lock of the budget until the transaction ends.
 pqxx::row lock_token_quota(db::transaction& tx, std::int64_t course_id, std::int64_t tokens_a_day)
@@ -69,7 +69,7 @@ pqxx::row lock_token_quota(db::transaction& tx, std::int64_t course_id, std::int
 
 site::request_error draft_limit_error(std::string_view sentence)
 {
-    return site::limit_reached("wish", {std::string(sentence), {}});
+    return site::limit_reached("prompt", {std::string(sentence), {}});
 }
 
 } // namespace
@@ -82,7 +82,7 @@ draft enqueue_draft(db::transaction& tx, const site::visitor& who, const site::a
     bool must_wait = db::get<int>(share, "open") >= max_pending_drafts;
     for (const auto& d : list_drafts(tx, p.post_id))
         if (d.is_pending() && d.kind == kind) {
-            if (d.wish == prompt)
+            if (d.prompt == prompt)
                 return d;
             must_wait = true;
         }
@@ -125,7 +125,7 @@ std::string load_draft_image(db::transaction& tx, const base::uuid& post_id, con
 std::string load_subject_description(db::transaction& tx, const post& p)
 {
     return db::get_first<std::string>(
-        tx.exec(select_subject_description, p.subject_kind, p.subject_id), "about")
+        tx.exec(select_subject_description, p.subject_kind, p.subject_id), "description")
         .value_or("");
 }
 

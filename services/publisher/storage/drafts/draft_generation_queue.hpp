@@ -25,15 +25,15 @@ inline constexpr int max_pending_drafts = 4; // of one author
 struct draft
 {
     base::uuid draft_id{};
-    std::string kind, wish, state;
+    std::string kind, prompt, state;
     std::optional<std::string> text, failure;
     int calls = 0;
     std::int64_t tokens = 0;
-    base::time_point asked_at{};
+    base::time_point requested_at{};
 
     bool is_pending() const { return state == "waiting" || state == "running"; }
 };
-BOOST_DESCRIBE_STRUCT(draft, (), (draft_id, kind, wish, state, text, failure, calls, tokens, asked_at))
+BOOST_DESCRIBE_STRUCT(draft, (), (draft_id, kind, prompt, state, text, failure, calls, tokens, requested_at))
 
 // Queues a draft for the locked post. The same prompt gives the draft that is still pending. Throws `request_error`
 // (limit_reached) naming "wish" if the author's tokens are spent, or other drafts have to finish first.
@@ -54,7 +54,7 @@ struct claimed_draft
     base::uuid draft_id{};
     std::optional<base::uuid> post_id;
     std::int64_t course_id = 0;
-    std::string kind, wish;
+    std::string kind, prompt;
     int calls = 0; // with this one
     std::optional<std::string> rejected_answer, rejected_for;
     bool was_lost = false; // an instance has died in call number `calls`, which is now to be settled

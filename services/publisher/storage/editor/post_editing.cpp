@@ -33,11 +33,11 @@ constexpr db::statement lock_post_id{
     "posts.lock_post_id", "select pg_advisory_xact_lock(hashtextextended('post/' || $1::text, 0))"};
 constexpr db::statement upsert_post{"posts.upsert_post", R"(
     insert into posts (post_id, course_id, subject_kind, subject_id, subject_title, locale, time_zone, texts, model_texts,
-      ad_mark, has_poster, is_trusted, send_at, if_late, created_by)
+      ad_label, has_poster, is_trusted, send_at, if_late, created_by)
     values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15)
     on conflict (post_id) do update set subject_title = $5, locale = $6, time_zone = $7, texts = $8, model_texts = $9,
-      ad_mark = $10, has_poster = $11, is_trusted = $12, send_at = $13, if_late = $14, revision = posts.revision + 1,
-      state = 'draft', held_because = null, approved_facts = null, approved_by = null, approved_at = null
+      ad_label = $10, has_poster = $11, is_trusted = $12, send_at = $13, if_late = $14, revision = posts.revision + 1,
+      state = 'draft', hold_reason = null, approved_facts = null, approved_by = null, approved_at = null
     returning *)"};
 // A placement that was rejected or missed gets a new id: telegram-bot sends each id once.
 constexpr db::statement delete_unwanted_placements{"posts.delete_unwanted_placements",
@@ -62,11 +62,11 @@ constexpr db::statement assign_variants{"posts.assign_variants", R"(
       where placement_id = l.placement_id and (side > 0 or side = 0 and all_to_first > 0)) then 2 else 1 end
     where post_id = $1)"};
 constexpr db::statement update_post_approved{"posts.update_post_approved", R"(
-    update posts set state = 'approved', held_because = null, approved_facts = $2::jsonb, approved_by = $3,
+    update posts set state = 'approved', hold_reason = null, approved_facts = $2::jsonb, approved_by = $3,
       approved_at = now(), subject_title = $4, send_at = case when $5 then send_at else greatest(send_at, now()) end
     where post_id = $1 returning *)"};
 constexpr db::statement update_post_cancelled{"posts.update_post_cancelled", R"(
-    update posts set state = 'cancelled', held_because = null, revision = revision + 1 where post_id = $1 returning *)"};
+    update posts set state = 'cancelled', hold_reason = null, revision = revision + 1 where post_id = $1 returning *)"};
 constexpr db::statement copy_post_image{"posts.copy_post_image", R"(
     insert into pictures (post_id, picture_id, jpeg, is_by_model)
     select $2, picture_id, jpeg, is_by_model from pictures where post_id = $1 on conflict do nothing)"};
@@ -146,7 +146,7 @@ void validate_post_input(post_input& params)
     if (p.texts.size() == 2 && p.texts[0] == p.texts[1])
         throw site::validation_error(
             text_field_name(1), say("The two variants are identical. Edit or delete the second one."));
-    p.ad_mark = site::validate_form_line(p.ad_mark, "ad_mark", max_ad_label_length);
+    p.ad_label = site::validate_form_line(p.ad_label, "ad_label", max_ad_label_length);
     p.locale = site::validate_locale(p.locale, "locale");
     if (!site::is_time_zone(p.time_zone))
         throw site::invalid("time_zone", "Must be an IANA time zone, such as Europe/Moscow.");
@@ -164,7 +164,7 @@ void validate_post_input(post_input& params)
 
 bool has_same_content(const post& a, const post& b)
 {
-    return std::tie(a.texts, a.ad_mark, a.has_poster) == std::tie(b.texts, b.ad_mark, b.has_poster);
+    return std::tie(a.texts, a.ad_label, a.has_poster) == std::tie(b.texts, b.ad_label, b.has_poster);
 }
 
 bool has_same_schedule(const post_input& params, const post_input& stored)
@@ -179,7 +179,7 @@ bool has_same_schedule(const post_input& params, const post_input& stored)
 post store_post(db::transaction& tx, const post& p, const std::optional<base::uuid>& author = {})
 {
     return db::read<post>(tx.exec(upsert_post, p.post_id, p.course_id, p.subject_kind, p.subject_id,
-        p.subject_title, p.locale, p.time_zone, p.texts, p.model_texts, p.ad_mark, p.has_poster, p.is_trusted,
+        p.subject_title, p.locale, p.time_zone, p.texts, p.model_texts, p.ad_label, p.has_poster, p.is_trusted,
         p.send_at, p.if_late, author)[0]);
 }
 
@@ -234,8 +234,8 @@ post update_published_post(db::transaction& tx, const site::visitor& who, const 
             "texts", say("The post is already published, so variants cannot be added or removed."));
     require_edit_permission(tx, who, before.post_id); // while the post still names its approver
     auto p = before;
-    std::tie(p.texts, p.ad_mark, p.has_poster) =
-        std::tie(params.fields.texts, params.fields.ad_mark, params.fields.has_poster);
+    std::tie(p.texts, p.ad_label, p.has_poster) =
+        std::tie(params.fields.texts, params.fields.ad_label, params.fields.has_poster);
     p.is_trusted = p.is_trusted && uses_only_template_texts(p);
     p = store_post(tx, p);
     audit_post(tx, by, "correct", &before, p);
@@ -345,8 +345,8 @@ post approve_post(db::transaction& tx, const site::visitor& who, const site::act
             throw site::validation_error(
                 text_field_name(i), error_text.text, {error_text.values.begin(), error_text.values.end()});
         }
-    if (!review.warnings_digest.empty() && !seen.confirms_marks)
-        throw site::validation_error("confirms_marks",
+    if (!review.warnings_digest.empty() && !seen.confirms_warnings)
+        throw site::validation_error("confirms_warnings",
             say("A price or date in the text may be wrong. Review and confirm the flagged text on the post page."));
     const bool has_left = is_published(tx, post_id);
     if (has_left)

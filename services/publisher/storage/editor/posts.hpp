@@ -29,13 +29,13 @@ struct post
     std::string time_zone{};
     std::vector<std::string> texts{};
     std::vector<std::string> model_texts{};
-    std::string ad_mark{};
+    std::string ad_label{};
     bool has_poster = true;
     bool is_trusted = false;
     base::time_point send_at{};
     std::string if_late = "send";
     std::string state = "draft";
-    std::optional<std::string> held_because{};
+    std::optional<std::string> hold_reason{};
     int revision = 0;
     std::optional<base::time_point> approved_at{};
 
@@ -43,7 +43,7 @@ struct post
 };
 BOOST_DESCRIBE_STRUCT(post, (),
     (post_id, course_id, subject_kind, subject_id, subject_title, locale, time_zone, texts, model_texts,
-        ad_mark, has_poster, is_trusted, send_at, if_late, state, held_because, revision, approved_at))
+        ad_label, has_poster, is_trusted, send_at, if_late, state, hold_reason, revision, approved_at))
 
 std::optional<post> find_post(db::transaction& tx, const base::uuid& post_id);
 // Locks the row until the transaction ends.
@@ -71,13 +71,13 @@ struct approval
 {
     int revision = 0;
     std::optional<std::string> facts_digest{}; // of the facts that were shown; nullopt: the current ones
-    bool confirms_marks = false;
+    bool confirms_warnings = false;
 };
 
 // Approves a draft or a held post, and stores its facts. A time that has passed becomes now. Approving an approved
 // revision again changes nothing. Throws `request_error`: outdated if revision or facts are no longer those that were
 // seen, conflict if the subject is gone or the post is cancelled, invalid naming the offending text or channels, or
-// "confirms_marks".
+// "confirms_warnings".
 post approve_post(db::transaction& tx, const site::visitor& who, const site::actor& by,
     const base::uuid& post_id, const approval& seen);
 

@@ -33,15 +33,15 @@ post_review check_post_facts_and_texts(db::transaction& tx, const post& p)
 {
     post_review out;
     out.current = load_post_facts(tx, p.subject_kind, p.subject_id, p.course_id);
-    const bool is_out = is_published(tx, p.post_id);
-    if (!out.current || (out.current->is_cancelled && !is_out))
+    const bool was_published = is_published(tx, p.post_id);
+    if (!out.current || (out.current->is_cancelled && !was_published))
         return {};
     std::set<std::string> of_model;
     for (const auto& text : p.model_texts)
         for (const auto& error : validate_model_text(text, *out.current))
             if (error.rule != "missing_slot")
                 of_model.insert(error.found);
-    const auto published_at = is_out ? p.send_at : std::max(p.send_at, base::now());
+    const auto published_at = was_published ? p.send_at : std::max(p.send_at, base::now());
     std::string marked;
     for (const auto& text : p.texts) {
         out.checks.push_back(validate_author_text(text, *out.current, published_at));
@@ -50,7 +50,7 @@ post_review check_post_facts_and_texts(db::transaction& tx, const post& p)
             marked += mark.found + "\n";
     }
     auto lasting = *out.current;
-    lasting.places_left.reset();
+    lasting.seats_left.reset();
     lasting.lessons = 0;
     out.facts_digest = short_digest(facts_to_json(lasting).dump());
     out.warnings_digest = marked.empty() ? "" : short_digest(marked);

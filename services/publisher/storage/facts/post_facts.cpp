@@ -73,7 +73,7 @@ nlohmann::json facts_to_json(const post_facts& f)
     out["place"] = f.place;
     out["is_online"] = f.is_online;
     out["is_cancelled"] = f.is_cancelled;
-    out["places_left"] = f.places_left ? nlohmann::json(*f.places_left) : nlohmann::json();
+    out["seats_left"] = f.seats_left ? nlohmann::json(*f.seats_left) : nlohmann::json();
     out["lessons"] = f.lessons;
     return out;
 }
@@ -100,8 +100,8 @@ post_facts facts_from_json(const nlohmann::json& json)
     json.at("place").get_to(out.place);
     json.at("is_online").get_to(out.is_online);
     json.at("is_cancelled").get_to(out.is_cancelled);
-    if (!json.at("places_left").is_null())
-        out.places_left = json.at("places_left").get<std::int64_t>();
+    if (!json.at("seats_left").is_null())
+        out.seats_left = json.at("seats_left").get<std::int64_t>();
     json.at("lessons").get_to(out.lessons);
     return out;
 }

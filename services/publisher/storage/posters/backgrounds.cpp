@@ -12,7 +12,7 @@ constexpr db::statement upsert_image{"posts.upsert_image", R"(
     on conflict (post_id) do update set picture_id = excluded.picture_id, jpeg = $2, is_by_model = $3)"};
 constexpr db::statement delete_image{"posts.delete_image", "delete from pictures where post_id = $1"};
 constexpr db::statement update_post_for_image{"posts.update_post_for_image", R"(
-    update posts set revision = revision + 1, has_poster = has_poster or $2, state = 'draft', held_because = null,
+    update posts set revision = revision + 1, has_poster = has_poster or $2, state = 'draft', hold_reason = null,
         approved_facts = null, approved_by = null, approved_at = null
     where post_id = $1)"};
 

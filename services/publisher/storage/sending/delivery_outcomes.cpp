@@ -17,7 +17,7 @@ namespace {
 
 constexpr db::statement select_answered_placements{"posts.select_answered_placements", R"(
     select placement_id from placements l join telegram.v_posts t using (placement_id)
-    where l.is_awaited and t.is_settled and t.revision = l.asked_revision limit 2000)"};
+    where l.is_awaited and t.is_settled and t.revision = l.requested_revision limit 2000)"};
 
 constexpr db::statement select_post_of_placement{
     "posts.select_post_of_placement", "select post_id from placements where placement_id = $1"};
@@ -28,21 +28,21 @@ constexpr db::statement update_placement_answered{"posts.update_placement_answer
     update placements l set is_awaited = false, state = a.state, reason = a.reason,
       sent_at = coalesce(t.sent_at, l.sent_at), url = case when a.state = 'sent' then t.url end,
       follows_until = case when a.state in ('sent', 'unsure') then l.follows_until end,
-      trouble_since = case when a.state in ('refused', 'unsure') or a.state = 'sent' and a.reason <> ''
-        then coalesce(l.trouble_since, now()) end
+      problem_since = case when a.state in ('refused', 'unsure') or a.state = 'sent' and a.reason <> ''
+        then coalesce(l.problem_since, now()) end
     from telegram.v_posts t join placements was using (placement_id), lateral (
       select case when was.state = 'sent' and t.state in ('unsure', 'missed') then 'sent'
           when t.state = 'deleted' then 'withdrawn' when t.state = 'missed' then 'waiting' else t.state end as state,
         case when was.state = 'sent' and t.state in ('unsure', 'missed') then 'unknown_message'
-          when t.state = 'deleted' then 'deleted_by_hand' when t.state = 'unsure' then '' else t.reason end as reason) a
-    where l.placement_id = $1 and t.placement_id = $1 and l.is_awaited and t.is_settled and t.revision = l.asked_revision
-    returning l.state, l.channel_id, coalesce(l.trouble_since = now(), false) as is_new_trouble, now())"};
+          when t.state = 'deleted' then 'deleted_manually' when t.state = 'unsure' then '' else t.reason end as reason) a
+    where l.placement_id = $1 and t.placement_id = $1 and l.is_awaited and t.is_settled and t.revision = l.requested_revision
+    returning l.state, l.channel_id, coalesce(l.problem_since = now(), false) as is_new_trouble, now())"};
 
 constexpr db::statement update_post_due_again{"posts.update_post_due_again",
     "update posts set state = 'approved' where post_id = $1 and state = 'done'"};
 
 constexpr db::statement update_post_no_longer_held{"posts.update_post_no_longer_held", R"(
-    update posts set state = 'done', held_because = null where post_id = $1 and state = 'held'
+    update posts set state = 'done', hold_reason = null where post_id = $1 and state = 'held'
       and not exists (select from placements where post_id = $1 and state = 'waiting'))"};
 
 // $2: the post is published. A held post that is published can't be cancelled in its waiting channels alone, so each
@@ -56,7 +56,7 @@ constexpr db::statement select_post_outcomes{"posts.select_post_outcomes", R"(
         case when l.reason = 'show_cancelled' or l.reason = 'channel_gone' and not may_post_in(p, l.channel_id) then null
           when l.state = 'unsure' or l.state in ('refused', 'missed') and p.state in ('approved', 'held', 'done')
           or l.state = 'sent' and l.reason not in ('', 'unknown_message') and not l.is_awaited then 'retry' end,
-        case when l.state <> 'unsure' and l.trouble_since is not null
+        case when l.state <> 'unsure' and l.problem_since is not null
           or l.state = 'waiting' and p.state = 'held' and $2 then 'dismiss' end], null) as decisions
     from placements l join posts p using (post_id) left join telegram.v_channels c
       on c.channel_id = l.channel_id and l.reason <> 'channel_gone'
@@ -65,14 +65,14 @@ constexpr db::statement select_post_outcomes{"posts.select_post_outcomes", R"(
 // A retry of a sent placement repeats the edit; any other retry sends the post again. Dismissing a waiting placement
 // skips that channel.
 constexpr db::statement update_placement_decided{"posts.update_placement_decided", R"(
-    update placements set trouble_since = null,
+    update placements set problem_since = null,
       state = case when $2 = 'is_there' then 'sent' when $2 = 'retry' and state <> 'sent' then 'waiting'
         when state = 'waiting' then 'missed' else state end,
       reason = case when $2 = 'is_there' then 'unknown_message' when $2 = 'retry' then ''
         when state = 'waiting' then 'skipped' else reason end,
-      sent_at = case when $2 = 'is_there' then asked_at else sent_at end,
+      sent_at = case when $2 = 'is_there' then requested_at else sent_at end,
       is_awaited = is_awaited and $2 <> 'retry', is_stale = is_stale or $2 = 'retry' and state = 'sent',
-      asked_content = case when $2 = 'retry' then '' else asked_content end,
+      requested_content = case when $2 = 'retry' then '' else requested_content end,
       retried_at = case when $2 = 'retry' then now() else retried_at end
     where placement_id = $1 returning state)"};
 
@@ -116,10 +116,10 @@ void notify_delivery_problem(db::transaction& tx, const post& p, std::string_vie
                   "result on the post page.")
             : say("The bot could not edit or unpublish the post about “{title}”, so subscribers still see "
                   "the old text.");
-    const auto about = state == "refused" ? "" : base::to_string(p.post_id) + "/";
+    const auto description = state == "refused" ? "" : base::to_string(p.post_id) + "/";
     notify_approvers(tx, p,
         events::notification_requested(events::sender::school(), {},
-            "post_" + std::string(state) + "/" + about + base::to_string(channel_id) + "/" + hour, heading,
+            "post_" + std::string(state) + "/" + description + base::to_string(channel_id) + "/" + hour, heading,
             text, {{"title", p.subject_title}}));
 }
 

@@ -28,15 +28,15 @@ struct requested_placement
     int variant = 1;
     std::string code;
     std::string state;
-    int asked_revision = 0;
+    int requested_revision = 0;
     int attempt = 0;
     std::optional<base::time_point> not_after{};
-    std::string asked_content;
+    std::string requested_content;
     std::string first_facts; // JSON
     std::string last_facts;
 };
 BOOST_DESCRIBE_STRUCT(requested_placement, (),
-    (placement_id, channel_id, variant, code, state, asked_revision, attempt, not_after, asked_content,
+    (placement_id, channel_id, variant, code, state, requested_revision, attempt, not_after, requested_content,
         first_facts, last_facts))
 
 constexpr db::statement select_sending_work{"posts.select_sending_work", R"(
@@ -55,24 +55,24 @@ constexpr db::statement select_due_post{"posts.select_due_post", R"(
     from due_posts d join posts p using (post_id) where post_id = $1 and d.send_at <= now())"};
 
 constexpr db::statement update_post_sending_state{
-    "posts.update_post_sending_state", "update posts set state = $2, held_because = $3 where post_id = $1"};
+    "posts.update_post_sending_state", "update posts set state = $2, hold_reason = $3 where post_id = $1"};
 
 constexpr db::statement update_placements_missed{"posts.update_placements_missed",
     "update placements set state = 'missed', reason = $2 where post_id = $1 and state = 'waiting'"};
 
 constexpr db::statement update_placements_forbidden{"posts.update_placements_forbidden", R"(
-    update placements l set state = 'refused', reason = 'channel_gone', trouble_since = now() from posts p
+    update placements l set state = 'refused', reason = 'channel_gone', problem_since = now() from posts p
     where p.post_id = $1 and l.post_id = $1 and l.state = 'waiting' and not may_post_in(p, l.channel_id)
     returning l.channel_id)"};
 
 constexpr db::statement update_placements_asked{"posts.update_placements_asked", R"(
     update placements set state = 'asked', reason = '', attempt = attempt + 1, first_facts = $2::jsonb,
-      last_facts = $2::jsonb, not_after = $3, asked_content = '', trouble_since = null
+      last_facts = $2::jsonb, not_after = $3, requested_content = '', problem_since = null
     where post_id = $1 and state = 'waiting' returning *)"};
 
 constexpr db::statement update_placement_request{"posts.update_placement_request", R"(
-    update placements set asked_revision = asked_revision + 1, asked_content = $2, not_after = $3, is_awaited = true,
-      quick_edits = case when asked_at > now() - interval '15 minutes' then quick_edits + 1 else 0 end, asked_at = now()
+    update placements set requested_revision = requested_revision + 1, requested_content = $2, not_after = $3, is_awaited = true,
+      quick_edits = case when requested_at > now() - interval '15 minutes' then quick_edits + 1 else 0 end, requested_at = now()
     where placement_id = $1)"};
 
 // A post about a show follows it until a day after its start, for a year at most; any other post for 30 days.
@@ -100,8 +100,8 @@ constexpr db::statement select_outdated_placements{"posts.select_outdated_placem
       and (is_stale or follows_until > now() and needs_edit(l, $2::jsonb)) for update of l)"};
 
 constexpr db::statement update_placement_edit_refused{"posts.update_placement_edit_refused", R"(
-    update placements set reason = 'channel_gone', trouble_since = coalesce(trouble_since, now())
-    where placement_id = $1 returning trouble_since = now() as is_new_trouble)"};
+    update placements set reason = 'channel_gone', problem_since = coalesce(problem_since, now())
+    where placement_id = $1 returning problem_since = now() as is_new_trouble)"};
 
 constexpr db::statement update_placements_fresh{"posts.update_placements_fresh",
     "update placements set is_stale = false where post_id = $1 and is_stale"};
@@ -117,7 +117,7 @@ events::post_requested build_post_event(const publish_context& ctx, const post& 
 {
     events::post_requested out;
     out.placement_id = l.placement_id;
-    out.revision = l.asked_revision + 1;
+    out.revision = l.requested_revision + 1;
     out.attempt = l.attempt;
     out.channel_id = l.channel_id;
     out.not_after = l.not_after;
@@ -137,7 +137,7 @@ events::post_requested build_post_event(const publish_context& ctx, const post& 
                                 *current, shows_price)
                           : ctx.catalogue.text(p.locale, texts::say("This offer is no longer available."));
     out.text = render_post_text(text, current ? *current : parse_stored_facts(l.last_facts), p.locale,
-        out.button_url, p.ad_mark, note)
+        out.button_url, p.ad_label, note)
                    .html;
     if (current && p.has_poster)
         out.preview_url = poster_url(ctx.site_url, p.post_id, p.revision, *current);
@@ -152,7 +152,7 @@ std::string text_with_preview_url(const events::post_requested& event)
 void publish_post_event(db::transaction& tx, const requested_placement& l, const events::post_requested& event)
 {
     const auto content = text_with_preview_url(event);
-    if (content == l.asked_content && (l.state != "asked" || event.not_after == l.not_after))
+    if (content == l.requested_content && (l.state != "asked" || event.not_after == l.not_after))
         return;
     tx.exec(update_placement_request, l.placement_id, content, event.not_after);
     outbox::add(tx, "publisher", event);
@@ -161,7 +161,7 @@ void publish_post_event(db::transaction& tx, const requested_placement& l, const
 void reject_edit(db::transaction& tx, const post& p, const requested_placement& l,
     const events::post_requested& event, base::time_point now)
 {
-    if (text_with_preview_url(event) == l.asked_content)
+    if (text_with_preview_url(event) == l.requested_content)
         return;
     if (db::get<bool>(tx.exec(update_placement_edit_refused, l.placement_id)[0], "is_new_trouble"))
         notify_delivery_problem(tx, p, l.state, l.channel_id, now);
@@ -179,7 +179,7 @@ bool is_meant_after_start(const post& p, const post_facts& approved)
     return approved.starts_at && *approved.starts_at <= p.send_at;
 }
 
-// Why a due post is not published now: "late_skipped", "show_began" and "show_cancelled" end it, a `held_because`
+// Why a due post is not published now: "late_skipped", "show_began" and "show_cancelled" end it, a `hold_reason`
 // holds it. Empty: nothing blocks it.
 std::string_view find_blocking_reason(const post& p, const post_facts& approved,
     const std::optional<post_facts>& current, base::time_point now, bool is_late)

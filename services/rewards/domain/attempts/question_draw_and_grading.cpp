@@ -56,7 +56,7 @@ bool is_correct_answer(const question& to, const student_answer& given)
         });
     std::vector<std::int64_t> right;
     for (std::size_t i = 0; i < to.options.size(); ++i)
-        if (to.options[i].is_right)
+        if (to.options[i].is_correct)
             right.push_back(static_cast<std::int64_t>(i));
     if (to.kind == question_kind::one)
         return std::find(right.begin(), right.end(), given.picked.front()) != right.end();

@@ -36,9 +36,9 @@ input::error_message clarifying_question(const question& to, const student_answe
 bool is_correct_answer(const question& to, const student_answer& given);
 
 // Rounded down, so that the percent reaches a passing score exactly when the attempt is passed. `of` > 0.
-constexpr int percent_correct(int right_count, int of)
+constexpr int percent_correct(int correct_count, int of)
 {
-    return right_count * 100 / of;
+    return correct_count * 100 / of;
 }
 // The fewest correct answers that reach the passing score.
 constexpr int correct_answers_needed(int pass_percent, int of)

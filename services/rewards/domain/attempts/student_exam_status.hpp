@@ -19,21 +19,21 @@
 
 namespace coursegate::rewards {
 
-// A row of the view timed_sittings, without its questions.
+// A row of the view timed_attempts, without its questions.
 struct exam_attempt
 {
-    base::uuid sitting_id{};
+    base::uuid attempt_id{};
     base::uuid exam_id{};
     bool is_trial = false;
     base::time_point started_at{};
     base::time_point ends_at{}; // including extensions for outages
-    std::optional<base::time_point> handed_in_at{};
+    std::optional<base::time_point> submitted_at{};
     bool is_open = false;       // not submitted, and the grace period after `ends_at` is not over
     std::int64_t ms_left = 0;   // until `ends_at`, by the database's clock; 0 afterwards
-    int given_back_seconds = 0; // for outages
+    int extra_time_seconds = 0; // for outages
     int question_count = 0;
     int pass_percent = 0;
-    std::optional<int> right_count{}; // once submitted
+    std::optional<int> correct_count{}; // once submitted
     std::optional<bool> is_passed{};
 };
 
@@ -49,30 +49,30 @@ struct answered_question
 enum class attempt_blocker
 {
     none,
-    sitting_open,
+    attempt_open,
     passed,
     no_questions,
     not_offered, // no design that is enabled names the exam
     courses_unfinished,
-    no_try_left,
+    no_attempts_left,
     pause,
 };
 
 // The slug of the API.
 constexpr std::string_view to_string(attempt_blocker o)
 {
-    constexpr auto names = std::to_array<std::string_view>({"none", "sitting_open", "passed", "no_questions",
-        "not_offered", "courses_unfinished", "no_try_left", "pause"});
+    constexpr auto names = std::to_array<std::string_view>({"none", "attempt_open", "passed", "no_questions",
+        "not_offered", "courses_unfinished", "no_attempts_left", "pause"});
     return names.at(static_cast<std::size_t>(o));
 }
 
 struct exam_taker
 {
     exam settings{};
-    bool is_offered = false;
+    bool has_pending_transfer = false;
     bool has_finished = false; // the courses of a design that is enabled and names the exam
     bool is_staff = false;     // may try the exam at any time, and the result does not count
-    int tries_left = 0;
+    int attempts_left = 0;
     std::optional<base::time_point> pause_until{};  // in the future
     std::vector<exam_attempt> attempts{};           // the newest first
     std::vector<lesson_result> lessons_to_review{}; // if the newest attempt failed
@@ -86,8 +86,8 @@ struct exam_taker
     attempt_blocker start_blocker() const
     {
         using enum attempt_blocker;
-        if (!attempts.empty() && !attempts.front().handed_in_at)
-            return sitting_open;
+        if (!attempts.empty() && !attempts.front().submitted_at)
+            return attempt_open;
         if (has_passed() && !is_staff)
             return passed;
         if (settings.questions_per_attempt() == 0)
@@ -95,9 +95,9 @@ struct exam_taker
         if (is_staff)
             return none;
         if (!has_finished)
-            return is_offered ? courses_unfinished : not_offered;
-        if (tries_left == 0)
-            return no_try_left;
+            return has_pending_transfer ? courses_unfinished : not_offered;
+        if (attempts_left == 0)
+            return no_attempts_left;
         return pause_until ? pause : none;
     }
 };

@@ -16,27 +16,27 @@ namespace coursegate::rewards {
 struct certificate
 {
     base::uuid certificate_id{};
-    base::uuid design_id{};
+    base::uuid template_id{};
     base::uuid user_id{};
     std::string code;
     std::string state; // "earned", "issued", "withdrawn"
     std::vector<std::string> missing;
     base::time_point earned_at{};
-    bool is_earlier = false;
+    bool is_past_graduate = false;
     std::optional<base::time_point> issued_at{};
     int version = 0;
     std::optional<std::string> name{};
     bool is_corrected = false;
     std::optional<base::uuid> order_id{};
     std::optional<base::time_point> shared_at{};
-    std::optional<base::time_point> withdrawn_at{};
-    std::optional<base::uuid> withdrawn_by{};
-    std::optional<std::string> withdrawn_reason{};
+    std::optional<base::time_point> revoked_at{};
+    std::optional<base::uuid> revoked_by{};
+    std::optional<std::string> revocation_reason{};
 
     std::optional<certificate_document> newest{}; // nullopt while the state is "earned"
     std::string jws{};                            // of `newest`
 
-    bool is_refunded() const { return withdrawn_at && !withdrawn_by; }
+    bool is_refunded() const { return revoked_at && !revoked_by; }
 };
 
 // "/certificates/CODE": the certificate's page.

@@ -15,7 +15,7 @@ namespace coursegate::rewards {
 // A row of rewards.certificate_templates, which explains the members.
 struct design
 {
-    base::uuid design_id{};
+    base::uuid template_id{};
     std::vector<std::int64_t> courses;
     std::optional<base::uuid> exam_id{};
     std::string language;
@@ -25,9 +25,9 @@ struct design
     std::string signer_role;
     std::optional<std::string> signature{};
     bool is_sold = false;
-    bool is_on = false;
+    bool is_enabled = false;
     std::optional<base::time_point> since{};
-    bool tells_earlier = false;
+    bool notifies_past_graduates = false;
 };
 
 } // namespace coursegate::rewards

@@ -25,7 +25,7 @@ issuance_action next_issuance_action(const design& d, const issuance_state& c)
     const auto missing = missing_requirements(d, c.facts);
     if (!missing.empty() && missing.front() < requirement::exam)
         return c.certificate_id ? issuance_action::drop : issuance_action::none;
-    if (!d.is_on && !c.facts.order_id)
+    if (!d.is_enabled && !c.facts.order_id)
         return issuance_action::none;
     if (missing.empty())
         return issuance_action::issue;
@@ -34,7 +34,7 @@ issuance_action next_issuance_action(const design& d, const issuance_state& c)
 
 bool finished_before_enabled(const design& d, const issuance_state& c)
 {
-    return c.is_earlier.value_or(c.facts.is_backfill || c.facts.last_passed_at < d.since);
+    return c.is_past_graduate.value_or(c.facts.is_backfill || c.facts.last_passed_at < d.since);
 }
 
 } // namespace coursegate::rewards

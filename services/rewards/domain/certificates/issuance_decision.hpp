@@ -19,7 +19,7 @@ struct issuance_state
     std::optional<base::uuid> order_id{};
     bool is_refunded = false; // a refund has revoked it
     bool is_key_stolen = false;
-    std::optional<bool> is_earlier{};
+    std::optional<bool> is_past_graduate{};
 };
 
 enum class issuance_action

@@ -130,7 +130,7 @@ void mark_starred_options(std::vector<option>& options)
         else if (size > 1 && is_sign(text.back()) && text[size - 2] != text.back()) // not C++
             o = {text.substr(0, size - 1), true};
     }
-    if (!std::ranges::all_of(marked, &option::is_right))
+    if (!std::ranges::all_of(marked, &option::is_correct))
         options = std::move(marked);
 }
 
@@ -147,7 +147,7 @@ answer_matches match_answer_to_options(
 void mark_correct_options(question_draft& d, const std::vector<std::size_t>& right, std::string_view answer)
 {
     for (const auto position : right)
-        d.parsed.options[position].is_right = true;
+        d.parsed.options[position].is_correct = true;
     const bool is_b = input::fold_for_comparison(answer) == "b" ||
                       (input::fold_for_comparison(answer) == "в" && d.parsed.options.size() > 2);
     if (right.empty())

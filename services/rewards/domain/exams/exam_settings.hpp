@@ -15,15 +15,15 @@ struct exam
     base::uuid exam_id{};
     std::int64_t course_id = 0;
     std::string title{};
-    int draw = 20; // maximum questions per attempt
+    int questions_per_attempt = 20; // maximum questions per attempt
     int minutes = 30;
     int pass_percent = 70;
-    int tries = 3;          // free attempts per student
+    int attempt_count = 3;          // free attempts per student
     int pause_minutes = 60; // between two attempts of one person
     int question_count = 0; // no setting: how many questions the exam has
 
     // The questions in one attempt. With 0 nobody can take the exam.
-    int questions_per_attempt() const { return std::min(draw, question_count); }
+    int questions_per_attempt() const { return std::min(questions_per_attempt, question_count); }
 };
 
 } // namespace coursegate::rewards

@@ -63,11 +63,11 @@ std::vector<gift_answer> parse_gift_answers(std::string_view inside, bool is_num
     while (!inside.empty() && out.size() < max_options_read) {
         gift_answer a;
         a.is_tilde = consume_prefix(inside, "~");
-        const bool is_right = !a.is_tilde && (consume_prefix(inside, "=") || !has_options);
+        const bool is_correct = !a.is_tilde && (consume_prefix(inside, "=") || !has_options);
         const auto end = std::min(find_unescaped(inside, "=~"), inside.size());
         a.text = strip_feedback(inside.substr(0, end));
         inside.remove_prefix(end);
-        a.percent = is_right ? 100 : 0;
+        a.percent = is_correct ? 100 : 0;
         if (const auto close = a.text.find('%', 1); a.text.starts_with('%') && close != a.text.npos)
             if (const auto percent = parse_decimal(a.text.substr(1, close - 1))) {
                 a.percent = *percent;

@@ -139,7 +139,7 @@ void restore_false_marks(question& q, const std::vector<pasted_line>& lines)
 {
     bool are_marks = true;
     for (std::size_t n = 0; n < lines.size(); ++n)
-        are_marks = are_marks && (lines[n].trailing_mark.empty() || q.options[n].is_right);
+        are_marks = are_marks && (lines[n].trailing_mark.empty() || q.options[n].is_correct);
     for (std::size_t n = 0; n < lines.size() && !are_marks; ++n)
         q.options[n].text += lines[n].trailing_mark;
 }
@@ -194,9 +194,9 @@ question_draft build_question_draft(raw_question entered)
     std::vector<std::string> labels;
     const bool are_bullets = std::ranges::all_of(entered.options, &pasted_line::has_star);
     for (auto& o : entered.options) {
-        const bool is_right =
+        const bool is_correct =
             (!o.is_checkbox && strip_correct_mark(o.text)) || o.is_marked || (o.has_star && !are_bullets);
-        q.options.push_back({o.text, is_right});
+        q.options.push_back({o.text, is_correct});
         if (!o.label.empty())
             labels.push_back(o.label);
     }
@@ -209,14 +209,14 @@ question_draft build_question_draft(raw_question entered)
         const auto means = match_answer_to_options(*entered.answer, q.options, labels);
         const bool is_own_label = std::ranges::count(labels, input::fold_for_comparison(*entered.answer)) > 0;
         for (auto& o : q.options)
-            o.is_right = false;
+            o.is_correct = false;
         mark_correct_options(
             out, is_own_label || means.by_text.empty() ? means.by_position : means.by_text, *entered.answer);
         restore_false_marks(q, entered.options);
     }
-    else if (std::ranges::none_of(q.options, &option::is_right) && !entered.options[0].is_checkbox)
+    else if (std::ranges::none_of(q.options, &option::is_correct) && !entered.options[0].is_checkbox)
         mark_starred_options(q.options);
-    if (q.is_multiple_choice() && std::ranges::count(q.options, true, &option::is_right) > 1)
+    if (q.is_multiple_choice() && std::ranges::count(q.options, true, &option::is_correct) > 1)
         q.kind = question_kind::several;
     out.reject(find_unsupported_content(entered.prose));
     if (entered.has_unmarked_explanation)

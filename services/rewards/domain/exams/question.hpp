@@ -41,7 +41,7 @@ std::string option_label(option_order order, std::size_t index);
 struct option
 {
     std::string text{};
-    bool is_right = false;
+    bool is_correct = false;
     std::string tolerance{}; // `number` only: how far an answer may be off, in both directions; empty: 0
 
     bool operator==(const option&) const = default;
@@ -62,7 +62,7 @@ struct question
     // Several options are correct, and one of them is enough.
     bool has_alternatives() const
     {
-        return kind == question_kind::one && std::ranges::count(options, true, &option::is_right) > 1;
+        return kind == question_kind::one && std::ranges::count(options, true, &option::is_correct) > 1;
     }
 };
 

@@ -50,7 +50,7 @@ parsed_questions detect_format_and_parse(std::string_view text, const true_false
 {
     parsed_questions lines{"lines", parse_question_lines(text)};
     const auto answered = std::ranges::count_if(lines.drafts,
-        [](const question_draft& d) { return std::ranges::any_of(d.parsed.options, &option::is_right); });
+        [](const question_draft& d) { return std::ranges::any_of(d.parsed.options, &option::is_correct); });
     input::table cells;
     try {
         cells = input::read_table(text, max_pasted_lines, max_options_read);

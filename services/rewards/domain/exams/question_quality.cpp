@@ -13,7 +13,7 @@ std::string top_wrong_answer_over_correct(const question& q, question_statistics
 {
     int to_beat = q.is_multiple_choice() ? results.asked : results.right;
     for (const auto& o : q.options)
-        if (o.is_right && q.is_multiple_choice()) {
+        if (o.is_correct && q.is_multiple_choice()) {
             to_beat = std::min(to_beat, results.chosen[o.text]);
             results.chosen.erase(o.text);
         }

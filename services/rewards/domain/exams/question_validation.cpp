@@ -20,7 +20,7 @@ using texts::say;
 
 input::error_message validate_options(const question& q)
 {
-    const auto right = std::ranges::count(q.options, true, &option::is_right);
+    const auto right = std::ranges::count(q.options, true, &option::is_correct);
     std::set<std::string_view> seen;
     if (q.options.size() < 2)
         return error_message(say("A question needs at least two options."));
@@ -74,7 +74,7 @@ std::set<std::string> deduplication_key(const question& q, bool with_answers)
         out.insert("any");
     for (const auto& o : q.options)
         if (with_answers)
-            out.insert((o.is_right ? "=" : "~") + o.text + "±" + o.tolerance);
+            out.insert((o.is_correct ? "=" : "~") + o.text + "±" + o.tolerance);
         else if (q.is_multiple_choice())
             out.insert("~" + o.text);
     return out;
@@ -128,7 +128,7 @@ question_error validate_question(question& q)
     bool is_broken = input::has_invalid_bytes(q.text);
     for (auto& o : q.options) {
         o.text = normalize_text(o.text);
-        o.is_right = o.is_right || !q.is_multiple_choice();
+        o.is_correct = o.is_correct || !q.is_multiple_choice();
         o.tolerance = q.kind == question_kind::number ? input::clean_text(o.tolerance) : "";
         if (parse_decimal(o.tolerance) == 0.0)
             o.tolerance.clear();

@@ -139,10 +139,10 @@ question_row parse_headerless_row(const input::table_row& row, std::size_t first
 bool extract_correct_marks(std::vector<option>& options)
 {
     for (auto& o : options)
-        o.is_right = strip_correct_mark(o.text) || o.is_right;
-    if (std::ranges::none_of(options, &option::is_right))
+        o.is_correct = strip_correct_mark(o.text) || o.is_correct;
+    if (std::ranges::none_of(options, &option::is_correct))
         mark_starred_options(options);
-    return std::ranges::any_of(options, &option::is_right);
+    return std::ranges::any_of(options, &option::is_correct);
 }
 
 // Tries each position of the answer column, and keeps the one that fits most rows.
@@ -205,7 +205,7 @@ question_draft row_to_draft(question_row row, bool uses_positions, bool uses_tex
                 "Put * before the correct option and clear this cell.")),
             {{"answer", input::clean_text(row.answer)}}};
     if (out.parsed.is_multiple_choice() &&
-        std::ranges::count(out.parsed.options, true, &option::is_right) > 1)
+        std::ranges::count(out.parsed.options, true, &option::is_correct) > 1)
         out.parsed.kind = question_kind::several;
     out.reject(find_unsupported_content(out.parsed.text));
     for (const auto& o : out.parsed.options)

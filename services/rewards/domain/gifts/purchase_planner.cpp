@@ -61,16 +61,16 @@ std::optional<reason> check_budget(
     const bot_snapshot& w, const ledger& spent, const rule& r, const expense& s)
 {
     if (const auto n = spent.gifts_sent_by_rule(r.rule_id, s.person) + 1;
-        !s.person.empty() && n > r.gifts_a_person.value_or(unbounded))
-        return reason{"over_person_limit", n, r.gifts_a_person};
+        !s.person.empty() && n > r.max_gifts_per_person.value_or(unbounded))
+        return reason{"over_person_limit", n, r.max_gifts_per_person};
     if (const auto n = spent.stars_spent_by_rule(r.rule_id, base::time_point::min()) + s.stars;
-        n > r.stars_in_all.value_or(unbounded))
-        return reason{"over_total_limit", n, r.stars_in_all};
+        n > r.max_total_stars.value_or(unbounded))
+        return reason{"over_total_limit", n, r.max_total_stars};
     if (const auto n = spent.stars_spent_by_rule(r.rule_id, w.now - one_day) + s.stars;
-        n > r.stars_a_day.value_or(unbounded))
-        return reason{"over_day_limit", n, r.stars_a_day};
-    if (const auto n = spent.stars_spent_by_bot(w.now - one_day) + s.stars; n > w.stars_a_day)
-        return reason{"over_limit", n, w.stars_a_day};
+        n > r.max_stars_per_day.value_or(unbounded))
+        return reason{"over_day_limit", n, r.max_stars_per_day};
+    if (const auto n = spent.stars_spent_by_bot(w.now - one_day) + s.stars; n > w.max_stars_per_day)
+        return reason{"over_limit", n, w.max_stars_per_day};
     const auto for_rule = spendable_stars(w, spent, r);
     if (!for_rule)
         return reason{"balance_unknown"};
@@ -87,7 +87,7 @@ std::optional<reason> check_occasion_eligible(const bot_snapshot& w, const rule&
         return reason{"rule_stopped"};
     if (o.at < r.since)
         return reason{"before_rule"};
-    if (!r.asks_first && o.failed_at && *o.failed_at > w.now - one_day)
+    if (!r.requires_approval && o.failed_at && *o.failed_at > w.now - one_day)
         return reason{"tried_recently"};
     if (w.catalog.empty())
         return reason{"catalogue_unknown"};
@@ -99,9 +99,9 @@ decision choose_gift(const bot_snapshot& w, const std::vector<const gift*>& rank
     const rule& r, const occasion& o)
 {
     if (auto why = check_occasion_eligible(w, r, o))
-        return {.why_not = std::move(why)};
+        return {.skip_reason = std::move(why)};
     const auto named = o.approved_gift ? o.approved_gift->gift_id : o.user_id ? r.gift_id : o.id;
-    decision out{.why_not = reason{named ? "gone" : "no_gift_fits"}};
+    decision out{.skip_reason = reason{named ? "gone" : "no_gift_fits"}};
     const auto fits = [&](const gift& g) { return named ? *named == g.gift_id : matches_filters(r, g); };
     // A budget that is too small for the cheapest gift is too small for all: most of a long list ends here.
     const gift* cheapest = nullptr;
@@ -112,7 +112,7 @@ decision choose_gift(const bot_snapshot& w, const std::vector<const gift*>& rank
         return out;
     if (const auto why = check_budget(w, spent, r, make_expense(r, o, *cheapest)))
         return {
-            .chosen_gift = *cheapest, .why_not = check_gift_available(spent, r, o, *cheapest).value_or(*why)};
+            .chosen_gift = *cheapest, .skip_reason = check_gift_available(spent, r, o, *cheapest).value_or(*why)};
     for (const auto* g : ranked) {
         if (!fits(*g))
             continue;
@@ -122,13 +122,13 @@ decision choose_gift(const bot_snapshot& w, const std::vector<const gift*>& rank
             why = check_budget(w, spent, r, s);
         // These two come last: they promise that the gift follows once they are over.
         if (!why && spent.is_pending(s.gift_id, s.receiver))
-            return {.chosen_gift = *g, .why_not = reason{"earlier_unsettled"}};
+            return {.chosen_gift = *g, .skip_reason = reason{"earlier_unsettled"}};
         if (!why && !r.channel && !o.has_met)
-            return {.chosen_gift = *g, .why_not = reason{"never_met"}};
+            return {.chosen_gift = *g, .skip_reason = reason{"no_chat_with_bot"}};
         if (!why)
             return {.chosen_gift = *g};
         if (!out.chosen_gift || g->stars <= out.chosen_gift->stars)
-            out = {.chosen_gift = *g, .why_not = std::move(why)};
+            out = {.chosen_gift = *g, .skip_reason = std::move(why)};
     }
     return out;
 }
@@ -138,9 +138,9 @@ std::vector<std::size_t> sort_occasions_by_priority(
 {
     const auto key_of = [&](std::size_t i) {
         const auto& o = occasions[i];
-        const auto is_it = [&o](const gift* g) { return g->gift_id == o.id; };
+        const auto is_singleton = [&o](const gift* g) { return g->gift_id == o.id; };
         const auto rank =
-            o.user_id ? 0 : std::find_if(ranked.begin(), ranked.end(), is_it) - ranked.begin() + 1;
+            o.user_id ? 0 : std::find_if(ranked.begin(), ranked.end(), is_singleton) - ranked.begin() + 1;
         return std::tuple(rank, o.at, std::string_view(o.id));
     };
     std::vector<std::size_t> out(occasions.size());
@@ -172,7 +172,7 @@ gift_plan plan_gifts(const bot_snapshot& w, ledger spent, const std::vector<rule
             auto& d = out.decisions.emplace_back(choose_gift(w, ranked, out.spent, r, o));
             d.occasion = index;
             d.rule = nth;
-            if (d.chosen_gift && !d.why_not) {
+            if (d.chosen_gift && !d.skip_reason) {
                 out.spent.add_expense(make_expense(r, o, *d.chosen_gift));
                 served.emplace(index, r.channel);
             }
@@ -195,7 +195,7 @@ std::optional<std::int64_t> spendable_stars(const bot_snapshot& w, const ledger&
 {
     if (!w.balance)
         return std::nullopt;
-    return std::max<std::int64_t>(0, *w.balance - spent.pending_stars() - (r.asks_first ? 0 : w.reserve));
+    return std::max<std::int64_t>(0, *w.balance - spent.pending_stars() - (r.requires_approval ? 0 : w.reserve));
 }
 
 } // namespace coursegate::rewards::gifts

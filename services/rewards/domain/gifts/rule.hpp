@@ -42,10 +42,10 @@ struct rule
     std::optional<std::int64_t> total_from{}, total_to{}; // with either, unlimited gifts are excluded
     std::optional<std::string> channel{};                 // "@name" or "-100…"; nullopt: the student
     std::string text{};
-    std::optional<std::int64_t> stars_a_day{}; // within any 24 hours
-    std::optional<std::int64_t> gifts_a_person{};
-    std::optional<std::int64_t> stars_in_all{};
-    bool asks_first = true;
+    std::optional<std::int64_t> max_stars_per_day{}; // within any 24 hours
+    std::optional<std::int64_t> max_gifts_per_person{};
+    std::optional<std::int64_t> max_total_stars{};
+    bool requires_approval = true;
     base::time_point since{}; // earlier occasions get nothing
     int version = 1;
     std::optional<std::string> stopped_by{}; // a reason code

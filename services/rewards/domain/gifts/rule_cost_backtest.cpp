@@ -13,9 +13,9 @@ namespace {
 class rule_simulation
 {
 public:
-    rule_simulation(rule r, const std::vector<catalog_change>& history, std::int64_t stars_a_day)
+    rule_simulation(rule r, const std::vector<catalog_change>& history, std::int64_t max_stars_per_day)
         : rules_{std::move(r)}, history_(history),
-          snapshot_{.balance = std::numeric_limits<std::int64_t>::max(), .stars_a_day = stars_a_day}
+          snapshot_{.balance = std::numeric_limits<std::int64_t>::max(), .max_stars_per_day = max_stars_per_day}
     {}
 
     void plan_gifts_at(base::time_point at, std::vector<occasion> occasions)
@@ -25,9 +25,9 @@ public:
         spent_ = std::move(made.spent);
         spent_.mark_pending_paid(at);
         for (auto& d : made.decisions)
-            if (d.why_not) {
+            if (d.skip_reason) {
                 waiting_.push_back(std::move(occasions[d.occasion]));
-                reasons_.push_back(std::move(*d.why_not));
+                reasons_.push_back(std::move(*d.skip_reason));
             }
             else
                 ++gifts_;
@@ -78,7 +78,7 @@ private:
 } // namespace
 
 backtest run_backtest(rule r, std::vector<occasion> occasions, const std::vector<catalog_change>& history,
-    std::int64_t stars_a_day, base::time_point now)
+    std::int64_t max_stars_per_day, base::time_point now)
 {
     const auto from = now - thirty_days;
     r.since = from;
@@ -87,7 +87,7 @@ backtest run_backtest(rule r, std::vector<occasion> occasions, const std::vector
     std::sort(occasions.begin(), occasions.end(),
         [](const occasion& a, const occasion& b) { return std::tie(a.at, a.id) < std::tie(b.at, b.id); });
 
-    rule_simulation past(std::move(r), history, stars_a_day);
+    rule_simulation past(std::move(r), history, max_stars_per_day);
     auto next = occasions.begin();
     for (auto day_ends = from + one_day; day_ends <= now; day_ends += one_day) {
         while (next != occasions.end() && next->at <= day_ends) {

@@ -12,7 +12,7 @@ namespace coursegate::rewards::gifts {
 // A change in a bot's catalog.
 struct catalog_change : gift
 {
-    std::int64_t sighting_id = 0;
+    std::int64_t change_id = 0;
     base::time_point seen_at{};
     bool is_listed = true; // false: the gift has left the catalog
     bool is_new = false;
@@ -33,9 +33,9 @@ struct backtest
 };
 
 // Plans each occasion at its own time, and those that got nothing again once a day. The rule's limits and the
-// operator's `stars_a_day` apply; the balance is unlimited, and every purchase succeeds. `history` is in the order of
+// operator's `max_stars_per_day` apply; the balance is unlimited, and every purchase succeeds. `history` is in the order of
 // time; its first catalog also stands for the time before it.
 backtest run_backtest(rule r, std::vector<occasion> occasions, const std::vector<catalog_change>& history,
-    std::int64_t stars_a_day, base::time_point now);
+    std::int64_t max_stars_per_day, base::time_point now);
 
 } // namespace coursegate::rewards::gifts

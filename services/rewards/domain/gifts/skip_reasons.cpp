@@ -43,7 +43,7 @@ constexpr auto reason_messages = std::to_array<reason_message>({
     {"kept_for_refunds", {},
         say("The gift costs {needed} ⭐, but rules can spend only {allowed} ⭐. The rest is reserved for "
             "refunds.")},
-    {"never_met", say("The student has not started the bot in Telegram yet.")},
+    {"no_chat_with_bot", say("The student has not started the bot in Telegram yet.")},
     {"bot_limit_reached", say("The bot has reached the Telegram purchase limit for this gift.")},
     {"receiver_declines", say("The recipient does not accept gifts.")},
     {"not_in_their_country", say("Gifts are not available in the recipient's country.")},

@@ -29,8 +29,8 @@ nlohmann::json student_exam_or_question_json(const exam_taker& t)
     return {{"exam_id", site::json_of(t.settings.exam_id)}, {"course_id", t.settings.course_id},
         {"title", t.settings.title}, {"question_count", t.settings.questions_per_attempt()},
         {"minutes", t.settings.minutes}, {"pass_percent", t.settings.pass_percent},
-        {"tries_left", t.tries_left}, {"pause_until", site::json_of(t.pause_until)},
-        {"obstacle", to_string(t.start_blocker())}, {"sittings", site::json_of(t.attempts)},
+        {"attempts_left", t.attempts_left}, {"pause_until", site::json_of(t.pause_until)},
+        {"blocked_reason", to_string(t.start_blocker())}, {"attempts", site::json_of(t.attempts)},
         {"lessons_to_review", lessons}};
 }
 
@@ -91,8 +91,8 @@ async::task<http::response> start_attempt_route(
     auto work = [&](db::transaction& tx) {
         const auto taker = lock_exam_taker(tx, who, id);
         const auto obstacle = taker.start_blocker();
-        if (obstacle == attempt_blocker::sitting_open)
-            return site::json_response(200, load_attempt_json(tx, who, taker.attempts.front().sitting_id));
+        if (obstacle == attempt_blocker::attempt_open)
+            return site::json_response(200, load_attempt_json(tx, who, taker.attempts.front().attempt_id));
         if (obstacle != attempt_blocker::none)
             throw site::request_error(
                 site::error_kind::conflict, to_string(obstacle), "An exam attempt cannot be started now.");
@@ -122,7 +122,7 @@ async::task<http::response> put_answer_route(const context& ctx, http::request& 
         const auto saved = save_answer(tx, require_student_id(who), id, write);
         if (!saved.stored)
             throw site::request_error(
-                site::error_kind::conflict, "sitting_over", "This exam attempt has ended.");
+                site::error_kind::conflict, "attempt_over", "This exam attempt has ended.");
         return site::json_response(200, student_exam_or_question_json(*saved.stored, write.nth));
     };
     co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, work);

@@ -32,10 +32,10 @@ bool may_see_missed_questions(const exam_taker& t)
 
 nlohmann::json attempt_result_data(const exam_attempt& s, const site::page_translator& tr)
 {
-    const int right = s.right_count.value_or(0);
+    const int right = s.correct_count.value_or(0);
     return {{"right", right}, {"of", s.question_count}, {"percent", percent_correct(right, s.question_count)},
         {"mark", s.pass_percent}, {"is_passed", s.is_passed.value_or(false)},
-        {"when", tr.format_time(s.started_at)}, {"ran_out", s.handed_in_at >= s.ends_at}};
+        {"when", tr.format_time(s.started_at)}, {"ran_out", s.submitted_at >= s.ends_at}};
 }
 
 site::page_part render_exam_intro(const context& ctx, const visitor& who, const exam_taker& t,
@@ -47,15 +47,15 @@ site::page_part render_exam_intro(const context& ctx, const visitor& who, const 
     nlohmann::json data{{"exam_title", e.title}, {"path", student_exam_path(e.exam_id)},
         {"is_trial", t.is_staff}, {"drawn", e.questions_per_attempt()}, {"minutes", e.minutes},
         {"needed", correct_answers_needed(e.pass_percent, e.questions_per_attempt())},
-        {"tries_left", t.tries_left}, {"pause_minutes", e.pause_minutes}, {"shop_path", shop_path},
-        {"after", ""}, {"has_pause", e.pause_minutes > 0 && t.tries_left > 1 && !t.is_staff},
+        {"attempts_left", t.attempts_left}, {"pause_minutes", e.pause_minutes}, {"shop_path", shop_path},
+        {"after", ""}, {"has_pause", e.pause_minutes > 0 && t.attempts_left > 1 && !t.is_staff},
         {"has_rules", obstacle == attempt_blocker::none || obstacle == attempt_blocker::pause ||
                           obstacle == attempt_blocker::courses_unfinished}};
-    data["obstacle"][std::string(to_string(obstacle))] = true;
+    data["blocked_reason"][std::string(to_string(obstacle))] = true;
     if (t.pause_until) // the sentence names a minute, and the pause is over by then
         data["moment"] = tr.format_event_time(std::chrono::ceil<std::chrono::minutes>(*t.pause_until));
     if (!t.attempts.empty()) {
-        data["after"] = base::to_string(t.attempts.front().sitting_id);
+        data["after"] = base::to_string(t.attempts.front().attempt_id);
         data["result"] = attempt_result_data(t.attempts.front(), tr);
     }
     for (std::size_t i = 1; i < t.attempts.size(); ++i)
@@ -77,7 +77,7 @@ site::page_part render_exam_intro(const context& ctx, const visitor& who, const 
 // What exam.js needs after each request.
 nlohmann::json attempt_timer_json(const exam_attempt& s)
 {
-    return {{"is_open", s.is_open}, {"ms_left", s.ms_left}, {"has_time_back", s.given_back_seconds > 0}};
+    return {{"is_open", s.is_open}, {"ms_left", s.ms_left}, {"has_time_back", s.extra_time_seconds > 0}};
 }
 
 nlohmann::json answer_status_data(const context& ctx, const visitor& who, const answered_question& q)
@@ -117,7 +117,7 @@ site::page_part render_attempt(const context& ctx, const visitor& who, const exa
     const auto answered = std::ranges::count_if(questions, [](const auto& q) { return !q.given.empty(); });
     auto data = attempt_timer_json(s);
     data.update({{"exam_title", t.settings.title}, {"path", student_exam_path(t.settings.exam_id)},
-        {"is_trial", s.is_trial}, {"sitting_path", "/attempts/" + base::to_string(s.sitting_id)},
+        {"is_trial", s.is_trial}, {"attempt_path", "/attempts/" + base::to_string(s.attempt_id)},
         {"now_ms", now_ms}, {"minutes", s.ms_left / 60'000}, {"moment", tr.format_event_time(s.ends_at)},
         {"answered", answered}, {"of", s.question_count}, {"is_complete", answered == s.question_count},
         {"was_overtaken", was_overtaken}, {"longest", max_answer_length}});
@@ -137,14 +137,14 @@ async::task<http::response> student_exam_page(const context& ctx, http::request&
     std::string shop_path;
     auto body = [&](db::transaction& tx) {
         auto t = load_exam_taker(tx, who, id);
-        if (t.start_blocker() == attempt_blocker::sitting_open || may_see_missed_questions(t))
-            questions = list_attempt_questions(tx, t.attempts.front().sitting_id);
-        if (t.start_blocker() == attempt_blocker::no_try_left)
+        if (t.start_blocker() == attempt_blocker::attempt_open || may_see_missed_questions(t))
+            questions = list_attempt_questions(tx, t.attempts.front().attempt_id);
+        if (t.start_blocker() == attempt_blocker::no_attempts_left)
             shop_path = find_best_product_for_item(tx, id).shop_path();
         return t;
     };
     const auto taker = co_await ctx.db.transact(body);
-    if (taker.start_blocker() == attempt_blocker::sitting_open)
+    if (taker.start_blocker() == attempt_blocker::attempt_open)
         co_return to_response(
             render_attempt(ctx, who, taker, questions, request.query.get("overtaken").has_value()));
     co_return to_response(render_exam_intro(ctx, who, taker, questions, shop_path));
@@ -167,7 +167,7 @@ async::task<http::response> handle_start_attempt(
     f.reject_unread_fields();
     auto body = [&](db::transaction& tx) {
         const auto t = lock_exam_taker(tx, who, id);
-        const auto newest = t.attempts.empty() ? "" : base::to_string(t.attempts.front().sitting_id);
+        const auto newest = t.attempts.empty() ? "" : base::to_string(t.attempts.front().attempt_id);
         if (after == newest && t.start_blocker() == attempt_blocker::none)
             start_attempt(tx, who.user_id, t);
     };

@@ -69,7 +69,7 @@ async::task<void> enqueue_all_designs(db::pool& db)
 {
     const auto designs = co_await db.transact(list_designs);
     for (const auto& one : designs) {
-        auto body = [&](db::transaction& tx) { enqueue_design_candidates(tx, one.design_id); };
+        auto body = [&](db::transaction& tx) { enqueue_design_candidates(tx, one.template_id); };
         co_await db.transact(body);
     }
 }

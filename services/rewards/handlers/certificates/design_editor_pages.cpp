@@ -97,14 +97,14 @@ design parse_design_form(db::transaction& tx, const context& ctx, const visitor&
     out.signer = entered.signer;
     out.signer_role = entered.signer_role;
     out.is_sold = entered.is_sold == "on";
-    out.tells_earlier = entered.tells == "on";
+    out.notifies_past_graduates = entered.tells == "on";
     return validate_design(tx, ctx.pages.translations(), site::rights_of(who), std::move(out));
 }
 
-design blank_design(const base::uuid& design_id)
+design blank_design(const base::uuid& template_id)
 {
     design out;
-    out.design_id = design_id;
+    out.template_id = template_id;
     return out;
 }
 
@@ -175,8 +175,8 @@ nlohmann::json issuance_forecast_data(const site::page_translator& tr, const des
 {
     using texts::say;
     const auto& would = view.preview->forecast;
-    const bool is_on = view.saved && view.saved->is_on;
-    const bool decides = !is_on || may_issue_new_certificates(view.saved, view.preview->proposed);
+    const bool is_enabled = view.saved && view.saved->is_enabled;
+    const bool decides = !is_enabled || may_issue_new_certificates(view.saved, view.preview->proposed);
     const auto n = would.at_once;
     nlohmann::json out{{"asks_to_tell", decides && n > 0}, {"lines", nlohmann::json::array()}};
     if (!decides)
@@ -185,9 +185,9 @@ nlohmann::json issuance_forecast_data(const site::page_translator& tr, const des
                                     say("{n} certificates are being issued."), n);
     else if (n == 0)
         out["gives"] = tr.text(
-            is_on ? say("This change will not issue any certificates now.")
+            is_enabled ? say("This change will not issue any certificates now.")
                   : say("No one is eligible yet. Students will receive it automatically on completion."));
-    else if (is_on)
+    else if (is_enabled)
         out["gives"] = tr.plural(say("Saving this change issues {n} certificate now."),
             say("Saving this change issues {n} certificates now."), n);
     else
@@ -223,8 +223,8 @@ nlohmann::json design_form_options(const design_view& view, const base::uuid& id
             {"course_title", site::find_course_title(view.courses, e.course_id)},
             {"chosen", entered.exam_id == base::to_string(e.exam_id)}});
     for (const auto& other : view.others)
-        out["others"].push_back({{"path", design_editor_path(other.design_id)}, {"other_title", other.title},
-            {"chosen", other.design_id == id}});
+        out["others"].push_back({{"path", design_editor_path(other.template_id)}, {"other_title", other.title},
+            {"chosen", other.template_id == id}});
     return out;
 }
 
@@ -234,9 +234,9 @@ http::response render_design_view(const context& ctx, const visitor& who, const 
     const site::page_translator tr(ctx.pages, who);
     auto data = design_form_options(view, id);
     data.update({{"tab", staff_tabs_data(who, "certificates")}, {"action", design_editor_path(id)},
-        {"error", error}, {"design_id", base::to_string(id)}, {"typed", site::json_of(view.values)},
+        {"error", error}, {"template_id", base::to_string(id)}, {"typed", site::json_of(view.values)},
         {"heading", view.saved ? view.saved->title : tr.text(texts::say("New certificate"))},
-        {"is_saved", view.saved.has_value()}, {"is_on", view.saved && view.saved->is_on},
+        {"is_saved", view.saved.has_value()}, {"is_enabled", view.saved && view.saved->is_enabled},
         {"has_signature", view.saved && view.saved->signature}, {"is_unused", view.is_unused},
         {"asks_again", asks_again}, {"counted", view.values.counted}});
     const auto of_sales = site::rights_of(who, site::right::sales);
@@ -254,9 +254,9 @@ http::response render_design_view(const context& ctx, const visitor& who, const 
             {"is_owner", site::rights_of(who, site::right::owner).can_edit_any()},
             {"default_title", p->default_title},
             {"default_text", default_certificate_text(ctx.pages.translations(), p->proposed)}});
-    auto part = ctx.pages.render_content("certificate_design", data, site::reader_of(who));
+    auto part = ctx.pages.render_content("certificate_template", data, site::reader_of(who));
     part.is_wide = true;
-    part.scripts = {ctx.pages.asset_path("certificate_design.js")};
+    part.scripts = {ctx.pages.asset_path("certificate_template.js")};
     return site::to_response(part, error.empty() ? 200 : 422);
 }
 
@@ -313,7 +313,7 @@ async::task<http::response> redirect_to_first_design(
     const auto found = co_await ctx.db.snapshot(body);
     for (const auto& one : found)
         if (!course || std::ranges::find(one.courses, *course) != one.courses.end())
-            co_return http::response::redirect(design_editor_path(one.design_id));
+            co_return http::response::redirect(design_editor_path(one.template_id));
     co_return http::response::redirect(
         "/admin/rewards/new-template" + (course ? "?course=" + std::to_string(*course) : ""));
 }
@@ -333,13 +333,13 @@ async::task<http::response> handle_save_design(const context& ctx, http::request
         is_saved = false;
         const auto saved = find_own_design(tx, site::rights_of(who), id);
         auto wanted = parse_design_form(tx, ctx, who, saved.value_or(blank_design(id)), entered);
-        wanted.is_on = wanted.is_on || what == "on";
+        wanted.is_enabled = wanted.is_enabled || what == "on";
         const auto announced = site::validate_number(
             entered.counted.empty() ? "0" : entered.counted, "counted", 0, std::numeric_limits<int>::max());
         if (what == "preview" ||
             (may_issue_new_certificates(saved, wanted) && forecast_issuance(tx, wanted).at_once > announced))
             return;
-        save_design(tx, by, who, wanted);
+        save_template(tx, by, who, wanted);
         is_saved = true;
     };
     const auto error = co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact(body));
@@ -364,10 +364,10 @@ async::task<http::response> download_sample_pdf(
         return view.preview->sample;
     };
     const auto sample = co_await ctx.db.snapshot(body);
-    const auto draw = [&ctx, sample, signature] {
+    const auto questions_per_attempt = [&ctx, sample, signature] {
         return render_certificate_pdf(ctx.pages.translations(), sample, ctx.site_url, signature);
     };
-    auto file = co_await ctx.pdf_threads->run(draw);
+    auto file = co_await ctx.pdf_threads->run(questions_per_attempt);
     auto out = http::response::text(200, std::move(file), "application/pdf");
     out.headers.set("Content-Disposition", "attachment; filename=\"sample.pdf\"");
     co_return out;
@@ -409,7 +409,7 @@ async::task<http::response> handle_delete_design(
     site::submitted_form(request).reject_unread_fields();
     const auto by = who.as_actor(request);
     auto body = [&](db::transaction& tx) {
-        delete_design(tx, by, lock_own_design(tx, site::rights_of(who), id));
+        delete_template(tx, by, lock_own_design(tx, site::rights_of(who), id));
     };
     const auto error = co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact(body));
     if (!error.empty())
@@ -420,15 +420,15 @@ async::task<http::response> handle_delete_design(
 } // namespace
 
 async::task<void> update_signature_image(
-    const context& ctx, const visitor& who, site::actor by, base::uuid design_id, std::string file)
+    const context& ctx, const visitor& who, site::actor by, base::uuid template_id, std::string file)
 {
-    auto check = [&](db::transaction& tx) { lock_own_design(tx, site::rights_of(who), design_id); };
+    auto check = [&](db::transaction& tx) { lock_own_design(tx, site::rights_of(who), template_id); };
     co_await ctx.db.transact(check); // nothing is decoded for somebody else's design
     std::string png;
     if (!file.empty())
         png = co_await site::reencode_image(who.user_id, signature_field, std::move(file));
     auto body = [&](db::transaction& tx) {
-        save_signature_image(tx, by, lock_own_design(tx, site::rights_of(who), design_id), png);
+        save_signature_image(tx, by, lock_own_design(tx, site::rights_of(who), template_id), png);
     };
     co_await ctx.db.transact(body);
 }

@@ -38,7 +38,7 @@ async::task<http::response> public_key_route(const context& ctx, http::request& 
     if (!found)
         throw site::not_found("Key not found.", "number");
     // A thief's credentials have ids that no revocation list knows. They fail only where the key is gone.
-    if (found->stolen_at)
+    if (found->compromised_at)
         co_return http::response::error(
             410, "gone", "This key was compromised. Its signatures cannot be trusted.");
     co_return public_json_response(rsa_key::from_public_pem(found->public_pem).public_jwk());
@@ -53,13 +53,13 @@ async::task<http::response> issuer_profile_route(const context& ctx, http::reque
 
 async::task<http::response> achievement_route(const context& ctx, http::request& request, const visitor&)
 {
-    const auto design_id = site::path_uuid(request, "design_id");
-    auto body = [&](db::transaction& tx) { return find_latest_document(tx, design_id); };
+    const auto template_id = site::path_uuid(request, "template_id");
+    auto body = [&](db::transaction& tx) { return find_latest_document(tx, template_id); };
     const auto latest = co_await ctx.db.transact(body);
     if (!latest)
-        throw site::not_found("Achievement not found.", "design_id");
+        throw site::not_found("Achievement not found.", "template_id");
     co_return open_badges_response(
-        badge_json(make_achievement(ctx.pages.translations(), ctx.site_url, design_id, *latest)));
+        badge_json(make_achievement(ctx.pages.translations(), ctx.site_url, template_id, *latest)));
 }
 
 async::task<http::response> revocation_list_route(const context& ctx, http::request&, const visitor&)
@@ -85,7 +85,7 @@ async::task<http::response> credential_file_route(
         const auto found = find_certificate_by_code(tx, code);
         if (!found || !found->newest || !may_read_certificate(tx, *found, who))
             throw site::not_found("Certificate not found.", "code");
-        if (found->withdrawn_at)
+        if (found->revoked_at)
             return http::response::error(410, "gone", "This certificate has been revoked.");
         auto out = http::response::text(200, found->jws); // 1EdTech's validator has rejected application/jwt
         out.headers.set(
@@ -115,7 +115,7 @@ nlohmann::json public_key_json(const context& ctx, const public_key& k)
     return {{"number", k.number},
         {"url", ctx.site_url + std::string(key_path_prefix) + std::to_string(k.number)},
         {"pem", k.public_pem}, {"created_at", site::json_of(k.created_at)},
-        {"stolen_at", site::json_of(k.stolen_at)}};
+        {"compromised_at", site::json_of(k.compromised_at)}};
 }
 
 async::task<http::response> list_keys_route(const context& ctx, http::request&, const visitor&)
@@ -156,7 +156,7 @@ std::vector<site::inner_route> credential_routes(const context& ctx)
     return {
         {"GET", "/certificates/keys/{number}", by(public_key_route)},
         {"GET", "/certificates/issuer", by(issuer_profile_route)},
-        {"GET", "/certificates/achievements/{design_id}", by(achievement_route)},
+        {"GET", "/certificates/achievements/{template_id}", by(achievement_route)},
         {"GET", "/certificates/revocations", by(revocation_list_route)},
         {"GET", "/certificates/{code}/credential.jws", by(credential_file_route)},
         {"POST", "/v1/certificate-checks", by(verify_jws_route)},

@@ -100,13 +100,13 @@ async::task<http::response> download_certificate_pdf(
     const auto c = co_await ctx.db.snapshot(read);
     if (!c)
         co_return co_await erased_certificate_response(ctx, request, who);
-    if (c->withdrawn_at)
+    if (c->revoked_at)
         co_return certificate_gone_response(
             ctx, who, say("The school has revoked this certificate, so the PDF is no longer available."));
-    const auto draw = [&ctx, p = *c->newest, png] {
+    const auto questions_per_attempt = [&ctx, p = *c->newest, png] {
         return render_certificate_pdf(ctx.pages.translations(), p, ctx.site_url, png);
     };
-    auto file = co_await ctx.pdf_threads->run(draw);
+    auto file = co_await ctx.pdf_threads->run(questions_per_attempt);
     auto out = http::response::text(200, std::move(file), "application/pdf");
     out.headers.set("Content-Disposition", "attachment; filename=\"certificate-" + c->code + ".pdf\"");
     out.headers.set("X-Robots-Tag", "noindex");
@@ -119,12 +119,12 @@ async::task<http::response> serve_certificate_preview(
 {
     auto read = [&](db::transaction& tx) { return find_readable_certificate(tx, request, who); };
     const auto c = co_await ctx.db.snapshot(read);
-    if (!c || c->withdrawn_at)
+    if (!c || c->revoked_at)
         throw site::not_found("Image not found.", "code");
-    const auto draw = [&ctx, p = *c->newest] {
+    const auto questions_per_attempt = [&ctx, p = *c->newest] {
         return render_certificate_preview(ctx.pages.translations(), p);
     };
-    auto file = co_await ctx.pdf_threads->run(draw);
+    auto file = co_await ctx.pdf_threads->run(questions_per_attempt);
     auto out = http::response::text(200, std::move(file), "image/jpeg");
     out.headers.set("X-Robots-Tag", "noindex");
     co_return out;
@@ -177,8 +177,8 @@ async::task<http::response> handle_verify_certificate(
     data["verdict"][std::string(name_of(v.verdict))] = true;
     if (v.signed_document)
         data["facts"] = certificate_details_data(ctx, *v.signed_document, tr);
-    if (v.found && v.found->withdrawn_at)
-        data["withdrawn_on"] = tr.format_day(*v.found->withdrawn_at);
+    if (v.found && v.found->revoked_at)
+        data["withdrawn_on"] = tr.format_day(*v.found->revoked_at);
     if (v.found && v.found->shared_at)
         data["page"] = certificate_path(v.found->code);
     co_return site::to_response(ctx.pages.render_content("certificate_check", data, tr.seen_by));
@@ -207,7 +207,7 @@ async::task<http::response> render_certificate_page(
     const site::page_translator tr(ctx.pages, who);
     nlohmann::json data{{"holder", p.name}, {"paper_title", p.title},
         {"facts", certificate_details_data(ctx, p, tr)},
-        {"withdrawn_on", c.withdrawn_at ? tr.format_day(*c.withdrawn_at) : ""},
+        {"withdrawn_on", c.revoked_at ? tr.format_day(*c.revoked_at) : ""},
         {"is_shared", c.shared_at.has_value()}, {"version", c.version}, {"replaces", c.version > 1},
         {"credential", credential_path(c.code)}, {"pdf", certificate_pdf_path(c.code)},
         {"study", checked.course_links}};
@@ -219,11 +219,11 @@ async::task<http::response> render_certificate_page(
         own.update({{"typed", error.error.empty() ? p.name : error.value}, {"error", error.error}});
         for (const auto* share_method : {"link", "pdf", "linkedin"})
             own["then"][share_method] =
-                c.shared_at && !c.withdrawn_at && request.query.get("then") == share_method;
+                c.shared_at && !c.revoked_at && request.query.get("then") == share_method;
     }
     auto part = ctx.pages.render_content("certificate", data, tr.seen_by);
     part.is_unlisted = true;
-    part.summary = c.withdrawn_at ? tr.text(say("This certificate has been revoked"))
+    part.summary = c.revoked_at ? tr.text(say("This certificate has been revoked"))
                                   : p.name + " " + p.text + " " + p.title + " · " + p.school;
     // Social networks keep an image by its URL, so a corrected name needs a new one.
     if (checked.verdict == authenticity::genuine)

@@ -32,7 +32,7 @@ async::task<http::response> list_designs_route(const context& ctx, http::request
     auto list = nlohmann::json::array();
     for (const auto& one : found)
         list.push_back(design_json(one));
-    co_return http::response::json(200, {{"designs", list}});
+    co_return http::response::json(200, {{"templates", list}});
 }
 
 async::task<http::response> get_design_route(const context& ctx, http::request& request, const visitor& who)
@@ -41,7 +41,7 @@ async::task<http::response> get_design_route(const context& ctx, http::request& 
     site::query_reader(request).reject_unread_fields();
     auto body = [&](db::transaction& tx) {
         for (const auto& one : list_visible_designs(tx, site::rights_of(who)))
-            if (one.design_id == id)
+            if (one.template_id == id)
                 return design_with_forecast_json(one, forecast_issuance(tx, one));
         throw site::not_found("Certificate template not found.", "id");
     };
@@ -52,7 +52,7 @@ async::task<http::response> get_design_route(const context& ctx, http::request& 
 async::task<http::response> put_design_route(const context& ctx, http::request& request, const visitor& who)
 {
     design sent;
-    sent.design_id = site::path_uuid(request, "id");
+    sent.template_id = site::path_uuid(request, "id");
     site::body_reader body(request);
     sent.courses = body.optional_integers("courses", max_courses_per_design);
     sent.exam_id = body.optional_text("exam_id", site::validate_uuid);
@@ -61,22 +61,22 @@ async::task<http::response> put_design_route(const context& ctx, http::request& 
     sent.text = body.optional_text("text").value_or("");
     sent.signer = body.optional_text("signer").value_or("");
     sent.signer_role = body.optional_text("signer_role").value_or("");
-    sent.tells_earlier = body.optional_flag("tells_earlier").value_or(false);
-    const auto is_on = body.optional_flag("is_on");
+    sent.notifies_past_graduates = body.optional_flag("notifies_past_graduates").value_or(false);
+    const auto is_enabled = body.optional_flag("is_enabled");
     const auto is_sold = body.optional_flag("is_sold");
     const bool is_dry = body.optional_flag("dry_run").value_or(false);
     body.reject_unread_fields();
     const auto by = who.as_actor(request);
     auto work = [&](db::transaction& tx) {
         const auto rights = site::rights_of(who);
-        const auto saved = find_own_design(tx, rights, sent.design_id).value_or(design());
+        const auto saved = find_own_design(tx, rights, sent.template_id).value_or(design());
         auto wanted = validate_design(tx, ctx.pages.translations(), rights, sent);
-        wanted.is_on = is_on.value_or(saved.is_on);
+        wanted.is_enabled = is_enabled.value_or(saved.is_enabled);
         wanted.is_sold = is_sold.value_or(saved.is_sold);
         wanted.signature = saved.signature;
         wanted.since = saved.since;
         if (!is_dry)
-            wanted = save_design(tx, by, who, wanted);
+            wanted = save_template(tx, by, who, wanted);
         return site::json_response(200, design_with_forecast_json(wanted, forecast_issuance(tx, wanted)));
     };
     co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, work);
@@ -88,7 +88,7 @@ async::task<http::response> delete_design_route(
     const auto id = site::path_uuid(request, "id");
     const auto by = who.as_actor(request);
     auto work = [&](db::transaction& tx) {
-        delete_design(tx, by, lock_own_design(tx, site::rights_of(who), id));
+        delete_template(tx, by, lock_own_design(tx, site::rights_of(who), id));
         return site::stored_response{204, ""};
     };
     co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, work);
@@ -119,7 +119,7 @@ async::task<http::response> list_holders_route(const context& ctx, http::request
 {
     site::query_reader query(request);
     holder_filter only;
-    only.design_id = query.text("design_id", site::validate_uuid);
+    only.template_id = query.text("template_id", site::validate_uuid);
     only.user_id = query.text("user_id", site::validate_uuid);
     only.state = query.text("state");
     if (const auto search_text = query.text("q"))

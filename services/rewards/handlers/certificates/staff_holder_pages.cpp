@@ -47,7 +47,7 @@ struct holder_search
     // The query for `shown`, without the cursor.
     std::string to_query_string(const std::string& shown) const
     {
-        return "?show=" + shown + (only.design_id ? "&design=" + base::to_string(*only.design_id) : "");
+        return "?show=" + shown + (only.template_id ? "&design=" + base::to_string(*only.template_id) : "");
     }
 };
 
@@ -55,7 +55,7 @@ holder_search parse_holder_search(const http::request& request)
 {
     site::query_reader query(request);
     holder_search out{query.text("show").value_or(""), {}};
-    out.only.design_id = query.text("design", site::validate_uuid);
+    out.only.template_id = query.text("design", site::validate_uuid);
     out.only.cursor = query.text("cursor");
     query.reject_unread_fields();
     if (out.show == "week")
@@ -84,7 +84,7 @@ nlohmann::json holder_row_data(const context& ctx, const site::page_translator& 
 {
     const texts::localizer at_holder(ctx.pages.translations(), {tr.language(), row.time_zone});
     return {{"path", admin_certificate_path(row.certificate_id)},
-        {"holder", site::name_or_email(row.name, row.email)}, {"design_title", row.title},
+        {"holder", site::name_or_email(row.name, row.email)}, {"template_title", row.title},
         {"finished", at_holder.format_day(row.completed_at)}, {"state_words", holder_status_label(tr, row)},
         {"is_" + row.state, true}};
 }
@@ -102,21 +102,21 @@ nlohmann::json holder_overview_data(const site::page_translator& tr, const visit
     const holder_list& found, const holder_search& search)
 {
     const auto of_course = site::rights_of(who, site::right::course);
-    nlohmann::json out{{"no_design", found.designs.empty()}, {"may_design", of_course.can_edit_any()}};
+    nlohmann::json out{{"no_template", found.designs.empty()}, {"may_template", of_course.can_edit_any()}};
     holder_counts sum;
     for (const auto& one : found.designs) {
-        const auto at = std::ranges::find(found.counts, one.design_id, &holder_counts::design_id);
+        const auto at = std::ranges::find(found.counts, one.template_id, &holder_counts::template_id);
         const auto n = at == found.counts.end() ? holder_counts() : *at;
         const bool may_change =
             std::ranges::all_of(one.courses, [&](auto id) { return of_course.can_edit(id); });
-        out["designs"].push_back({{"design_title", one.title}, {"is_on", one.is_on},
+        out["templates"].push_back({{"template_title", one.title}, {"is_enabled", one.is_enabled},
             {"exam_id", one.exam_id ? base::to_string(*one.exam_id) : ""},
-            {"path", may_change ? design_editor_path(one.design_id) : ""}, {"issued", tr.number(n.issued)},
-            {"design_id", base::to_string(one.design_id)}});
+            {"path", may_change ? design_editor_path(one.template_id) : ""}, {"issued", tr.number(n.issued)},
+            {"template_id", base::to_string(one.template_id)}});
         sum = {{}, sum.issued + n.issued, sum.earned + n.earned, sum.withdrawn + n.withdrawn,
             sum.recent + n.recent};
     }
-    const bool is_narrowed = search.only.design_id.has_value();
+    const bool is_narrowed = search.only.template_id.has_value();
     const auto chip = [&](const std::string& show, std::string_view name, std::int64_t count) {
         if (count > 0 || show == search.show)
             out["chips"].push_back(
@@ -185,7 +185,7 @@ async::task<site::csv_chunk> next_holders_csv_chunk(
         for (const auto& one : r.missing)
             missing += (missing.empty() ? "" : " ") + one;
         out.rows += csv.format_row({r.name, site::display_email(r.email), r.title, r.state, missing,
-            time(r.earned_at), time(r.issued_at), time(r.withdrawn_at), r.withdrawn_reason.value_or(""),
+            time(r.earned_at), time(r.issued_at), time(r.revoked_at), r.revocation_reason.value_or(""),
             r.version == 0 ? "" : ctx.site_url + certificate_path(r.code)});
         only->cursor = cursor_after(r);
     }
@@ -212,7 +212,7 @@ async::task<http::response> export_holders_csv(const context& ctx, http::request
     co_await ctx.db.transact(note); // before the first byte, so that no download goes unrecorded
     const site::csv_writer csv(who.language);
     const auto head = csv.format_row({"name", "email", "title", "state", "missing", "earned_at", "issued_at",
-        "withdrawn_at", "withdrawn_reason", "url"});
+        "revoked_at", "revocation_reason", "url"});
     co_return site::csv_stream("certificates.csv", site::csv_writer::byte_order_mark() + head,
         [&ctx, rights, csv, only] { return next_holders_csv_chunk(ctx, rights, csv, only); });
 }
@@ -233,12 +233,12 @@ async::task<http::response> render_holder_details(
     const site::page_translator tr(ctx.pages, who);
     auto data = holder_row_data(ctx, tr, row);
     data.update({{"error", error}, {"holder_name", row.name}, {"is_shared", row.is_shared},
-        {"is_refunded", whole.is_refunded()}, {"why", row.withdrawn_reason.value_or("")},
+        {"is_refunded", whole.is_refunded()}, {"why", row.revocation_reason.value_or("")},
         {"may_change",
             std::ranges::all_of(row.courses, [&](auto course) { return rights.can_edit(course); })}});
     links.add_to(data, row.user_id, site::name_or_email("", row.email));
-    if (row.withdrawn_at)
-        data["withdrawn_on"] = tr.format_day(*row.withdrawn_at);
+    if (row.revoked_at)
+        data["withdrawn_on"] = tr.format_day(*row.revoked_at);
     if (whole.newest) {
         data["paper"] = document_view_data(ctx.pages.translations(), *whole.newest, ctx.site_url);
         data["public_path"] = certificate_path(row.code);

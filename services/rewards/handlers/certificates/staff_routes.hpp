@@ -12,9 +12,9 @@ std::vector<site::inner_route> design_page_routes(const context& ctx);
 std::vector<site::inner_route> holder_list_routes(const context& ctx);
 std::vector<site::inner_route> certificate_admin_api_routes(const context& ctx);
 
-inline std::string design_editor_path(const base::uuid& design_id)
+inline std::string design_editor_path(const base::uuid& template_id)
 {
-    return "/admin/rewards/templates/" + base::to_string(design_id);
+    return "/admin/rewards/templates/" + base::to_string(template_id);
 }
 
 // The one field that a change of a certificate sends: "name" to …/name, "reason" to …/revoke, and none (empty)
@@ -28,6 +28,6 @@ void apply_certificate_action(db::transaction& tx, const context& ctx, const vis
 // Gives the design the image in `file` as its signature; an empty `file` removes the signature. Only the pixels are
 // kept. Throws site::request_error naming "picture", or as lock_own_design(); async::busy. One transaction writes.
 async::task<void> update_signature_image(
-    const context& ctx, const visitor& who, site::actor by, base::uuid design_id, std::string file);
+    const context& ctx, const visitor& who, site::actor by, base::uuid template_id, std::string file);
 
 } // namespace coursegate::rewards

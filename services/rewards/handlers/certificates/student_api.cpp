@@ -14,11 +14,11 @@ namespace {
 
 nlohmann::json own_certificate_json(const context& ctx, const certificate& c)
 {
-    nlohmann::json out{{"code", c.code}, {"design_id", site::json_of(c.design_id)}, {"state", c.state},
+    nlohmann::json out{{"code", c.code}, {"template_id", site::json_of(c.template_id)}, {"state", c.state},
         {"version", c.version}, {"is_shared", c.shared_at.has_value()},
-        {"may_correct_name", !c.is_corrected && !c.withdrawn_at},
-        {"withdrawn_at", site::json_of(c.withdrawn_at)},
-        {"withdrawn_reason", site::json_of(c.withdrawn_reason)}, {"issued", nullptr}};
+        {"may_correct_name", !c.is_corrected && !c.revoked_at},
+        {"revoked_at", site::json_of(c.revoked_at)},
+        {"revocation_reason", site::json_of(c.revocation_reason)}, {"issued", nullptr}};
     if (c.newest)
         out["issued"] = {{"name", c.newest->name}, {"title", c.newest->title},
             {"date", site::json_of(c.newest->date)}, {"url", ctx.site_url + certificate_path(c.code)},
@@ -33,7 +33,7 @@ nlohmann::json pending_certificate_json(const pending_certificate& p)
     for (const auto& c : p.courses)
         courses.push_back(
             {{"course_id", c.course_id}, {"title", c.title}, {"passed", c.passed}, {"passable", c.passable}});
-    return {{"design_id", site::json_of(p.for_design.design_id)}, {"title", p.for_design.title},
+    return {{"template_id", site::json_of(p.for_design.template_id)}, {"title", p.for_design.title},
         {"code", site::json_of(p.code)}, {"exam_id", site::json_of(p.for_design.exam_id)},
         {"missing", requirement_names(p.missing)}, {"courses", courses}};
 }
@@ -44,11 +44,11 @@ async::task<http::response> list_own_certificates_route(
     site::query_reader(request).reject_unread_fields();
     auto read = [&](db::transaction& tx) { return load_own_certificates(tx, who.user_id); };
     const auto found = co_await ctx.db.snapshot(read);
-    nlohmann::json out{{"certificates", nlohmann::json::array()}, {"prospects", nlohmann::json::array()}};
+    nlohmann::json out{{"certificates", nlohmann::json::array()}, {"unearned", nlohmann::json::array()}};
     for (const auto& c : found.held)
         out["certificates"].push_back(own_certificate_json(ctx, c));
     for (const auto& p : found.prospects)
-        out["prospects"].push_back(pending_certificate_json(p));
+        out["unearned"].push_back(pending_certificate_json(p));
     co_return http::response::json(200, out);
 }
 

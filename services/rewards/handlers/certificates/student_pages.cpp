@@ -61,7 +61,7 @@ async::task<http::response> render_own_certificates(
         auto out = load_own_certificates(tx, who.user_id);
         for (const auto& c : out.held)
             if (c.is_refunded())
-                shop_paths[c.code] = find_best_product_for_item(tx, c.design_id).shop_path();
+                shop_paths[c.code] = find_best_product_for_item(tx, c.template_id).shop_path();
         // Changing the name in the profile publishes no event.
         if (std::ranges::any_of(
                 out.prospects, [](const pending_certificate& p) { return p.missing.empty(); }))
@@ -77,7 +77,7 @@ async::task<http::response> render_own_certificates(
     for (const auto& c : found.held) {
         auto one = holder_actions_data(ctx, c, who);
         one["paper_title"] = c.newest->title;
-        if (!c.withdrawn_at)
+        if (!c.revoked_at)
             one["paper"] = document_view_data(ctx.pages.translations(), *c.newest, ctx.site_url);
         one["shop_path"] = shop_paths[c.code];
         one["order_id"] = c.order_id ? base::to_string(*c.order_id) : "";
@@ -87,8 +87,8 @@ async::task<http::response> render_own_certificates(
     for (const auto& p : found.prospects) {
         const bool is_refused = !error.error.empty() && p.code == request.path_parameters["code"];
         const bool asks_name = p.code && (is_refused || p.missing == std::vector{requirement::name});
-        const bool is_second = data.contains("held") || data.contains("prospects");
-        data["prospects"].push_back({{"design_id", base::to_string(p.for_design.design_id)},
+        const bool is_second = data.contains("held") || data.contains("unearned");
+        data["unearned"].push_back({{"template_id", base::to_string(p.for_design.template_id)},
             {"paper_title", p.for_design.title}, {"steps", requirement_checklist(p, tr)},
             {"code", p.code.value_or("")}, {"asks_name", asks_name}, {"typed", is_refused ? error.value : ""},
             {"error", is_refused ? error.error : ""}, {"is_coming", p.missing.empty()},
@@ -111,11 +111,11 @@ async::task<http::response> share_own_certificate(
     const context& ctx, http::request& request, const visitor& who)
 {
     auto f = site::submitted_form(request);
-    const auto share_method = f.text_or("way", "link");
+    const auto share_method = f.text_or("share_via", "link");
     f.reject_unread_fields();
     if (share_method != "link" && share_method != "pdf" && share_method != "linkedin" &&
         share_method != "close")
-        throw site::invalid("way", "Must be link, pdf, linkedin or close.");
+        throw site::invalid("share_via", "Must be link, pdf, linkedin or close.");
     const auto by = who.as_actor(request);
     auto change = [&](db::transaction& tx) {
         return set_certificate_public(
@@ -185,8 +185,8 @@ nlohmann::json holder_actions_data(const context& ctx, const certificate& c, con
         {"share_link", "https://t.me/share/url?url=" + base::percent_encode(url) +
                            "&text=" + base::percent_encode(news)},
         {"may_correct", !c.is_corrected},
-        {"withdrawn_on", c.withdrawn_at ? tr.format_day(*c.withdrawn_at) : ""},
-        {"is_refunded", c.is_refunded()}, {"reason", c.is_refunded() ? "" : c.withdrawn_reason.value_or("")}};
+        {"withdrawn_on", c.revoked_at ? tr.format_day(*c.revoked_at) : ""},
+        {"is_refunded", c.is_refunded()}, {"reason", c.is_refunded() ? "" : c.revocation_reason.value_or("")}};
 }
 
 std::vector<site::inner_route> holder_page_routes(const context& ctx)

@@ -118,7 +118,7 @@ async::task<http::response> save_question_route(
     q.kind = *kind;
     q.text = body.text("text");
     for (auto& o : body.objects("options", max_options)) {
-        q.options.push_back({o.text("text"), o.optional_flag("is_right").value_or(false),
+        q.options.push_back({o.text("text"), o.optional_flag("is_correct").value_or(false),
             o.optional_text("tolerance").value_or("")});
         o.reject_unread_fields();
     }
@@ -256,7 +256,7 @@ async::task<http::response> exam_results_route(const context& ctx, http::request
     const auto found = co_await ctx.db.transact(body);
     const auto shape = [](const student_exam_result& t) { return site::json_of(t); };
     const auto cursor = [&](const student_exam_result&) { return std::to_string(skip + limit); };
-    co_return http::response::json(200, site::list_response("takers", found, limit, shape, cursor));
+    co_return http::response::json(200, site::list_response("participants", found, limit, shape, cursor));
 }
 
 async::task<http::response> grant_attempt_route(
@@ -266,7 +266,7 @@ async::task<http::response> grant_attempt_route(
     site::body_reader(request).reject_unread_fields();
     return run_exam_mutation(
         ctx, request, who, [user_id, &who](db::transaction& tx, const site::actor& by, const exam& e) {
-            return site::json_response(200, {{"tries_left", grant_extra_attempt(tx, by, who, e, user_id)}});
+            return site::json_response(200, {{"attempts_left", grant_extra_attempt(tx, by, who, e, user_id)}});
         });
 }
 

@@ -37,7 +37,7 @@ nlohmann::json question_with_answers_data(const question& q)
         {"is_case_sensitive", q.is_case_sensitive}, {"is_number", q.kind == question_kind::number},
         {"is_any_right", q.has_alternatives()}};
     for (std::size_t n = 0; const auto& o : q.options)
-        out["options"].push_back({{"text", format_with_tolerance(o)}, {"is_right", o.is_right},
+        out["options"].push_back({{"text", format_with_tolerance(o)}, {"is_correct", o.is_correct},
             {"label", option_label(q.order, n++)}});
     return out;
 }

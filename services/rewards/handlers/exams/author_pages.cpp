@@ -122,11 +122,11 @@ void add_exam_rules_summary(nlohmann::json& data, const site::page_translator& t
     const int needed = (e.questions_per_attempt() * e.pass_percent + 99) / 100;
     data["rules"] =
         tr.plural(say("{n} minute"), say("{n} minutes"), e.minutes) + ", " +
-        tr.plural(say("{n} attempt"), say("{n} attempts"), e.tries) + ". " +
+        tr.plural(say("{n} attempt"), say("{n} attempts"), e.attempt_count) + ". " +
         tr.text(say("Questions per attempt: {drawn} of {all}. Correct answers to pass: {needed}."),
             {{"drawn", std::to_string(e.questions_per_attempt())}, {"all", std::to_string(e.question_count)},
                 {"needed", std::to_string(needed)}});
-    data["is_short"] = e.question_count > 0 && e.question_count <= e.draw && e.tries > 1;
+    data["is_short"] = e.question_count > 0 && e.question_count <= e.questions_per_attempt && e.attempt_count > 1;
     data["is_empty"] = e.question_count == 0;
     data["settings"] = site::json_of(e);
     for (const auto& s : exam_settings)
@@ -142,8 +142,8 @@ async::task<http::response> render_admin_exam(
         auto data = exam_page_data(e, error);
         add_exam_rules_summary(data, tr, e);
         const auto totals = load_exam_totals(tx, id);
-        data.update({{"exam_id", base::to_string(id)}, {"takers", totals.takers}, {"passed", totals.passed},
-            {"was_sat", totals.takers > 0},
+        data.update({{"exam_id", base::to_string(id)}, {"participants", totals.participants}, {"passed", totals.passed},
+            {"was_sat", totals.participants > 0},
             {"sees_takers", rights_of(who, site::right::students).can_view(e.course_id)},
             {"course_title",
                 site::find_course_title(site::course_titles(tx, std::vector{e.course_id}), e.course_id)}});
@@ -152,10 +152,10 @@ async::task<http::response> render_admin_exam(
             data["added"] = tr.plural(say("{n} question added."), say("{n} questions added."), added);
         for (const auto& one : list_designs(tx))
             if (one.exam_id == id)
-                data["designs"].push_back({{"id", base::to_string(one.design_id)}, {"title", one.title}});
+                data["templates"].push_back({{"id", base::to_string(one.template_id)}, {"title", one.title}});
         for (const auto& q : list_assessed_questions(tx, id))
             data[q.needs_review() ? "bad" : "others"].push_back(assessed_question_data(tr, q));
-        for (const std::string list : {"designs", "bad", "others"})
+        for (const std::string list : {"templates", "bad", "others"})
             data["has_" + list] = data.contains(list);
         return data;
     };

@@ -34,7 +34,7 @@ nlohmann::json question_editor_data(const question& q)
     out["accepted"] = accepted;
     for (std::size_t n = 0; n < std::clamp(q.options.size() + 2, fewest_rows, max_options); ++n) {
         const auto o = n < q.options.size() ? q.options[n] : option();
-        out["rows"].push_back({{"n", n + 1}, {"option", o.text}, {"is_right", o.is_right},
+        out["rows"].push_back({{"n", n + 1}, {"option", o.text}, {"is_correct", o.is_correct},
             {"height", 1 + std::ranges::count(o.text, '\n') + std::ssize(o.text) / 60}});
     }
     return out;
@@ -65,7 +65,7 @@ question parse_question_form(site::form& f)
         q.options.push_back({f.text_or(("option" + std::to_string(n)).c_str(), ""),
             f.text_if_sent(("right" + std::to_string(n)).c_str()).has_value()});
     const auto right =
-        std::ranges::count_if(q.options, [](const option& o) { return o.is_right && !o.text.empty(); });
+        std::ranges::count_if(q.options, [](const option& o) { return o.is_correct && !o.text.empty(); });
     const bool allows_several = f.text_if_sent("several").has_value();
     const bool is_any_right = f.text_if_sent("any_right").has_value();
     q.kind = !is_any_right && (allows_several || right > 1) ? question_kind::several : question_kind::one;

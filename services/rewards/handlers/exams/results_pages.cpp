@@ -35,24 +35,24 @@ async::task<http::response> render_exam_results(
     const auto rights = rights_of(who);
     auto body = [&](db::transaction& tx) {
         const auto e = load_viewable_exam(tx, rights, id);
-        auto takers = list_exam_results(tx, id, {.user_id = student}, skip, results_per_page + 1);
+        auto participants = list_exam_results(tx, id, {.user_id = student}, skip, results_per_page + 1);
         auto data = exam_page_data(e, error);
-        data.update({{"is_narrowed", student.has_value()}, {"none", takers.empty()}, {"has_given", has_given},
-            {"place", list_query(student, skip)},
-            {"next", site::drop_extra_row(takers, results_per_page)
+        data.update({{"is_narrowed", student.has_value()}, {"none", participants.empty()}, {"has_given", has_given},
+            {"list_query", list_query(student, skip)},
+            {"next", site::drop_extra_row(participants, results_per_page)
                          ? list_query(student, skip + results_per_page)
                          : ""},
             {"edits", rights_of(who, site::right::course).can_edit(e.course_id)}});
         data["audience_actions"] = site::audience_actions(tx, who, "exam_takers:" + base::to_string(id));
-        for (const auto& t : takers) {
+        for (const auto& t : participants) {
             auto line = site::json_of(t);
             line.update({{"who", !t.name.empty() ? t.name : t.email.value_or(tr.text(texts::say("Student")))},
                 {"email", t.name.empty() ? "" : t.email.value_or("")},
                 {"day", tr.format_time(t.last_started_at)},
                 {"best", t.best_percent ? std::to_string(*t.best_percent) : ""},
-                {"may_give", rights.can_edit(e.course_id) && !t.is_passed && !t.is_sitting},
+                {"may_give", rights.can_edit(e.course_id) && !t.is_passed && !t.has_open_attempt},
                 {"once", base::to_string(base::new_uuid())}});
-            data["takers"].push_back(std::move(line));
+            data["participants"].push_back(std::move(line));
         }
         return data;
     };

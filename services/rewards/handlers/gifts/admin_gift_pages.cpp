@@ -84,7 +84,7 @@ nlohmann::json purchase_rows(
     for (const auto& p : purchases) {
         const auto receiver = p.channel.value_or(p.name);
         out.push_back({{"label", p.stars > 0 ? format_gift_label(tr, gift{p.gift_id, p.emoji, p.stars}) : ""},
-            {"state", tr.text(purchase_status_label(p))}, {"when", tr.format_time(p.asked_at)},
+            {"state", tr.text(purchase_status_label(p))}, {"when", tr.format_time(p.requested_at)},
             {"is_unknown", p.state == "unknown"}, {"is_by_rule", p.rule_id.has_value()},
             {"sentence", p.reason ? translate(tr, describe_skip_reason({*p.reason})) : ""},
             {"detail", p.reason == "refused_by_telegram" ? p.detail : ""}});
@@ -104,7 +104,7 @@ nlohmann::json approval_form_data(const site::page_translator& tr, const planner
     std::set<std::string> labels;
     std::int64_t n = 0, stars = 0;
     for (const auto& d : run.decisions) {
-        if (d.rule != nth || d.why_not || !d.chosen_gift || n == max_selections)
+        if (d.rule != nth || d.skip_reason || !d.chosen_gift || n == max_selections)
             continue;
         const auto& o = s.occasions[d.occasion];
         ++n;
@@ -156,11 +156,11 @@ void add_gift_plan_data(
     data["username"] = v.chosen->username;
     data["balance"] = format_star_balance(tr, s.snapshot);
     data["spent"] = tr.number(s.spent.stars_spent_by_bot(s.snapshot.now - one_day));
-    data["limit"] = tr.number(s.snapshot.stars_a_day);
+    data["limit"] = tr.number(s.snapshot.max_stars_per_day);
     data["reserve"] = s.snapshot.reserve > 0 ? tr.number(s.snapshot.reserve) : "";
     for (std::size_t nth = 0; nth < run.rules.size(); ++nth)
         if (auto offer = approval_form_data(tr, s, run, nth, v.links);
-            run.rules[nth].asks_first && !offer.is_null())
+            run.rules[nth].requires_approval && !offer.is_null())
         {
             offer["is_first"] = !data.contains("offers");
             offer["nth"] = nth;
@@ -169,7 +169,7 @@ void add_gift_plan_data(
     data["reasons"] = skip_reasons_data(tr, s, run, run.rules.size() - 1, v.links);
     data["has_reasons"] = !data["reasons"].empty();
     data["has_strangers"] = std::ranges::any_of(
-        run.decisions, [](const decision& d) { return d.why_not == reason{"never_met"}; });
+        run.decisions, [](const decision& d) { return d.skip_reason == reason{"no_chat_with_bot"}; });
     data["nobody_waits"] = !data.contains("offers") && data["reasons"].empty();
     data["purchases"] = purchase_rows(tr, v.latest, v.links);
     data["has_purchases"] = !v.latest.empty();
@@ -256,11 +256,11 @@ page_response handle_watch_new_gifts(const context& ctx, http::request& request,
 {
     auto f = site::submitted_form(request);
     const auto name = f.text("bot");
-    const bool is_on = f.text("is_on") == "on";
+    const bool is_enabled = f.text("is_enabled") == "on";
     f.reject_unread_fields();
     auto body = [&](db::transaction& tx) {
         const auto b = load_own_bot(tx, site::rights_of(who), name);
-        set_catalog_watcher(tx, b, who.user_id, is_on);
+        set_catalog_watcher(tx, b, who.user_id, is_enabled);
         return admin_page_path(b) + "#catalogue";
     };
     const auto next = co_await ctx.db.transact(body);
@@ -291,7 +291,7 @@ page_response gift_history_page(const context& ctx, http::request& request, cons
                           "&cursor=" + site::cursor_after(purchases.back().purchase_id);
     data["purchases"] = purchase_rows(tr, purchases, links);
     for (const auto& s : sightings)
-        data["sightings"].push_back(
+        data["catalog_changes"].push_back(
             {{"when", tr.format_time(s.seen_at)}, {"label", format_gift_label(tr, s)}, {"is_new", s.is_new},
                 {"is_listed", s.is_listed}, {"left", s.remaining ? tr.number(*s.remaining) : ""}});
     co_return render_admin_page(ctx, who, "gift_history", std::move(data));

@@ -78,9 +78,9 @@ rule parse_rule_body(site::body_reader& body)
     r.total_to = number("total_to");
     r.channel = body.optional_text("channel");
     r.text = body.optional_text("text").value_or("");
-    r.stars_a_day = number("stars_a_day");
-    r.gifts_a_person = number("gifts_a_person");
-    r.stars_in_all = number("stars_in_all");
+    r.max_stars_per_day = number("max_stars_per_day");
+    r.max_gifts_per_person = number("max_gifts_per_person");
+    r.max_total_stars = number("max_total_stars");
     return r;
 }
 
@@ -97,8 +97,8 @@ api_response list_bots_route(const context& ctx, http::request& request, const v
             out["bots"].push_back({{"bot", b.name}, {"username", b.username}, {"courses", b.courses},
                 {"balance", site::json_of(s.snapshot.balance)}, {"reserve", s.snapshot.reserve},
                 {"spent_in_24_hours", s.spent.stars_spent_by_bot(s.snapshot.now - one_day)},
-                {"stars_a_day", s.snapshot.stars_a_day},
-                {"tells_of_new_gifts", std::ranges::count(list_catalog_watchers(tx, b), who.user_id) > 0},
+                {"max_stars_per_day", s.snapshot.max_stars_per_day},
+                {"notifies_of_new_gifts", std::ranges::count(list_catalog_watchers(tx, b), who.user_id) > 0},
                 {"catalogue", site::json_of(s.snapshot.catalog)}, {"rules", rules}});
         }
         return out;
@@ -121,7 +121,7 @@ api_response preview_gift_plan_route(const context& ctx, http::request& request,
             out["decisions"].push_back(
                 {{"rule_id", site::json_or_null(run.rules[one.rule].rule_id)}, {"occasion", o.kind()},
                     {"occasion_id", o.id}, {"user_id", site::json_of(o.user_id)}, {"name", o.name},
-                    {"gift", site::json_of(one.chosen_gift)}, {"why_not", skip_reason_json(one.why_not)}});
+                    {"gift", site::json_of(one.chosen_gift)}, {"skip_reason", skip_reason_json(one.skip_reason)}});
         }
         return out;
     });
@@ -150,7 +150,7 @@ api_response catalog_changes_route(const context& ctx, http::request& request, c
     query.reject_unread_fields();
     return run_bot_query(ctx, who, name, [before, limit](db::transaction& tx, const bot& b) {
         return site::list_response(
-            "sightings", list_catalog_changes(tx, b, before, limit + 1), limit, &catalog_change::sighting_id);
+            "catalog_changes", list_catalog_changes(tx, b, before, limit + 1), limit, &catalog_change::change_id);
     });
 }
 
@@ -226,7 +226,7 @@ api_response backtest_rule_route(const context& ctx, http::request& request, con
         nlohmann::json out{{"occasions", past.occasions}, {"gifts", past.gifts}, {"stars", past.stars},
             {"balance", site::json_of(s.snapshot.balance)}, {"not_given", nlohmann::json::array()}};
         for (const auto& [why, occasions] : past.not_given)
-            out["not_given"].push_back({{"occasions", occasions}, {"why_not", skip_reason_json(why)}});
+            out["not_given"].push_back({{"occasions", occasions}, {"skip_reason", skip_reason_json(why)}});
         return out;
     });
 }
@@ -235,14 +235,14 @@ api_response watch_new_gifts_route(const context& ctx, http::request& request, c
 {
     site::body_reader body(request);
     const auto name = body.optional_text("bot");
-    const bool is_on = body.flag("is_on");
+    const bool is_enabled = body.flag("is_enabled");
     body.reject_unread_fields();
-    return run_bot_mutation(ctx, request, who, name, [&who, is_on](db::transaction& tx, const bot& b) {
+    return run_bot_mutation(ctx, request, who, name, [&who, is_enabled](db::transaction& tx, const bot& b) {
         if (who.user_id.is_nil())
             throw site::request_error(site::error_kind::forbidden, site::slug::forbidden,
                 "Only a personal API key can subscribe to notifications.");
-        set_catalog_watcher(tx, b, who.user_id, is_on);
-        return nlohmann::json{{"is_on", is_on}};
+        set_catalog_watcher(tx, b, who.user_id, is_enabled);
+        return nlohmann::json{{"is_enabled", is_enabled}};
     });
 }
 

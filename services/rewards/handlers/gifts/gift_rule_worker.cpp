@@ -14,11 +14,11 @@
 namespace coursegate::rewards::gifts {
 namespace {
 
-async::task<std::chrono::microseconds> process_all_bots(db::pool& db, std::int64_t stars_a_day)
+async::task<std::chrono::microseconds> process_all_bots(db::pool& db, std::int64_t max_stars_per_day)
 {
     const auto bots = co_await db.read_once(list_bots);
     for (const auto& b : bots) {
-        auto body = [&](db::transaction& tx) { process_bot_gifts(tx, b, stars_a_day); };
+        auto body = [&](db::transaction& tx) { process_bot_gifts(tx, b, max_stars_per_day); };
         co_await db.transact(body);
     }
     co_return std::chrono::minutes(1);
@@ -38,18 +38,18 @@ struct gift_event_handler
 
 } // namespace
 
-std::unique_ptr<async::loop> make_gift_worker(runtime::slice_daemon& daemon, std::int64_t stars_a_day)
+std::unique_ptr<async::loop> make_gift_worker(runtime::slice_daemon& daemon, std::int64_t max_stars_per_day)
 {
     auto& db = daemon.database();
     auto out = std::make_unique<async::loop>(
-        daemon.executor(), "gifts", [&db, stars_a_day] { return process_all_bots(db, stars_a_day); });
+        daemon.executor(), "gifts", [&db, max_stars_per_day] { return process_all_bots(db, max_stars_per_day); });
     db.on_commit(std::string(worker_topic), out->waker());
     const gift_event_handler wakes{out->waker()};
     daemon.subscriptions().on<certificate_issued>("rewards.gifts", "gifts_on_certificate", wakes);
     daemon.subscriptions().on<events::gift_status_changed>("rewards.gifts", "gifts_on_answer", wakes);
     daemon.subscriptions().on<events::gift_list_changed>("rewards.gifts", "gifts_on_list", wakes);
     daemon.run_periodically(
-        one_day, "old-sightings", [&db] { return db.transact(purge_old_catalog_changes); });
+        one_day, "old-catalog_changes", [&db] { return db.transact(purge_old_catalog_changes); });
     daemon.run_periodically(
         std::chrono::hours(1), "gone-bots", [&db] { return db.transact(delete_orphaned_rules); });
     return out;

@@ -11,6 +11,6 @@ namespace coursegate::rewards::gifts {
 
 // Subscribes, and returns the loop for daemon.run(). Events only wake the loop: after a crash the first pass finds the
 // same changes.
-std::unique_ptr<async::loop> make_gift_worker(runtime::slice_daemon& daemon, std::int64_t stars_a_day);
+std::unique_ptr<async::loop> make_gift_worker(runtime::slice_daemon& daemon, std::int64_t max_stars_per_day);
 
 } // namespace coursegate::rewards::gifts

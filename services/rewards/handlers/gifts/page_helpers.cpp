@@ -54,7 +54,7 @@ std::string rule_status_text(const texts::localizer& tr, const rule& r)
 {
     if (r.stopped_by)
         return translate(tr, {describe_skip_reason({"rule_stopped"}), describe_skip_reason({*r.stopped_by})});
-    return tr.text(r.asks_first ? say("This rule requires your approval.")
+    return tr.text(r.requires_approval ? say("This rule requires your approval.")
                                 : say("This rule sends gifts automatically."));
 }
 
@@ -75,11 +75,11 @@ nlohmann::json skip_reasons_data(const texts::localizer& tr, const planner_input
     constexpr std::size_t max_names = 20;
     std::map<std::string, std::vector<const occasion*>> by_sentence;
     for (const auto& d : run.decisions) {
-        if (d.rule != nth || !d.why_not)
+        if (d.rule != nth || !d.skip_reason)
             continue;
         // Manual sending is not a rule that somebody made: earlier graduates are merely too long ago.
-        if (!run.rules[nth].rule_id.is_nil() || d.why_not->code != "before_rule")
-            by_sentence[translate(tr, describe_skip_reason(*d.why_not))].push_back(&s.occasions[d.occasion]);
+        if (!run.rules[nth].rule_id.is_nil() || d.skip_reason->code != "before_rule")
+            by_sentence[translate(tr, describe_skip_reason(*d.skip_reason))].push_back(&s.occasions[d.occasion]);
     }
     auto out = nlohmann::json::array();
     for (const auto& [sentence, occasions] : by_sentence) {

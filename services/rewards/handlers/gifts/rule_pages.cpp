@@ -21,11 +21,11 @@ using texts::say;
 struct rule_form_values
 {
     std::string bot, occasion, course_id, gift_id, stars_from, stars_to, total_from, total_to, channel, text;
-    std::string stars_a_day, gifts_a_person, stars_in_all;
+    std::string max_stars_per_day, max_gifts_per_person, max_total_stars;
 };
 BOOST_DESCRIBE_STRUCT(rule_form_values, (),
     (bot, occasion, course_id, gift_id, stars_from, stars_to, total_from, total_to, channel, text,
-        stars_a_day, gifts_a_person, stars_in_all))
+        max_stars_per_day, max_gifts_per_person, max_total_stars))
 
 std::string format_optional_number(const std::optional<std::int64_t>& n)
 {
@@ -39,8 +39,8 @@ rule_form_values rule_to_form_values(const rule& r)
         r.gift_id ? "" : format_optional_number(r.stars_from),
         r.gift_id ? "" : format_optional_number(r.stars_to), format_optional_number(r.total_from),
         format_optional_number(r.total_to), r.channel.value_or(""), r.text,
-        format_optional_number(r.stars_a_day), format_optional_number(r.gifts_a_person),
-        format_optional_number(r.stars_in_all)};
+        format_optional_number(r.max_stars_per_day), format_optional_number(r.max_gifts_per_person),
+        format_optional_number(r.max_total_stars)};
 }
 
 std::optional<std::int64_t> parse_optional_number(const std::string& text, const char* field)
@@ -67,9 +67,9 @@ rule parse_rule_form(const rule_form_values& t, const bot& b)
     }
     if (!t.channel.empty())
         r.channel = t.channel;
-    r.stars_a_day = parse_optional_number(t.stars_a_day, "stars_a_day");
-    r.gifts_a_person = parse_optional_number(t.gifts_a_person, "gifts_a_person");
-    r.stars_in_all = parse_optional_number(t.stars_in_all, "stars_in_all");
+    r.max_stars_per_day = parse_optional_number(t.max_stars_per_day, "max_stars_per_day");
+    r.max_gifts_per_person = parse_optional_number(t.max_gifts_per_person, "max_gifts_per_person");
+    r.max_total_stars = parse_optional_number(t.max_total_stars, "max_total_stars");
     return validate_rule(std::move(r), b);
 }
 
@@ -78,12 +78,12 @@ rule suggested_rule(const site::page_translator& tr, const bot& b, const bot_sna
 {
     rule r{.bot = b.name,
         .text = tr.text(say("Congratulations on completing the course!")),
-        .gifts_a_person = 1};
+        .max_gifts_per_person = 1};
     if (const auto g = cheapest_matching_gift({}, w.catalog)) {
         r.gift_id = g->gift_id;
         r.stars_from = r.stars_to = g->stars;
-        r.stars_a_day = 10 * g->stars;
-        r.stars_in_all = 100 * g->stars;
+        r.max_stars_per_day = 10 * g->stars;
+        r.max_total_stars = 100 * g->stars;
     }
     return r;
 }
@@ -153,8 +153,8 @@ void add_saved_rule_data(nlohmann::json& data, const site::page_translator& tr, 
     data["has_reasons"] = !data["reasons"].empty();
     data["heading"] = format_gift_label(tr, r, s.snapshot.catalog);
     data["saved"] = {{"state", rule_status_text(tr, r)}, {"version", r.version},
-        {"is_stopped", r.stopped_by.has_value()}, {"can_be_automatic", r.stopped_by || r.asks_first},
-        {"can_ask", r.stopped_by || !r.asks_first},
+        {"is_stopped", r.stopped_by.has_value()}, {"can_be_automatic", r.stopped_by || r.requires_approval},
+        {"can_ask", r.stopped_by || !r.requires_approval},
         {"spent", tr.number(s.spent.stars_spent_by_rule(r.rule_id, base::time_point::min()))}};
 }
 
@@ -212,7 +212,7 @@ page_response handle_save_rule(const context& ctx, http::request& request, const
     auto f = site::submitted_form(request);
     const auto entered = site::read_fields<rule_form_values>(
         f, {"course_id", "gift_id", "stars_from", "stars_to", "total_from", "total_to", "channel", "text",
-               "stars_a_day", "gifts_a_person", "stars_in_all"});
+               "max_stars_per_day", "max_gifts_per_person", "max_total_stars"});
     const bool only_tries = f.text_or("deed", "save") == "try";
     f.reject_unread_fields();
     rule_request again{site::path_uuid(request, "id"), entered.bot, entered};

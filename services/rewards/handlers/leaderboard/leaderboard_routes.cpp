@@ -62,7 +62,7 @@ async::task<http::response> leaderboard_page(const context& ctx, http::request&,
     nlohmann::json data{{"none", found.empty()}};
     for (const auto& p : found) {
         auto one = site::json_of(p);
-        one["has_place"] = p.place.has_value();
+        one["has_place"] = p.rank.has_value();
         one["has_medals"] = !p.medals.empty();
         one["all_points"] = tr.number(p.points);
         data["courses"].push_back(std::move(one));
@@ -84,7 +84,7 @@ async::task<http::response> leaderboard_settings_page(const context& ctx, http::
 {
     const auto found = co_await load_leaderboard_settings(ctx, who);
     const site::page_translator tr(ctx.pages, who);
-    nlohmann::json data{{"tab", staff_tabs_data(who, "places")}, {"none", found.empty()}};
+    nlohmann::json data{{"tab", staff_tabs_data(who, "leaderboards")}, {"none", found.empty()}};
     for (const auto& s : found) {
         auto one = site::json_of(s);
         if (s.ranked > 0)
@@ -101,10 +101,10 @@ async::task<http::response> handle_toggle_leaderboard(
     const context& ctx, http::request& request, const visitor& who)
 {
     const auto course_id = site::path_id(request, "course_id");
-    const bool is_on = parse_yes_no_form(request, "on");
+    const bool is_enabled = parse_yes_no_form(request, "on");
     const auto by = who.as_actor(request);
     auto body = [&](db::transaction& tx) {
-        set_leaderboard_enabled(tx, by, rights_of(who), course_id, is_on);
+        set_leaderboard_enabled(tx, by, rights_of(who), course_id, is_enabled);
     };
     co_await ctx.db.transact(body);
     co_return http::response::redirect("/admin/rewards/leaderboards");
@@ -113,7 +113,7 @@ async::task<http::response> handle_toggle_leaderboard(
 async::task<http::response> own_ranks_route(const context& ctx, http::request&, const visitor& who)
 {
     const auto found = co_await load_own_ranks(ctx, who);
-    co_return http::response::json(200, {{"places", site::json_of(found)}});
+    co_return http::response::json(200, {{"leaderboards", site::json_of(found)}});
 }
 
 async::task<http::response> leaderboard_opt_out_route(
@@ -139,11 +139,11 @@ async::task<http::response> toggle_leaderboard_route(
     const context& ctx, http::request& request, const visitor& who)
 {
     const auto course_id = site::path_id(request, "course_id");
-    const bool is_on = parse_flag_body(request, "is_on");
+    const bool is_enabled = parse_flag_body(request, "is_enabled");
     const auto by = who.as_actor(request);
     auto work = [&](db::transaction& tx) {
         return site::json_response(
-            200, site::json_of(set_leaderboard_enabled(tx, by, rights_of(who), course_id, is_on)));
+            200, site::json_of(set_leaderboard_enabled(tx, by, rights_of(who), course_id, is_enabled)));
     };
     co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, work);
 }

@@ -44,9 +44,9 @@ void start_score_updates(runtime::slice_daemon& daemon)
 {
     auto& db = daemon.database();
     daemon.subscriptions().on<events::lesson_passed>(
-        "rewards.leaderboard", "places.on_lesson_passed", points_change_handler{db});
+        "rewards.leaderboard", "leaderboards.on_lesson_passed", points_change_handler{db});
     daemon.subscriptions().on<events::course_structure_synced>(
-        "rewards.leaderboard", "places.on_course_structure_synced", points_change_handler{db});
+        "rewards.leaderboard", "leaderboards.on_course_structure_synced", points_change_handler{db});
     daemon.run_periodically(
         std::chrono::seconds(4), "standings", [&db] { return refresh_score_batches(db); });
 }

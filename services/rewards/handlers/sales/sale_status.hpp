@@ -19,11 +19,11 @@ inline nlohmann::json sale_status_data(
     const item_offer& o, const site::visitor& who, std::int64_t course_id, bool is_required)
 {
     const bool has_shop = slices::is_enabled("billing");
-    if (!o.is_goods || (!has_shop && !is_required))
+    if (!o.is_sellable || (!has_shop && !is_required))
         return nullptr;
     const auto* state = !o.product_id    ? "lacks_product"
                         : !o.is_on_sale  ? "is_off_sale"
-                        : !o.can_be_paid ? "lacks_way_to_pay"
+                        : !o.can_be_paid ? "lacks_payment_method"
                         : o.is_paused    ? "is_paused"
                                          : "is_selling";
     const auto path = !o.product_id ? "/admin/sales/new-product?item=" + base::to_string(o.item_id)

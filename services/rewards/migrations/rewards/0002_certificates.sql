@@ -7,7 +7,7 @@ create table signature_pictures (
 );
 
 create table certificate_templates (
-    design_id uuid primary key,
+    template_id uuid primary key,
     courses bigint[] not null check (cardinality(courses) > 0), -- all of them must be finished
     exam_id uuid references exams,
     language text not null, -- of the document
@@ -17,15 +17,15 @@ create table certificate_templates (
     signer_role text not null,
     signature text references signature_pictures,
     is_sold boolean not null default false,
-    is_on boolean not null default false,
+    is_enabled boolean not null default false,
     since timestamptz, -- when the design was last enabled
-    tells_earlier boolean not null default false, -- students who finished before `since` get a notification, too
+    notifies_past_graduates boolean not null default false, -- students who finished before `since` get a notification, too
     created_at timestamptz not null default now()
 );
 
 create table certificates (
     certificate_id uuid primary key,
-    design_id uuid not null references certificate_templates,
+    template_id uuid not null references certificate_templates,
     user_id uuid not null,
     code text not null unique, -- 12 random letters: the URL
     state text not null check (state in ('earned', 'issued', 'withdrawn')),
@@ -33,7 +33,7 @@ create table certificates (
     courses bigint[] not null default '{}', -- that the person had finished at `earned_at`
     stepik_user_id bigint, -- whose passes earned it
     earned_at timestamptz not null, -- when the last lesson was passed
-    is_earlier boolean not null default false, -- finished before the design was enabled, or the course connected
+    is_past_graduate boolean not null default false, -- finished before the design was enabled, or the course connected
     issued_at timestamptz, -- of the first version
     version integer not null default 0, -- the newest row of `certificate_versions`; 0: none yet
     name text, -- as typed for this certificate; null: the account's
@@ -41,13 +41,13 @@ create table certificates (
     is_corrected boolean not null default false, -- the holder has used the one correction
     order_id uuid, -- the purchase that it was issued for; null: it was free
     shared_at timestamptz, -- null: the page is private
-    withdrawn_at timestamptz,
-    withdrawn_by uuid, -- null: a refund revoked it; nil: the admin token
-    withdrawn_reason text, -- for the holder and the staff, never for anonymous visitors
-    unique (design_id, user_id)
+    revoked_at timestamptz,
+    revoked_by uuid, -- null: a refund revoked it; nil: the admin token
+    revocation_reason text, -- for the holder and the staff, never for anonymous visitors
+    unique (template_id, user_id)
 );
 create index certificates_by_user on certificates (user_id);
-create index certificates_by_stepik_id on certificates (stepik_user_id, design_id);
+create index certificates_by_stepik_id on certificates (stepik_user_id, template_id);
 create index certificates_by_issue on certificates (issued_at);
 create index certificates_without_name on certificates (earned_at) where missing = '{name}';
 
@@ -55,9 +55,9 @@ create index certificates_without_name on certificates (earned_at) where missing
 create table keys (
     number integer primary key,
     public_pem text not null,
-    private_box bytea not null, -- PEM
+    private_key_ciphertext bytea not null, -- PEM
     created_at timestamptz not null default now(),
-    stolen_at timestamptz -- not null: the key is no longer served, and what it signed is re-signed
+    compromised_at timestamptz -- not null: the key is no longer served, and what it signed is re-signed
 );
 
 -- Each version as it was signed. No row changes; rows go only when their holder's account is deleted.
@@ -87,19 +87,19 @@ create table erased_credentials (
 
 -- Staff had revoked this certificate of an erased account. Rows are kept for a year.
 create table retained_revocations (
-    design_id uuid not null references certificate_templates on delete cascade,
+    template_id uuid not null references certificate_templates on delete cascade,
     user_id uuid not null,
-    primary key (design_id, user_id)
+    primary key (template_id, user_id)
 );
 
-create index certificates_revoked_by_staff on certificates (design_id, user_id) where withdrawn_by is not null;
+create index certificates_revoked_by_staff on certificates (template_id, user_id) where revoked_by is not null;
 
 -- storage/certificates/issuance_queue.hpp
 create table issuance_queue (
-    design_id uuid not null references certificate_templates on delete cascade,
+    template_id uuid not null references certificate_templates on delete cascade,
     user_id uuid not null,
     is_bulk boolean not null, -- one of many at once: waits behind the other rows
     since timestamptz not null default now(), -- a row is not taken before this time
-    primary key (design_id, user_id)
+    primary key (template_id, user_id)
 );
 create index issuance_queue_in_order on issuance_queue (is_bulk, since);

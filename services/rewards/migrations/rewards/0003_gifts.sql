@@ -11,7 +11,7 @@ create table gift_bots (
 
 -- A row for each change of a gift in a bot's catalog. No row changes.
 create table gift_catalog_changes (
-    sighting_id bigint generated always as identity primary key,
+    change_id bigint generated always as identity primary key,
     bot text not null references gift_bots,
     gift_id text not null,
     seen_at timestamptz not null default now(),
@@ -22,7 +22,7 @@ create table gift_catalog_changes (
     remaining bigint, -- null: unlimited
     total bigint
 );
-create index gift_catalog_changes_by_gift on gift_catalog_changes (bot, gift_id, sighting_id);
+create index gift_catalog_changes_by_gift on gift_catalog_changes (bot, gift_id, change_id);
 
 create table gift_watchers (
     bot text not null references gift_bots,
@@ -50,17 +50,17 @@ create table gift_rules (
     total_to bigint,
     channel text check (channel is not null or occasion = 'certificate'),
     text text not null,
-    stars_a_day bigint,
-    gifts_a_person bigint,
-    stars_in_all bigint,
-    asks_first boolean not null default true,
+    max_stars_per_day bigint,
+    max_gifts_per_person bigint,
+    max_total_stars bigint,
+    requires_approval boolean not null default true,
     since timestamptz not null default now(),
     version integer not null default 1,
     stopped_by text,
     author_id uuid, -- who changed the rule last, and gets its notifications
-    changed_at timestamptz not null default now(), -- rejections in a row are counted from here
+    updated_at timestamptz not null default now(), -- rejections in a row are counted from here
     low_since timestamptz, -- the author has been notified that the Stars run out
-    check (asks_first or (stars_a_day, stars_in_all, author_id) is not null)
+    check (requires_approval or (max_stars_per_day, max_total_stars, author_id) is not null)
 );
 
 create table gift_purchases (
@@ -81,7 +81,7 @@ create table gift_purchases (
     state text not null check (state in ('asked', 'unknown', 'done', 'refused', 'not_done', 'skipped')),
     reason text, -- domain/gifts/skip_reasons.hpp
     detail text not null default '', -- Telegram's error message
-    asked_at timestamptz not null default now(),
+    requested_at timestamptz not null default now(),
     answered_at timestamptz
 );
 create unique index gift_purchases_once on gift_purchases (user_id, courses, new_gift_id, channel) nulls not distinct

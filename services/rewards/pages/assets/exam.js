@@ -57,13 +57,13 @@ function render(s) {
   gaps.parentElement.hidden = gaps.disabled;
   s.end.querySelector('button').disabled = s.isHandingIn;
   for (const form of s.forms) form.querySelector('fieldset').disabled = seconds === 0 || s.isHandingIn;
-  const notes = { back: s.hasTimeBack, soon: seconds <= 60, [s.trouble]: true };
+  const notes = { back: s.hasTimeBack, soon: seconds <= 60, [s.problems]: true };
   for (const note of s.root.querySelectorAll('[data-note]')) note.hidden = !notes[note.dataset.note];
 }
 
 // ---- The server ----
 
-// Returns the server's JSON. Returns null after a failure, and names the note that the student should read in `s.trouble`.
+// Returns the server's JSON. Returns null after a failure, and names the note that the student should read in `s.problems`.
 async function post(s, action, fields = {}) {
   const abort = new AbortController();
   const timer = setTimeout(() => abort.abort(), requestTimeout);
@@ -77,9 +77,9 @@ async function post(s, action, fields = {}) {
   try {
     const response = await (app ? app.request(`/app${s.path}/${action}`, options) : fetch(`${s.path}/${action}`, options));
     if (response.ok) return await response.json();
-    s.trouble = response.status >= 500 || response.status === 429 ? 'offline' : 'refused';
+    s.problems = response.status >= 500 || response.status === 429 ? 'offline' : 'refused';
   } catch {
-    s.trouble = 'offline';
+    s.problems = 'offline';
   } finally {
     clearTimeout(timer);
   }
@@ -126,7 +126,7 @@ function showResult(s) {
 async function syncWithServer(s) {
   if (s.isBusy || s.isOver || performance.now() < s.notBefore) return;
   const [first] = s.unsent;
-  if (!first && !s.isHandingIn && !s.trouble && msLeft(s) > 0 && Math.abs(Date.now() - s.heardAt) < clockSyncInterval) return;
+  if (!first && !s.isHandingIn && !s.problems && msLeft(s) > 0 && Math.abs(Date.now() - s.heardAt) < clockSyncInterval) return;
   s.isBusy = true;
   let reply = await (first ? sendAnswer(s, ...first) : post(s, 'clock'));
   if (reply?.is_open && s.unsent.size === 0 && (s.isHandingIn || reply.ms_left === 0)) reply = await post(s, 'hand-in');
@@ -135,7 +135,7 @@ async function syncWithServer(s) {
   if (!reply) s.notBefore = performance.now() + retryAfter * (0.5 + Math.random() / 2);
   else if (!reply.is_open) showResult(s);
   else {
-    Object.assign(s, { trouble: '', heardAt: Date.now(), endsAt: performance.now() + reply.ms_left, hasTimeBack: reply.has_time_back });
+    Object.assign(s, { problems: '', heardAt: Date.now(), endsAt: performance.now() + reply.ms_left, hasTimeBack: reply.has_time_back });
     if (reply.unclear) askAboutAnswer(s, reply.unclear);
     if (s.unsent.size > 1) syncWithServer(s);
   }
@@ -158,7 +158,7 @@ function onAnswerChanged(s, field) {
 }
 
 function initAttempt(root) {
-  const path = root.dataset.sitting;
+  const path = root.dataset.attempt;
   const s = {
     root,
     path,
@@ -170,7 +170,7 @@ function initAttempt(root) {
     endsAt: performance.now() + Number(root.dataset.left),
     hasTimeBack: !root.querySelector('[data-note=back]').hidden,
     notBefore: 0,
-    trouble: '',
+    problems: '',
     isBusy: false,
     isHandingIn: false,
     isOver: false,
@@ -197,7 +197,7 @@ function initAttempt(root) {
 }
 
 function pollAttempt() {
-  const root = document.querySelector('[data-sitting]');
+  const root = document.querySelector('[data-attempt]');
   if (root !== (attempt?.root ?? null)) attempt = root && initAttempt(root);
   if (!attempt) return;
   render(attempt);

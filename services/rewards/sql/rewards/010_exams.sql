@@ -9,8 +9,8 @@ create or replace function unused_paid_attempts(exam uuid, person uuid) returns 
 $$;
 
 create or replace function free_attempts_left(exam uuid, person uuid) returns integer language sql stable as $$
-    select greatest(0, e.tries
-        + (select coalesce(sum(g.tries), 0)::integer from rewards.extra_attempts g where g.exam_id = exam and g.user_id = any (p.ids))
+    select greatest(0, e.attempt_count
+        + (select coalesce(sum(g.attempt_count), 0)::integer from rewards.extra_attempts g where g.exam_id = exam and g.user_id = any (p.ids))
         - (select coalesce(sum(r.used), 0)::integer from rewards.retained_attempts r where r.exam_id = exam and r.user_id = any (p.ids))
         - (select count(*)::integer from rewards.exam_attempts s
         where s.exam_id = exam and s.order_id is null and not s.is_trial and (s.user_id = any (p.ids)
@@ -29,42 +29,42 @@ $$;
 
 -- How long an attempt has gone without a heartbeat at `moment`, if that is an outage. The grace period covers shorter
 -- gaps.
-create or replace function outage_duration(started_at timestamptz, beat_at timestamptz, moment timestamptz) returns interval
+create or replace function outage_duration(started_at timestamptz, heartbeat_at timestamptz, moment timestamptz) returns interval
 language sql immutable as $$
-    select case when moment - greatest(started_at, beat_at) > interval '3 seconds'
-        then moment - greatest(started_at, beat_at) else interval '0' end
+    select case when moment - greatest(started_at, heartbeat_at) > interval '3 seconds'
+        then moment - greatest(started_at, heartbeat_at) else interval '0' end
 $$;
 
 -- Attempts with an outage counted that no heartbeat has ended yet. So an answer that comes before the first heartbeat
 -- is in time.
-create or replace view timed_sittings as
-    select s.sitting_id, s.exam_id, s.user_id, s.is_trial, s.started_at, t.ends_at, s.handed_in_at,
-        s.handed_in_at is null and statement_timestamp() <= t.ends_at + interval '5 seconds' as is_open,
-        case when s.handed_in_at is null
+create or replace view timed_attempts as
+    select s.attempt_id, s.exam_id, s.user_id, s.is_trial, s.started_at, t.ends_at, s.submitted_at,
+        s.submitted_at is null and statement_timestamp() <= t.ends_at + interval '5 seconds' as is_open,
+        case when s.submitted_at is null
             then greatest(0, extract(epoch from t.ends_at - statement_timestamp()) * 1000) else 0 end::bigint as ms_left,
-        extract(epoch from s.given_back + o.outage)::integer as given_back_seconds,
-        jsonb_array_length(s.questions) as question_count, s.pass_percent, s.right_count, s.is_passed
+        extract(epoch from s.extra_time + o.outage)::integer as extra_time_seconds,
+        jsonb_array_length(s.questions) as question_count, s.pass_percent, s.correct_count, s.is_passed
     from exam_attempts s
     cross join exam_clock c
-    cross join lateral (select case when s.handed_in_at is null
-        then outage_duration(s.started_at, c.beat_at, statement_timestamp()) else interval '0' end as outage) o
+    cross join lateral (select case when s.submitted_at is null
+        then outage_duration(s.started_at, c.heartbeat_at, statement_timestamp()) else interval '0' end as outage) o
     cross join lateral (select s.ends_at + o.outage as ends_at) t;
 
 -- A person's own answers, without what would reveal the correct ones.
-create or replace view sittings_personal_data as
-    select s.user_id, jsonb_build_object('exam', e.title, 'started_at', s.started_at, 'handed_in_at', s.handed_in_at,
-        'questions', jsonb_array_length(s.questions), 'right', s.right_count, 'is_passed', s.is_passed,
+create or replace view attempts_personal_data as
+    select s.user_id, jsonb_build_object('exam', e.title, 'started_at', s.started_at, 'submitted_at', s.submitted_at,
+        'questions', jsonb_array_length(s.questions), 'right', s.correct_count, 'is_passed', s.is_passed,
         'stepik_user_id', s.stepik_user_id,
         'answers', (
             select jsonb_agg(jsonb_build_object('question', s.questions -> a.nth -> 'text',
                 'answer', case when jsonb_typeof(a.given) = 'string' then a.given else (
                     select jsonb_agg(s.questions -> a.nth -> 'options' -> picked::integer -> 'text')
                     from jsonb_array_elements(a.given) picked) end) order by a.nth)
-            from answers a where a.sitting_id = s.sitting_id)) as data,
+            from answers a where a.attempt_id = s.attempt_id)) as data,
         array[e.course_id] as courses
     from exam_attempts s join exams e using (exam_id);
 
 create or replace view extra_attempts_personal_data as
-    select g.user_id, jsonb_build_object('exam', e.title, 'extra_attempts', g.tries, 'given_at', g.given_at) as data,
+    select g.user_id, jsonb_build_object('exam', e.title, 'extra_attempts', g.attempt_count, 'given_at', g.given_at) as data,
         null::bigint[] as courses
     from extra_attempts g join exams e using (exam_id);

@@ -14,12 +14,12 @@ $$;
 
 -- A refund is no sanction: the certificate can be bought again.
 create or replace view staff_revocations as
-    select design_id, user_id from certificates where withdrawn_by is not null
-    union all select design_id, user_id from retained_revocations;
+    select template_id, user_id from certificates where revoked_by is not null
+    union all select template_id, user_id from retained_revocations;
 
 -- The certificates that an account cannot earn, because staff revoked them in another account of the person.
 create or replace view inherited_revocations as
-    select p.user_id, r.design_id from accounts.v_same_person p join staff_revocations r on r.user_id = p.other_id
+    select p.user_id, r.template_id from accounts.v_same_person p join staff_revocations r on r.user_id = p.other_id
     where p.other_id <> p.user_id;
 
 -- Users who do not count as students of these courses: the school's staff, the courses' authors and teams, their
@@ -36,21 +36,21 @@ $$;
 
 -- `missing`: what an earned certificate waits for, of exam, purchase and name. The page is /certificates/<code>.
 create or replace view v_certificates as
-    select c.user_id, c.design_id, d.courses, coalesce(i.paper ->> 'title', d.title) as title, d.exam_id, c.code,
+    select c.user_id, c.template_id, d.courses, coalesce(i.paper ->> 'title', d.title) as title, d.exam_id, c.code,
            c.state, c.missing, c.earned_at, c.issued_at, c.shared_at is not null as is_shared,
            (i.paper ->> 'date')::timestamptz as completed_at
-    from certificates c join certificate_templates d using (design_id)
+    from certificates c join certificate_templates d using (template_id)
     left join certificate_versions i using (certificate_id, version)
-    where d.is_on or c.state <> 'earned' or (d.is_sold and 'purchase' <> all (c.missing));
+    where d.is_enabled or c.state <> 'earned' or (d.is_sold and 'purchase' <> all (c.missing));
 
 create or replace view certificates_personal_data as
     select c.user_id, jsonb_strip_nulls(jsonb_build_object('certificate', d.title, 'code', c.code, 'state', c.state,
-        'earned_at', c.earned_at, 'name', c.name, 'shared_at', c.shared_at, 'withdrawn_at', c.withdrawn_at,
-        'withdrawn_reason', c.withdrawn_reason, 'stepik_user_id', c.stepik_user_id,
+        'earned_at', c.earned_at, 'name', c.name, 'shared_at', c.shared_at, 'revoked_at', c.revoked_at,
+        'revocation_reason', c.revocation_reason, 'stepik_user_id', c.stepik_user_id,
         'versions', (select jsonb_agg(i.paper || jsonb_build_object('jws', i.jws) order by i.version)
             from certificate_versions i where i.certificate_id = c.certificate_id))) as data,
         null::bigint[] as courses
-    from certificates c join certificate_templates d using (design_id);
+    from certificates c join certificate_templates d using (template_id);
 
 create or replace view certificates_problems as
     select 'certificates' as kind, null::bigint as course_id, null::uuid as user_id, min(since) as since,
@@ -67,17 +67,17 @@ create or replace view v_awards as
             when missing[1] = 'exam' and exam_id is not null then '/exams/' || exam_id else '/certificates' end as path
     from v_certificates;
 
-create or replace view v_award_courses as select unnest(courses) as course_id, '/certificates' as path from certificate_templates where is_on;
+create or replace view v_award_courses as select unnest(courses) as course_id, '/certificates' as path from certificate_templates where is_enabled;
 
 create or replace view certificates_today as
     select 'certificate_issued' as kind, d.courses, c.issued_at as since, '/admin/rewards' as path,
            null::text as currency, null::bigint as amount
-    from certificates c join certificate_templates d using (design_id)
+    from certificates c join certificate_templates d using (template_id)
     where c.issued_at > now() - interval '25 hours' and c.state = 'issued'
     union all
     -- The student has a day to type the name. After a month the line stops asking the staff.
     select 'certificate_without_name', d.courses, c.earned_at, '/admin/rewards/certificates/' || c.certificate_id,
            null, null
-    from certificates c join certificate_templates d using (design_id)
-    where c.missing = '{name}' and c.state = 'earned' and d.is_on
+    from certificates c join certificate_templates d using (template_id)
+    where c.missing = '{name}' and c.state = 'earned' and d.is_enabled
       and c.earned_at between now() - interval '30 days' and now() - interval '1 day';

@@ -2,10 +2,10 @@
 
 create or replace view gifts_personal_data as
     select user_id, jsonb_build_object('gift', emoji, 'stars', stars, 'for_courses', courses, 'state', state,
-        'at', asked_at) as data, null::bigint[] as courses
+        'at', requested_at) as data, null::bigint[] as courses
     from gift_purchases where user_id is not null and channel is null and state <> 'skipped'
     union all
-    select user_id, jsonb_build_object('told_of_new_gifts_of_bot', bot), null from gift_watchers
+    select user_id, jsonb_build_object('notified_of_new_gifts_of_bot', bot), null from gift_watchers
     union all
     select user_id, jsonb_build_object('asked_to_open_bot', bot), null from gift_invitations;
 
@@ -16,5 +16,5 @@ create or replace view gifts_today as
     union all
     select 'gift_news', courses, waiting_since, '/admin/gifts?bot=' || bot, 'XTR', unnest(for_new_gifts) from gift_bots
     union all
-    select 'gift_rules', b.courses, r.changed_at, '/admin/gifts/rules/' || r.rule_id, null, null
+    select 'gift_rules', b.courses, r.updated_at, '/admin/gifts/rules/' || r.rule_id, null, null
     from gift_rules r join gift_bots b using (bot) where r.stopped_by is not null;

@@ -1,7 +1,7 @@
 -- Views and functions over the tables of migrations/rewards/0004_leaderboard.sql.
 
 create or replace view leaderboard_personal_data as
-    select user_id, jsonb_build_object('hidden_from_places_in_course', course_id) as data, null::bigint[] as courses
+    select user_id, jsonb_build_object('hidden_from_leaderboard_in_course', course_id) as data, null::bigint[] as courses
     from leaderboard_opt_outs
     union all select user_id, jsonb_build_object('course_id', course_id, 'points', points), null
     from leaderboard_entries where user_id is not null;
@@ -9,7 +9,7 @@ create or replace view leaderboard_personal_data as
 -- One row for each student and exam of the course, with the time of the first pass.
 create or replace function passed_exams_in(course bigint) returns table (stepik_user_id bigint, passed_at timestamptz)
 language sql stable as $$
-    select a.stepik_user_id, min(s.handed_in_at)
+    select a.stepik_user_id, min(s.submitted_at)
     from rewards.exams e join rewards.exam_attempts s using (exam_id) join accounts.v_students a using (user_id)
     where e.course_id = course and s.is_passed and not s.is_trial and a.stepik_user_id is not null
     group by a.stepik_user_id, e.exam_id $$;
@@ -50,7 +50,7 @@ language sql stable as $$
 
 -- This month's order of the students who have points in it and have not left the leaderboard. Of students with equal
 -- points, the first to reach them is ahead.
-create or replace function month_ranking(course bigint) returns table (place bigint, stepik_user_id bigint, points integer)
+create or replace function month_ranking(course bigint) returns table (rank bigint, stepik_user_id bigint, points integer)
 language sql stable as $$
     select row_number() over (order by s.month_points desc, s.reached_at, s.stepik_user_id), s.stepik_user_id, s.month_points
     from rewards.leaderboard_entries s join rewards.leaderboard_participants(course) c using (stepik_user_id)

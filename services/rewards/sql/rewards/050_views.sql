@@ -3,7 +3,7 @@
 
 -- Attempts are sold for exams that a design requires. Titles are in the language of that design.
 create or replace view v_goods as
-    select design_id as item_id, courses[1] as course_id, '/certificates' as path,
+    select template_id as item_id, courses[1] as course_id, '/certificates' as path,
         case language when 'ru' then 'Сертификат' when 'uk' then 'Сертифікат' else 'Certificate' end || ': ' || title as title
     from certificate_templates where is_sold
     union all select e.exam_id, e.course_id, '/exams/' || e.exam_id,
@@ -13,15 +13,15 @@ create or replace view v_goods as
 
 -- Also of what is not sold yet, so that no other slice lets a caller take its id.
 create or replace view v_goods_terms as
-    select design_id as item_id, true as is_once, not (is_on and is_sold) as is_paused,
+    select template_id as item_id, true as is_once, not (is_enabled and is_sold) as is_paused,
         case when exam_id is null
             then 'A certificate in your name, with a PDF and a public verification page. You receive it after passing all lessons.'
             else 'A certificate in your name, with a PDF and a public verification page. You receive it after passing all lessons and the exam.'
-        end as about,
+        end as description,
         'A refund revokes the certificate, and its page will show it as revoked.' as on_refund
     from certificate_templates
-    union all select exam_id, false, bool_or(d.is_on) is not true,
-        'One extra exam attempt. Free attempts are used first, and the waiting period between attempts still applies. Used attempts are not refundable.' as about,
+    union all select exam_id, false, bool_or(d.is_enabled) is not true,
+        'One extra exam attempt. Free attempts are used first, and the waiting period between attempts still applies. Used attempts are not refundable.' as description,
         'A refund removes the attempt.' as on_refund
     from exams left join certificate_templates d using (exam_id) group by exam_id;
 
@@ -29,14 +29,14 @@ create or replace view v_goods_terms as
 create or replace view v_item_ids as select item_id, null::text as owner from v_goods_terms;
 
 create or replace view v_goods_ownership as
-    select user_id, design_id as item_id, state = 'issued' or withdrawn_by is not null as is_had,
+    select user_id, template_id as item_id, state = 'issued' or revoked_by is not null as is_owned,
         case when state = 'issued' then 'Your certificate is ready.'
-            when withdrawn_by is not null then 'The school has revoked your certificate. Buying it will not restore it.'
+            when revoked_by is not null then 'The school has revoked your certificate. Buying it will not restore it.'
             when 'exam' = any (missing) then 'You have passed all lessons. You still need to pass the exam.'
             else 'You have met all requirements for the certificate.'
         end as note
     from certificates
-    union all select user_id, design_id, true, 'The school has revoked your certificate. Buying it will not restore it.' as note
+    union all select user_id, template_id, true, 'The school has revoked your certificate. Buying it will not restore it.' as note
     from inherited_revocations
     union all select distinct user_id, exam_id, true, 'You have already passed this exam and do not need another attempt.' as note
     from exam_attempts where is_passed and not is_trial;
@@ -45,7 +45,7 @@ create or replace view v_used_goods as select order_id, exam_id as item_id from 
 
 create or replace view v_personal_data as
     select * from certificates_personal_data
-    union all select * from sittings_personal_data
+    union all select * from attempts_personal_data
     union all select * from gifts_personal_data
     union all select * from extra_attempts_personal_data
     union all select * from leaderboard_personal_data;

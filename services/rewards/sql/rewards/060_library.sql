@@ -39,13 +39,13 @@ create or replace view achievements as
 create or replace view v_home_items as
     select distinct c.user_id, 'exam' as kind, e.course_id, e.title, '/exams/' || e.exam_id as path,
         null::timestamptz as since, null::timestamptz as until, null::text as time_zone, null::boolean as is_at_venue
-    from certificates c join certificate_templates d using (design_id) join exams e using (exam_id)
+    from certificates c join certificate_templates d using (template_id) join exams e using (exam_id)
     left join extra_attempts g using (exam_id, user_id)
-    cross join lateral (select count(handed_in_at) as used, max(handed_in_at) as last_at, bool_or(is_passed) as is_passed
+    cross join lateral (select count(submitted_at) as used, max(submitted_at) as last_at, bool_or(is_passed) as is_passed
         from exam_attempts s where s.user_id = c.user_id and s.exam_id = e.exam_id and not s.is_trial) s
-    where c.state = 'earned' and d.is_on and s.is_passed is not true
+    where c.state = 'earned' and d.is_enabled and s.is_passed is not true
         and (s.used = 0 or s.last_at + make_interval(mins => e.pause_minutes) <= now() or g.given_at > s.last_at)
-        and s.used < e.tries + coalesce(g.tries, 0) + (select coalesce(sum(b.quantity - b.returned), 0)
+        and s.used < e.attempt_count + coalesce(g.attempt_count, 0) + (select coalesce(sum(b.quantity - b.returned), 0)
             from accounts.v_bought_goods b where b.user_id = c.user_id and b.item_id = e.exam_id);
 
 create or replace view v_library_items as
@@ -57,5 +57,5 @@ create or replace view v_library_items as
             from v_certificates where state = 'earned' and 'exam' <> all (missing)
         union all select user_id, 'certificates', null, null, '/certificates', null from v_certificates
         union all select b.user_id, 'certificates', null, null, '/certificates', null -- bought before it is earned
-            from accounts.v_bought_goods b join certificate_templates d on d.design_id = b.item_id
+            from accounts.v_bought_goods b join certificate_templates d on d.template_id = b.item_id
         union all select user_id, 'leaderboard', null, null, '/leaderboard', null from leaderboard_entries where user_id is not null) items;

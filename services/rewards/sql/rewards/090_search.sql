@@ -5,8 +5,8 @@ create or replace view searchable_certificates as
         '/admin/rewards/certificates/' || c.certificate_id as path,
         case c.state when 'earned' then 'Awaiting certificate' when 'withdrawn' then 'Certificate revoked' end as note,
         c.user_id, coalesce(i.paper ->> 'name', c.name) as name, c.earned_at, i.name_key as issued_name_key
-    from certificates c join certificate_templates d using (design_id) left join certificate_versions i using (certificate_id, version)
-    where d.is_on or c.state <> 'earned';
+    from certificates c join certificate_templates d using (template_id) left join certificate_versions i using (certificate_id, version)
+    where d.is_enabled or c.state <> 'earned';
 
 -- The name on a certificate may be neither the one that was typed for it, nor what the account has today.
 create or replace view v_search_results (kind, courses, title, path, note, user_id, detail, since,

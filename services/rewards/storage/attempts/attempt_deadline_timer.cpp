@@ -12,7 +12,7 @@ namespace {
 constexpr std::size_t submit_batch_size = 25;
 
 constexpr db::statement select_any_open_attempt{"rewards.select_any_open_attempt", R"(
-    select from rewards.exam_attempts where handed_in_at is null limit 1)"};
+    select from rewards.exam_attempts where submitted_at is null limit 1)"};
 
 // No row: web-gateway is down, so the outage goes on.
 constexpr db::statement lock_exam_clock{"rewards.lock_exam_clock", R"(
@@ -20,17 +20,17 @@ constexpr db::statement lock_exam_clock{"rewards.lock_exam_clock", R"(
 
 constexpr db::statement update_exam_heartbeat{"rewards.update_exam_heartbeat", R"(
     with lost as (
-        select s.sitting_id, rewards.outage_duration(s.started_at, c.beat_at, statement_timestamp()) as outage
-        from rewards.exam_attempts s, rewards.exam_clock c where s.handed_in_at is null),
+        select s.attempt_id, rewards.outage_duration(s.started_at, c.heartbeat_at, statement_timestamp()) as outage
+        from rewards.exam_attempts s, rewards.exam_clock c where s.submitted_at is null),
     given as (
-        update rewards.exam_attempts s set ends_at = s.ends_at + l.outage, given_back = s.given_back + l.outage
-        from lost l where s.sitting_id = l.sitting_id and l.outage > interval '0' and s.handed_in_at is null)
-    update rewards.exam_clock set beat_at = statement_timestamp())"};
+        update rewards.exam_attempts s set ends_at = s.ends_at + l.outage, extra_time = s.extra_time + l.outage
+        from lost l where s.attempt_id = l.attempt_id and l.outage > interval '0' and s.submitted_at is null)
+    update rewards.exam_clock set heartbeat_at = statement_timestamp())"};
 
 // Another instance takes the rows that this one has not locked.
 constexpr db::statement lock_overdue_attempts{"rewards.lock_overdue_attempts", R"(
-    select s.sitting_id from rewards.exam_attempts s join rewards.timed_sittings t using (sitting_id)
-    where s.handed_in_at is null and t.handed_in_at is null and not t.is_open
+    select s.attempt_id from rewards.exam_attempts s join rewards.timed_attempts t using (attempt_id)
+    where s.submitted_at is null and t.submitted_at is null and not t.is_open
     limit $1 for no key update of s skip locked)"};
 
 constexpr db::statement update_sees_gateway{"rewards.sees_gateway", R"(
@@ -46,7 +46,7 @@ void write_exam_heartbeat(db::transaction& tx)
 bool submit_overdue_attempts(db::transaction& tx)
 {
     const auto overdue =
-        db::column<base::uuid>(tx.exec(lock_overdue_attempts, submit_batch_size), "sitting_id");
+        db::column<base::uuid>(tx.exec(lock_overdue_attempts, submit_batch_size), "attempt_id");
     for (const auto& id : overdue)
         submit_attempt(tx, id);
     return overdue.size() == submit_batch_size;

@@ -24,25 +24,25 @@ namespace {
 
 // An attempt that the staff gave after the last attempt ends the pause.
 constexpr db::statement select_taker{"rewards.taker", R"(
-    select exists (select from rewards.certificate_templates d where d.exam_id = $1 and d.is_on) as is_offered,
-        exists (select from rewards.certificate_templates d join rewards.certificates c using (design_id)
-            where d.exam_id = $1 and d.is_on and c.user_id = $2 and c.state <> 'withdrawn') as has_finished,
-        rewards.attempts_left($1, $2) as tries_left,
-        (select max(s.handed_in_at + make_interval(mins => $3))
-            from (select user_id, exam_id, handed_in_at from rewards.exam_attempts where not is_trial
-                union all select user_id, exam_id, handed_in_at from rewards.retained_attempts) s
+    select exists (select from rewards.certificate_templates d where d.exam_id = $1 and d.is_enabled) as has_pending_transfer,
+        exists (select from rewards.certificate_templates d join rewards.certificates c using (template_id)
+            where d.exam_id = $1 and d.is_enabled and c.user_id = $2 and c.state <> 'withdrawn') as has_finished,
+        rewards.attempts_left($1, $2) as attempts_left,
+        (select max(s.submitted_at + make_interval(mins => $3))
+            from (select user_id, exam_id, submitted_at from rewards.exam_attempts where not is_trial
+                union all select user_id, exam_id, submitted_at from rewards.retained_attempts) s
             where s.exam_id = $1 and s.user_id = any (array(select other_id from accounts.v_same_person where user_id = $2))
-                and s.handed_in_at + make_interval(mins => $3) > now()
+                and s.submitted_at + make_interval(mins => $3) > now()
                 and not exists (select from rewards.extra_attempts g
-                    where g.exam_id = $1 and g.user_id = $2 and g.given_at > s.handed_in_at)) as pause_until)"};
+                    where g.exam_id = $1 and g.user_id = $2 and g.given_at > s.submitted_at)) as pause_until)"};
 
 constexpr db::statement select_taker_attempts{"rewards.select_taker_attempts", R"(
-    select * from rewards.timed_sittings where exam_id = $1 and user_id = $2
-    order by handed_in_at is null desc, started_at desc)"};
+    select * from rewards.timed_attempts where exam_id = $1 and user_id = $2
+    order by submitted_at is null desc, started_at desc)"};
 
 constexpr db::statement select_taker_exams{"rewards.taker_exams", R"(
-    select d.exam_id from rewards.certificate_templates d join rewards.certificates c using (design_id)
-    where c.user_id = $1 and c.state <> 'withdrawn' and d.is_on and d.exam_id is not null
+    select d.exam_id from rewards.certificate_templates d join rewards.certificates c using (template_id)
+    where c.user_id = $1 and c.state <> 'withdrawn' and d.is_enabled and d.exam_id is not null
     union select exam_id from rewards.exam_attempts where user_id = $1
     order by exam_id)"};
 
@@ -60,58 +60,58 @@ constexpr db::statement insert_attempt{"rewards.insert_attempt", R"(
         union all select order_id from rewards.unused_paid_attempts($2, $3)
         order by order_id nulls first limit 1)
     insert into rewards.exam_attempts
-        (sitting_id, exam_id, user_id, questions, pass_percent, ends_at, is_trial, order_id, stepik_user_id)
+        (attempt_id, exam_id, user_id, questions, pass_percent, ends_at, is_trial, order_id, stepik_user_id)
     select $1, $2, $3, $4, $5, now() + make_interval(mins => $6), $7, order_id,
         (select stepik_user_id from accounts.v_students where user_id = $3) from try
-    returning sitting_id)"};
+    returning attempt_id)"};
 
 constexpr db::statement select_own_attempt{"rewards.select_own_attempt", R"(
-    select * from rewards.timed_sittings where sitting_id = $1 and user_id = $2)"};
+    select * from rewards.timed_attempts where attempt_id = $1 and user_id = $2)"};
 
 constexpr db::statement select_attempt_questions{"rewards.select_attempt_questions", R"(
     select q.asked, a.given, coalesce(a.version, 0) as version
     from rewards.exam_attempts s
-    cross join jsonb_array_elements(s.questions) with ordinality as q (asked, place)
-    left join rewards.answers a on a.sitting_id = s.sitting_id and a.nth = q.place - 1
-    where s.sitting_id = $1 order by q.place)"};
+    cross join jsonb_array_elements(s.questions) with ordinality as q (asked, rank)
+    left join rewards.answers a on a.attempt_id = s.attempt_id and a.nth = q.rank - 1
+    where s.attempt_id = $1 order by q.rank)"};
 
 // Uses each question's current lesson, so one that the author adds later also helps those who have already failed.
 constexpr db::statement select_lesson_results{"rewards.lesson_results", R"(
     select coalesce(l.lesson_id, 0) as lesson_id, coalesce(l.lesson_title, '') as title, count(*) as asked,
-        count(*) filter (where a.is_right is not true) as missed
+        count(*) filter (where a.is_correct is not true) as missed
     from rewards.exam_attempts s
-    cross join jsonb_array_elements(s.questions) with ordinality as drawn (question, place)
-    left join rewards.answers a on a.sitting_id = s.sitting_id and a.nth = drawn.place - 1
+    cross join jsonb_array_elements(s.questions) with ordinality as drawn (question, rank)
+    left join rewards.answers a on a.attempt_id = s.attempt_id and a.nth = drawn.rank - 1
     left join rewards.questions q on q.question_id = (drawn.question ->> 'question_id')::uuid
     left join learning.v_structure l on l.course_id = $2 and l.lesson_id = q.lesson_id and not l.vanished
-    where s.sitting_id = $1 group by 1, 2 order by min(l.module_position), min(l.lesson_position))"};
+    where s.attempt_id = $1 group by 1, 2 order by min(l.module_position), min(l.lesson_position))"};
 
 // This lock serializes saving answers and submitting an attempt, so every confirmed answer is graded.
 constexpr db::statement lock_attempt_question{"rewards.lock_attempt_question", R"(
-    select questions -> $3::integer as asked from rewards.exam_attempts where sitting_id = $1 and user_id = $2 for no key update)"};
+    select questions -> $3::integer as asked from rewards.exam_attempts where attempt_id = $1 and user_id = $2 for no key update)"};
 
 constexpr db::statement upsert_answer{"rewards.save_answer", R"(
     with written as (
-        insert into rewards.answers as a (sitting_id, nth, question_id, given, version) values ($1, $2, $3, $4, $5)
-        on conflict (sitting_id, nth) do update set given = excluded.given, version = excluded.version, answered_at = now()
+        insert into rewards.answers as a (attempt_id, nth, question_id, given, version) values ($1, $2, $3, $4, $5)
+        on conflict (attempt_id, nth) do update set given = excluded.given, version = excluded.version, answered_at = now()
             where a.version < excluded.version
         returning given, version)
     select given, version from written
     union all
-    select given, version from rewards.answers where sitting_id = $1 and nth = $2 and not exists (select from written))"};
+    select given, version from rewards.answers where attempt_id = $1 and nth = $2 and not exists (select from written))"};
 
 constexpr db::statement lock_open_attempt{"rewards.lock_open_attempt", R"(
     select s.exam_id, s.user_id, s.pass_percent, s.is_trial, e.title, e.course_id
     from rewards.exam_attempts s join rewards.exams e using (exam_id)
-    where s.sitting_id = $1 and s.handed_in_at is null for no key update of s)"};
+    where s.attempt_id = $1 and s.submitted_at is null for no key update of s)"};
 
 constexpr db::statement close_attempt{"rewards.close_attempt", R"(
-    with graded as (update rewards.answers set is_right = ($2::boolean[])[nth + 1] where sitting_id = $1)
-    update rewards.exam_attempts set handed_in_at = clock_timestamp(), right_count = $3, is_passed = $4 where sitting_id = $1)"};
+    with graded as (update rewards.answers set is_correct = ($2::boolean[])[nth + 1] where attempt_id = $1)
+    update rewards.exam_attempts set submitted_at = clock_timestamp(), correct_count = $3, is_passed = $4 where attempt_id = $1)"};
 
 constexpr db::statement select_colliding_attempts{"rewards.select_colliding_attempts", R"(
-    select f.sitting_id from rewards.exam_attempts f join rewards.exam_attempts t using (exam_id)
-    where f.user_id = $1 and t.user_id = $2 and f.handed_in_at is null and t.handed_in_at is null)"};
+    select f.attempt_id from rewards.exam_attempts f join rewards.exam_attempts t using (exam_id)
+    where f.user_id = $1 and t.user_id = $2 and f.submitted_at is null and t.submitted_at is null)"};
 
 constexpr db::statement move_attempts{"rewards.move_attempts", R"(
     update rewards.exam_attempts set user_id = $2 where user_id = $1)"};
@@ -155,9 +155,9 @@ std::vector<exam_attempt> list_student_attempts(
         return db::read_all<exam_attempt>(tx.exec(select_taker_attempts, exam_id, user_id));
     };
     auto out = read();
-    if (out.empty() || out.front().handed_in_at || out.front().is_open)
+    if (out.empty() || out.front().submitted_at || out.front().is_open)
         return out;
-    submit_attempt(tx, out.front().sitting_id);
+    submit_attempt(tx, out.front().attempt_id);
     return read();
 }
 
@@ -173,14 +173,14 @@ exam_taker load_exam_taker(db::transaction& tx, const site::visitor& who, const 
     out.attempts = list_student_attempts(tx, exam_id, who.user_id);
     if (!out.attempts.empty() && !out.attempts.front().is_passed.value_or(true))
         out.lessons_to_review = choose_lessons_to_review(db::read_all<lesson_result>(
-            tx.exec(select_lesson_results, out.attempts.front().sitting_id, out.settings.course_id)));
+            tx.exec(select_lesson_results, out.attempts.front().attempt_id, out.settings.course_id)));
     const auto facts = tx.exec(select_taker, exam_id, who.user_id, out.settings.pause_minutes);
-    out.is_offered = db::get<bool>(facts[0], "is_offered");
+    out.has_pending_transfer = db::get<bool>(facts[0], "has_pending_transfer");
     out.has_finished = db::get<bool>(facts[0], "has_finished");
-    out.tries_left = db::get<int>(facts[0], "tries_left");
+    out.attempts_left = db::get<int>(facts[0], "attempts_left");
     out.pause_until = db::get_optional<base::time_point>(facts[0], "pause_until");
     out.is_staff = !out.has_finished && rights_of(who, site::right::course).can_edit(out.settings.course_id);
-    if (!out.is_offered && !out.is_staff && out.attempts.empty())
+    if (!out.has_pending_transfer && !out.is_staff && out.attempts.empty())
         throw site::not_found("Exam not found.", "id");
     return out;
 }
@@ -200,7 +200,7 @@ base::uuid start_attempt(db::transaction& tx, const base::uuid& user_id, const e
 {
     const auto& e = taker.settings;
     auto drawn = nlohmann::json::array();
-    const auto limit = static_cast<std::size_t>(e.draw);
+    const auto limit = static_cast<std::size_t>(e.questions_per_attempt);
     for (const auto& q : pick_random_questions(list_questions(tx, e.exam_id), limit, base::random_bytes(32)))
         drawn.push_back(json_of(q));
     record_gateway_visibility(tx);
@@ -211,7 +211,7 @@ base::uuid start_attempt(db::transaction& tx, const base::uuid& user_id, const e
                                e.minutes, taker.is_staff)
                              .empty())
         throw site::request_error(site::error_kind::conflict,
-            to_string(drawn.empty() ? attempt_blocker::no_questions : attempt_blocker::no_try_left),
+            to_string(drawn.empty() ? attempt_blocker::no_questions : attempt_blocker::no_attempts_left),
             "The exam has just changed. Reload and try again.");
     return id;
 }
@@ -259,14 +259,14 @@ void submit_attempt(db::transaction& tx, const base::uuid& attempt_id)
     std::vector<bool> marks;
     for (const auto& q : list_attempt_questions(tx, attempt_id)) {
         marks.push_back(is_correct_answer(q.content, q.given));
-        e.right_count += marks.back() ? 1 : 0;
+        e.correct_count += marks.back() ? 1 : 0;
         ++e.question_count;
     }
-    e.is_passed = percent_correct(e.right_count, e.question_count) >= db::get<int>(open[0], "pass_percent");
-    tx.exec(close_attempt, attempt_id, marks, e.right_count, e.is_passed);
+    e.is_passed = percent_correct(e.correct_count, e.question_count) >= db::get<int>(open[0], "pass_percent");
+    tx.exec(close_attempt, attempt_id, marks, e.correct_count, e.is_passed);
     if (db::get<bool>(open[0], "is_trial"))
         return;
-    e.sitting_id = attempt_id;
+    e.attempt_id = attempt_id;
     e.exam_id = db::get<base::uuid>(open[0], "exam_id");
     e.title = db::get<std::string>(open[0], "title");
     e.user_id = db::get<base::uuid>(open[0], "user_id");
@@ -295,7 +295,7 @@ std::optional<unclear_answer> submit_own_attempt(
 void merge_attempts(db::transaction& tx, const base::uuid& from, const base::uuid& to)
 {
     tx.exec(lock_taker_attempts, to);
-    for (const auto& id : db::column<base::uuid>(tx.exec(select_colliding_attempts, from, to), "sitting_id"))
+    for (const auto& id : db::column<base::uuid>(tx.exec(select_colliding_attempts, from, to), "attempt_id"))
         submit_attempt(tx, id);
     tx.exec(move_attempts, from, to);
 }

@@ -14,8 +14,8 @@ constexpr db::statement delete_due_of_user{
 constexpr db::statement erase_younger_certificates{"rewards.erase_younger_certificates", R"(
     select rewards.erase_certificates(array(select certificate_id from rewards.certificates
       where user_id in ($1, $2) and certificate_id not in (
-        select distinct on (design_id) certificate_id from rewards.certificates where user_id in ($1, $2)
-        order by design_id, withdrawn_by is null, issued_at, earned_at, certificate_id))))"};
+        select distinct on (template_id) certificate_id from rewards.certificates where user_id in ($1, $2)
+        order by template_id, revoked_by is null, issued_at, earned_at, certificate_id))))"};
 
 constexpr db::statement move_certificates{
     "rewards.move_certificates", "update rewards.certificates set user_id = $2 where user_id = $1"};

@@ -17,8 +17,8 @@
 namespace coursegate::rewards {
 
 BOOST_DESCRIBE_STRUCT(certificate, (),
-    (certificate_id, design_id, user_id, code, state, missing, earned_at, is_earlier, issued_at, version,
-        name, is_corrected, order_id, shared_at, withdrawn_at, withdrawn_by, withdrawn_reason))
+    (certificate_id, template_id, user_id, code, state, missing, earned_at, is_past_graduate, issued_at, version,
+        name, is_corrected, order_id, shared_at, revoked_at, revoked_by, revocation_reason))
 
 namespace {
 
@@ -89,7 +89,7 @@ struct locked_certificate
         if (tx.exec(lock_one_certificate, certificate_id).empty())
             throw site::not_found("Certificate not found.");
         c = find_certificate(tx, certificate_id).value();
-        d = find_design(tx, c.design_id).value();
+        d = find_design(tx, c.template_id).value();
     }
 
     void require_issued() const
@@ -145,7 +145,7 @@ bool may_read_certificate(db::transaction& tx, const certificate& c, const site:
     if (c.shared_at || who.user_id == c.user_id)
         return true;
     const auto rights = rights_of(who, site::right::students);
-    const auto d = find_design(tx, c.design_id).value();
+    const auto d = find_design(tx, c.template_id).value();
     return std::ranges::all_of(d.courses, [&](std::int64_t course_id) { return rights.can_view(course_id); });
 }
 
@@ -172,7 +172,7 @@ certificate set_holder_name(db::transaction& tx, const signing_context& signing,
     if (checked == (c.newest ? c.newest->name : c.name.value_or("")))
         return c;
     const bool is_holders_correction = c.newest && who == name_editor::holder;
-    if (c.withdrawn_at)
+    if (c.revoked_at)
         throw certificate_conflict_error(say("The name on a revoked certificate cannot be changed."), "name");
     if (is_holders_correction && c.is_corrected)
         throw certificate_conflict_error(
@@ -204,7 +204,7 @@ certificate revoke_certificate(db::transaction& tx, const site::actor& by, const
     const locked_certificate held(tx, certificate_id);
     held.require_issued();
     // A revocation by staff replaces one by a refund, so that buying again does not undo it.
-    if (held.c.withdrawn_by)
+    if (held.c.revoked_by)
         return held.c;
     held.write_audit_log(tx, by, "certificate.withdraw", {{"state", held.c.state}}, {{"state", "withdrawn"}});
     return mark_revoked(tx, held.d, certificate_id, &by, staff_id, why);
@@ -213,7 +213,7 @@ certificate revoke_certificate(db::transaction& tx, const site::actor& by, const
 certificate restore_certificate(db::transaction& tx, const site::actor& by, const base::uuid& certificate_id)
 {
     const locked_certificate held(tx, certificate_id);
-    if (!held.c.withdrawn_at)
+    if (!held.c.revoked_at)
         return held.c;
     if (held.d.is_sold && held.c.order_id && !load_candidate(tx, held.d, held.c.user_id).order_id) {
         if (held.c.is_refunded())

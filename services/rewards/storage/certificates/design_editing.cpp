@@ -27,44 +27,44 @@ constexpr std::int64_t max_designs_per_course = 20;
 
 // This lock lets the worker add certificates: the worker holds rows of `issuance_queue` meanwhile, for which a change of the
 // design may wait.
-constexpr db::statement lock_design_row{
-    "rewards.lock_design_row", "select from rewards.certificate_templates where design_id = $1 for no key update"};
+constexpr db::statement lock_template_row{
+    "rewards.lock_template_row", "select from rewards.certificate_templates where template_id = $1 for no key update"};
 
-constexpr db::statement select_full_course{"rewards.course_full_of_designs", R"(
+constexpr db::statement select_full_course{"rewards.course_full_of_templates", R"(
     select from rewards.certificate_templates d, unnest(d.courses) as course
-    where d.design_id <> $1 and course = any ($2::bigint[]) group by course having count(*) >= $3 limit 1)"};
+    where d.template_id <> $1 and course = any ($2::bigint[]) group by course having count(*) >= $3 limit 1)"};
 
-constexpr db::statement select_courses_with_sold_design{"rewards.courses_with_sold_design", R"(
+constexpr db::statement select_courses_with_sold_design{"rewards.courses_with_sold_template", R"(
     select distinct course_id from rewards.certificate_templates, unnest(courses) as course_id
     where is_sold and course_id = any ($1::bigint[]))"};
 
-constexpr db::statement upsert_design{"rewards.save_design", R"(
-    insert into rewards.certificate_templates (design_id, courses, exam_id, language, title, text, signer, signer_role, is_sold)
+constexpr db::statement upsert_design{"rewards.save_template", R"(
+    insert into rewards.certificate_templates (template_id, courses, exam_id, language, title, text, signer, signer_role, is_sold)
     values ($1, $2, $3, $4, $5, $6, $7, $8, $9)
-    on conflict (design_id) do update set courses = excluded.courses, exam_id = excluded.exam_id,
+    on conflict (template_id) do update set courses = excluded.courses, exam_id = excluded.exam_id,
       language = excluded.language, title = excluded.title, text = excluded.text, signer = excluded.signer,
       signer_role = excluded.signer_role, is_sold = excluded.is_sold)"};
 
 // Students who already meet the new requirements count as earlier graduates, as when the design was enabled.
-constexpr db::statement restart_design{"rewards.restart_design",
-    "update rewards.certificate_templates set since = now(), tells_earlier = $2 where design_id = $1"};
+constexpr db::statement restart_template{"rewards.restart_template",
+    "update rewards.certificate_templates set since = now(), notifies_past_graduates = $2 where template_id = $1"};
 
 constexpr db::statement insert_signature{"rewards.add_signature",
     "insert into rewards.signature_pictures (sha256, png) values ($1, decode($2, 'hex')) on conflict do nothing"};
 constexpr db::statement update_signature{
-    "rewards.set_signature", "update rewards.certificate_templates set signature = $2 where design_id = $1"};
+    "rewards.set_signature", "update rewards.certificate_templates set signature = $2 where template_id = $1"};
 constexpr db::statement delete_unused_signature{"rewards.drop_signature", R"(
     delete from rewards.signature_pictures where sha256 = $1
       and not exists (select from rewards.certificate_templates where signature = $1)
       and not exists (select from rewards.certificate_versions where paper ->> 'signature' = $1))"};
 
-constexpr db::statement select_design_use{"rewards.design_use", R"(
-    select from rewards.certificates where design_id = $1 and state <> 'earned'
+constexpr db::statement select_design_use{"rewards.template_use", R"(
+    select from rewards.certificates where template_id = $1 and state <> 'earned'
     union all select from accounts.v_bought_goods where item_id = $1 limit 1)"};
 
-constexpr db::statement delete_design_rows{"rewards.delete_design", R"(
-    with earned as (delete from rewards.certificates where design_id = $1 and state = 'earned')
-    delete from rewards.certificate_templates where design_id = $1)"};
+constexpr db::statement delete_design_rows{"rewards.delete_template", R"(
+    with earned as (delete from rewards.certificates where template_id = $1 and state = 'earned')
+    delete from rewards.certificate_templates where template_id = $1)"};
 
 site::request_error design_not_found_error()
 {
@@ -88,7 +88,7 @@ void audit_design(db::transaction& tx, const site::actor& by, std::string_view w
     const nlohmann::json& before, const nlohmann::json& after)
 {
     site::write_audit(tx, "rewards", by, what,
-        "course/" + std::to_string(d.courses.front()) + "/design/" + base::to_string(d.design_id), before,
+        "course/" + std::to_string(d.courses.front()) + "/design/" + base::to_string(d.template_id), before,
         after);
 }
 
@@ -119,7 +119,7 @@ void validate_design_courses(db::transaction& tx, const site::staff_rights& righ
 void require_owner_to_move_design(
     db::transaction& tx, const site::visitor& who, const design& saved, const design& wanted)
 {
-    if (saved.courses == wanted.courses || (!saved.is_on && is_unused_design(tx, saved.design_id)))
+    if (saved.courses == wanted.courses || (!saved.is_enabled && is_unused_design(tx, saved.template_id)))
         return;
     const auto owned = site::rights_of(who, site::right::owner);
     const auto is_owned = [&](auto id) { return owned.can_edit(id); };
@@ -160,8 +160,8 @@ void authorize_free_design(
 nlohmann::json design_json(const design& d)
 {
     auto out = design_content_json(d);
-    out.update({{"design_id", base::to_string(d.design_id)}, {"has_signature", d.signature.has_value()},
-        {"is_on", d.is_on}, {"since", site::json_of(d.since)}, {"tells_earlier", d.tells_earlier}});
+    out.update({{"template_id", base::to_string(d.template_id)}, {"has_signature", d.signature.has_value()},
+        {"is_enabled", d.is_enabled}, {"since", site::json_of(d.since)}, {"notifies_past_graduates", d.notifies_past_graduates}});
     return out;
 }
 
@@ -173,9 +173,9 @@ std::vector<design> list_visible_designs(db::transaction& tx, const site::staff_
 }
 
 std::optional<design> find_own_design(
-    db::transaction& tx, const site::staff_rights& rights, const base::uuid& design_id)
+    db::transaction& tx, const site::staff_rights& rights, const base::uuid& template_id)
 {
-    auto out = find_design(tx, design_id);
+    auto out = find_design(tx, template_id);
     if (!out)
         return out;
     if (!can_view_design(rights, *out))
@@ -185,10 +185,10 @@ std::optional<design> find_own_design(
     return out;
 }
 
-design lock_own_design(db::transaction& tx, const site::staff_rights& rights, const base::uuid& design_id)
+design lock_own_design(db::transaction& tx, const site::staff_rights& rights, const base::uuid& template_id)
 {
-    tx.exec(lock_design_row, design_id);
-    auto found = find_own_design(tx, rights, design_id);
+    tx.exec(lock_template_row, template_id);
+    auto found = find_own_design(tx, rights, template_id);
     if (!found)
         throw design_not_found_error();
     return std::move(*found);
@@ -236,15 +236,15 @@ design validate_design(db::transaction& tx, const texts::catalogue& translations
 
 bool may_issue_new_certificates(const std::optional<design>& saved, const design& wanted)
 {
-    return wanted.is_on && (!saved || !saved->is_on || saved->courses != wanted.courses ||
+    return wanted.is_enabled && (!saved || !saved->is_enabled || saved->courses != wanted.courses ||
                                saved->exam_id != wanted.exam_id || saved->is_sold != wanted.is_sold);
 }
 
-design save_design(db::transaction& tx, const site::actor& by, const site::visitor& who, const design& wanted)
+design save_template(db::transaction& tx, const site::actor& by, const site::visitor& who, const design& wanted)
 {
-    const auto& id = wanted.design_id;
+    const auto& id = wanted.template_id;
     site::lock_item_id(tx, id);
-    tx.exec(lock_design_row, id);
+    tx.exec(lock_template_row, id);
     const auto saved = find_own_design(tx, site::rights_of(who), id);
     if (saved)
         require_owner_to_move_design(tx, who, *saved, wanted);
@@ -260,7 +260,7 @@ design save_design(db::transaction& tx, const site::actor& by, const site::visit
                  "A course can have up to {most} certificate templates. Edit or delete an existing one.")),
                 {{"most", std::to_string(max_designs_per_course)}}});
 
-    if (wanted.is_on && wanted.exam_id && find_exam(tx, *wanted.exam_id).value().questions_per_attempt() == 0)
+    if (wanted.is_enabled && wanted.exam_id && find_exam(tx, *wanted.exam_id).value().questions_per_attempt() == 0)
         throw site::invalid("exam_id",
             input::error_message{
                 std::string(texts::say(
@@ -273,13 +273,13 @@ design save_design(db::transaction& tx, const site::actor& by, const site::visit
             wanted.signer, wanted.signer_role, wanted.is_sold);
         audit_design(tx, by, saved ? "design.change" : "design.create", wanted, before, after);
     }
-    const bool was_on = saved && saved->is_on;
-    if (wanted.is_on && !was_on)
-        enable_design(tx, by, id, wanted.tells_earlier);
-    else if (!wanted.is_on && was_on)
+    const bool was_on = saved && saved->is_enabled;
+    if (wanted.is_enabled && !was_on)
+        enable_design(tx, by, id, wanted.notifies_past_graduates);
+    else if (!wanted.is_enabled && was_on)
         disable_design(tx, by, id);
     else if (may_issue_new_certificates(saved, wanted)) {
-        tx.exec(restart_design, id, wanted.tells_earlier);
+        tx.exec(restart_template, id, wanted.notifies_past_graduates);
         enqueue_design_candidates(tx, id);
     }
     return find_design(tx, id).value();
@@ -293,26 +293,26 @@ void save_signature_image(
         return;
     if (key)
         tx.exec(insert_signature, *key, base::to_hex(png));
-    tx.exec(update_signature, locked.design_id, key);
+    tx.exec(update_signature, locked.template_id, key);
     if (locked.signature)
         tx.exec(delete_unused_signature, *locked.signature);
     audit_design(tx, by, "design.change", locked, {{"signature", site::json_of(locked.signature)}},
         {{"signature", site::json_of(key)}});
 }
 
-bool is_unused_design(db::transaction& tx, const base::uuid& design_id)
+bool is_unused_design(db::transaction& tx, const base::uuid& template_id)
 {
-    return tx.exec(select_design_use, design_id).empty();
+    return tx.exec(select_design_use, template_id).empty();
 }
 
-void delete_design(db::transaction& tx, const site::actor& by, const design& locked)
+void delete_template(db::transaction& tx, const site::actor& by, const design& locked)
 {
-    if (locked.is_on || !is_unused_design(tx, locked.design_id))
+    if (locked.is_enabled || !is_unused_design(tx, locked.template_id))
         throw design_conflict_error("id",
             texts::say(
                 "A certificate template can only be deleted if it is disabled and has never been issued or "
                 "purchased."));
-    tx.exec(delete_design_rows, locked.design_id);
+    tx.exec(delete_design_rows, locked.template_id);
     if (locked.signature)
         tx.exec(delete_unused_signature, *locked.signature);
     audit_design(tx, by, "design.delete", locked, design_content_json(locked), nullptr);

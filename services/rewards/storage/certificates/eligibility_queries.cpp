@@ -8,11 +8,11 @@
 namespace coursegate::rewards {
 
 BOOST_DESCRIBE_STRUCT(
-    issuance_state, (), (certificate_id, state, missing, order_id, is_refunded, is_key_stolen, is_earlier))
+    issuance_state, (), (certificate_id, state, missing, order_id, is_refunded, is_key_stolen, is_past_graduate))
 
 namespace {
 
-constexpr db::statement select_design_lessons{"rewards.lessons_of_design", R"(
+constexpr db::statement select_design_lessons{"rewards.lessons_of_template", R"(
     select c.course_id, coalesce(h.title, '') as title, s.lesson_id, s.gradable_steps, s.vanished
     from unnest($1::bigint[]) with ordinality as c (course_id, nth)
     left join catalog.v_course_titles h using (course_id) left join learning.v_structure s using (course_id)
@@ -33,24 +33,24 @@ constexpr db::statement select_issuance_states{"rewards.certificate_cases", R"(
           and course_id = ($4::bigint[])[cardinality($4::bigint[])] and lesson_id = ($5::bigint[])[cardinality($5::bigint[])])
       union
       select user_id, s.stepik_user_id from rewards.certificates c join accounts.v_students s using (user_id)
-      where $6 is null and c.design_id = $1::uuid)
+      where $6 is null and c.template_id = $1::uuid)
     select p.user_id, coalesce(p.stepik_user_id in (select * from rewards.excluded_users($2)), false)
         or exists (select from rewards.certificates o where o.stepik_user_id in (p.stepik_user_id, c.stepik_user_id)
-          and (o.design_id = $1) is true -- so that no plan reads all of the design's rows for each person
+          and (o.template_id = $1) is true -- so that no plan reads all of the design's rows for each person
           and o.state = 'issued' and o.user_id is distinct from p.user_id) as is_left_out,
-      exists (select from rewards.staff_revocations where design_id = $1) -- spares most designs the next line
-        and $1 in (select r.design_id from rewards.inherited_revocations r where r.user_id = p.user_id) as was_revoked,
+      exists (select from rewards.staff_revocations where template_id = $1) -- spares most designs the next line
+        and $1 in (select r.template_id from rewards.inherited_revocations r where r.user_id = p.user_id) as was_revoked,
       done.passed, done.last_passed_at, done.is_backfill,
       coalesce(c.name, (select n.first_name || ' ' || n.last_name from accounts.v_names n where n.user_id = p.user_id), '') as name,
-      x.title as exam_title, x.percent, x.pass_percent, x.handed_in_at,
+      x.title as exam_title, x.percent, x.pass_percent, x.submitted_at,
       coalesce((select g.order_id from accounts.v_bought_goods g where g.order_id = c.order_id and g.item_id = $1 limit 1),
         (select g.order_id from accounts.v_bought_goods g where g.user_id = p.user_id and g.item_id = $1 limit 1)) as paid_order_id,
-      c.certificate_id, coalesce(c.state, '') as state, coalesce(c.missing, '{}') as missing, c.order_id, c.is_earlier,
-      coalesce(c.courses @> $2, false) as has_earned, c.withdrawn_at is not null and c.withdrawn_by is null as is_refunded,
+      c.certificate_id, coalesce(c.state, '') as state, coalesce(c.missing, '{}') as missing, c.order_id, c.is_past_graduate,
+      coalesce(c.courses @> $2, false) as has_earned, c.revoked_at is not null and c.revoked_by is null as is_refunded,
       exists (select from rewards.certificate_versions i join rewards.keys k on k.number = i.key_number
-        where i.certificate_id = c.certificate_id and i.version = c.version and k.stolen_at is not null) as is_key_stolen
+        where i.certificate_id = c.certificate_id and i.version = c.version and k.compromised_at is not null) as is_key_stolen
     from people p
-    left join rewards.certificates c on c.design_id = $1 and c.user_id = p.user_id
+    left join rewards.certificates c on c.template_id = $1 and c.user_id = p.user_id
     cross join lateral (
       select array_agg(one.passed order by d.nth) as passed, max(one.last_passed_at) as last_passed_at,
         coalesce(bool_and(one.is_backfill), false) as is_backfill
@@ -60,17 +60,17 @@ constexpr db::statement select_issuance_states{"rewards.certificate_cases", R"(
         where l.course_id = d.course_id and l.stepik_user_id = p.stepik_user_id and l.passed
           and ((l.course_id, l.lesson_id) in (select * from unnest($4::bigint[], $5::bigint[]))) is true) one) done
     left join lateral (
-      select e.title, s.right_count * 100 / greatest(1, jsonb_array_length(s.questions)) as percent, s.pass_percent, s.handed_in_at
+      select e.title, s.correct_count * 100 / greatest(1, jsonb_array_length(s.questions)) as percent, s.pass_percent, s.submitted_at
       from rewards.exam_attempts s join rewards.exams e using (exam_id)
       where s.exam_id = $3::uuid and s.user_id = p.user_id and s.is_passed and not s.is_trial
-      order by percent desc, s.handed_in_at limit 1) x on true)"};
+      order by percent desc, s.submitted_at limit 1) x on true)"};
 
 // The names of the students who may still earn the design's certificate.
 constexpr db::statement select_student_names{"rewards.names_of_students", R"(
     select distinct n.first_name || ' ' || n.last_name as name
     from accounts.v_user_enrolments e join accounts.v_names n using (user_id)
     where e.course_id = any($2::bigint[]) and (e.stepik_user_id in (select * from rewards.excluded_users($2))) is not true
-      and not exists (select from rewards.certificates c where c.design_id = $1::uuid and c.user_id = e.user_id))"};
+      and not exists (select from rewards.certificates c where c.template_id = $1::uuid and c.user_id = e.user_id))"};
 
 constexpr db::statement select_exam_on_document{
     "rewards.select_exam_on_document", "select title, pass_percent from rewards.exams where exam_id = $1"};
@@ -122,7 +122,7 @@ issuance_state issuance_state_from_row(const pqxx::row& row, const required_less
     c.has_certificate = out.certificate_id && out.state != "earned";
     c.last_passed_at = db::get_optional<base::time_point>(row, "last_passed_at");
     c.is_backfill = db::get<bool>(row, "is_backfill");
-    c.exam_passed_at = db::get_optional<base::time_point>(row, "handed_in_at");
+    c.exam_passed_at = db::get_optional<base::time_point>(row, "submitted_at");
     if (c.exam_passed_at)
         c.exam = passed_exam{db::get<std::string>(row, "exam_title"), db::get<int>(row, "percent"),
             db::get<int>(row, "pass_percent")};
@@ -140,7 +140,7 @@ std::vector<issuance_state> load_issuance_states(
     if (d.courses.empty())
         return out;
     const auto lessons = load_required_lessons(tx, d);
-    for (const auto& row : tx.exec(select_issuance_states, d.design_id, d.courses, d.exam_id,
+    for (const auto& row : tx.exec(select_issuance_states, d.template_id, d.courses, d.exam_id,
              lessons.course_ids, lessons.lesson_ids, user_ids))
         out.push_back(issuance_state_from_row(row, lessons));
     return out;
@@ -163,7 +163,7 @@ std::vector<candidate> list_candidates(db::transaction& tx, const design& d)
 issuance_forecast forecast_issuance(db::transaction& tx, const design& d)
 {
     auto out = compute_issuance_forecast(d, list_candidates(tx, d));
-    for (const auto& row : tx.exec(select_student_names, d.design_id, d.courses))
+    for (const auto& row : tx.exec(select_student_names, d.template_id, d.courses))
         update_longest_name(out, input::clean_text(db::get<std::string>(row, "name")));
     for (const auto& c : load_required_lessons(tx, d).courses)
         if (c.passable == 0)

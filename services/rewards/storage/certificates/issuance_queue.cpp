@@ -16,35 +16,35 @@ namespace {
 // Each upsert locks a row that exists. The worker skips that row until the marking transaction has committed, and
 // so never deletes a row before it can read the fact that the row stands for.
 constexpr db::statement upsert_due_person{"rewards.mark_due", R"(
-    insert into rewards.issuance_queue as u (design_id, user_id, is_bulk)
-    select d.design_id, $1, false from rewards.certificate_templates d
-    where d.is_on or d.is_sold or d.design_id in (select design_id from rewards.certificates where user_id = $1)
+    insert into rewards.issuance_queue as u (template_id, user_id, is_bulk)
+    select d.template_id, $1, false from rewards.certificate_templates d
+    where d.is_enabled or d.is_sold or d.template_id in (select template_id from rewards.certificates where user_id = $1)
     order by 1
-    on conflict (design_id, user_id) do update set is_bulk = false, since = least(u.since, excluded.since))"};
+    on conflict (template_id, user_id) do update set is_bulk = false, since = least(u.since, excluded.since))"};
 
 constexpr db::statement upsert_due_pass{"rewards.mark_pass_due", R"(
-    insert into rewards.issuance_queue as u (design_id, user_id, is_bulk)
-    select d.design_id, s.user_id, $3 from rewards.certificate_templates d, accounts.v_students s
-    where $1 = any(d.courses) and (d.is_on or d.is_sold) and s.stepik_user_id = $2
+    insert into rewards.issuance_queue as u (template_id, user_id, is_bulk)
+    select d.template_id, s.user_id, $3 from rewards.certificate_templates d, accounts.v_students s
+    where $1 = any(d.courses) and (d.is_enabled or d.is_sold) and s.stepik_user_id = $2
     order by 1
-    on conflict (design_id, user_id) do update
+    on conflict (template_id, user_id) do update
     set is_bulk = u.is_bulk and excluded.is_bulk, since = least(u.since, excluded.since))"};
 
 // $3: the rows lead to notifications. After the first fifty, ten of them become due in a second. That is a third of
 // what Telegram takes from a bot, so no queue of messages builds up in front of other notifications.
 constexpr db::statement upsert_due_batch{"rewards.mark_batch_due", R"(
-    insert into rewards.issuance_queue as u (design_id, user_id, is_bulk, since)
+    insert into rewards.issuance_queue as u (template_id, user_id, is_bulk, since)
     select $1, user_id, true, now() + case when $3 then greatest(0, nth - 50) else 0 end * interval '100 ms'
     from unnest($2::uuid[]) with ordinality as p (user_id, nth) order by 2
-    on conflict (design_id, user_id) do update set since = u.since)"};
+    on conflict (template_id, user_id) do update set since = u.since)"};
 
 constexpr db::statement claim_due_rows{"rewards.claim_due_rows", R"(
-    with taken as materialized (select design_id, user_id from rewards.issuance_queue where since <= now()
+    with taken as materialized (select template_id, user_id from rewards.issuance_queue where since <= now()
       order by is_bulk, since limit $1 for update skip locked)
-    delete from rewards.issuance_queue u using taken t where u.design_id = t.design_id and u.user_id = t.user_id
-    returning u.design_id, u.user_id, u.is_bulk,
+    delete from rewards.issuance_queue u using taken t where u.template_id = t.template_id and u.user_id = t.user_id
+    returning u.template_id, u.user_id, u.is_bulk,
       exists (select from accounts.v_closed_accounts j join rewards.certificates c using (user_id)
-        where j.joined_to = u.user_id and c.design_id = u.design_id) as awaits_join)"};
+        where j.merged_into = u.user_id and c.template_id = u.template_id) as awaits_join)"};
 
 constexpr db::statement select_due_lag{"rewards.due_lag",
     "select (date_part('epoch', now() - min(since)) * 1000000)::bigint as microseconds from rewards.issuance_queue"};
@@ -60,13 +60,13 @@ void enqueue_outdated_certificates(db::transaction& tx, const design& d)
     std::vector<base::uuid> notified, untold;
     for (const auto& c : load_issuance_states(tx, d, std::nullopt)) {
         const bool has_step = next_issuance_action(d, c) != issuance_action::none;
-        if (has_step && (d.tells_earlier || !finished_before_enabled(d, c)))
+        if (has_step && (d.notifies_past_graduates || !finished_before_enabled(d, c)))
             notified.push_back(c.facts.user_id.value());
         else if (has_step || c.is_key_stolen)
             untold.push_back(c.facts.user_id.value());
     }
-    wake_worker_if_enqueued(tx, tx.exec(upsert_due_batch, d.design_id, notified, true));
-    wake_worker_if_enqueued(tx, tx.exec(upsert_due_batch, d.design_id, untold, false));
+    wake_worker_if_enqueued(tx, tx.exec(upsert_due_batch, d.template_id, notified, true));
+    wake_worker_if_enqueued(tx, tx.exec(upsert_due_batch, d.template_id, untold, false));
 }
 
 } // namespace
@@ -82,9 +82,9 @@ void enqueue_lesson_pass(
     wake_worker_if_enqueued(tx, tx.exec(upsert_due_pass, course_id, stepik_user_id, is_backfill));
 }
 
-void enqueue_design_candidates(db::transaction& tx, const base::uuid& design_id)
+void enqueue_design_candidates(db::transaction& tx, const base::uuid& template_id)
 {
-    if (const auto d = find_design(tx, design_id))
+    if (const auto d = find_design(tx, template_id))
         enqueue_outdated_certificates(tx, *d);
 }
 
@@ -102,7 +102,7 @@ int process_issuance_batch(db::transaction& tx, const signing_context& signing, 
     for (const auto& row : rows)
         // A merged account is about to bring its certificate along, and marks the person again then.
         if (!db::get<bool>(row, "awaits_join"))
-            groups[{db::get<bool>(row, "is_bulk"), db::get<base::uuid>(row, "design_id")}].push_back(
+            groups[{db::get<bool>(row, "is_bulk"), db::get<base::uuid>(row, "template_id")}].push_back(
                 db::get<base::uuid>(row, "user_id"));
     for (const auto& [group, user_ids] : groups)
         if (const auto d = find_design(tx, group.second))

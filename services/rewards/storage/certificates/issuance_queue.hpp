@@ -24,7 +24,7 @@ void enqueue_lesson_pass(
 
 // Call after a design's requirements have changed. Enqueues everyone whose certificate is out of date. These rows wait
 // behind those of single people.
-void enqueue_design_candidates(db::transaction& tx, const base::uuid& design_id);
+void enqueue_design_candidates(db::transaction& tx, const base::uuid& template_id);
 // The same for each design with this course.
 void enqueue_course_candidates(db::transaction& tx, std::int64_t course_id);
 

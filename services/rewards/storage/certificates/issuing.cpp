@@ -16,15 +16,15 @@ namespace coursegate::rewards {
 namespace {
 
 constexpr db::statement lock_certificates_of_people{"rewards.lock_certificates", R"(
-    select 1 from rewards.certificates where design_id = $1 and user_id = any($2::uuid[])
+    select 1 from rewards.certificates where template_id = $1 and user_id = any($2::uuid[])
     order by certificate_id for no key update)"};
 
 constexpr db::statement upsert_earned_certificate{"rewards.upsert_earned_certificate", R"(
     insert into rewards.certificates as c
-      (certificate_id, design_id, user_id, code, state, missing, courses, earned_at, is_earlier, stepik_user_id)
+      (certificate_id, template_id, user_id, code, state, missing, courses, earned_at, is_past_graduate, stepik_user_id)
     values ($1, $2, $3, $4, 'earned', $5, $6, coalesce($7, now()), $8,
       (select stepik_user_id from accounts.v_students where user_id = $3))
-    on conflict (design_id, user_id) do update set missing = excluded.missing, courses = excluded.courses,
+    on conflict (template_id, user_id) do update set missing = excluded.missing, courses = excluded.courses,
       earned_at = case when c.courses = excluded.courses then c.earned_at else excluded.earned_at end,
       stepik_user_id = case when c.courses = excluded.courses then c.stepik_user_id else excluded.stepik_user_id end
     returning certificate_id)"};
@@ -47,11 +47,11 @@ constexpr db::statement update_certificate_order{"rewards.update_certificate_ord
     "update rewards.certificates set order_id = $2 where certificate_id = $1"};
 
 constexpr db::statement update_revoked{"rewards.withdraw_certificate", R"(
-    update rewards.certificates set state = 'withdrawn', withdrawn_at = now(), withdrawn_by = $2, withdrawn_reason = $3
+    update rewards.certificates set state = 'withdrawn', revoked_at = now(), revoked_by = $2, revocation_reason = $3
     where certificate_id = $1)"};
 
 constexpr db::statement update_restored{"rewards.restore_certificate", R"(
-    update rewards.certificates set state = 'issued', withdrawn_at = null, withdrawn_by = null, withdrawn_reason = null
+    update rewards.certificates set state = 'issued', revoked_at = null, revoked_by = null, revocation_reason = null
     where certificate_id = $1)"};
 
 // 60 random bits. People type the code from printouts, so it has no 0, O, 1 and I.
@@ -119,7 +119,7 @@ private:
     certificate record_earned_certificate(const issuance_state& c)
     {
         const auto rows =
-            tx_.exec(upsert_earned_certificate, base::new_uuid(), design_.design_id, c.facts.user_id,
+            tx_.exec(upsert_earned_certificate, base::new_uuid(), design_.template_id, c.facts.user_id,
                 generate_certificate_code(), requirement_names(missing_requirements(design_, c.facts)),
                 design_.courses, c.facts.last_passed_at, finished_before_enabled(design_, c));
         return load_certificate(db::get<base::uuid>(rows[0], "certificate_id"));
@@ -151,8 +151,8 @@ private:
     // An earlier graduate who has just passed the exam, paid or given a name is notified like everybody else.
     void notify_holder(const issuance_state& before, const certificate& now)
     {
-        const bool is_unasked = now.is_earlier && (is_bulk_ || !before.certificate_id);
-        if (!is_unasked || design_.tells_earlier)
+        const bool is_unasked = now.is_past_graduate && (is_bulk_ || !before.certificate_id);
+        if (!is_unasked || design_.notifies_past_graduates)
             notify_certificate_state(tx_, design_, now, is_unasked);
     }
 
@@ -174,7 +174,7 @@ events::cause cause_of_change(const site::actor* by)
 void reconcile_certificates(db::transaction& tx, const signing_context& signing, const design& d,
     const std::vector<base::uuid>& user_ids, bool is_bulk)
 {
-    tx.exec(lock_certificates_of_people, d.design_id, user_ids);
+    tx.exec(lock_certificates_of_people, d.template_id, user_ids);
     certificate_reconciler clerk(tx, signing, d, is_bulk);
     for (const auto& c : load_issuance_states(tx, d, user_ids))
         clerk.apply_issuance_action(c);
@@ -189,7 +189,7 @@ void sign_next_version(db::transaction& tx, const signing_context& signing, cons
     const auto jws = key.key.sign(
         signing.site_url + std::string(key_path_prefix) + std::to_string(key.number),
         jwt_payload(
-            make_credential(signing.pages.translations(), signing.site_url, c.design_id, credential_id, p)));
+            make_credential(signing.pages.translations(), signing.site_url, c.template_id, credential_id, p)));
     tx.exec(insert_signed_version, c.certificate_id, p.version, serialize_document(p), credential_id,
         key.number, jws);
 }

@@ -28,8 +28,8 @@ void notify_certificate_holder(db::transaction& tx, const design& d, const certi
         "certificate/" + base::to_string(c.certificate_id) + "/" + content.fact, content.heading,
         content.text, {{"title", c.newest ? c.newest->title : d.title}});
     n.topic = "certificates";
-    if (c.withdrawn_reason)
-        n.values["reason"] = *c.withdrawn_reason;
+    if (c.revocation_reason)
+        n.values["reason"] = *c.revocation_reason;
     n.set_link(content.link, content.button);
     n.course_id = d.courses.front();
     outbox::add(tx, "rewards", n);
@@ -63,8 +63,8 @@ void publish_certificate_event(db::transaction& tx, const certificate& c, const 
     const auto& p = c.newest.value();
     for (const auto& course : p.courses) {
         const certificate_issued e{
-            c.certificate_id, c.design_id, c.code, p.title, c.user_id, course.course_id};
-        if (c.withdrawn_at)
+            c.certificate_id, c.template_id, c.code, p.title, c.user_id, course.course_id};
+        if (c.revoked_at)
             outbox::add(tx, "rewards", certificate_revoked{e, c.is_refunded()}, because);
         else
             outbox::add(tx, "rewards", e, because);
@@ -78,7 +78,7 @@ void notify_certificate_state(db::transaction& tx, const design& d, const certif
         say("View certificate"), "/certificates"};
     if (c.state == "earned")
         content = missing_step_notification(d, c.missing.at(0));
-    if (c.withdrawn_at) {
+    if (c.revoked_at) {
         content.fact = unique_notification_key("withdrawn");
         content.heading = say("Your certificate has been revoked");
         content.text = c.is_refunded()

@@ -14,7 +14,7 @@ issuer_profile make_issuer_profile(const std::string& site_url, const std::strin
 }
 
 achievement make_achievement(const texts::catalogue& translations, const std::string& site_url,
-    const base::uuid& design_id, const certificate_document& p)
+    const base::uuid& template_id, const certificate_document& p)
 {
     using texts::say;
     std::string criteria;
@@ -30,19 +30,19 @@ achievement make_achievement(const texts::catalogue& translations, const std::st
                 {{"exam", p.exam->title}, {"percent", std::to_string(p.exam->pass_percent)}});
     if (criteria.ends_with(' '))
         criteria.pop_back();
-    return {site_url + std::string(achievement_path_prefix) + base::to_string(design_id), p.title,
+    return {site_url + std::string(achievement_path_prefix) + base::to_string(template_id), p.title,
         translations.text(p.language, say("Certificate “{title}”, issued by “{school}”."),
             {{"title", p.title}, {"school", p.school}}),
         criteria};
 }
 
 credential make_credential(const texts::catalogue& translations, const std::string& site_url,
-    const base::uuid& design_id, const base::uuid& credential_id, const certificate_document& p)
+    const base::uuid& template_id, const base::uuid& credential_id, const certificate_document& p)
 {
     return {std::string(credential_id_prefix) + base::to_string(credential_id),
         make_issuer_profile(site_url, p.school), p.date, site_url + std::string(revocations_path),
         site_url + certificate_path(p.code) + "#holder", p.name,
-        make_achievement(translations, site_url, design_id, p)};
+        make_achievement(translations, site_url, template_id, p)};
 }
 
 nlohmann::ordered_json badge_json(const issuer_profile& issuer)

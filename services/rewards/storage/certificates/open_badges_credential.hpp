@@ -52,9 +52,9 @@ struct credential
 issuer_profile make_issuer_profile(const std::string& site_url, const std::string& school);
 // In the document's language. Says what the design required, and nothing about the holder.
 achievement make_achievement(const texts::catalogue& translations, const std::string& site_url,
-    const base::uuid& design_id, const certificate_document& p);
+    const base::uuid& template_id, const certificate_document& p);
 credential make_credential(const texts::catalogue& translations, const std::string& site_url,
-    const base::uuid& design_id, const base::uuid& credential_id, const certificate_document& p);
+    const base::uuid& template_id, const base::uuid& credential_id, const certificate_document& p);
 
 nlohmann::ordered_json badge_json(const issuer_profile& issuer);
 nlohmann::ordered_json badge_json(const achievement& a);

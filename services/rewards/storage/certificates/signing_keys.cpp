@@ -12,29 +12,29 @@
 
 namespace coursegate::rewards {
 
-BOOST_DESCRIBE_STRUCT(public_key, (), (number, public_pem, created_at, stolen_at))
+BOOST_DESCRIBE_STRUCT(public_key, (), (number, public_pem, created_at, compromised_at))
 
 namespace {
 
 constexpr db::statement select_newest_key{
-    "rewards.newest_key", "select number, private_box from rewards.keys order by number desc limit 1"};
+    "rewards.newest_key", "select number, private_key_ciphertext from rewards.keys order by number desc limit 1"};
 
 constexpr db::statement select_public_keys{"rewards.public_keys",
-    "select number, public_pem, created_at, stolen_at from rewards.keys order by number desc"};
+    "select number, public_pem, created_at, compromised_at from rewards.keys order by number desc"};
 
 // Of two transactions that make the same number, the second one takes the key of the first.
 constexpr db::statement insert_key{"rewards.add_key",
-    "insert into rewards.keys (number, public_pem, private_box) values ($1, $2, $3) on conflict do nothing"};
+    "insert into rewards.keys (number, public_pem, private_key_ciphertext) values ($1, $2, $3) on conflict do nothing"};
 
 constexpr db::statement update_compromised_keys{"rewards.mark_keys_stolen",
-    "update rewards.keys set stolen_at = now() where number < $1 and stolen_at is null"};
+    "update rewards.keys set compromised_at = now() where number < $1 and compromised_at is null"};
 
 void generate_signing_key(db::transaction& tx, const base::keyring& keys, int number)
 {
     const auto key = rsa_key::generate();
     tx.exec(insert_key, number, key.public_pem(),
         db::bytea_param(
-            keys.encrypt({"rewards.keys", "private_box", std::to_string(number)}, key.private_pem())));
+            keys.encrypt({"rewards.keys", "private_key_ciphertext", std::to_string(number)}, key.private_pem())));
 }
 
 } // namespace
@@ -48,7 +48,7 @@ signing_key current_signing_key(db::transaction& tx, const base::keyring& keys)
     }
     const int number = db::get<int>(rows[0], "number");
     const auto pem = keys.decrypt(
-        {"rewards.keys", "private_box", std::to_string(number)}, db::get_bytes(rows[0], "private_box"));
+        {"rewards.keys", "private_key_ciphertext", std::to_string(number)}, db::get_bytes(rows[0], "private_key_ciphertext"));
     if (!pem.has_value())
         throw std::runtime_error("SECRET_KEY cannot decrypt the signing key " + std::to_string(number));
     return {number, rsa_key::from_private_pem(*pem)};
@@ -76,7 +76,7 @@ public_key rotate_signing_key(
     if (are_others_stolen) {
         tx.exec(update_compromised_keys, number);
         for (const auto& d : list_designs(tx))
-            enqueue_design_candidates(tx, d.design_id);
+            enqueue_design_candidates(tx, d.template_id);
     }
     site::write_audit(tx, "rewards", by, "certificate.new_key", "certificate-key/" + std::to_string(number),
         nullptr, {{"stolen", are_others_stolen}});

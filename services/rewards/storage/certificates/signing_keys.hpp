@@ -29,7 +29,7 @@ struct public_key
     int number = 0;
     std::string public_pem;
     base::time_point created_at{};
-    std::optional<base::time_point> stolen_at{};
+    std::optional<base::time_point> compromised_at{};
 };
 
 std::vector<public_key> list_public_keys(db::transaction& tx); // the newest first

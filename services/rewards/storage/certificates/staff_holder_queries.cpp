@@ -6,7 +6,7 @@
 
 namespace coursegate::rewards {
 
-BOOST_DESCRIBE_STRUCT(holder_counts, (), (design_id, issued, earned, withdrawn, recent))
+BOOST_DESCRIBE_STRUCT(holder_counts, (), (template_id, issued, earned, withdrawn, recent))
 
 namespace {
 
@@ -14,16 +14,16 @@ constexpr db::statement select_holders{"rewards.holders", R"(
     select c.*, d.courses, coalesce(i.paper ->> 'title', d.title) as title, e.email,
       c.shared_at is not null as is_shared, shown.name, coalesce((i.paper ->> 'date')::timestamptz, c.earned_at) as completed_at,
       coalesce(i.paper ->> 'time_zone', (select s.time_zone from accounts.v_students s where s.user_id = c.user_id), 'UTC') as time_zone
-    from (select certificate_id, design_id, user_id, code, state, missing, version, shared_at, earned_at, issued_at,
-        withdrawn_at, withdrawn_reason, name as typed_name, name_key from rewards.certificates) c
-    join rewards.certificate_templates d using (design_id)
+    from (select certificate_id, template_id, user_id, code, state, missing, version, shared_at, earned_at, issued_at,
+        revoked_at, revocation_reason, name as typed_name, name_key from rewards.certificates) c
+    join rewards.certificate_templates d using (template_id)
     join accounts.v_emails e using (user_id)
     join accounts.v_names n using (user_id)
     left join rewards.certificate_versions i using (certificate_id, version),
     lateral (select coalesce(i.paper ->> 'name', c.typed_name, trim(concat_ws(' ', n.first_name, n.last_name)))
       as name) shown
-    where ($1::bigint[] is null or d.courses <@ $1) and (d.is_on or c.state <> 'earned')
-      and ($2::uuid is null or c.certificate_id = $2) and ($3::uuid is null or c.design_id = $3)
+    where ($1::bigint[] is null or d.courses <@ $1) and (d.is_enabled or c.state <> 'earned')
+      and ($2::uuid is null or c.certificate_id = $2) and ($3::uuid is null or c.template_id = $3)
       and ($4::uuid is null or c.user_id = $4) and ($5::text is null or c.state = $5)
       and ($6::text is null or upper(c.code) = upper($6)
         or accounts.search_matches(coalesce(i.name_key, c.name_key), $6)
@@ -34,13 +34,13 @@ constexpr db::statement select_holders{"rewards.holders", R"(
     db::keep_plan({1, 3, 5, 6, 7, 10})};
 
 constexpr db::statement select_holder_counts{"rewards.holder_counts", R"(
-    select design_id, count(*) filter (where c.state = 'issued') as issued,
+    select template_id, count(*) filter (where c.state = 'issued') as issued,
       count(*) filter (where c.state = 'earned') as earned,
       count(*) filter (where c.state = 'withdrawn') as withdrawn,
       count(*) filter (where c.earned_at >= $2) as recent
-    from rewards.certificates c join rewards.certificate_templates d using (design_id)
-    where ($1::bigint[] is null or d.courses <@ $1) and (d.is_on or c.state <> 'earned')
-    group by design_id)"};
+    from rewards.certificates c join rewards.certificate_templates d using (template_id)
+    where ($1::bigint[] is null or d.courses <@ $1) and (d.is_enabled or c.state <> 'earned')
+    group by template_id)"};
 
 } // namespace
 
@@ -55,7 +55,7 @@ std::vector<holder_row> list_holders(
         before_id = site::validate_uuid(only.cursor->substr(cut + 1), "cursor");
     }
     return db::read_all<holder_row>(
-        tx.exec(select_holders, rights.viewable_courses(), only.certificate_id, only.design_id, only.user_id,
+        tx.exec(select_holders, rights.viewable_courses(), only.certificate_id, only.template_id, only.user_id,
             only.state, only.search_text, only.earned_since, before, before_id, limit));
 }
 

@@ -18,7 +18,7 @@ namespace coursegate::rewards {
 struct holder_row
 {
     base::uuid certificate_id{};
-    base::uuid design_id{};
+    base::uuid template_id{};
     std::vector<std::int64_t> courses; // of the design
     std::string title;
     base::uuid user_id{};
@@ -31,21 +31,21 @@ struct holder_row
     bool is_shared = false;
     base::time_point earned_at{};
     std::optional<base::time_point> issued_at{};
-    std::optional<base::time_point> withdrawn_at{};
-    std::optional<std::string> withdrawn_reason{};
+    std::optional<base::time_point> revoked_at{};
+    std::optional<std::string> revocation_reason{};
     base::time_point completed_at{}; // the document's date; before there is one, `earned_at`
     std::string time_zone{};         // in which the day of `completed_at` is counted
 };
 // Its columns, and members of the API response.
 BOOST_DESCRIBE_STRUCT(holder_row, (),
-    (certificate_id, design_id, courses, title, user_id, name, email, code, state, missing, version,
-        is_shared, earned_at, issued_at, withdrawn_at, withdrawn_reason, completed_at, time_zone))
+    (certificate_id, template_id, courses, title, user_id, name, email, code, state, missing, version,
+        is_shared, earned_at, issued_at, revoked_at, revocation_reason, completed_at, time_zone))
 
 // Members that are nullopt don't narrow the list.
 struct holder_filter
 {
     std::optional<base::uuid> certificate_id{};
-    std::optional<base::uuid> design_id{};
+    std::optional<base::uuid> template_id{};
     std::optional<base::uuid> user_id{};
     std::optional<std::string> state{};
     std::optional<std::string> search_text{}; // a part of the name or the email, or the whole code
@@ -62,20 +62,20 @@ std::string cursor_after(const holder_row& row);
 // Throws site::request_error (not_found).
 holder_row load_visible_holder(
     db::transaction& tx, const site::staff_rights& rights, const base::uuid& certificate_id);
-// Throws site::request_error: not_found, or forbidden if `rights` only sees the certificate.
+// Throws site::request_error: not_found, or forbidden if `permissions` only sees the certificate.
 void require_holder_permission(
     db::transaction& tx, const site::staff_rights& rights, const base::uuid& certificate_id);
 
 struct holder_counts
 {
-    base::uuid design_id{};
+    base::uuid template_id{};
     std::int64_t issued = 0;
     std::int64_t earned = 0;
     std::int64_t withdrawn = 0;
     std::int64_t recent = 0; // of all three: earned since the given time
 };
 
-// A row for each design that `rights` sees and that has any certificate.
+// A row for each design that `permissions` sees and that has any certificate.
 std::vector<holder_counts> count_holders(
     db::transaction& tx, const site::staff_rights& rights, base::time_point recent_since);
 

@@ -14,13 +14,13 @@
 namespace coursegate::rewards {
 namespace {
 
-constexpr db::statement select_pending_certificates{"holdings.prospects", R"(
-    select d.design_id, c.code from certificate_templates d
-    left join certificates c on c.design_id = d.design_id and c.user_id = $1
-    where d.is_on and (c.state = 'earned' or c.state is null and exists (
+constexpr db::statement select_pending_certificates{"holdings.unearned", R"(
+    select d.template_id, c.code from certificate_templates d
+    left join certificates c on c.template_id = d.template_id and c.user_id = $1
+    where d.is_enabled and (c.state = 'earned' or c.state is null and exists (
       select from accounts.v_course_students s where s.user_id = $1 and s.course_id = any (d.courses)
       union all select from accounts.v_user_enrolments e where e.user_id = $1 and e.course_id = any (d.courses)))
-    order by c.code is null, d.created_at, d.design_id)"};
+    order by c.code is null, d.created_at, d.template_id)"};
 
 constexpr db::statement select_sales_page{
     "holdings.sales_page", "select path from catalog.v_sales_pages where course_id = $1 limit 1"};
@@ -35,13 +35,13 @@ own_certificates load_own_certificates(db::transaction& tx, const base::uuid& us
     own_certificates out{list_user_certificates(tx, user_id), {}};
     std::erase_if(out.held, [](const certificate& c) { return !c.newest; });
     for (const auto& row : tx.exec(select_pending_certificates, user_id)) {
-        pending_certificate p{find_design(tx, db::get<base::uuid>(row, "design_id")).value()};
+        pending_certificate p{find_design(tx, db::get<base::uuid>(row, "template_id")).value()};
         const auto facts = load_candidate(tx, p.for_design, user_id);
         p.courses = facts.courses;
         p.missing = missing_requirements(p.for_design, facts);
         p.code = db::get_optional<std::string>(row, "code");
         if (p.for_design.is_sold)
-            p.shop_path = find_best_product_for_item(tx, p.for_design.design_id).shop_path();
+            p.shop_path = find_best_product_for_item(tx, p.for_design.template_id).shop_path();
         if (facts.was_revoked)
             out.revoked_titles.push_back(p.for_design.title);
         if (!facts.is_excluded)

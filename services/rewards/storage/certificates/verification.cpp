@@ -27,7 +27,7 @@ constexpr db::statement select_revocations{"rewards.revocations", R"(
 
 constexpr db::statement select_latest_document{"rewards.select_latest_document", R"(
     select i.paper from rewards.certificate_versions i where i.version = 1 and i.certificate_id = (
-      select certificate_id from rewards.certificates where design_id = $1 and issued_at is not null
+      select certificate_id from rewards.certificates where template_id = $1 and issued_at is not null
       order by issued_at desc limit 1))"};
 
 // The text between the last `before` and the next `after`, in the member `name` of a JSON object; else empty.
@@ -82,7 +82,7 @@ verification verify_jws(db::transaction& tx, std::string_view jws)
         {&out.signed_document->name, &out.signed_document->title, &out.signed_document->school})
         if (parts->payload.find(nlohmann::json(*content).dump()) == std::string::npos)
             return {};
-    if (out.found->withdrawn_at)
+    if (out.found->revoked_at)
         out.verdict = authenticity::withdrawn;
     else
         out.verdict = out.signed_document->version < out.found->version ? authenticity::replaced
@@ -95,9 +95,9 @@ std::vector<revocation> list_revocations(db::transaction& tx)
     return db::read_all<revocation>(tx.exec(select_revocations));
 }
 
-std::optional<certificate_document> find_latest_document(db::transaction& tx, const base::uuid& design_id)
+std::optional<certificate_document> find_latest_document(db::transaction& tx, const base::uuid& template_id)
 {
-    const auto stored = db::get_first<std::string>(tx.exec(select_latest_document, design_id), "paper");
+    const auto stored = db::get_first<std::string>(tx.exec(select_latest_document, template_id), "paper");
     return stored ? std::optional(deserialize_document(*stored)) : std::nullopt;
 }
 

@@ -46,6 +46,6 @@ struct revocation
 std::vector<revocation> list_revocations(db::transaction& tx);
 
 // The document of the design's certificate that was issued last; nullopt if there is none.
-std::optional<certificate_document> find_latest_document(db::transaction& tx, const base::uuid& design_id);
+std::optional<certificate_document> find_latest_document(db::transaction& tx, const base::uuid& template_id);
 
 } // namespace coursegate::rewards

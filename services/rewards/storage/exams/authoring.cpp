@@ -27,16 +27,16 @@ constexpr db::statement lock_exam_to_delete{
     "rewards.lock_exam_to_delete", "select from rewards.exams where exam_id = $1 for update"};
 
 constexpr db::statement insert_exam{"rewards.make_exam", R"(
-    insert into rewards.exams (exam_id, course_id, title, draw, minutes, pass_percent, tries, pause_minutes)
+    insert into rewards.exams (exam_id, course_id, title, questions_per_attempt, minutes, pass_percent, attempt_count, pause_minutes)
     select $1, course_id, $3, $4, $5, $6, $7, $8 from catalog.v_course_titles where course_id = $2)"};
 
 constexpr db::statement update_exam{"rewards.change_exam", R"(
-    update rewards.exams set title = $2, draw = $3, minutes = $4, pass_percent = $5, tries = $6, pause_minutes = $7
+    update rewards.exams set title = $2, questions_per_attempt = $3, minutes = $4, pass_percent = $5, attempt_count = $6, pause_minutes = $7
     where exam_id = $1)"};
 
 constexpr db::statement select_exam_use{"rewards.exam_use", R"(
     select exists (select from rewards.certificate_templates where exam_id = $1) as is_required,
-      exists (select from rewards.exam_attempts where exam_id = $1 and handed_in_at is null and not is_trial) as is_sat)"};
+      exists (select from rewards.exam_attempts where exam_id = $1 and submitted_at is null and not is_trial) as is_sat)"};
 
 constexpr db::statement select_exam_products{
     "rewards.exam_products", "select from catalog.v_item_offers where item_id = $1"};
@@ -54,8 +54,8 @@ constexpr db::statement insert_questions{"rewards.add_questions", R"(
 // Another lesson alone does not reset the question's statistics.
 constexpr db::statement update_question{"rewards.change_question", R"(
     update rewards.questions set kind = $2, text = $3, options = $4::jsonb, option_order = $5, is_case_sensitive = $6,
-      lesson_id = $7, changed_at = case
-        when (kind, text, options, option_order, is_case_sensitive) = ($2, $3, $4::jsonb, $5, $6) then changed_at else now() end
+      lesson_id = $7, updated_at = case
+        when (kind, text, options, option_order, is_case_sensitive) = ($2, $3, $4::jsonb, $5, $6) then updated_at else now() end
     where question_id = $1
       and (kind, text, options, option_order, is_case_sensitive, lesson_id) is distinct from ($2, $3, $4::jsonb, $5, $6, $7::bigint))"};
 
@@ -107,8 +107,8 @@ exam create_exam(db::transaction& tx, const site::actor& by, exam desired)
             error_message(
                 say("A course can have up to {most} exams. Delete one you no longer need."), max_exams));
     desired.exam_id = base::new_uuid();
-    const auto made = tx.exec(insert_exam, desired.exam_id, desired.course_id, desired.title, desired.draw,
-        desired.minutes, desired.pass_percent, desired.tries, desired.pause_minutes);
+    const auto made = tx.exec(insert_exam, desired.exam_id, desired.course_id, desired.title, desired.questions_per_attempt,
+        desired.minutes, desired.pass_percent, desired.attempt_count, desired.pause_minutes);
     if (made.affected_rows() == 0)
         throw site::request_error(site::error_kind::not_found, site::slug::course_not_found,
             "Course " + std::to_string(desired.course_id) + " is not connected.", "course_id");
@@ -119,16 +119,16 @@ exam create_exam(db::transaction& tx, const site::actor& by, exam desired)
 void authorize_free_attempts(db::transaction& tx, const site::visitor& who, const exam& e)
 {
     if (!tx.exec(select_exam_products, e.exam_id).empty())
-        site::require_free_access(who, e.course_id, "tries");
+        site::require_free_access(who, e.course_id, "attempt_count");
 }
 
 void update_exam_settings(
     db::transaction& tx, const site::actor& by, const site::visitor& who, const exam& e, const exam& desired)
 {
-    if (desired.tries > e.tries)
+    if (desired.attempt_count > e.attempt_count)
         authorize_free_attempts(tx, who, e);
-    tx.exec(update_exam, e.exam_id, desired.title, desired.draw, desired.minutes, desired.pass_percent,
-        desired.tries, desired.pause_minutes);
+    tx.exec(update_exam, e.exam_id, desired.title, desired.questions_per_attempt, desired.minutes, desired.pass_percent,
+        desired.attempt_count, desired.pause_minutes);
     if (const auto before = site::json_of(e), after = site::json_of(desired); before != after)
         audit_exam(tx, by, "exam.change", e, before, after);
 }

@@ -8,7 +8,7 @@ nlohmann::json options_to_json(const std::vector<option>& options)
 {
     auto out = nlohmann::json::array();
     for (const auto& o : options) {
-        out.push_back({{"text", o.text}, {"is_right", o.is_right}});
+        out.push_back({{"text", o.text}, {"is_correct", o.is_correct}});
         if (!o.tolerance.empty())
             out.back()["tolerance"] = o.tolerance;
     }
@@ -19,7 +19,7 @@ std::vector<option> options_from_json(const nlohmann::json& stored)
 {
     std::vector<option> out;
     for (const auto& o : stored)
-        out.push_back({o.at("text"), o.at("is_right"), o.value("tolerance", "")});
+        out.push_back({o.at("text"), o.at("is_correct"), o.value("tolerance", "")});
     return out;
 }
 

@@ -9,7 +9,7 @@
 
 namespace coursegate::rewards {
 
-// The column questions.options: [{"text": …, "is_right": …}], with "tolerance" where an option has one.
+// The column questions.options: [{"text": …, "is_correct": …}], with "tolerance" where an option has one.
 nlohmann::json options_to_json(const std::vector<option>& options);
 std::vector<option> options_from_json(const nlohmann::json& stored);
 

@@ -25,13 +25,13 @@ using texts::say;
 constexpr db::statement select_question_results{"rewards.question_results", R"(
     with met as materialized (
       select distinct on (q.question_id, s.user_id) q.question_id, d.drawn -> 'options' as options, a.given,
-        coalesce(a.is_right, false)::int as is_right,
-        (s.right_count - coalesce(a.is_right, false)::int)::float8 / nullif(s.size - 1, 0) as rest
+        coalesce(a.is_correct, false)::int as is_correct,
+        (s.correct_count - coalesce(a.is_correct, false)::int)::float8 / nullif(s.size - 1, 0) as rest
       from (select *, jsonb_array_length(questions) as size from rewards.exam_attempts
-            where exam_id = $1 and handed_in_at is not null and not is_trial order by started_at desc limit 1000) s
+            where exam_id = $1 and submitted_at is not null and not is_trial order by started_at desc limit 1000) s
       cross join jsonb_array_elements(s.questions) with ordinality as d (drawn, n)
-      join rewards.questions q on q.question_id = (d.drawn ->> 'question_id')::uuid and q.changed_at <= s.started_at
-      left join rewards.answers a on a.sitting_id = s.sitting_id and a.nth = d.n - 1
+      join rewards.questions q on q.question_id = (d.drawn ->> 'question_id')::uuid and q.updated_at <= s.started_at
+      left join rewards.answers a on a.attempt_id = s.attempt_id and a.nth = d.n - 1
       order by q.question_id, s.user_id, s.started_at),
     chosen as (
       select question_id, options -> picked::int ->> 'text' as text, count(*) as n
@@ -39,22 +39,22 @@ constexpr db::statement select_question_results{"rewards.question_results", R"(
       group by 1, 2
       union all
       select question_id, lower(trim(given #>> '{}') collate "und-x-icu"), count(*) from met
-      where jsonb_typeof(given) = 'string' and is_right = 0 group by 1, 2 having count(*) > 2)
-    select question_id, asked, right_count, correlation, coalesce(chosen, '{}')::text as chosen
-    from (select question_id, count(*) as asked, sum(is_right) as right_count, corr(is_right, rest) as correlation
+      where jsonb_typeof(given) = 'string' and is_correct = 0 group by 1, 2 having count(*) > 2)
+    select question_id, asked, correct_count, correlation, coalesce(chosen, '{}')::text as chosen
+    from (select question_id, count(*) as asked, sum(is_correct) as correct_count, corr(is_correct, rest) as correlation
           from met group by 1) counted
     left join (select question_id, jsonb_object_agg(text, n) as chosen from chosen where text <> '' group by 1) c
       using (question_id))"};
 
 constexpr db::statement select_exam_totals{"rewards.exam_totals", R"(
-    select count(distinct user_id) as takers, count(distinct user_id) filter (where is_passed) as passed
+    select count(distinct user_id) as participants, count(distinct user_id) filter (where is_passed) as passed
     from rewards.exam_attempts where exam_id = $1 and not is_trial)"};
 
 constexpr db::statement select_exam_takers{"rewards.exam_takers", R"(
-    select page.*, rewards.attempts_left($1, user_id) as tries_left from (
+    select page.*, rewards.attempts_left($1, user_id) as attempts_left from (
       select t.*, p.name, p.email from (
-        select user_id, count(*) as sittings, max(100 * right_count / jsonb_array_length(questions)) as best_percent,
-          bool_or(is_passed is true) as is_passed, bool_or(handed_in_at is null) as is_sitting,
+        select user_id, count(*) as attempts, max(100 * correct_count / jsonb_array_length(questions)) as best_percent,
+          bool_or(is_passed is true) as is_passed, bool_or(submitted_at is null) as has_open_attempt,
           max(started_at) as last_started_at
         from rewards.exam_attempts where exam_id = $1 and not is_trial group by user_id) t
       join (select user_id, trim(n.first_name || ' ' || n.last_name) as name,
@@ -67,19 +67,19 @@ constexpr db::statement select_exam_takers{"rewards.exam_takers", R"(
     db::plan_each_call}; // for search_matches()
 
 constexpr db::statement upsert_granted_attempt{"rewards.upsert_granted_attempt", R"(
-    insert into rewards.extra_attempts as g (exam_id, user_id, tries)
+    insert into rewards.extra_attempts as g (exam_id, user_id, attempt_count)
     select $1, $2, 1 where exists (select from rewards.exam_attempts where exam_id = $1 and user_id = $2 and not is_trial)
-    on conflict (exam_id, user_id) do update set tries = g.tries + 1, given_at = now()
-    returning tries)"};
+    on conflict (exam_id, user_id) do update set attempt_count = g.attempt_count + 1, given_at = now()
+    returning attempt_count)"};
 
 constexpr db::statement select_attempts_after_grant{
-    "rewards.select_attempts_after_grant", "select rewards.attempts_left($1, $2) as tries"};
+    "rewards.select_attempts_after_grant", "select rewards.attempts_left($1, $2) as attempt_count"};
 
 constexpr db::statement move_granted_attempts{"rewards.move_granted_attempts", R"(
-    insert into rewards.extra_attempts as g (exam_id, user_id, tries, given_at)
-    select exam_id, $2, tries, given_at from rewards.extra_attempts where user_id = $1
+    insert into rewards.extra_attempts as g (exam_id, user_id, attempt_count, given_at)
+    select exam_id, $2, attempt_count, given_at from rewards.extra_attempts where user_id = $1
     on conflict (exam_id, user_id) do update
-    set tries = g.tries + excluded.tries, given_at = greatest(g.given_at, excluded.given_at))"};
+    set attempt_count = g.attempt_count + excluded.attempt_count, given_at = greatest(g.given_at, excluded.given_at))"};
 
 constexpr db::statement delete_granted_attempt_rows{
     "rewards.delete_granted_attempt_rows", "delete from rewards.extra_attempts where user_id = $1"};
@@ -91,7 +91,7 @@ std::vector<assessed_question> list_assessed_questions(db::transaction& tx, cons
     std::map<base::uuid, question_statistics> results;
     for (const auto& row : tx.exec(select_question_results, exam_id))
         results[db::get<base::uuid>(row, "question_id")] = {db::get<int>(row, "asked"),
-            db::get<int>(row, "right_count"), db::get_optional<double>(row, "correlation"),
+            db::get<int>(row, "correct_count"), db::get_optional<double>(row, "correlation"),
             nlohmann::json::parse(db::get<std::string>(row, "chosen")).get<std::map<std::string, int>>()};
     std::vector<assessed_question> out;
     for (const auto& q : list_questions(tx, exam_id))
@@ -116,7 +116,7 @@ int grant_extra_attempt(db::transaction& tx, const site::actor& by, const site::
     const base::uuid& user_id)
 {
     authorize_free_attempts(tx, who, e);
-    const auto given = db::get_first<int>(tx.exec(upsert_granted_attempt, e.exam_id, user_id), "tries");
+    const auto given = db::get_first<int>(tx.exec(upsert_granted_attempt, e.exam_id, user_id), "attempt_count");
     if (!given)
         throw site::not_found("This student has not taken the exam.", "user");
     if (*given > max_granted_attempts)
@@ -131,7 +131,7 @@ int grant_extra_attempt(db::transaction& tx, const site::actor& by, const site::
     n.course_id = e.course_id;
     outbox::add(tx, "rewards", n, site::cause_of(by));
     audit_exam(tx, by, "exam.give_try", e, nullptr, {{"user_id", base::to_string(user_id)}});
-    return db::get<int>(tx.exec(select_attempts_after_grant, e.exam_id, user_id)[0], "tries");
+    return db::get<int>(tx.exec(select_attempts_after_grant, e.exam_id, user_id)[0], "attempt_count");
 }
 
 void merge_granted_attempts(db::transaction& tx, const base::uuid& from, const base::uuid& to)

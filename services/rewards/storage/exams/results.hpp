@@ -25,10 +25,10 @@ std::vector<assessed_question> list_assessed_questions(db::transaction& tx, cons
 
 struct exam_totals
 {
-    int takers = 0;
+    int participants = 0;
     int passed = 0;
 };
-BOOST_DESCRIBE_STRUCT(exam_totals, (), (takers, passed))
+BOOST_DESCRIBE_STRUCT(exam_totals, (), (participants, passed))
 exam_totals load_exam_totals(db::transaction& tx, const base::uuid& exam_id);
 
 struct student_exam_result
@@ -36,16 +36,16 @@ struct student_exam_result
     base::uuid user_id{};
     std::string name{};                 // may be empty
     std::optional<std::string> email{}; // nullopt: the account has none
-    int sittings = 0;
+    int attempts = 0;
     std::optional<int> best_percent{}; // nullopt: the only attempt is open
     bool is_passed = false;
-    bool is_sitting = false;
-    int tries_left = 0;
+    bool has_open_attempt = false;
+    int attempts_left = 0;
     base::time_point last_started_at{};
 };
 // Its columns, and members of the API response.
 BOOST_DESCRIBE_STRUCT(student_exam_result, (),
-    (user_id, name, email, sittings, best_percent, is_passed, is_sitting, tries_left, last_started_at))
+    (user_id, name, email, attempts, best_percent, is_passed, has_open_attempt, attempts_left, last_started_at))
 
 struct exam_taker_filter
 {

@@ -19,7 +19,7 @@ BOOST_DESCRIBE_STRUCT(importable_steps, (), (state, read_at))
 namespace {
 
 constexpr db::statement select_step_request{"rewards.step_request", R"(
-    select coalesce(r.outcome, case when q.asked_at > now() - interval '2 minutes' then 'waiting' else 'failed' end)
+    select coalesce(r.outcome, case when q.requested_at > now() - interval '2 minutes' then 'waiting' else 'failed' end)
       as state, r.read_at
     from rewards.step_requests q left join learning.v_step_readings r using (course_id, request_id)
     where q.course_id = $1)"};
@@ -30,8 +30,8 @@ constexpr db::statement select_step_sources{"rewards.step_sources", R"(
 
 constexpr db::statement upsert_step_request{"rewards.upsert_step_request", R"(
     insert into rewards.step_requests as q (course_id, request_id) values ($1, $2)
-    on conflict (course_id) do update set request_id = $2, asked_at = now()
-    where q.asked_at <= now() - interval '2 minutes' or q.asked_at <= now() - interval '5 seconds'
+    on conflict (course_id) do update set request_id = $2, requested_at = now()
+    where q.requested_at <= now() - interval '2 minutes' or q.requested_at <= now() - interval '5 seconds'
       and exists (select from learning.v_step_readings r where r.course_id = $1 and r.request_id = q.request_id))"};
 
 importable_steps load_fetched_steps(db::transaction& tx, std::int64_t course_id)

@@ -25,9 +25,9 @@ struct step_location
 
 struct importable_steps
 {
-    // not_asked, waiting, read; refused: Stepik does not show the answers to the course's keys; failed: Stepik or
+    // not_requested, waiting, read; refused: Stepik does not show the answers to the course's keys; failed: Stepik or
     // stepik-sync did not answer.
-    std::string state = "not_asked";
+    std::string state = "not_requested";
     std::optional<base::time_point> read_at{};
     std::vector<question_draft>
         drafts{}; // in the course's order, compared with the exam; only in the state `read`

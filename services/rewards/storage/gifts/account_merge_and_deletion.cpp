@@ -21,7 +21,7 @@ constexpr db::statement move_gifts{"gifts.join_accounts", R"(
     where user_id = $1)"};
 
 constexpr db::statement anonymize_gift_rows{"gifts.anonymize_gift_rows", R"(
-    with rules as (update rewards.gift_rules set author_id = null, asks_first = true where author_id = $1),
+    with rules as (update rewards.gift_rules set author_id = null, requires_approval = true where author_id = $1),
     watchers as (delete from rewards.gift_watchers where user_id = $1),
     invitations as (delete from rewards.gift_invitations where user_id = $1)
     update rewards.gift_purchases set user_id = null, erased_user_id = $1 where user_id = $1)"};

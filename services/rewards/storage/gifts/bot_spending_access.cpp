@@ -17,7 +17,7 @@ constexpr db::statement select_bots{"gifts.bots", R"(
     select b.name, coalesce(nullif(b.username, ''), b.name) as username,
         coalesce(nullif(b.courses, '{}'), array(select course_id from catalog.v_course_titles order by 1)) as courses
     from telegram.v_bots b
-    order by b.named_at < now() - interval '25 minutes', b.courses = '{}', b.name)"};
+    order by b.last_configured_at < now() - interval '25 minutes', b.courses = '{}', b.name)"};
 
 constexpr db::statement select_spender_roles{
     "gifts.roles", "select role, course_id from accounts.v_roles where user_id = $1"};

@@ -19,7 +19,7 @@ constexpr db::statement insert_catalog_changes{"gifts.insert_catalog_changes", R
         select distinct on (g.gift_id) g.* from reading,
             jsonb_to_recordset(gifts) as g (gift_id text, emoji text, stars bigint, remaining bigint, total bigint)),
     known as (
-        select distinct on (gift_id) * from rewards.gift_catalog_changes where bot = $1 order by gift_id desc, sighting_id desc),
+        select distinct on (gift_id) * from rewards.gift_catalog_changes where bot = $1 order by gift_id desc, change_id desc),
     noted as (
         insert into rewards.gift_catalog_changes (bot, gift_id, is_listed, is_new, emoji, stars, remaining, total)
         select $1, gift_id, l.gift_id is not null, k.gift_id is null and exists (select from known),
@@ -31,13 +31,13 @@ constexpr db::statement insert_catalog_changes{"gifts.insert_catalog_changes", R
     select * from noted where is_new)"};
 
 constexpr db::statement select_catalog_changes{"gifts.select_catalog_changes", R"(
-    select * from rewards.gift_catalog_changes where bot = $1 and ($2::bigint is null or sighting_id < $2)
-    order by sighting_id desc limit $3)"};
+    select * from rewards.gift_catalog_changes where bot = $1 and ($2::bigint is null or change_id < $2)
+    order by change_id desc limit $3)"};
 
 constexpr db::statement delete_old_catalog_changes{"gifts.delete_old_catalog_changes", R"(
     delete from rewards.gift_catalog_changes s where seen_at < now() - interval '90 days' and exists (
         select from rewards.gift_catalog_changes n where n.bot = s.bot and n.gift_id = s.gift_id
-            and n.sighting_id > s.sighting_id and n.seen_at < now() - interval '90 days'))"};
+            and n.change_id > s.change_id and n.seen_at < now() - interval '90 days'))"};
 
 constexpr db::statement select_sticker_names{
     "gifts.sticker_names", "select gift_id, kind, sha256 from telegram.v_gift_stickers"};
@@ -101,10 +101,10 @@ std::vector<base::uuid> list_catalog_watchers(db::transaction& tx, const bot& b)
     return db::column<base::uuid>(tx.exec(select_watchers, b.name), "user_id");
 }
 
-void set_catalog_watcher(db::transaction& tx, const bot& b, const base::uuid& user_id, bool is_on)
+void set_catalog_watcher(db::transaction& tx, const bot& b, const base::uuid& user_id, bool is_enabled)
 {
     lock_bot(tx, b);
-    tx.exec(is_on ? insert_watcher : delete_watcher, b.name, user_id);
+    tx.exec(is_enabled ? insert_watcher : delete_watcher, b.name, user_id);
 }
 
 } // namespace coursegate::rewards::gifts

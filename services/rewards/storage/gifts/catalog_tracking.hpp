@@ -18,7 +18,7 @@ std::vector<gift> load_catalog(db::transaction& tx, const bot& b);
 // caller has locked the bot.
 std::vector<gift> record_catalog_changes(db::transaction& tx, const bot& b);
 
-// The newest first. `before` is a sighting_id.
+// The newest first. `before` is a change_id.
 std::vector<catalog_change> list_catalog_changes(
     db::transaction& tx, const bot& b, std::optional<std::int64_t> before, std::optional<int> limit);
 
@@ -39,6 +39,6 @@ struct sticker
 sticker load_sticker(db::transaction& tx, const std::string& sha256);
 
 std::vector<base::uuid> list_catalog_watchers(db::transaction& tx, const bot& b);
-void set_catalog_watcher(db::transaction& tx, const bot& b, const base::uuid& user_id, bool is_on);
+void set_catalog_watcher(db::transaction& tx, const bot& b, const base::uuid& user_id, bool is_enabled);
 
 } // namespace coursegate::rewards::gifts

@@ -48,7 +48,7 @@ constexpr db::statement select_expenses{"gifts.select_expenses", R"(
 constexpr db::statement select_occasions{"gifts.occasions", R"(
     with finishers as (
         select distinct on (c.user_id, k.courses) c.certificate_id::text as id, c.earned_at as at, c.user_id, c.name,
-            k.courses, c.is_earlier
+            k.courses, c.is_past_graduate
         from rewards.certificates c, lateral (select array(select unnest(c.courses) order by 1) as courses) k
         where c.state = 'issued' and c.issued_at > now() - interval '30 days' and c.courses <@ $2
             and c.earned_at >= least(now() - interval '30 days', (select min(since) from rewards.gift_rules where bot = $1))
@@ -58,7 +58,7 @@ constexpr db::statement select_occasions{"gifts.occasions", R"(
             exists (select from telegram.v_known_chats m where m.bot = $1 and m.telegram_id = s.telegram_id) as has_met,
             null as new_gift_id
         from finishers f join accounts.v_students s using (user_id) join accounts.v_names n using (user_id)
-        where not f.is_earlier or exists (select from learning.v_lesson_state l
+        where not f.is_past_graduate or exists (select from learning.v_lesson_state l
             where l.course_id = any (f.courses) and l.stepik_user_id = s.stepik_user_id and l.passed and not l.backfill)
         union all
         select gift_id, seen_at, null, emoji, '{}', true, gift_id from rewards.gift_catalog_changes
@@ -79,12 +79,12 @@ constexpr db::statement select_occasions{"gifts.occasions", R"(
 
 } // namespace
 
-planner_input load_planner_input(db::transaction& tx, const bot& b, std::int64_t stars_a_day)
+planner_input load_planner_input(db::transaction& tx, const bot& b, std::int64_t max_stars_per_day)
 {
     planner_input out;
     out.snapshot = db::read<bot_snapshot>(tx.exec(select_bot_snapshot, b.name, b.courses)[0]);
     out.snapshot.catalog = load_catalog(tx, b);
-    out.snapshot.stars_a_day = stars_a_day;
+    out.snapshot.max_stars_per_day = max_stars_per_day;
     for (const auto& row : tx.exec(select_expenses, b.name))
         out.spent.add_expense(db::read<expense>(row));
     out.rules = list_rules(tx, b);
@@ -96,7 +96,7 @@ backtest backtest_rule(db::transaction& tx, const bot& b, const planner_input& s
 {
     auto history = list_catalog_changes(tx, b, std::nullopt, std::nullopt);
     std::ranges::reverse(history);
-    return run_backtest(r, s.occasions, history, s.snapshot.stars_a_day, s.snapshot.now);
+    return run_backtest(r, s.occasions, history, s.snapshot.max_stars_per_day, s.snapshot.now);
 }
 
 } // namespace coursegate::rewards::gifts

@@ -24,7 +24,7 @@ namespace {
 
 constexpr db::statement select_purchases{"gifts.purchases", R"(
     select p.*, coalesce(nullif(trim(concat_ws(' ', n.first_name, n.last_name)), ''),
-        (select max(c.name) from rewards.certificates c join rewards.certificate_templates d using (design_id)
+        (select max(c.name) from rewards.certificates c join rewards.certificate_templates d using (template_id)
          where c.user_id = p.user_id and d.courses <@ p.courses), '') as name
     from rewards.gift_purchases p left join accounts.v_names n using (user_id)
     where p.bot = $1 and ($2 or p.courses <@ $3) and ($4::uuid is null or p.purchase_id < $4)
@@ -53,7 +53,7 @@ constexpr db::statement update_outcomes{"gifts.update_outcomes", R"(
 // arrive, so the purchase goes on holding its occasion, and the call's outcome then replaces this one.
 constexpr db::statement update_undelivered{"gifts.update_undelivered", R"(
     update rewards.gift_purchases p set state = 'not_done', reason = 'unknown', answered_at = now()
-    where bot = $1 and state = 'asked' and asked_at < now() - interval '2 days'
+    where bot = $1 and state = 'asked' and requested_at < now() - interval '2 days'
         and not exists (select from telegram.v_gift_calls c where c.purchase_id = p.purchase_id)
     returning rule_id, state, reason, true as was_asked)"};
 
@@ -70,14 +70,14 @@ std::optional<base::uuid> add_purchase(db::transaction& tx, const bot& b, const 
 
 // Locks the bot, and returns its planner input with only the approval's rule and the selected occasions.
 planner_input load_input_for_approval(
-    db::transaction& tx, const bot& b, std::int64_t stars_a_day, const approval& a)
+    db::transaction& tx, const bot& b, std::int64_t max_stars_per_day, const approval& a)
 {
     if (a.selections.empty() || a.selections.size() > max_selections)
         throw site::invalid(
             "gifts", input::error_message{std::string(texts::say("Select 1 to {most} recipients.")),
                          {{"most", std::to_string(max_selections)}}});
     lock_bot(tx, b);
-    auto s = load_planner_input(tx, b, stars_a_day);
+    auto s = load_planner_input(tx, b, max_stars_per_day);
     std::erase_if(s.rules, [&a](const rule& r) { return r.rule_id != a.rule_id; });
     if (!a.rule_id) {
         s.rules.push_back(manual_gift_rule(s.snapshot));
@@ -129,14 +129,14 @@ std::optional<base::uuid> request_gift_purchase(
 }
 
 std::vector<base::uuid> send_gifts(
-    db::transaction& tx, const site::actor& by, const bot& b, std::int64_t stars_a_day, const approval& a)
+    db::transaction& tx, const site::actor& by, const bot& b, std::int64_t max_stars_per_day, const approval& a)
 {
-    const auto s = load_input_for_approval(tx, b, stars_a_day, a);
+    const auto s = load_input_for_approval(tx, b, max_stars_per_day, a);
     std::vector<base::uuid> out;
     std::int64_t stars = 0;
     for (const auto& d : plan_gifts(s.snapshot, s.spent, s.rules, s.occasions).decisions) {
-        if (d.why_not)
-            throw skip_reason_to_error(*d.why_not);
+        if (d.skip_reason)
+            throw skip_reason_to_error(*d.skip_reason);
         if (const auto purchase_id =
                 request_gift_purchase(tx, b, s.rules[0], s.occasions[d.occasion], d.chosen_gift.value()))
         {

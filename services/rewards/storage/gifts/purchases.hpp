@@ -28,12 +28,12 @@ struct purchase
     std::string state; // asked, unknown, done, refused, not_done, skipped
     std::optional<std::string> reason;
     std::string detail; // Telegram's error message
-    base::time_point asked_at{};
+    base::time_point requested_at{};
 };
 BOOST_DESCRIBE_STRUCT(purchase, (),
-    (purchase_id, rule_id, user_id, name, channel, gift_id, emoji, stars, state, reason, detail, asked_at))
+    (purchase_id, rule_id, user_id, name, channel, gift_id, emoji, stars, state, reason, detail, requested_at))
 
-// The newest first. Purchases for courses that the bot no longer serves are excluded, unless `rights` covers all.
+// The newest first. Purchases for courses that the bot no longer serves are excluded, unless `permissions` covers all.
 std::vector<purchase> list_purchases(db::transaction& tx, const site::staff_rights& rights, const bot& b,
     const std::optional<base::uuid>& before, int limit);
 
@@ -62,7 +62,7 @@ struct approval
 // more. Returns the purchases' ids. Throws request_error naming "gifts": outdated with the reason's sentence, or
 // invalid_value; not_found naming "rule_id".
 std::vector<base::uuid> send_gifts(
-    db::transaction& tx, const site::actor& by, const bot& b, std::int64_t stars_a_day, const approval& a);
+    db::transaction& tx, const site::actor& by, const bot& b, std::int64_t max_stars_per_day, const approval& a);
 
 // Closes the selected occasions without a gift. Returns how many were open. Throws as send_gifts() does, but no
 // conflict.

@@ -24,12 +24,12 @@ constexpr std::int64_t low_balance_gift_count = 3; // the Stars run out when a r
 constexpr db::statement select_third_refusal{"gifts.third_refusal", R"(
     select (array_agg(coalesce(reason, 'refused_by_telegram') order by answered_at desc))[1] as reason from (
         select p.state, p.reason, p.answered_at from rewards.gift_purchases p join rewards.gift_rules r using (rule_id)
-        where rule_id = $1 and p.asked_at >= r.changed_at and p.answered_at is not null
+        where rule_id = $1 and p.requested_at >= r.updated_at and p.answered_at is not null
         order by p.answered_at desc limit 3) last
     having count(*) filter (where state in ('refused', 'not_done')) = 3)"};
 
 constexpr db::statement update_stopped{"gifts.stop_rule", R"(
-    update rewards.gift_rules set stopped_by = $2, changed_at = now()
+    update rewards.gift_rules set stopped_by = $2, updated_at = now()
     where rule_id = $1 and stopped_by is null returning author_id)"};
 
 constexpr db::statement select_busy_rules{"gifts.busy_rules", R"(
@@ -80,7 +80,7 @@ void stop_failing_rules(db::transaction& tx, const bot& b)
             stop_rule(tx, b, *o.rule_id, *code);
     }
     for (const auto& r : list_rules(tx, b))
-        if (!r.asks_first && !r.stopped_by && !may_spend_stars(tx, r.author_id.value(), b))
+        if (!r.requires_approval && !r.stopped_by && !may_spend_stars(tx, r.author_id.value(), b))
             stop_rule(tx, b, r.rule_id, "not_your_stars");
 }
 
@@ -148,11 +148,11 @@ void execute_gift_plan(db::transaction& tx, const bot& b, const planner_input& s
     for (const auto& d : run.decisions) {
         const auto& r = run.rules[d.rule];
         const auto& o = s.occasions[d.occasion];
-        if (d.why_not) {
-            if (!r.asks_first && d.why_not->code == "never_met")
+        if (d.skip_reason) {
+            if (!r.requires_approval && d.skip_reason->code == "no_chat_with_bot")
                 strangers.emplace(o.user_id.value(), o.courses.at(0));
         }
-        else if (r.asks_first) {
+        else if (r.requires_approval) {
             (o.user_id ? for_finishers : for_new_gifts).push_back(d.chosen_gift.value().stars);
             waiting_since = std::min(o.at, waiting_since.value_or(o.at));
         }
@@ -170,13 +170,13 @@ void wake_worker(db::transaction& tx)
     tx.wake_after_commit(std::string(worker_topic));
 }
 
-void process_bot_gifts(db::transaction& tx, const bot& b, std::int64_t stars_a_day)
+void process_bot_gifts(db::transaction& tx, const bot& b, std::int64_t max_stars_per_day)
 {
     lock_bot(tx, b);
     notify_new_gifts(tx, b);
     // Outcomes come before the balance: a call that ends between the two reads counts twice, never not at all.
     stop_failing_rules(tx, b);
-    const auto s = load_planner_input(tx, b, stars_a_day);
+    const auto s = load_planner_input(tx, b, max_stars_per_day);
     execute_gift_plan(tx, b, s);
     notify_low_balance(tx, b, s);
 }

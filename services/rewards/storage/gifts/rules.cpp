@@ -20,23 +20,23 @@ namespace {
 using texts::say;
 
 constexpr db::statement select_rules{
-    "gifts.rules", "select * from rewards.gift_rules where bot = $1 order by asks_first, since, rule_id"};
+    "gifts.rules", "select * from rewards.gift_rules where bot = $1 order by requires_approval, since, rule_id"};
 
 constexpr db::statement select_rule{"gifts.rule", "select * from rewards.gift_rules where rule_id = $1"};
 
 constexpr db::statement upsert_rule{"gifts.save_rule", R"(
     insert into rewards.gift_rules as r (rule_id, bot, occasion, course_id, gift_id, stars_from, stars_to, total_from,
-        total_to, channel, text, stars_a_day, gifts_a_person, stars_in_all, author_id)
+        total_to, channel, text, max_stars_per_day, max_gifts_per_person, max_total_stars, author_id)
     values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15)
     on conflict (rule_id) do update set occasion = $3, course_id = $4, gift_id = $5, stars_from = $6, stars_to = $7,
-        total_from = $8, total_to = $9, channel = $10, text = $11, stars_a_day = $12, gifts_a_person = $13,
-        stars_in_all = $14, author_id = coalesce($15, r.author_id), asks_first = true, stopped_by = null,
-        version = r.version + 1, changed_at = now()
+        total_from = $8, total_to = $9, channel = $10, text = $11, max_stars_per_day = $12, max_gifts_per_person = $13,
+        max_total_stars = $14, author_id = coalesce($15, r.author_id), requires_approval = true, stopped_by = null,
+        version = r.version + 1, updated_at = now()
     where r.bot = $2
     returning *)"};
 
 constexpr db::statement update_asking{"gifts.set_asking", R"(
-    update rewards.gift_rules set asks_first = $2, author_id = $3, stopped_by = null, changed_at = now()
+    update rewards.gift_rules set requires_approval = $2, author_id = $3, stopped_by = null, updated_at = now()
     where rule_id = $1 returning *)"};
 
 constexpr db::statement remove_rule{"gifts.delete_rule", "delete from rewards.gift_rules where rule_id = $1"};
@@ -130,8 +130,8 @@ rule save_rule(db::transaction& tx, const site::actor& by, const bot& b, const r
             "bot", {std::string(say("A bot can have up to {most} rules. Delete one first.")),
                        {{"most", std::to_string(max_rules)}}});
     const auto saved = db::read_first<rule>(tx.exec(upsert_rule, r.rule_id, b.name, r.occasion, r.course_id,
-        r.gift_id, r.stars_from, r.stars_to, r.total_from, r.total_to, r.channel, r.text, r.stars_a_day,
-        r.gifts_a_person, r.stars_in_all, r.author_id));
+        r.gift_id, r.stars_from, r.stars_to, r.total_from, r.total_to, r.channel, r.text, r.max_stars_per_day,
+        r.max_gifts_per_person, r.max_total_stars, r.author_id));
     if (!saved)
         throw site::not_found("Rule not found.", "id");
     site::write_audit(tx, "rewards", by, "gift.rule_save", bot_audit_target(b), site::json_of(before),
@@ -141,18 +141,18 @@ rule save_rule(db::transaction& tx, const site::actor& by, const bot& b, const r
 }
 
 void set_requires_approval(
-    db::transaction& tx, const site::actor& by, const bot& b, const rule& seen, bool asks_first)
+    db::transaction& tx, const site::actor& by, const bot& b, const rule& seen, bool requires_approval)
 {
     lock_bot(tx, b);
     const auto before = find_rule(tx, seen.rule_id);
     if (!before || before->version != seen.version)
         throw invalid_field_error(
             "version", say("The rule has changed since you opened it. Review it and try again."));
-    if (!asks_first && (!before->stars_a_day || !before->stars_in_all))
+    if (!requires_approval && (!before->max_stars_per_day || !before->max_total_stars))
         throw invalid_field_error(
             "version", say("An automatic rule requires both a daily limit and a total limit."));
-    const auto changed = db::read<rule>(tx.exec(update_asking, seen.rule_id, asks_first, seen.author_id)[0]);
-    site::write_audit(tx, "rewards", by, asks_first ? "gift.rule_ask_first" : "gift.rule_automatic",
+    const auto changed = db::read<rule>(tx.exec(update_asking, seen.rule_id, requires_approval, seen.author_id)[0]);
+    site::write_audit(tx, "rewards", by, requires_approval ? "gift.rule_ask_first" : "gift.rule_automatic",
         bot_audit_target(b), site::json_of(before), site::json_of(changed));
     wake_worker(tx);
 }

@@ -31,7 +31,7 @@ rule save_rule(db::transaction& tx, const site::actor& by, const bot& b, const r
 // Resumes the rule, with or without approval. `seen.version` is the version that `seen.author_id` looked at. Throws
 // request_error (invalid_value) if the rule has changed since, or would be automatic without limits.
 void set_requires_approval(
-    db::transaction& tx, const site::actor& by, const bot& b, const rule& seen, bool asks_first);
+    db::transaction& tx, const site::actor& by, const bot& b, const rule& seen, bool requires_approval);
 
 void delete_rule(db::transaction& tx, const site::actor& by, const bot& b, const rule& r);
 

@@ -14,17 +14,17 @@
 namespace coursegate::rewards {
 namespace {
 
-constexpr db::statement count_ranked{"places.count_ranked", R"(
+constexpr db::statement count_ranked{"leaderboards.count_ranked", R"(
     select (select count(*) from rewards.month_ranking($1)) as ranked from rewards.ranked_courses where course_id = $1)"};
 
 constexpr db::statement insert_ranked_course{
-    "places.switch_on", "insert into rewards.ranked_courses (course_id) values ($1) on conflict do nothing"};
+    "leaderboards.switch_on", "insert into rewards.ranked_courses (course_id) values ($1) on conflict do nothing"};
 
 constexpr db::statement delete_ranked_course{
-    "places.switch_off", "delete from rewards.ranked_courses where course_id = $1"};
+    "leaderboards.switch_off", "delete from rewards.ranked_courses where course_id = $1"};
 
 // The student's own points are counted now, so they are right also while the cache is empty.
-constexpr db::statement select_own_points{"places.own_points", R"(
+constexpr db::statement select_own_points{"leaderboards.own_points", R"(
     select r.course_id, coalesce(nullif(h.title, ''), r.course_id::text) as title, c.stepik_user_id, p.points, p.month_points,
       exists (select from rewards.leaderboard_opt_outs x where x.user_id = $1 and x.course_id = r.course_id) as is_hidden,
       array(select min(s.module_title) from learning.v_structure s left join learning.v_lesson_state l
@@ -35,22 +35,22 @@ constexpr db::statement select_own_points{"places.own_points", R"(
       rewards.leaderboard_participants(r.course_id) c, rewards.count_points(r.course_id, array[c.stepik_user_id]) p
     where c.user_id = $1 order by 2, 1)"};
 
-constexpr db::statement select_nearby_ranks{"places.lines_around", R"(
+constexpr db::statement select_nearby_ranks{"leaderboards.lines_around", R"(
     with ranking as (select * from rewards.month_ranking($1))
-    select place, points, stepik_user_id = $2 as is_me from ranking
-    where abs(place - (select place from ranking where stepik_user_id = $2)) <= 5 order by place)"};
+    select rank, points, stepik_user_id = $2 as is_me from ranking
+    where abs(rank - (select rank from ranking where stepik_user_id = $2)) <= 5 order by rank)"};
 
 constexpr db::statement insert_hidden{
-    "places.hide", "insert into rewards.leaderboard_opt_outs (user_id, course_id) values ($1, $2) on conflict do nothing"};
+    "leaderboards.hide", "insert into rewards.leaderboard_opt_outs (user_id, course_id) values ($1, $2) on conflict do nothing"};
 
 constexpr db::statement delete_hidden{
-    "places.unhide", "delete from rewards.leaderboard_opt_outs where user_id = $1 and course_id = $2"};
+    "leaderboards.unhide", "delete from rewards.leaderboard_opt_outs where user_id = $1 and course_id = $2"};
 
-constexpr db::statement copy_hidden{"places.join_hidden", R"(
+constexpr db::statement copy_hidden{"leaderboards.join_hidden", R"(
     insert into rewards.leaderboard_opt_outs (user_id, course_id) select $2, course_id from rewards.leaderboard_opt_outs where user_id = $1
     on conflict do nothing)"};
 
-constexpr db::statement delete_leaderboard_rows{"places.delete_leaderboard_rows", R"(
+constexpr db::statement delete_leaderboard_rows{"leaderboards.delete_leaderboard_rows", R"(
     with uncounted as (delete from rewards.leaderboard_entries where user_id = $1)
     delete from rewards.leaderboard_opt_outs where user_id = $1)"};
 
@@ -69,16 +69,16 @@ std::vector<leaderboard_setting> list_leaderboard_settings(
 }
 
 leaderboard_setting set_leaderboard_enabled(db::transaction& tx, const site::actor& by,
-    const site::staff_rights& rights, std::int64_t course_id, bool is_on)
+    const site::staff_rights& rights, std::int64_t course_id, bool is_enabled)
 {
     site::require_can_edit(rights, course_id, "course_id");
     const std::vector only{course_id};
     if (site::course_titles(tx, only).empty())
         throw site::request_error(
             site::error_kind::not_found, site::slug::course_not_found, "Course not found.", "course_id");
-    if (tx.exec(is_on ? insert_ranked_course : delete_ranked_course, course_id).affected_rows() > 0)
-        site::write_audit(tx, "rewards", by, "places.switch", "course/" + std::to_string(course_id),
-            {{"is_on", !is_on}}, {{"is_on", is_on}});
+    if (tx.exec(is_enabled ? insert_ranked_course : delete_ranked_course, course_id).affected_rows() > 0)
+        site::write_audit(tx, "rewards", by, "leaderboards.switch", "course/" + std::to_string(course_id),
+            {{"is_enabled", !is_enabled}}, {{"is_enabled", is_enabled}});
     return list_leaderboard_settings(tx, only).at(0);
 }
 
@@ -93,7 +93,7 @@ std::vector<student_rank> list_student_ranks(db::transaction& tx, const base::uu
             tx.exec(select_nearby_ranks, one.course_id, db::get<std::int64_t>(r, "stepik_user_id")));
         for (const auto& line : one.around)
             if (line.is_me)
-                one.place = line.place;
+                one.rank = line.rank;
         out.push_back(std::move(one));
     }
     return out;

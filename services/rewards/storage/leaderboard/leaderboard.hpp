@@ -19,27 +19,27 @@ struct leaderboard_setting
 {
     std::int64_t course_id = 0;
     std::string title;
-    bool is_on = false;
+    bool is_enabled = false;
     std::int64_t ranked = 0; // students with a rank this month
 };
-BOOST_DESCRIBE_STRUCT(leaderboard_setting, (), (course_id, title, is_on, ranked))
+BOOST_DESCRIBE_STRUCT(leaderboard_setting, (), (course_id, title, is_enabled, ranked))
 
 // One for each course of `only` (nullopt: all courses), by title.
 std::vector<leaderboard_setting> list_leaderboard_settings(
     db::transaction& tx, const std::optional<std::vector<std::int64_t>>& only);
 
-// Idempotent. Throws request_error for a course that does not exist, or that `rights` does not change.
+// Idempotent. Throws request_error for a course that does not exist, or that `permissions` does not change.
 leaderboard_setting set_leaderboard_enabled(db::transaction& tx, const site::actor& by,
-    const site::staff_rights& rights, std::int64_t course_id, bool is_on);
+    const site::staff_rights& rights, std::int64_t course_id, bool is_enabled);
 
 // An anonymous row of the monthly leaderboard.
 struct leaderboard_row
 {
-    std::int64_t place = 0; // from 1
+    std::int64_t rank = 0; // from 1
     int points = 0;         // of this month
     bool is_me = false;
 };
-BOOST_DESCRIBE_STRUCT(leaderboard_row, (), (place, points, is_me))
+BOOST_DESCRIBE_STRUCT(leaderboard_row, (), (rank, points, is_me))
 
 struct student_rank
 {
@@ -48,12 +48,12 @@ struct student_rank
     int points = 0;
     int month_points = 0; // months begin at midnight UTC
     bool is_hidden = false;
-    std::optional<std::int64_t> place{};   // nullopt: hidden, or without points this month
+    std::optional<std::int64_t> rank{};   // nullopt: hidden, or without points this month
     std::vector<leaderboard_row> around{}; // the student, five before and five behind; empty without a rank
     std::vector<std::string> medals{};     // the titles of the finished modules
 };
 BOOST_DESCRIBE_STRUCT(
-    student_rank, (), (course_id, title, points, month_points, is_hidden, place, around, medals))
+    student_rank, (), (course_id, title, points, month_points, is_hidden, rank, around, medals))
 
 // One for each course with a leaderboard in which the person takes part, by title.
 std::vector<student_rank> list_student_ranks(db::transaction& tx, const base::uuid& user_id);

@@ -7,22 +7,22 @@ namespace {
 
 // Serializes the recalculations of a course. Otherwise one that had read older data could commit last.
 constexpr db::statement lock_ranked_course{
-    "places.lock_course", "select from rewards.ranked_courses where course_id = $1 for no key update"};
+    "leaderboards.lock_course", "select from rewards.ranked_courses where course_id = $1 for no key update"};
 
-constexpr db::statement delete_scores{"places.delete_scores",
+constexpr db::statement delete_scores{"leaderboards.delete_scores",
     "delete from rewards.leaderboard_entries where course_id = $1 and stepik_user_id = any ($2)"};
 
-constexpr db::statement insert_scores{"places.insert_scores", R"(
+constexpr db::statement insert_scores{"leaderboards.insert_scores", R"(
     with counted as (select * from rewards.leaderboard_participants($1) where stepik_user_id = any ($2))
     insert into rewards.leaderboard_entries (course_id, stepik_user_id, user_id, points, month_points, reached_at, exams)
     select $1, stepik_user_id, user_id, points, month_points, reached_at, exams
     from counted join rewards.count_points($1, $2) using (stepik_user_id))"};
 
 constexpr db::statement update_outdated{
-    "places.update_outdated", "update rewards.leaderboard_entries set counted_at = '-infinity' where course_id = $1"};
+    "leaderboards.update_outdated", "update rewards.leaderboard_entries set counted_at = '-infinity' where course_id = $1"};
 
 // A full join is always hashed or merged: statistics from a time when the cache was empty can't make it quadratic.
-constexpr db::statement select_stale_scores{"places.select_stale_scores", R"(
+constexpr db::statement select_stale_scores{"leaderboards.select_stale_scores", R"(
     select r.course_id, stale.students from rewards.ranked_courses r, lateral (select array(
         select stepik_user_id
         from rewards.leaderboard_participants(r.course_id) e

@@ -5,12 +5,12 @@
 
 namespace coursegate::rewards {
 
-BOOST_DESCRIBE_STRUCT(item_offer, (), (item_id, is_goods, product_id, is_on_sale, can_be_paid, is_paused))
+BOOST_DESCRIBE_STRUCT(item_offer, (), (item_id, is_sellable, product_id, is_on_sale, can_be_paid, is_paused))
 
 namespace {
 
 constexpr db::statement select_item_offer{"sales.offer_of", R"(
-    select item_id, true as is_goods, t.is_paused, o.product_id, coalesce(o.state = 'on_sale', false) as is_on_sale,
+    select item_id, true as is_sellable, t.is_paused, o.product_id, coalesce(o.state = 'on_sale', false) as is_on_sale,
       coalesce(o.can_be_paid, false) as can_be_paid
     from rewards.v_goods_terms t left join catalog.v_item_offers o using (item_id)
     where item_id = $1 and exists (select from rewards.v_goods where item_id = $1)

@@ -1,4 +1,4 @@
-// The product of billing that sells a certificate (the item is a design_id) or another attempt (an exam_id).
+// The product of billing that sells a certificate (the item is a template_id) or another attempt (an exam_id).
 #pragma once
 
 #include "coursegate/base/uuid.hpp"
@@ -12,7 +12,7 @@ namespace coursegate::rewards {
 struct item_offer
 {
     base::uuid item_id{};
-    bool is_goods = false; // a design that is sold, or an exam that a design requires
+    bool is_sellable = false; // a design that is sold, or an exam that a design requires
     std::optional<base::uuid> product_id{};
     bool is_on_sale = false;
     bool can_be_paid = false; // the seller takes one of the product's currencies

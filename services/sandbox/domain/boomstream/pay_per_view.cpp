@@ -236,7 +236,7 @@ base::result<project::added> project::add_buyer(
     if (r.activation)
         b.recovery = *r.activation;
     b.emails_sent += r.notify ? 1 : 0;
-    b.changed_at = now;
+    b.updated_at = now;
     out.buyer = &b;
     return out;
 }
@@ -263,7 +263,7 @@ base::result<const buyer*> project::update_buyer(const buyer_request& r, base::t
         b->name = r.name;
     ++b->updated;
     b->emails_sent += r.notify ? 1 : 0;
-    b->changed_at = now;
+    b->updated_at = now;
     return static_cast<const buyer*>(b);
 }
 
@@ -277,7 +277,7 @@ base::result<void> project::delete_buyer(std::string_view code, std::string_view
         return base::fail(ppv_errc::unknown_buyer, "");
     b->live = false;
     ++b->deleted;
-    b->changed_at = now;
+    b->updated_at = now;
     return {};
 }
 

@@ -50,7 +50,7 @@ struct buyer
     int updated = 0;   // updatebuyer
     int deleted = 0;
     int emails_sent = 0; // notification=1
-    base::time_point changed_at{};
+    base::time_point updated_at{};
 };
 
 enum class subscription_kind

@@ -24,12 +24,12 @@ constexpr std::array<std::pair<fault_kind, std::string_view>, 21> kinds{{
     {fault_kind::truncated, "truncated"},
     {fault_kind::failed_200, "failed_200"},
     {fault_kind::empty_body, "empty_body"},
-    {fault_kind::notice_doubled, "notice_doubled"},
-    {fault_kind::notice_delayed, "notice_delayed"},
-    {fault_kind::notice_lost, "notice_lost"},
-    {fault_kind::notice_forged, "notice_forged"},
-    {fault_kind::notice_truncated, "notice_truncated"},
-    {fault_kind::notice_reordered, "notice_reordered"},
+    {fault_kind::webhook_doubled, "webhook_doubled"},
+    {fault_kind::notification_delayed, "notification_delayed"},
+    {fault_kind::webhook_lost, "webhook_lost"},
+    {fault_kind::notification_forged, "notification_forged"},
+    {fault_kind::notification_truncated, "notification_truncated"},
+    {fault_kind::webhook_reordered, "webhook_reordered"},
 }};
 
 } // namespace
@@ -67,7 +67,7 @@ std::optional<fault_kind> parse_fault_kind(std::string_view word)
 
 bool is_webhook_fault(fault_kind k)
 {
-    return k >= fault_kind::notice_doubled;
+    return k >= fault_kind::webhook_doubled;
 }
 
 bool applies_before_fault(fault_kind k)

@@ -46,12 +46,12 @@ enum class fault_kind
     failed_200,       // Boomstream: HTTP 200 with Status Failed, nothing done
     empty_body,       // done, HTTP 200 with an empty body
     // Faults of the webhooks that payment providers send to a shop:
-    notice_doubled,   // sent twice, concurrently
-    notice_delayed,   // by `millis`
-    notice_lost,      // never sent
-    notice_forged,    // a forged webhook is also sent: ten times the amount, signed with another key
-    notice_truncated, // half of the body first; the whole body only if the half is rejected
-    notice_reordered, // sent after the next webhook
+    webhook_doubled,   // sent twice, concurrently
+    notification_delayed,   // by `millis`
+    webhook_lost,      // never sent
+    notification_forged,    // a forged webhook is also sent: ten times the amount, signed with another key
+    notification_truncated, // half of the body first; the whole body only if the half is rejected
+    webhook_reordered, // sent after the next webhook
 };
 std::string_view to_string(fault_kind k);
 std::optional<fault_kind> parse_fault_kind(std::string_view word);

@@ -61,7 +61,7 @@ http::response show_buyer_ledger(world& w, const http::request& r)
                     {"recovery", b.recovery}, {"devices", b.devices.size()}, {"created", b.created},
                     {"refreshed", b.refreshed}, {"updated", b.updated}, {"deleted", b.deleted},
                     {"mails", b.emails_sent}, {"bought_at", base::to_iso8601(b.bought_at)},
-                    {"changed_at", base::to_iso8601(b.changed_at)}});
+                    {"updated_at", base::to_iso8601(b.updated_at)}});
         }
     auto passed = json::array();
     for (const auto& c : w.classrooms())

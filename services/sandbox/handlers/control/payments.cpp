@@ -150,7 +150,7 @@ http::response list_webhook_deliveries(world& w, const http::request&)
         out.push_back(
             json{{"at", base::to_iso8601(n->at)}, {"provider", to_string(n->provider)}, {"event", n->event},
                 {"object", n->object}, {"fault", n->fault}, {"tries", n->tries}, {"status", n->status}});
-    return control_response(json{{"notices", out}});
+    return control_response(json{{"notifications", out}});
 }
 
 // False: the payment is already paid or over. `twice`: the shop gets the webhook twice.
@@ -313,28 +313,28 @@ http::response list_shops(world& w, const http::request&)
 {
     auto at_yookassa = json::array(), at_crypto_pay = json::array();
     for (const auto& [id, s] : w.yookassa.shops)
-        at_yookassa.push_back(json{{"shop", id}, {"secret_key", s.secret_key}, {"notice_url", s.webhook_url},
+        at_yookassa.push_back(json{{"shop", id}, {"secret_key", s.secret_key}, {"webhook_url", s.webhook_url},
             {"receipts", s.sends_receipts}});
     for (const auto& [id, a] : w.crypto_pay.apps) {
         json coins;
         for (const auto& [asset, parts] : a.coins)
             coins[asset] = format_trimmed_decimal(parts, coin_digits);
         at_crypto_pay.push_back(json{{"app", id}, {"token", a.token}, {"name", a.name},
-            {"notice_url", a.webhook_url}, {"transfers", a.may_transfer}, {"coins", coins}});
+            {"webhook_url", a.webhook_url}, {"transfers", a.may_transfer}, {"coins", coins}});
     }
     auto at_stripe = json::array();
     for (const auto& [key, a] : w.stripe.accounts)
         at_stripe.push_back(
-            json{{"secret_key", key}, {"notice_url", a.webhook_url}, {"signing_secret", a.signing_secret}});
+            json{{"secret_key", key}, {"webhook_url", a.webhook_url}, {"signing_secret", a.signing_secret}});
     return control_response(
         json{{"yookassa", at_yookassa}, {"stripe", at_stripe}, {"crypto_pay", at_crypto_pay}});
 }
 
 std::string read_webhook_url(fields& f, const std::string& was)
 {
-    const auto out = f.text("notice_url").value_or(was);
+    const auto out = f.text("webhook_url").value_or(was);
     if (!out.empty() && !out.starts_with("http"))
-        throw bad_field("notice_url", "must be a URL, or an empty string for none");
+        throw bad_field("webhook_url", "must be a URL, or an empty string for none");
     return out;
 }
 

@@ -246,12 +246,12 @@ void apply_fault(
     case fault_kind::empty_body:
         out = raw_json_response(200, "");
         break;
-    case fault_kind::notice_doubled: // webhook faults are applied elsewhere
-    case fault_kind::notice_delayed:
-    case fault_kind::notice_lost:
-    case fault_kind::notice_forged:
-    case fault_kind::notice_truncated:
-    case fault_kind::notice_reordered:
+    case fault_kind::webhook_doubled: // webhook faults are applied elsewhere
+    case fault_kind::notification_delayed:
+    case fault_kind::webhook_lost:
+    case fault_kind::notification_forged:
+    case fault_kind::notification_truncated:
+    case fault_kind::webhook_reordered:
         break;
     }
 }

@@ -47,7 +47,7 @@ std::string format_totals(const std::vector<base::money>& sums, const site::page
 nlohmann::json revenue_data(const stream_revenue& t, const site::page_translator& tr)
 {
     return {{"orders", t.orders > 0 ? tr.number(t.orders) : ""}, {"sales", format_totals(t.sales, tr)},
-        {"thanks", format_totals(t.thanks, tr)}};
+        {"tip", format_totals(t.tip, tr)}};
 }
 
 std::int64_t amount_in_currency(const std::vector<base::money>& sums, base::currency currency)
@@ -59,7 +59,7 @@ std::int64_t amount_in_currency(const std::vector<base::money>& sums, base::curr
 std::vector<base::currency> revenue_currencies(const stream_revenue& t)
 {
     std::vector<base::currency> out;
-    for (const auto& sums : {t.sales, t.thanks})
+    for (const auto& sums : {t.sales, t.tip})
         for (const auto& m : sums)
             if (std::ranges::count(out, m.currency) == 0)
                 out.push_back(m.currency);
@@ -77,7 +77,7 @@ std::vector<stream_minute> group_minutes_into_bars(
             continue;
         }
         out.back().viewers = std::max(out.back().viewers, minutes[i].viewers);
-        out.back().takings.add(minutes[i].takings);
+        out.back().revenue_totals.add(minutes[i].revenue_totals);
         if (out.back().offer.empty())
             out.back().offer = minutes[i].offer;
     }
@@ -110,11 +110,11 @@ nlohmann::json stream_charts_data(const stream& s, const stream_analytics& n, co
     chart.series = {viewers, compared, offers};
     auto out = nlohmann::json::array({site::chart_json(chart)});
 
-    for (const auto currency : revenue_currencies(n.takings)) {
+    for (const auto currency : revenue_currencies(n.revenue_totals)) {
         site::chart_series revenue{tr.text(say("Sales and tips"))};
         for (const auto& m : bars)
-            revenue.values.emplace_back(amount_in_currency(m.takings.sales, currency) +
-                                        amount_in_currency(m.takings.thanks, currency));
+            revenue.values.emplace_back(amount_in_currency(m.revenue_totals.sales, currency) +
+                                        amount_in_currency(m.revenue_totals.tip, currency));
         const std::string code(base::to_string(currency));
         if (std::ranges::max(revenue.values) > 0)
             out.push_back(
@@ -156,7 +156,7 @@ async::task<http::response> stream_analytics_page(
     const auto minutes = [&](std::int64_t seconds) { return tr.number((seconds + 30) / 60); };
     nlohmann::json data{{"show_id", base::to_string(s.show_id)}, {"title", s.title},
         {"header", event_header_data(ctx, who, s, "analytics")}, {"studio", s.studio_path()},
-        {"is_on", s.has_begun() && !s.is_over()},
+        {"is_enabled", s.has_begun() && !s.is_over()},
         {"has_people", site::rights_of(who, site::right::students).can_view(s.course_id)},
         {"admitted", tr.number(a.admitted)}, {"watched", tr.number(a.watched)}, {"peak", tr.number(n.peak)},
         {"viewers_now", tr.number(a.viewers_now)}, {"live_minutes", minutes(a.live_seconds)},
@@ -164,7 +164,7 @@ async::task<http::response> stream_analytics_page(
         {"replayers", a.watched_recording > 0 ? tr.number(a.watched_recording) : ""},
         {"recording_minutes", minutes(a.recording_seconds)}, {"saw_offer", tr.number(a.saw_offer)},
         {"bought", tr.number(a.bought)}, {"has_offers", !n.offers.empty()},
-        {"takings", revenue_data(n.takings, tr)}, {"rated", rating_summary_data(n, tr)}};
+        {"revenue_totals", revenue_data(n.revenue_totals, tr)}, {"rated", rating_summary_data(n, tr)}};
     data["has_begun"] = !n.minutes.empty();
     if (!n.minutes.empty()) {
         auto read = [&](db::transaction& tx) { return load_previous_stream(tx, found.first); };
@@ -173,7 +173,7 @@ async::task<http::response> stream_analytics_page(
         data["is_grouped"] = n.minutes.size() > max_chart_bars;
     }
     for (const auto& o : n.offers) {
-        data["offers"].push_back(revenue_data(o.takings, tr));
+        data["offers"].push_back(revenue_data(o.revenue_totals, tr));
         data["offers"].back().update(
             {{"offer", o.title}, {"clock", o.clock}, {"viewers", tr.number(o.viewers)}});
     }
@@ -188,7 +188,7 @@ async::task<http::response> export_minutes_csv(const context& ctx, http::request
     const auto& [s, n] = found;
     const site::page_translator tr(ctx.pages, who);
     const site::csv_writer csv(who.language);
-    const auto currencies = revenue_currencies(n.takings);
+    const auto currencies = revenue_currencies(n.revenue_totals);
     std::vector cells{std::string("UTC"), s.time_zone, tr.text(say("Viewers")),
         tr.text(say("Offer below the video")), tr.text(say("Orders"))};
     for (const auto currency : currencies)
@@ -197,9 +197,9 @@ async::task<http::response> export_minutes_csv(const context& ctx, http::request
     auto out = csv.format_row(cells);
     for (const auto& m : n.minutes) {
         cells = {base::to_iso8601(m.minute), m.clock, std::to_string(m.viewers), m.offer,
-            std::to_string(m.takings.orders)};
+            std::to_string(m.revenue_totals.orders)};
         for (const auto currency : currencies)
-            for (const auto& sums : {m.takings.sales, m.takings.thanks})
+            for (const auto& sums : {m.revenue_totals.sales, m.revenue_totals.tip})
                 cells.push_back(base::to_decimal_string({amount_in_currency(sums, currency), currency}));
         out += csv.format_row(cells);
     }

@@ -17,8 +17,8 @@ namespace {
 
 nlohmann::json rating_form_data(const base::uuid& show_id, const std::optional<rating>& own)
 {
-    nlohmann::json out{{"show_id", base::to_string(show_id)}, {"is_given", own.has_value()},
-        {"words", own ? own->words : ""}};
+    nlohmann::json out{{"show_id", base::to_string(show_id)}, {"is_complimentary", own.has_value()},
+        {"comment", own ? own->comment : ""}};
     for (int n = 1; n <= 5; ++n)
         out["choices"].push_back({{"stars", n}, {"is_chosen", own && own->stars == n}});
     return out;
@@ -31,7 +31,7 @@ async::task<http::response> handle_rating_form(const context& ctx, http::request
     auto save = [&](db::transaction& tx) {
         auto f = site::submitted_form(request);
         const auto stars = f.text_or("stars", "");
-        const auto text = f.text_or("words", "");
+        const auto text = f.text_or("comment", "");
         f.reject_unread_fields();
         if (stars.size() != 1 || stars < "1" || stars > "5")
             throw site::validation_error("stars", texts::say("Select one to five stars."));
@@ -51,7 +51,7 @@ async::task<http::response> put_rating_route(const context& ctx, http::request& 
     const auto stars = body.optional_integer("stars", 1, 5);
     if (!stars)
         throw site::invalid("stars", "A rating must be from 1 to 5 stars.");
-    const rating given{*stars, body.optional_text("words").value_or("")};
+    const rating given{*stars, body.optional_text("comment").value_or("")};
     body.reject_unread_fields();
     const auto by = who.as_actor(request);
     auto save = [&](db::transaction& tx) {

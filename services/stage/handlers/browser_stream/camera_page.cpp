@@ -47,7 +47,7 @@ video_chunk parse_video_chunk(const site::multipart& form)
 {
     constexpr std::int64_t max_value = 1'000'000'000;
     video_chunk chunk;
-    chunk.filming_id = site::validate_uuid(form.text("filming"), "filming");
+    chunk.browser_stream_id = site::validate_uuid(form.text("filming"), "filming");
     chunk.take = site::validate_number(form.text("take"), "take", 0, max_value);
     chunk.number = site::validate_number(form.text("piece"), "piece", 0, max_value);
     const auto type = form.text("type"); // as MediaRecorder names it

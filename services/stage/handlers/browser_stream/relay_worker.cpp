@@ -73,8 +73,8 @@ private:
             loop_.wake(); // the show's next session may wait
         };
         auto find_target = [&](db::transaction& tx) { return rtmp_target_url(tx, take.show_id); };
-        auto fetch = [&](db::transaction& tx) { return pop_pending_chunks(tx, take.take_id); };
-        auto lose = [&](db::transaction& tx) { mark_ingest_session_lost(tx, take.take_id); };
+        auto fetch = [&](db::transaction& tx) { return pop_pending_chunks(tx, take.ingest_session_id); };
+        auto lose = [&](db::transaction& tx) { mark_ingest_session_lost(tx, take.ingest_session_id); };
         const auto target = co_await ctx_.db.transact(find_target);
         // After 12 hours the page starts a new session, as after any interruption.
         child_process ffmpeg{browser_relay_command(take.container, take.is_h264, target), {.time = 12h}};

@@ -47,8 +47,8 @@ site::stored_response put_chat_rules(
     db::transaction& tx, const http::request& request, const visitor& who, site::body_reader& body)
 {
     const auto s = stream_for_moderation(tx, request, who);
-    const auto slow_seconds = body.integer("slow_seconds");
-    set_chat_rules(tx, who.as_actor(request), s, slow_seconds, body.flag("is_questions_only"));
+    const auto slow_mode_seconds = body.integer("slow_mode_seconds");
+    set_chat_rules(tx, who.as_actor(request), s, slow_mode_seconds, body.flag("is_questions_only"));
     return {204, ""};
 }
 

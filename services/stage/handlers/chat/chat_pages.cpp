@@ -22,12 +22,12 @@ constexpr int export_chunk_messages = 1000;
 
 std::string format_tip(const nlohmann::json& message, std::string_view language)
 {
-    const auto& thanks = message.at("thanks");
-    if (thanks.is_null())
+    const auto& tip = message.at("tip");
+    if (tip.is_null())
         return {};
-    const auto currency = base::parse_currency(thanks.at("currency").get<std::string>()).value();
+    const auto currency = base::parse_currency(tip.at("currency").get<std::string>()).value();
     return base::format_money(
-        base::parse_money(thanks.at("amount").get<std::string>(), currency).value(), language);
+        base::parse_money(tip.at("amount").get<std::string>(), currency).value(), language);
 }
 
 std::string format_sender_name(const context& ctx, const nlohmann::json& row, std::string_view language)
@@ -141,7 +141,7 @@ nlohmann::json submit_moderation_form(
         lift_ban(tx, by, s, site::validate_uuid(*ban_id, "lift"));
     else
         set_chat_rules(tx, by, s,
-            site::validate_number(f.text("slow_seconds"), "slow_seconds", 0, max_slow_mode_seconds),
+            site::validate_number(f.text("slow_mode_seconds"), "slow_mode_seconds", 0, max_slow_mode_seconds),
             f.text_if_sent("is_questions_only").has_value());
     return {{"bans",
         ctx.pages.render_partial("live_chat_bans", chat_bans_view(tx, ctx, s, who), reader_of(who))}};
@@ -178,7 +178,7 @@ async::task<http::response> download_chat(const context& ctx, http::request& req
     const auto s = co_await ctx.db.transact(note);
     const auto head =
         site::csv_writer(who.language)
-            .format_row({"number", "sent_at", "name", "is_staff", "text", "thanks", "is_hidden"});
+            .format_row({"number", "sent_at", "name", "is_staff", "text", "tip", "is_hidden"});
     co_return site::csv_stream("chat-" + std::to_string(s.number) + ".csv",
         site::csv_writer::byte_order_mark() + head,
         std::bind_front(next_chat_export_chunk, std::cref(ctx), s.show_id, who.language,
@@ -197,9 +197,9 @@ void add_chat_data(db::transaction& tx, const context& ctx, const stream& s, con
     for (auto& m : chat["messages"])
         m.update({{"writer", format_sender_name(ctx, m, who.language)}, {"sum", format_tip(m, who.language)},
             {"has_contact",
-                m.at("is_staff") == false && (m.at("thanks").is_null() || m.at("name").is_string())}});
+                m.at("is_staff") == false && (m.at("tip").is_null() || m.at("name").is_string())}});
     const auto rights = site::rights_of(who, site::right::students);
-    const int slow = chat["rules"].value("slow_seconds", 0);
+    const int slow = chat["rules"].value("slow_mode_seconds", 0);
     chat.update({{"show", base::to_string(s.show_id)}, {"once", base::to_string(base::new_uuid())},
         {"is_host", reader->is_staff}, {"is_slow", slow > 0}, {"moderates", rights.can_edit(s.course_id)},
         {"blank", {{"writer", ""}, {"text", ""}, {"sum", ""}, {"number", 0}, {"is_staff", false},

@@ -86,8 +86,8 @@ async::task<void> recorder::poll_media_folder()
     const auto news = co_await ctx_.db.autocommit(ask);
     if (news.has_files_work)
         start_job("joining", &recorder::assemble_recording);
-    if (news.has_notices)
-        start_job("recording notices", &recorder::send_notifications);
+    if (news.has_notifications)
+        start_job("recording notifications", &recorder::send_notifications);
     if (news.has_upload)
         start_job("upload", &recorder::upload_to_boomstream);
     // The origin cuts by the encoder's clock, so a stopped clock makes one segment that would fill the disk.
@@ -185,7 +185,7 @@ async::task<void> recorder::assemble_recording()
                     inputs.push_back({segment.file, part, segment.bytes, summary});
                 }
         std::filesystem::create_directories(folder);
-        made = co_await concat_segments(std::move(inputs), stem, taken->tries > 3);
+        made = co_await concat_segments(std::move(inputs), stem, taken->attempt_count > 3);
         const auto flush = [stem] {
             publish_recording(stem);
             return static_cast<std::int64_t>(std::filesystem::file_size(stem + ".mp4"));
@@ -194,7 +194,7 @@ async::task<void> recorder::assemble_recording()
             bytes = co_await files_->run(flush);
     }
     catch (const std::system_error& e) {
-        made.problem = e.code() == std::errc::no_space_on_device ? "no_room" : "broken";
+        made.problem = e.code() == std::errc::no_space_on_device ? "storage_full" : "broken";
         made.detail = e.what();
     }
     if (!made.detail.empty())

@@ -43,8 +43,8 @@ void wire_sales(wiring& w)
     w.daemon.subscriptions().on<events::entitlement_changed>(
         "stage.tips", "stage.tips.on_entitlement_changed", on_tip_paid{ctx.db});
     w.daemon.run_periodically(
-        std::chrono::seconds(5), "thanks", [&ctx] { return reconcile_and_post_tips(ctx); });
-    w.daemon.run_periodically(std::chrono::hours(1), "purge-thanks",
+        std::chrono::seconds(5), "tip", [&ctx] { return reconcile_and_post_tips(ctx); });
+    w.daemon.run_periodically(std::chrono::hours(1), "purge-tip",
         [&ctx]() -> async::task<void> { co_await ctx.db.transact(purge_tips); });
 }
 

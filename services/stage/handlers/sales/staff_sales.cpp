@@ -25,12 +25,12 @@ constexpr std::size_t max_listed_orders = 5;
 
 // The number of purchases or tips, and their revenue after refunds: "5 000 ₽ + 250 ★".
 nlohmann::json order_totals_view(
-    const std::vector<stream_order>& orders, bool is_thanks, const std::string& language)
+    const std::vector<stream_order>& orders, bool is_tip, const std::string& language)
 {
     std::map<std::string, base::money> sums;
     int count = 0;
     for (const auto& o : orders)
-        if (o.is_thanks == is_thanks && (o.amount == 0 || o.refunded < o.amount)) {
+        if (o.is_tip == is_tip && (o.amount == 0 || o.refunded < o.amount)) {
             count += 1;
             sums.try_emplace(o.currency, o.to_money(0)).first->second.parts += o.amount - o.refunded;
         }
@@ -68,10 +68,10 @@ async::task<http::response> sales_page(const context& ctx, http::request& reques
 
 // The item is listed first, because the sweep may not have seen a new show.
 void update_tip_setting(
-    db::transaction& tx, const context& ctx, const site::actor& by, const stream& s, bool is_on)
+    db::transaction& tx, const context& ctx, const site::actor& by, const stream& s, bool is_enabled)
 {
     reconcile_tip_products(tx, ctx.pages.translations());
-    set_tips_enabled(tx, by, s, is_on);
+    set_tips_enabled(tx, by, s, is_enabled);
 }
 
 // The form always sends `minutes`, which counts only with a percentage.
@@ -88,13 +88,13 @@ offer_discount parse_discount_fields(
     return out;
 }
 
-// The form has `product_id` (empty: take the card down) or `thanks`. Each sets a state, so the form is idempotent.
+// The form has `product_id` (empty: take the card down) or `tip`. Each sets a state, so the form is idempotent.
 async::task<http::response> handle_sales_form(const context& ctx, http::request& request, const visitor& who)
 {
     const auto show_id = site::path_uuid(request, "id");
     auto f = site::submitted_form(request);
-    const auto thanks = f.text_if_sent("thanks");
-    const auto product = thanks ? std::string() : f.text("product_id");
+    const auto tip = f.text_if_sent("tip");
+    const auto product = tip ? std::string() : f.text("product_id");
     const auto code_id = f.text_or("code_id", "");
     const auto percent = f.text_or("percent", "");
     const auto minutes = f.text_or("minutes", "");
@@ -104,10 +104,10 @@ async::task<http::response> handle_sales_form(const context& ctx, http::request&
     auto change = [&](db::transaction& tx) {
         const auto s = lock_stream_for_staff(tx, who, show_id);
         studio_path = s.studio_path();
-        if (thanks && *thanks != "on" && *thanks != "off")
-            throw site::invalid("thanks", "Must be on or off.");
-        if (thanks)
-            update_tip_setting(tx, ctx, by, s, *thanks == "on");
+        if (tip && *tip != "on" && *tip != "off")
+            throw site::invalid("tip", "Must be on or off.");
+        if (tip)
+            update_tip_setting(tx, ctx, by, s, *tip == "on");
         else if (product.empty())
             hide_offer(tx, by, s);
         else
@@ -124,7 +124,7 @@ nlohmann::json sales_json(db::transaction& tx, const stream& s)
 {
     nlohmann::json out{{"offer", offer_json(tx, s.show_id)},
         {"products", site::json_of(offerable_products(tx, s))},
-        {"takes_thanks", find_tip_product(tx, s.show_id).value_or(tip_product{}).is_on},
+        {"accepts_tips", find_tip_product(tx, s.show_id).value_or(tip_product{}).is_enabled},
         {"orders", nlohmann::json::array()}};
     for (const auto& o : list_stream_orders(tx, s.show_id)) {
         out["orders"].push_back(site::json_of(o));
@@ -147,7 +147,7 @@ async::task<http::response> update_sales_route(const context& ctx, http::request
     const auto show_id = site::path_uuid(request, "show_id");
     site::body_reader body(request);
     const auto product = body.nullable_text("product_id");
-    const auto takes_thanks = body.optional_flag("takes_thanks");
+    const auto accepts_tips = body.optional_flag("accepts_tips");
     const offer_discount discount{body.optional_text("code_id", site::validate_uuid),
         body.optional_integer("percent", 1, 100), body.optional_integer("minutes", 1, max_discount_minutes)};
     body.reject_unread_fields();
@@ -160,8 +160,8 @@ async::task<http::response> update_sales_route(const context& ctx, http::request
             show_offer(tx, who, by, s, site::validate_uuid(**product, "product_id"), discount);
         else if (product)
             hide_offer(tx, by, s);
-        if (takes_thanks)
-            update_tip_setting(tx, ctx, by, s, *takes_thanks);
+        if (accepts_tips)
+            update_tip_setting(tx, ctx, by, s, *accepts_tips);
         return site::json_response(200, sales_json(tx, s));
     };
     co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, change);
@@ -180,7 +180,7 @@ nlohmann::json offer_form_data(db::transaction& tx, const site::page_translator&
     for (const auto& c : offerable_codes(tx, who, s))
         form["codes"].push_back({{"code_id", base::to_string(c.code_id)}, {"code", c.code},
             {"label",
-                c.less ? tr.text(say("{amount} off"), {{"amount", base::format_money(*c.less, who.language)}})
+                c.amount_off ? tr.text(say("{amount} off"), {{"amount", base::format_money(*c.amount_off, who.language)}})
                        : tr.text(say("{percent}% off"), {{"percent", std::to_string(c.percent)}})}});
     form["has_codes"] = form.contains("codes");
     return form;
@@ -206,10 +206,10 @@ void add_sales_data(db::transaction& tx, const context& ctx, const stream& s, co
     const site::page_translator tr(ctx.pages, who);
     const auto products = offerable_products(tx, s);
     const auto orders = list_stream_orders(tx, s.show_id);
-    const auto thanks = find_tip_product(tx, s.show_id).value_or(tip_product{});
+    const auto tip = find_tip_product(tx, s.show_id).value_or(tip_product{});
     nlohmann::json sales{{"action", s.studio_path() + "/sales"},
         {"may_change", rights_of(who).can_edit(s.course_id)}, {"has_products", !products.empty()},
-        {"takes_thanks", thanks.is_on}, {"can_be_thanked", !thanks.currencies.empty()},
+        {"accepts_tips", tip.is_enabled}, {"can_be_thanked", !tip.currencies.empty()},
         {"bought", order_totals_view(orders, false, who.language)},
         {"thanked", order_totals_view(orders, true, who.language)}, {"has_orders", !orders.empty()},
         {"error", ""}};
@@ -219,7 +219,7 @@ void add_sales_data(db::transaction& tx, const context& ctx, const stream& s, co
     else if (!products.empty() && rights_of(who).can_edit(s.course_id))
         sales["form"] = offer_form_data(tx, tr, s, who, products);
     for (std::size_t i = 0; i < std::min(orders.size(), max_listed_orders); ++i)
-        sales["orders"].push_back({{"what", orders[i].title}, {"is_thanks", orders[i].is_thanks},
+        sales["orders"].push_back({{"what", orders[i].title}, {"is_tip", orders[i].is_tip},
             {"at", tr.format_time(orders[i].paid_at)}, {"is_refunded", orders[i].refunded > 0},
             {"paid", base::format_money(orders[i].to_money(orders[i].amount), who.language)}});
     data["sales"] = std::move(sales);

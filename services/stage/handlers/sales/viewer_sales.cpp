@@ -80,14 +80,14 @@ async::task<http::response> handle_tip_form(const context& ctx, http::request& r
     auto f = site::submitted_form(request);
     const auto amount = f.text("amount");
     const auto currency = f.text("currency");
-    const auto text = f.text_or("words", "");
+    const auto text = f.text_or("comment", "");
     const bool is_anonymous = f.text_or("is_anonymous", "") == "on";
     f.reject_unread_fields();
     std::string next_url;
     nlohmann::json data;
     auto write = [&](db::transaction& tx) {
         const auto s = require_viewable_stream(tx, who, show_id);
-        data = {{"title", s.title}, {"path", s.viewer_page_path()}, {"thanks", tip_form_data(tx, s, who)}};
+        data = {{"title", s.title}, {"path", s.viewer_page_path()}, {"tip", tip_form_data(tx, s, who)}};
         const auto item = save_tip_message(tx, show_id, who.user_id, text, is_anonymous);
         if (std::ranges::count(item.currencies, currency) == 0)
             throw site::validation_error(
@@ -120,7 +120,7 @@ async::task<http::response> prepare_tip_route(const context& ctx, http::request&
 {
     const auto show_id = site::path_uuid(request, "show_id");
     site::body_reader body(request);
-    const auto text = body.optional_text("words").value_or("");
+    const auto text = body.optional_text("comment").value_or("");
     const bool is_anonymous = body.optional_flag("is_anonymous").value_or(false);
     body.reject_unread_fields();
     const auto by = who.as_actor(request);
@@ -159,10 +159,10 @@ nlohmann::json offer_card_data(
         const auto price = offer_price(priced, *currency);
         return price.parts == 0 ? tr.text(texts::say("Free")) : base::format_money(price, who.language);
     };
-    const auto& left = offer.at("places_left");
+    const auto& left = offer.at("seats_left");
     card.update({{"product", offer.at("title")}, {"product_path", offer.at("path")},
         {"price", price_in(offer)}, {"is_sold_out", left == 0},
-        {"places", left.is_null() || left == 0 ? std::string() : left.dump()}});
+        {"seats_left", left.is_null() || left == 0 ? std::string() : left.dump()}});
     const auto& discount = offer.at("discount");
     if (discount.is_null() || !discount.at("prices").contains(*currency))
         return card;
@@ -195,7 +195,7 @@ void add_offer_data(db::transaction& tx, const context& ctx, const stream& s, co
         offer_card_data(ctx, s, offer_unless_redundant(load_current_offer(tx, s.show_id), redundant), who);
     data["money"]["redundant"] = redundant;
     data["money"]["pays_in_stars"] = pays_in_stars(who);
-    data["money"]["thanks"] = tip_form_data(tx, s, who);
+    data["money"]["tip"] = tip_form_data(tx, s, who);
     scripts.push_back(ctx.pages.asset_path("live_offer.js"));
 }
 

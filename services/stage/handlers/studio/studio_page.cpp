@@ -37,7 +37,7 @@ nlohmann::json studio_status_data(
     if (const int waiting = s.is_late(now) ? count_viewers(tx, s.show_id) : 0; waiting > 0)
         out["waiting_viewers"] = waiting;
     add_disk_space_data(tx, ctx, s, who, out);
-    if (auto& arrival = out["arrival"]; !arrival.is_null()) {
+    if (auto& arrival = out["encoder_statistics"]; !arrival.is_null()) {
         for (const auto& name : nlohmann::json(arrival["findings"]))
             arrival["has_" + name.get<std::string>()] = true;
         arrival["is_fine"] = arrival["findings"].empty() && !arrival["peak_db"].is_null();

@@ -6,13 +6,13 @@ create table streams (
     show_id uuid primary key,
     state text not null default 'waiting' check (state in ('waiting', 'rehearsal', 'live', 'away', 'over')),
     state_since timestamptz not null default now(),
-    began_at timestamptz, -- when the stream first became live
+    started_at timestamptz, -- when the stream first became live
     ended_at timestamptz,
     planned_at timestamptz, -- the start that was announced when the stream began or ended
     key_salt uuid not null default gen_random_uuid(), -- the key is an HMAC of the salt
     encoder_id bigint, -- the origin's ID of the one connection that may send
     encoder_since timestamptz, -- set until the origin is known to have no connection for this show
-    told_away_since timestamptz, -- the `state_since` of the last signal loss that staff were notified about
+    notified_offline_since timestamptz, -- the `state_since` of the last signal loss that staff were notified about
     created_at timestamptz not null default now(),
     check ((state = 'over') = (ended_at is not null))
 );
@@ -48,7 +48,7 @@ create table encoder_statistics (
     is_slow boolean not null default false,
     last_segment_ms bigint not null default 0,
     bytes bigint not null,
-    grown_at timestamptz not null default now(), -- when `bytes` last changed
+    last_data_at timestamptz not null default now(), -- when `bytes` last changed
     peak_db double precision, -- of the last segments; 0 is the loudest
     measured_at timestamptz, -- when an instance last claimed the measuring of the sound
     heard_at timestamptz -- when the sound was last more than silence
@@ -59,25 +59,25 @@ create table encoder_statistics (
 -- Sessions and chunks are unlogged: chunks are short-lived, and a page whose session is gone starts a new one.
 create unlogged table ingest_sessions (
     show_id uuid primary key references streams on delete cascade,
-    take_id uuid not null unique default gen_random_uuid(),
-    filming_id uuid not null, -- chosen by the page when the author presses the button
+    ingest_session_id uuid not null unique default gen_random_uuid(),
+    browser_stream_id uuid not null, -- chosen by the page when the author presses the button
     take bigint not null, -- numbers the sessions of one browser stream from 0
     container text not null check (container in ('matroska', 'mp4')),
     is_h264 boolean not null,
-    next_piece bigint not null default 0,
-    piece_at timestamptz not null default now(),
-    fed_since timestamptz, -- when an instance claimed the session
+    next_chunk bigint not null default 0,
+    last_chunk_at timestamptz not null default now(),
+    claimed_since timestamptz, -- when an instance claimed the session
     encoder_id bigint, -- as in `streams`, once the origin has admitted the session's ffmpeg
     outcome text check (outcome in ('lost', 'busy'))
 );
 
 -- Chunks that wait for ffmpeg. An empty chunk ends the session.
 create unlogged table ingest_chunks (
-    take_id uuid not null references ingest_sessions (take_id) on delete cascade,
-    piece bigint not null,
+    ingest_session_id uuid not null references ingest_sessions (ingest_session_id) on delete cascade,
+    chunk bigint not null,
     bytes bytea not null,
     received_at timestamptz not null default now(),
-    primary key (take_id, piece)
+    primary key (ingest_session_id, chunk)
 );
 alter table ingest_chunks alter bytes set storage external; -- video does not compress
 

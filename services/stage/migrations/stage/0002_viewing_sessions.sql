@@ -51,6 +51,6 @@ create table token_counts (
 create table live_guests (
     user_id uuid not null,
     show_id uuid not null,
-    is_told boolean not null, -- staff need no notification
+    is_notified boolean not null, -- staff need no notification
     primary key (user_id, show_id)
 );

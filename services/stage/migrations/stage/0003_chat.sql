@@ -4,7 +4,7 @@
 -- and a change belongs to the batch `n` + 1.
 create table chats (
     show_id uuid primary key,
-    slow_seconds integer not null default 0 check (slow_seconds between 0 and 600),
+    slow_mode_seconds integer not null default 0 check (slow_mode_seconds between 0 and 600),
     is_questions_only boolean not null default false,
     pinned_number integer, -- a message of the staff
     last_number integer not null default 0,
@@ -32,11 +32,11 @@ create table messages (
     amount text, -- a decimal: "500.00"
     is_anonymous boolean not null default false, -- an anonymous tip; `speaker` is the message's own number
     sent_at timestamptz not null default clock_timestamp(),
-    hidden_in bigint, -- the batch that takes the message away
+    hidden_in_batch bigint, -- the batch that takes the message away
     primary key (show_id, number)
 );
 create index messages_by_batch on messages (show_id, batch, number);
-create index messages_by_hiding on messages (show_id, hidden_in) where hidden_in is not null;
+create index messages_by_hiding on messages (show_id, hidden_in_batch) where hidden_in_batch is not null;
 create index messages_by_writer on messages (user_id, show_id);
 
 -- A row for each user, so that reactions wait for no common lock.
@@ -47,7 +47,7 @@ create table reaction_counts (
     clap integer not null,
     fire integer not null,
     laugh integer not null,
-    onces uuid[] not null, -- the keys of the last requests
+    idempotency_keys uuid[] not null, -- the keys of the last requests
     tapped_at timestamptz not null default now(),
     unique (show_id, user_id)
 );

@@ -26,7 +26,7 @@ create unique index one_offer_at_a_time on offers (show_id) where hidden_at is n
 create table tip_items (
     show_id uuid primary key,
     item_id uuid not null unique default gen_random_uuid(), -- not the show's id, which a caller chooses
-    is_on boolean not null default true, -- the author's switch
+    is_enabled boolean not null default true, -- the author's switch
     course_id bigint not null,
     title text not null,
     show_title text not null,
@@ -40,7 +40,7 @@ create table tip_messages (
     show_id uuid not null references tip_items on delete cascade,
     user_id uuid not null,
     written_at timestamptz not null default now(),
-    words text not null,
+    comment text not null,
     is_anonymous boolean not null
 );
 create index tip_messages_by_user on tip_messages (user_id, show_id, written_at);

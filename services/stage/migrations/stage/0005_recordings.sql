@@ -6,8 +6,8 @@ create table recordings (
     show_id uuid primary key references streams on delete cascade,
     state text not null default 'wanted' check (state in ('wanted', 'joining', 'ready', 'failed', 'deleted')),
     over_at timestamptz not null default clock_timestamp(), -- when the stream last ended
-    problem text check (problem in ('nothing', 'no_room', 'broken')),
-    tries integer not null default 0,
+    problem text check (problem in ('nothing', 'storage_full', 'broken')),
+    attempt_count integer not null default 0,
     retry_at timestamptz,
     next_version uuid, -- of the concatenation in progress
     version uuid,
@@ -17,26 +17,26 @@ create table recordings (
     skipped integer not null default 0, -- broken or empty segments
     encoded integer not null default 0, -- segments of another size or codec
     paused_seconds integer not null default 0, -- of the stream, while the disk was full
-    is_tidy boolean not null default true, -- the show's folder holds nothing but `version`
-    is_told boolean not null default false,
-    told_up_to uuid, -- the cursor of the notifications, until is_told
+    is_cleaned_up boolean not null default true, -- the show's folder holds nothing but `version`
+    is_notified boolean not null default false,
+    notified_up_to uuid, -- the cursor of the notifications, until is_notified
     delete_at timestamptz not null default now(), -- the earliest time; each access check can postpone it
     warned_at timestamptz,
     check ((state = 'failed') = (problem is not null))
 );
 create index recordings_with_work on recordings (show_id)
-    where state in ('wanted', 'joining') or retry_at is not null or not is_tidy or state = 'ready' and not is_told;
+    where state in ('wanted', 'joining') or retry_at is not null or not is_cleaned_up or state = 'ready' and not is_notified;
 create index recordings_to_delete on recordings (delete_at) where state in ('ready', 'failed');
 
 -- The disk of MEDIA_DIR, as the instance with the folder last saw it.
 create table recording_disk (
-    is_only boolean primary key default true check (is_only),
+    is_singleton boolean primary key default true check (is_singleton),
     hours_left integer not null
 );
 
 -- The times in which the disk was too full to record.
 create table recording_pauses (
-    began_at timestamptz primary key default clock_timestamp(),
+    started_at timestamptz primary key default clock_timestamp(),
     ended_at timestamptz
 );
 create unique index recording_pause_is_single on recording_pauses ((true)) where ended_at is null;
@@ -44,6 +44,6 @@ create unique index recording_pause_is_single on recording_pauses ((true)) where
 -- A row is written before the first byte goes to Boomstream, so no upload is sent twice.
 create table uploads (
     upload_id uuid primary key, -- of catalog.v_uploads
-    began_at timestamptz not null default now(),
+    started_at timestamptz not null default now(),
     ended_at timestamptz
 );

@@ -16,7 +16,7 @@ create table ratings (
     show_id uuid not null references streams on delete cascade,
     user_id uuid not null,
     stars smallint not null check (stars between 1 and 5),
-    words text not null default '',
+    comment text not null default '',
     rated_at timestamptz not null default now(),
     primary key (show_id, user_id)
 );

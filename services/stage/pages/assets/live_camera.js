@@ -77,11 +77,11 @@ async function startCapture(wanted) {
     if (wanted.camera !== SCREEN) storage.write('film-devices', wanted);
     startAudioMeter();
     broadcast?.restartSession();
-    showMessage('trouble', '');
+    showMessage('problems', '');
   } catch (error) {
     if (wanted.camera === SCREEN) camera.value = '';
     if (!media?.active) media = null;
-    if (!media) showMessage('trouble', { NotAllowedError: 'denied', NotFoundError: 'missing' }[error.name] ?? 'taken');
+    if (!media) showMessage('problems', { NotAllowedError: 'denied', NotFoundError: 'missing' }[error.name] ?? 'taken');
   }
   await listDevices();
   showButton();
@@ -91,7 +91,7 @@ function onScreenShareEnded() {
   release(media);
   media = null;
   camera.value = '';
-  showMessage('trouble', 'unshared');
+  showMessage('problems', 'unshared');
   showButton();
 }
 
@@ -168,8 +168,8 @@ async function maintainChatToken() {
 async function init() {
   maintainChatToken();
   takes = await import(root.dataset.takes);
-  if (!window.isSecureContext) return showMessage('trouble', 'insecure');
-  if (!navigator.mediaDevices || !takes.supportedMimeType()) return showMessage('trouble', 'old');
+  if (!window.isSecureContext) return showMessage('problems', 'insecure');
+  if (!navigator.mediaDevices || !takes.supportedMimeType()) return showMessage('problems', 'old');
   part('controls').hidden = false;
   root.onsubmit = (event) => {
     event.preventDefault();

@@ -9,11 +9,11 @@ const newIdempotencyKey = () => '10000000-1000-4000-8000-100000000000'.replace(/
 // Returns the site's JSON. The form is sent again while no response comes; its key makes that harmless.
 async function post(path, fields) {
   const options = { method: 'POST', body: new URLSearchParams([...fields, ['script', '1']]) };
-  for (let tries = 1; ; tries += 1) {
+  for (let attempt_count = 1; ; attempt_count += 1) {
     const response = await (window.miniApp ? window.miniApp.request(`/app${path}`, options) : fetch(path, options)).catch(() => null);
     if (response?.ok) return response.json();
-    if (tries === 4 || response?.status < 429) throw new Error(`no response from ${path}`);
-    await pause(tries * 1000);
+    if (attempt_count === 4 || response?.status < 429) throw new Error(`no response from ${path}`);
+    await pause(attempt_count * 1000);
   }
 }
 
@@ -44,10 +44,10 @@ class MessageList {
     row.dataset.number = message.number;
     row.classList.toggle('by-staff', message.is_staff);
     row.querySelector('b').textContent = message.name ?? this.chat.dataset.nameless.replace('#', message.speaker);
-    const hasContact = !message.is_staff && (message.name || !message.thanks); // a tip may be anonymous
+    const hasContact = !message.is_staff && (message.name || !message.tip); // a tip may be anonymous
     if (hasContact) row.querySelector('.chat-sender')?.setAttribute('href', `${this.chat.dataset.chat}/chat?sender=${message.number}`);
-    row.querySelector('.chat-sum').textContent = message.thanks ? formatTip(message.thanks) : '';
-    showText(row.querySelector('.chat-words'), message);
+    row.querySelector('.chat-sum').textContent = message.tip ? formatTip(message.tip) : '';
+    showText(row.querySelector('.chat-comment'), message);
     for (const button of row.querySelectorAll('button')) button.value = message.number;
     const height = this.list.offsetHeight;
     this.list.insertBefore(row, next ?? null);
@@ -173,12 +173,12 @@ class Chat {
     this.rules = JSON.stringify(rules);
     this.showRule('closed', !rules.is_open);
     this.showRule('questions', rules.is_questions_only);
-    this.showRule('slow', rules.slow_seconds > 0).lastElementChild.textContent = rules.slow_seconds;
+    this.showRule('slow', rules.slow_mode_seconds > 0).lastElementChild.textContent = rules.slow_mode_seconds;
     this.root.querySelector('.chat-composer').hidden = !rules.is_open && !('host' in this.root.dataset);
     this.root.querySelector('.chat-reactions').hidden = !rules.is_open || 'banned' in this.root.dataset;
     const order = this.root.querySelector('.chat-order form')?.elements; // a colleague may have changed the rules
     if (!order) return;
-    if (order.slow_seconds.querySelector(`[value="${rules.slow_seconds}"]`)) order.slow_seconds.value = rules.slow_seconds;
+    if (order.slow_mode_seconds.querySelector(`[value="${rules.slow_mode_seconds}"]`)) order.slow_mode_seconds.value = rules.slow_mode_seconds;
     order.is_questions_only.checked = rules.is_questions_only;
   }
 

@@ -55,11 +55,11 @@ function renderCard(card, offer) {
   each('[data-discounted]', (one) => { one.hidden = !code; });
   each('[data-deadline]', (one) => one.remove());
   each('[data-countdown]', (one) => { one.hidden = left === Infinity; });
-  write('[data-places]', String(offer.places_left ?? ''));
+  write('[data-seats]', String(offer.seats_left ?? ''));
   each('[data-product], [data-terms], [data-buy]', (link) => { link.href = path; });
-  each('[data-has-places]', (one) => { one.hidden = !offer.places_left; });
-  each('[data-sold-out]', (one) => { one.hidden = offer.places_left !== 0; });
-  each('[data-on-sale]', (one) => { one.hidden = offer.places_left === 0; });
+  each('[data-has-seats]', (one) => { one.hidden = !offer.seats_left; });
+  each('[data-sold-out]', (one) => { one.hidden = offer.seats_left !== 0; });
+  each('[data-on-sale]', (one) => { one.hidden = offer.seats_left === 0; });
 }
 
 function tick() {
@@ -76,12 +76,12 @@ tick();
 document.addEventListener('live-batch', ({ detail: batch }) => {
   const card = findCard();
   if (card && 'offer' in batch && JSON.stringify(batch.offer) !== card.dataset.offer) renderCard(card, batch.offer);
-  document.querySelector('[data-thanks]')?.toggleAttribute('hidden', !batch.rules.is_open);
+  document.querySelector('[data-tip]')?.toggleAttribute('hidden', !batch.rules.is_open);
 });
 
 // The bot makes the invoice a moment after the order. Returns the invoice's link, or null.
 async function awaitInvoice(purchasePath) {
-  for (let tries = 0; tries < 30; tries += 1) {
+  for (let attempt_count = 0; attempt_count < 30; attempt_count += 1) {
     const response = await window.miniApp.request(`/app/parts${purchasePath}`);
     const page = new DOMParser().parseFromString(await response.text(), 'text/html');
     const link = page.querySelector('a[data-now]');
@@ -96,7 +96,7 @@ async function buyWithStars(card, offer) {
   const { parts, path, code } = termsOf(card, offer, 'XTR');
   const { pathname, searchParams } = new URL(path, window.location.href);
   const body = new URLSearchParams({
-    csrf: card.dataset.csrf, once: String(Math.random()), way: `stars XTR ${parts}`, from: searchParams.get('from'), code,
+    csrf: card.dataset.csrf, once: String(Math.random()), payment_method: `stars XTR ${parts}`, from: searchParams.get('from'), code,
   });
   const purchasePath = (await window.miniApp.request(`/app${pathname}/order`, { method: 'POST', body })).headers.get('Location');
   const invoice = purchasePath && await awaitInvoice(purchasePath);
@@ -116,7 +116,7 @@ async function buyWithStars(card, offer) {
 document.addEventListener('click', async (event) => {
   const button = event.target.closest('[data-offer] [data-buy]');
   const offer = button && JSON.parse(findCard().dataset.offer);
-  if (!window.miniApp || !offer || !termsOf(findCard(), offer, 'XTR').parts || offer.places_left === 0) return;
+  if (!window.miniApp || !offer || !termsOf(findCard(), offer, 'XTR').parts || offer.seats_left === 0) return;
   event.preventDefault();
   event.stopPropagation(); // the app would follow the link
   if (button.hasAttribute('aria-busy')) return;

@@ -5,8 +5,8 @@ create or replace function record_stream_state() returns trigger language plpgsq
 begin
     new.state_since := now();
     new.ended_at := case when new.state = 'over' then coalesce(new.ended_at, now()) end;
-    new.began_at := case when new.state = 'live' then coalesce(new.began_at, now())
-        when new.state <> 'waiting' then new.began_at end;
+    new.started_at := case when new.state = 'live' then coalesce(new.started_at, now())
+        when new.state <> 'waiting' then new.started_at end;
     new.planned_at := case when new.state not in ('waiting', 'rehearsal') then
         coalesce(new.planned_at, (select starts_at from tickets.v_shows where show_id = new.show_id)) end;
     if new.state = 'over' then
@@ -22,12 +22,12 @@ create or replace trigger record_state_change before update of state on streams
 -- A cancelled show is over at once, whatever its row says.
 create or replace function live_shows() returns table (
     show_id uuid, number integer, course_id bigint, title text, starts_at timestamptz, ends_at timestamptz,
-    time_zone text, poster_path text, is_cancelled boolean, state text, began_at timestamptz, ended_at timestamptz,
-    place text)
+    time_zone text, poster_path text, is_cancelled boolean, state text, started_at timestamptz, ended_at timestamptz,
+    venue text)
 language sql stable as $$
     select s.show_id, s.number, s.course_id, s.title, s.starts_at, s.ends_at, s.time_zone, s.poster_path,
         s.state = 'cancelled', case when s.state = 'cancelled' then 'over' else coalesce(t.state, 'waiting') end,
-        t.began_at, coalesce(t.ended_at, case when s.state = 'cancelled' then s.changed_at end), s.place
+        t.started_at, coalesce(t.ended_at, case when s.state = 'cancelled' then s.updated_at end), s.venue
     from tickets.v_shows s left join stage.streams t using (show_id) where s.is_live
 $$;
 
@@ -66,9 +66,9 @@ create or replace function record_origin_outage() returns void language sql as $
         and greatest(silent_since, encoder_since) < now() - interval '5 seconds'
 $$;
 
--- Reconciles the streams with the origin's response, which was requested at `asked_at`. `seen` has an object for each
+-- Reconciles the streams with the origin's response, which was requested at `requested_at`. `seen` has an object for each
 -- connection that sends: `name`, `client_id` and the first columns of `encoder_statistics`. Returns the connections to drop.
-create or replace function reconcile_with_origin(seen jsonb, asked_at timestamptz) returns table (name text, client_id bigint)
+create or replace function reconcile_with_origin(seen jsonb, requested_at timestamptz) returns table (name text, client_id bigint)
 language plpgsql as $$
 declare
     t record;
@@ -86,25 +86,25 @@ begin
                 bytes, has_rare_video_profile, has_rare_audio_format, lag_seconds, is_slow, last_segment_ms
             from jsonb_populate_record(null::stage.encoder_statistics, found_one)
             on conflict (show_id) do update set (width, height, frame_rate, video_codec, audio_codec, kbit_per_second,
-                keyframe_seconds, bytes, grown_at) = (excluded.width, excluded.height, excluded.frame_rate,
+                keyframe_seconds, bytes, last_data_at) = (excluded.width, excluded.height, excluded.frame_rate,
                 excluded.video_codec, excluded.audio_codec, excluded.kbit_per_second, excluded.keyframe_seconds,
-                excluded.bytes, case when a.bytes = excluded.bytes then a.grown_at else now() end),
+                excluded.bytes, case when a.bytes = excluded.bytes then a.last_data_at else now() end),
                 has_rare_video_profile = excluded.has_rare_video_profile,
                 has_rare_audio_format = excluded.has_rare_audio_format, lag_seconds = excluded.lag_seconds,
                 is_slow = excluded.is_slow, last_segment_ms = excluded.last_segment_ms
-            returning a.grown_at < asked_at - interval '15 seconds' into is_hanging;
+            returning a.last_data_at < requested_at - interval '15 seconds' into is_hanging;
             -- The origin's own drop_idle_publisher misses a connection that has never sent a frame.
             update stage.streams set encoder_id = null, state = stage.state_without_encoder(state)
             where show_id = t.show_id and is_hanging;
             update stage.streams set state = stage.state_with_encoder(state)
             where show_id = t.show_id and not is_hanging and state in ('waiting', 'away');
-        elsif t.encoder_since < asked_at - interval '5 seconds' then
+        elsif t.encoder_since < requested_at - interval '5 seconds' then
             update stage.streams set state = stage.state_without_encoder(state)
             where show_id = t.show_id and encoder_id is not null;
             -- Until netcall_timeout has passed, an encoder may still wait for the response of its hook.
             update stage.streams set encoder_id = null, encoder_since = null
             where show_id = t.show_id and found_one is null
-                and (encoder_id is null or encoder_since < asked_at - interval '30 seconds');
+                and (encoder_id is null or encoder_since < requested_at - interval '30 seconds');
         end if;
     end loop;
     return query select e->>'name', (e->>'client_id')::bigint from jsonb_array_elements(seen) e
@@ -131,11 +131,11 @@ create or replace view judged_arrivals as
 
 -- Streams that run, or whose show begins within three hours.
 create or replace function current_streams() returns table (
-    show_id uuid, course_id bigint, starts_at timestamptz, changed_at timestamptz, state text)
+    show_id uuid, course_id bigint, starts_at timestamptz, updated_at timestamptz, state text)
 language plpgsql stable security definer set search_path = stage, pg_temp as $$
 #variable_conflict use_column
 begin
-    return query select show_id, s.course_id, s.starts_at, s.changed_at, coalesce(t.state, 'waiting')
+    return query select show_id, s.course_id, s.starts_at, s.updated_at, coalesce(t.state, 'waiting')
     from tickets.v_shows s left join streams t using (show_id)
     where s.is_live and s.state <> 'cancelled' and t.state is distinct from 'over'
         and (t.state in ('live', 'away') or s.starts_at < now() + interval '3 hours' and s.ends_at > now());
@@ -143,10 +143,10 @@ end $$;
 
 -- The origin's last response also grows old while no stage runs, and then no encoder is let in either.
 create or replace view studio_problems as
-    select 'origin_away' as kind, course_id, null::uuid as user_id, max(answered_at) as since, count(*) as n,
+    select 'origin_down' as kind, course_id, null::uuid as user_id, max(answered_at) as since, count(*) as n,
         null::bigint as people, null::text as detail, null::jsonb as reasons
     from current_streams(), origin_health
-    where greatest(answered_at, changed_at) < now() - interval '1 minute' group by course_id;
+    where greatest(answered_at, updated_at) < now() - interval '1 minute' group by course_id;
 
 create or replace view studio_today as
     select case when c.state in ('live', 'away') then 'stream_running' else 'stream_soon' end as kind,
@@ -155,8 +155,8 @@ create or replace view studio_today as
     from current_streams() c join tickets.v_shows s using (show_id);
 
 create or replace function end_ingest_session(the_take uuid, why text) returns text language sql as $$
-    update stage.ingest_sessions set outcome = coalesce(outcome, why) where take_id = the_take;
-    delete from stage.ingest_chunks where take_id = the_take;
+    update stage.ingest_sessions set outcome = coalesce(outcome, why) where ingest_session_id = the_take;
+    delete from stage.ingest_chunks where ingest_session_id = the_take;
     select why
 $$;
 
@@ -172,12 +172,12 @@ declare
 begin
     perform pg_advisory_xact_lock(hashtextextended('stage.ingest_sessions/' || the_show, 0));
     select * into t from stage.ingest_sessions where show_id = the_show for no key update;
-    if (t.filming_id, t.take) is distinct from (the_filming, the_take) then
-        if t.filming_id = the_filming and the_take < t.take then
+    if (t.browser_stream_id, t.take) is distinct from (the_filming, the_take) then
+        if t.browser_stream_id = the_filming and the_take < t.take then
             return 'lost';
         end if;
         is_pressed := the_take = 0 and the_piece = 0;
-        if not is_pressed and (t.filming_id <> the_filming or exists (
+        if not is_pressed and (t.browser_stream_id <> the_filming or exists (
             select from stage.streams s where s.show_id = the_show and s.encoder_id <> t.encoder_id)) then
             return 'replaced';
         elsif the_piece > 0 then
@@ -185,30 +185,30 @@ begin
         end if;
         delete from stage.ingest_sessions where show_id = the_show;
         -- Chunks of pages that went away before an instance took them.
-        delete from stage.ingest_chunks where (take_id, piece) in (select take_id, piece from stage.ingest_chunks
+        delete from stage.ingest_chunks where (ingest_session_id, chunk) in (select ingest_session_id, chunk from stage.ingest_chunks
             where received_at < now() - interval '1 minute' for update skip locked);
-        insert into stage.ingest_sessions (show_id, filming_id, take, container, is_h264)
+        insert into stage.ingest_sessions (show_id, browser_stream_id, take, container, is_h264)
         values (the_show, the_filming, the_take, the_container, has_h264) returning * into t;
     end if;
 
     if t.outcome is not null then
         return t.outcome;
-    elsif the_piece < t.next_piece then
+    elsif the_piece < t.next_chunk then
         return 'taken';
-    elsif the_piece > t.next_piece then
-        return stage.end_ingest_session(t.take_id, 'lost');
+    elsif the_piece > t.next_chunk then
+        return stage.end_ingest_session(t.ingest_session_id, 'lost');
     end if;
     -- Chunks that nobody fetches: the session's instance has died or is too slow, or no instance has capacity for the
     -- session. No camera makes 32 MB in that time.
-    if exists (select from stage.ingest_chunks p where p.take_id = t.take_id and case when t.fed_since is null
-        then p.received_at < now() - interval '10 s' else greatest(p.received_at, t.fed_since) < now() - interval '4 s' end)
-        or (select sum(length(p.bytes)) from stage.ingest_chunks p where p.take_id = t.take_id) > 32e6 then
-        return stage.end_ingest_session(t.take_id, case when t.fed_since is null then 'busy' else 'lost' end);
+    if exists (select from stage.ingest_chunks p where p.ingest_session_id = t.ingest_session_id and case when t.claimed_since is null
+        then p.received_at < now() - interval '10 s' else greatest(p.received_at, t.claimed_since) < now() - interval '4 s' end)
+        or (select sum(length(p.bytes)) from stage.ingest_chunks p where p.ingest_session_id = t.ingest_session_id) > 32e6 then
+        return stage.end_ingest_session(t.ingest_session_id, case when t.claimed_since is null then 'busy' else 'lost' end);
     end if;
-    insert into stage.ingest_chunks (take_id, piece, bytes) values (t.take_id, the_piece, the_bytes);
-    update stage.ingest_sessions set next_piece = the_piece + 1, piece_at = now(), encoder_id = coalesce(encoder_id,
-        (select s.encoder_id from stage.streams s where s.show_id = the_show and s.encoder_since >= t.fed_since))
-    where take_id = t.take_id returning * into t;
+    insert into stage.ingest_chunks (ingest_session_id, chunk, bytes) values (t.ingest_session_id, the_piece, the_bytes);
+    update stage.ingest_sessions set next_chunk = the_piece + 1, last_chunk_at = now(), encoder_id = coalesce(encoder_id,
+        (select s.encoder_id from stage.streams s where s.show_id = the_show and s.encoder_since >= t.claimed_since))
+    where ingest_session_id = t.ingest_session_id returning * into t;
     return case when is_pressed then 'begun'
         when exists (select from stage.streams s where s.show_id = the_show and s.encoder_id = t.encoder_id) then 'aired'
         else 'taken' end;

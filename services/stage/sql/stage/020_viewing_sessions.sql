@@ -1,7 +1,7 @@
 -- Views and functions over the tables of migrations/stage/0002_viewing_sessions.sql.
 
--- A row for each user who may watch. `places` counts the tickets; any other reason counts as one.
-create or replace function authorized_viewers(show uuid) returns table (user_id uuid, is_staff boolean, places integer, recording_days integer)
+-- A row for each user who may watch. `ticket_count` counts the tickets; any other reason counts as one.
+create or replace function authorized_viewers(show uuid) returns table (user_id uuid, is_staff boolean, ticket_count integer, recording_days integer)
 language sql stable as $$
     select user_id, bool_or(why = 'staff'), greatest(count(*) filter (where why = 'ticket'), 1)::integer, max(recording_days)
     from (select user_id, why, recording_days from tickets.v_stream_rights where show_id = show
@@ -10,8 +10,8 @@ language sql stable as $$
 $$;
 
 -- Staff keep the studio and the viewer's page open side by side.
-create or replace function device_limit(is_staff boolean, places integer, per_ticket integer) returns integer
-language sql immutable as $$ select greatest(places * per_ticket, case when is_staff then 8 end) $$;
+create or replace function device_limit(is_staff boolean, ticket_count integer, per_ticket integer) returns integer
+language sql immutable as $$ select greatest(ticket_count * per_ticket, case when is_staff then 8 end) $$;
 
 -- Until when a user has the recording. Infinity: staff. Null: the stream has not ended, or the user has no recording.
 create or replace function recording_until(is_staff boolean, recording_days integer, ended_at timestamptz) returns timestamptz
@@ -21,9 +21,9 @@ $$;
 
 -- No row: the user may not watch.
 create or replace function viewer_access(show uuid, person uuid)
-returns table (is_staff boolean, places integer, recording_days integer, recording_until timestamptz)
+returns table (is_staff boolean, ticket_count integer, recording_days integer, recording_until timestamptz)
 language sql stable as $$
-    select a.is_staff, a.places, a.recording_days,
+    select a.is_staff, a.ticket_count, a.recording_days,
         stage.recording_until(a.is_staff, a.recording_days, (select ended_at from stage.streams where show_id = show))
     from stage.authorized_viewers(show) a where a.user_id = person
 $$;
@@ -66,7 +66,7 @@ begin
         verdict := 'over';
         return;
     end if;
-    devices := stage.device_limit(a.is_staff, a.places, per_ticket);
+    devices := stage.device_limit(a.is_staff, a.ticket_count, per_ticket);
 
     insert into stage.token_counts as c (user_id, show_id) values (person, show) on conflict (user_id, show_id) do update
     set tokens = case when c.since > now() - interval '10 minutes' then c.tokens else 0 end,
@@ -108,17 +108,17 @@ end $$;
 -- the others. Like every writer of several viewing sessions, it locks them in the order of their ids. Rights and changes
 -- are looked up in objects. A join would get a nested loop while the statistics are those of the empty table.
 create or replace function end_invalid_viewings(show uuid, per_ticket integer) returns void language sql as $$
-    with rights as materialized (select jsonb_object_agg(user_id, a) as by_user from stage.authorized_viewers(show) a),
+    with permissions as materialized (select jsonb_object_agg(user_id, a) as by_user from stage.authorized_viewers(show) a),
     open as materialized (
         select viewing_id, user_id, is_staff, recording_days, since, seen_at < now() - interval '15 seconds' as is_asleep,
             session_id is not null and not exists (select from accounts.v_sessions s where s.session_id = v.session_id) as is_signed_out,
-            (select by_user from rights) -> user_id::text as own
+            (select by_user from permissions) -> user_id::text as own
         from stage.viewing_sessions v where show_id = show and ended is null),
     judged as materialized (
         select viewing_id, (is_staff, recording_days) <> (staff, days) as differs, staff, days,
             case when is_signed_out then 'signed_out'
                 when own is null or row_number() over (partition by user_id order by is_signed_out, is_asleep, since)
-                    > stage.device_limit(staff, (own ->> 'places')::integer, per_ticket) then 'returned' end as ended
+                    > stage.device_limit(staff, (own ->> 'ticket_count')::integer, per_ticket) then 'returned' end as ended
         from open, lateral (select (own ->> 'is_staff')::boolean is true as staff,
             coalesce((own ->> 'recording_days')::integer, 0) as days) r),
     locked as materialized (
@@ -195,7 +195,7 @@ begin
     -- All viewing sessions first and the minutes after them, each in one order: instances can't deadlock.
     perform from stage.viewing_sessions where token_hash = any(hashes) order by viewing_id for no key update;
     for q in
-        select a.*, w.viewing_id, s.state, s.began_at, s.ended_at
+        select a.*, w.viewing_id, s.state, s.started_at, s.ended_at
         from unnest(hashes, shows, purposes, networks, programs) with ordinality a (token_hash, show_id, purpose, network, program, nth)
             join stage.viewing_sessions w using (token_hash, show_id) join stage.streams s using (show_id)
         where w.token_hash = any(hashes) and w.ended is null order by show_id, w.user_id, a.nth
@@ -227,7 +227,7 @@ begin
         -- The video is some seconds behind, so the last seconds arrive after the end.
         is_open := q.purpose in ('chat', 'recording') or v.is_staff or q.state in ('live', 'away')
             or (q.ended_at > now() - interval '5 seconds') is true;
-        first_segment := case when v.is_staff then 0 else coalesce(ceil(extract(epoch from q.began_at) * 1000), 9999999999999) end;
+        first_segment := case when v.is_staff then 0 else coalesce(ceil(extract(epoch from q.started_at) * 1000), 9999999999999) end;
         return next;
     end loop;
 end $$;

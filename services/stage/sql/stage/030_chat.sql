@@ -2,7 +2,7 @@
 
 create or replace view chat_personal_data as
     select user_id, jsonb_build_object('kind', 'chat_message', 'show_id', show_id, 'at', sent_at, 'name', name, 'text', text,
-        'currency', currency, 'amount', amount, 'is_hidden', hidden_in is not null) as data, null::bigint[] as courses
+        'currency', currency, 'amount', amount, 'is_hidden', hidden_in_batch is not null) as data, null::bigint[] as courses
     from messages where user_id is not null
     union all select user_id, jsonb_build_object('kind', 'reactions', 'show_id', show_id,
         'heart', heart, 'clap', clap, 'fire', fire, 'laugh', laugh), null
@@ -14,13 +14,13 @@ create or replace function message_json(m messages) returns jsonb language sql s
     select jsonb_build_object('number', m.number, 'speaker', m.speaker, 'name', m.name, 'is_staff', m.is_staff,
         'text', m.text, 'html', m.html,
         'sent_at', to_char(m.sent_at at time zone 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS"Z"'),
-        'thanks', case when m.amount is not null then jsonb_build_object('currency', m.currency, 'amount', m.amount) end)
+        'tip', case when m.amount is not null then jsonb_build_object('currency', m.currency, 'amount', m.amount) end)
 $$;
 
 -- Null if nothing is pinned, or the message has been hidden.
 create or replace function pinned_message(show uuid) returns jsonb language sql stable as $$
     select stage.message_json(m) from stage.chats c join stage.messages m using (show_id)
-    where c.show_id = show and m.number = c.pinned_number and m.hidden_in is null
+    where c.show_id = show and m.number = c.pinned_number and m.hidden_in_batch is null
 $$;
 
 -- Staff have their whole name. A viewer has one word of letters and an initial, so that a name can imitate neither the
@@ -39,7 +39,7 @@ $$;
 
 -- The chat is open from an hour before the start until 15 minutes after the end.
 create or replace function chat_rules(show uuid) returns jsonb language sql stable as $$
-    select jsonb_build_object('slow_seconds', coalesce(c.slow_seconds, 0), 'is_questions_only', coalesce(c.is_questions_only, false),
+    select jsonb_build_object('slow_mode_seconds', coalesce(c.slow_mode_seconds, 0), 'is_questions_only', coalesce(c.is_questions_only, false),
         'is_open', not s.is_cancelled and case s.state
             when 'over' then now() < s.ended_at + interval '15 minutes'
             when 'live' then true
@@ -64,7 +64,7 @@ create or replace function lock_chat(show uuid) returns chats language sql as $$
 $$;
 
 -- The caller holds the chat's lock.
-create or replace function append_message(show uuid, person uuid, staff boolean, words text, form_key uuid,
+create or replace function append_message(show uuid, person uuid, staff boolean, comment text, form_key uuid,
     paid_by uuid default null, paid_in text default null, paid text default null,
     linked text default null) returns messages language sql as $$
     with c as (update stage.chats set last_number = last_number + 1, is_changed = true where show_id = show returning *)
@@ -72,43 +72,43 @@ create or replace function append_message(show uuid, person uuid, staff boolean,
     select show, c.last_number, c.n + 1, person,
         coalesce((select min(speaker) from stage.messages where user_id = person and show_id = show and not is_anonymous),
             c.last_number),
-        stage.chat_name(person, staff), staff, words, form_key, paid_by, paid_in, paid, linked
+        stage.chat_name(person, staff), staff, comment, form_key, paid_by, paid_in, paid, linked
     from c returning *
 $$;
 
 -- Returns the message, or why it was rejected. The same key with the same text returns the original message.
-create or replace function post_chat_message(show uuid, person uuid, staff boolean, words text, form_key uuid,
+create or replace function post_chat_message(show uuid, person uuid, staff boolean, comment text, form_key uuid,
     linked text default null, out message jsonb, out refusal text, out seconds integer) language plpgsql as $$
 declare
     c stage.chats := stage.lock_chat(show);
     own record;
 begin
     select stage.message_json(m) into message from stage.messages m
-    where user_id = person and show_id = show and once = form_key and text = words;
+    where user_id = person and show_id = show and once = form_key and text = comment;
     if found then return; end if;
     select count(*) as total, count(*) filter (where sent_at > clock_timestamp() - interval '10 seconds') as recent,
         max(sent_at) as last into own
     from stage.messages where show_id = show and order_id is null
         and user_id = any (array(select other_id from accounts.v_same_person where user_id = person) || person);
-    seconds := ceil(c.slow_seconds - extract(epoch from clock_timestamp() - own.last));
+    seconds := ceil(c.slow_mode_seconds - extract(epoch from clock_timestamp() - own.last));
     refusal := case
         when c.last_number >= 50000 or own.total >= case when staff then 5000 else 300 end then 'full'
         when staff then null
         when stage.is_banned(show, person) then 'banned'
         when not (stage.chat_rules(show) -> 'is_open')::boolean then 'closed'
-        when c.is_questions_only and words !~ '[?？]' then 'no_question'
-        when c.slow_seconds > 0 and seconds > 0 then 'slow'
+        when c.is_questions_only and comment !~ '[?？]' then 'no_question'
+        when c.slow_mode_seconds > 0 and seconds > 0 then 'slow'
         when own.recent >= 5 then 'fast' end;
     if refusal is null then
-        message := stage.message_json(stage.append_message(show, person, staff, words, form_key, linked => linked));
+        message := stage.message_json(stage.append_message(show, person, staff, comment, form_key, linked => linked));
     end if;
 end $$;
 
 -- A tip does not lift a ban: a banned user's tip appears without its text.
-create or replace function add_tip_message(show uuid, person uuid, words text, paid_by uuid, paid_in text, paid text,
+create or replace function add_tip_message(show uuid, person uuid, comment text, paid_by uuid, paid_in text, paid text,
     anonymous boolean) returns void language sql as $$
     select stage.lock_chat(show);
-    select stage.append_message(show, person, false, case when stage.is_banned(show, person) then '' else words end, null,
+    select stage.append_message(show, person, false, case when stage.is_banned(show, person) then '' else comment end, null,
         paid_by, paid_in, paid)
     where not exists (select from stage.messages where order_id = paid_by);
     update stage.messages set is_anonymous = true, name = null, speaker = number where order_id = paid_by and anonymous
@@ -119,8 +119,8 @@ create or replace function hide_messages(show uuid, one integer, person uuid) re
     select stage.ensure_chat(show);
     update stage.chats set is_changed = true where show_id = show;
     with hidden as (
-        update stage.messages set hidden_in = (select n + 1 from stage.chats where show_id = show)
-        where show_id = show and (number = one or user_id = person) and hidden_in is null returning 1)
+        update stage.messages set hidden_in_batch = (select n + 1 from stage.chats where show_id = show)
+        where show_id = show and (number = one or user_id = person) and hidden_in_batch is null returning 1)
     select count(*) from hidden
 $$;
 
@@ -130,12 +130,12 @@ begin
     if stage.is_banned(show, person) then return 'banned'; end if;
     if not (stage.chat_rules(show) -> 'is_open')::boolean then return 'closed'; end if;
     perform stage.ensure_chat(show);
-    insert into stage.reaction_counts as t (show_id, user_id, heart, clap, fire, laugh, onces)
+    insert into stage.reaction_counts as t (show_id, user_id, heart, clap, fire, laugh, idempotency_keys)
     values (show, person, counts[1], counts[2], counts[3], counts[4], array[form_key])
     on conflict (show_id, user_id) do update set heart = t.heart + counts[1], clap = t.clap + counts[2],
-        fire = t.fire + counts[3], laugh = t.laugh + counts[4], onces = form_key || t.onces[1:7], tapped_at = now()
-    where form_key <> all (t.onces) and t.tapped_at <= now() - interval '1 second';
-    if found or exists (select from stage.reaction_counts where show_id = show and user_id = person and form_key = any (onces)) then
+        fire = t.fire + counts[3], laugh = t.laugh + counts[4], idempotency_keys = form_key || t.idempotency_keys[1:7], tapped_at = now()
+    where form_key <> all (t.idempotency_keys) and t.tapped_at <= now() - interval '1 second';
+    if found or exists (select from stage.reaction_counts where show_id = show and user_id = person and form_key = any (idempotency_keys)) then
         return null;
     end if;
     return 'fast';
@@ -183,11 +183,11 @@ begin
 
     select coalesce(jsonb_agg(one order by number), '[]') into shown from (
         select number, stage.message_json(m) as one from stage.messages m
-        where show_id = show and m.batch between wanted and c.n and hidden_in is null
+        where show_id = show and m.batch between wanted and c.n and hidden_in_batch is null
         order by m.batch desc, number desc limit 200) newest;
     is_whole := wanted = 0 or jsonb_array_length(shown) = 200;
     batch := c.head || jsonb_build_object('n', c.n, 'last', c.closed_number, 'is_whole', is_whole, 'messages', shown,
         'pinned', stage.pinned_message(show),
         'hidden', array(select number from stage.messages
-            where not is_whole and show_id = show and hidden_in between wanted and c.n order by number));
+            where not is_whole and show_id = show and hidden_in_batch between wanted and c.n order by number));
 end $$;

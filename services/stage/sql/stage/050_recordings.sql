@@ -3,16 +3,16 @@
 create or replace function queue_recording() returns trigger language plpgsql as $$
 begin
     insert into stage.recordings (show_id) values (new.show_id) on conflict (show_id) do update
-        set state = 'wanted', over_at = excluded.over_at, problem = null, tries = 0, retry_at = null, warned_at = null,
-            is_told = false, told_up_to = null;
+        set state = 'wanted', over_at = excluded.over_at, problem = null, attempt_count = 0, retry_at = null, warned_at = null,
+            is_notified = false, notified_up_to = null;
     return null;
 end $$;
 create or replace trigger queue_recording_on_end after update of state on streams
-    for each row when (old.state <> 'over' and new.state = 'over' and new.began_at is not null)
+    for each row when (old.state <> 'over' and new.state = 'over' and new.started_at is not null)
     execute function queue_recording();
 
 create or replace function paused_times() returns tstzmultirange language sql stable as $$
-    select coalesce(range_agg(tstzrange(began_at, ended_at)), '{}') from stage.recording_pauses
+    select coalesce(range_agg(tstzrange(started_at, ended_at)), '{}') from stage.recording_pauses
 $$;
 
 -- When a show was live: no rehearsal, and nothing after the end.
@@ -47,16 +47,16 @@ end $$;
 -- Records the free disk space, and returns whether recording is paused and whether there is work. A pause begins when
 -- `is_full`, and ends when `has_room`; between the two nothing changes.
 create or replace function poll_recorder_status(hours integer, is_full boolean, has_room boolean)
-returns table (is_paused boolean, has_files_work boolean, has_notices boolean, has_upload boolean) language plpgsql as $$
+returns table (is_paused boolean, has_files_work boolean, has_notifications boolean, has_upload boolean) language plpgsql as $$
 begin
     insert into stage.recording_disk (hours_left) select hours
         where not exists (select from stage.recording_disk where hours_left = hours)
-        on conflict (is_only) do update set hours_left = hours;
+        on conflict (is_singleton) do update set hours_left = hours;
     insert into stage.recording_pauses select where is_full on conflict do nothing;
     update stage.recording_pauses set ended_at = clock_timestamp() where ended_at is null and has_room;
     return query select exists (select from stage.recording_pauses where ended_at is null),
-        exists (select from stage.recordings where state in ('wanted', 'joining') or retry_at <= now() or not is_tidy),
-        exists (select from stage.recordings where state = 'ready' and not is_told)
+        exists (select from stage.recordings where state in ('wanted', 'joining') or retry_at <= now() or not is_cleaned_up),
+        exists (select from stage.recordings where state = 'ready' and not is_notified)
             or exists (select from stage.recordings where state in ('ready', 'failed')
                 and delete_at <= now() + case when warned_at is null then interval '7 days' else '0' end),
         exists (select from catalog.v_uploads c left join stage.uploads u using (upload_id)
@@ -96,4 +96,4 @@ create or replace view recording_problems as
         null::jsonb as reasons
     from shows_low_on_disk() group by is_stopped, course_id
     union all select 'recording_failed', course_id, null, min(over_at), count(*), null, string_agg(title, ', '), null
-    from recordings_of_shows() where problem in ('no_room', 'broken') group by course_id;
+    from recordings_of_shows() where problem in ('storage_full', 'broken') group by course_id;

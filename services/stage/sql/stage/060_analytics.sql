@@ -12,14 +12,14 @@ $$;
 -- These two extend the views of box-office with the same names.
 create or replace view v_watchers as
     select w.*, (select stars::integer from ratings r where (r.show_id, r.user_id) = (w.show_id, w.user_id)) as stars,
-        (select words from ratings r where (r.show_id, r.user_id) = (w.show_id, w.user_id)) as feedback
+        (select comment from ratings r where (r.show_id, r.user_id) = (w.show_id, w.user_id)) as feedback
     from (select show_id, user_id, min(minute) as since, max(minute) as until, tickets, false as is_recording,
             round(sum(seconds))::bigint as seconds
         from viewed_minutes group by show_id, user_id, tickets
         union all select show_id, user_id, since, counted_at, tickets, true, round(seconds)::bigint from replays) w;
 
 create or replace view v_streams as
-    select show_id, began_at, ended_at,
+    select show_id, started_at, ended_at,
         exists (select from stream_states h where h.show_id = s.show_id and h.state in ('rehearsal', 'live')) as has_had_picture,
         r.state is not distinct from 'ready' as has_recording
     from streams s left join recordings r using (show_id);
@@ -38,9 +38,9 @@ create or replace view offer_sightings as
 
 -- The orders of stream_orders() that are sales, as billing.v_paid_orders defines them. `offer_id`: the product's last offer before the payment.
 create or replace function unrefunded_orders(show uuid) returns table (
-    user_id uuid, paid_at timestamptz, currency text, amount bigint, is_thanks boolean, offer_id bigint)
+    user_id uuid, paid_at timestamptz, currency text, amount bigint, is_tip boolean, offer_id bigint)
 language sql stable as $$
-    select o.user_id, o.paid_at, o.currency, o.amount - o.refunded, o.is_thanks, (select max(f.offer_id) from stage.offers f
+    select o.user_id, o.paid_at, o.currency, o.amount - o.refunded, o.is_tip, (select max(f.offer_id) from stage.offers f
         where f.show_id = show and f.product_id = o.product_id and f.shown_at <= o.paid_at)
     from stage.stream_orders(show) o where o.refunded < o.amount
 $$;
@@ -71,7 +71,7 @@ language sql stable as $$
 $$;
 
 create or replace view v_sources as
-    select 'live-' || number as came_by, course_id, title, 'Live offer' as note, '/admin/events/' || show_id as path,
+    select 'live-' || number as tracking_tag, course_id, title, 'Live offer' as note, '/admin/events/' || show_id as path,
         starts_at as happens_at
     from tickets.v_shows where is_live;
 
@@ -84,5 +84,5 @@ create or replace view analytics_personal_data as
         'until', counted_at, 'seconds', round(seconds)) as data, null::bigint[] as courses
     from replays
     union all select user_id, jsonb_build_object('kind', 'stream_rating', 'show_id', show_id, 'stars', stars,
-        'words', words, 'rated_at', rated_at), null
+        'comment', comment, 'rated_at', rated_at), null
     from ratings;

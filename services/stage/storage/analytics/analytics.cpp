@@ -26,8 +26,8 @@ constexpr db::statement select_stream_minutes{"numbers.minutes", R"(
     left join v using (minute) order by minute)"};
 
 constexpr db::statement select_previous_stream{"numbers.previous_stream", R"(
-    select show_id, title, began_at, ended_at from stage.streams join tickets.v_shows using (show_id)
-    where course_id = $1 and began_at < $2 order by began_at desc limit 1)"};
+    select show_id, title, started_at, ended_at from stage.streams join tickets.v_shows using (show_id)
+    where course_id = $1 and started_at < $2 order by started_at desc limit 1)"};
 
 constexpr db::statement select_offer_analytics{"numbers.offers", R"(
     with v as materialized (select offer_id, count(*) as viewers
@@ -37,7 +37,7 @@ constexpr db::statement select_offer_analytics{"numbers.offers", R"(
     from stage.offers left join v using (offer_id) where show_id = $1 order by offer_id)"};
 
 constexpr db::statement select_unrefunded_orders{"numbers.orders", R"(
-    select date_trunc('minute', paid_at) as minute, offer_id, is_thanks, currency, sum(amount)::bigint as amount, count(*) as orders
+    select date_trunc('minute', paid_at) as minute, offer_id, is_tip, currency, sum(amount)::bigint as amount, count(*) as orders
     from stage.unrefunded_orders($1) group by 1, 2, 3, 4 order by currency)"};
 
 constexpr db::statement count_ratings_by_stars{"numbers.stars", R"(
@@ -45,7 +45,7 @@ constexpr db::statement count_ratings_by_stars{"numbers.stars", R"(
     group by n order by n)"};
 
 constexpr db::statement select_last_comments{"numbers.comments",
-    "select stars::int, words from stage.ratings where show_id = $1 and words <> '' order by rated_at desc limit 20"};
+    "select stars::int, comment from stage.ratings where show_id = $1 and comment <> '' order by rated_at desc limit 20"};
 
 constexpr db::statement select_listed_viewers{"numbers.viewers", R"(
     select case when p.since is not null or exists (select from accounts.contacts_among(array[p.user_id], false,
@@ -53,7 +53,7 @@ constexpr db::statement select_listed_viewers{"numbers.viewers", R"(
         then trim(concat_ws(' ', n.first_name, n.last_name)) else '' end as name,
         coalesce(e.email, '') as email, p.since, p.live_seconds,
         p.recording_seconds, p.has_seen_offer, case when $3 then p.has_bought end as has_bought, r.stars::int,
-        coalesce(r.words, '') as words
+        coalesce(r.comment, '') as comment
     from stage.viewer_stats($1) p join accounts.v_names n using (user_id) left join accounts.v_emails e using (user_id)
     left join stage.ratings r on r.show_id = $1 and r.user_id = p.user_id
     where p.is_listed and case $2::text when 'watched' then p.since is not null when 'absent' then p.since is null
@@ -73,20 +73,20 @@ void add_to_sums(std::vector<base::money>& sums, const std::vector<base::money>&
 void add_stream_orders(db::transaction& tx, const base::uuid& show_id, stream_analytics& out)
 {
     for (const auto& row : tx.exec(select_unrefunded_orders, show_id)) {
-        const bool is_thanks = db::get<bool>(row, "is_thanks");
-        stream_revenue some{is_thanks ? 0 : db::get<std::int64_t>(row, "orders")};
+        const bool is_tip = db::get<bool>(row, "is_tip");
+        stream_revenue some{is_tip ? 0 : db::get<std::int64_t>(row, "orders")};
         if (const auto amount = db::get<std::int64_t>(row, "amount"); amount > 0)
-            (is_thanks ? some.thanks : some.sales)
+            (is_tip ? some.tip : some.sales)
                 .push_back({amount, base::parse_currency(db::get<std::string>(row, "currency")).value()});
-        out.takings.add(some);
+        out.revenue_totals.add(some);
         const auto minute =
             std::ranges::find(out.minutes, db::get<base::time_point>(row, "minute"), &stream_minute::minute);
         if (minute != out.minutes.end())
-            minute->takings.add(some);
+            minute->revenue_totals.add(some);
         const auto offer_id = db::get_optional<std::int64_t>(row, "offer_id").value_or(0);
         if (const auto offer = std::ranges::find(out.offers, offer_id, &offer_analytics::offer_id);
             offer != out.offers.end())
-            offer->takings.add(some);
+            offer->revenue_totals.add(some);
     }
 }
 
@@ -96,16 +96,16 @@ void stream_revenue::add(const stream_revenue& more)
 {
     orders += more.orders;
     add_to_sums(sales, more.sales);
-    add_to_sums(thanks, more.thanks);
+    add_to_sums(tip, more.tip);
 }
 
 previous_stream load_previous_stream(db::transaction& tx, const stream& s)
 {
-    const auto found = tx.exec(select_previous_stream, s.course_id, s.began_at);
+    const auto found = tx.exec(select_previous_stream, s.course_id, s.started_at);
     if (found.empty())
         return {};
     const auto minutes = tx.exec(select_stream_minutes, db::get<base::uuid>(found[0], "show_id"), s.time_zone,
-        db::get<base::time_point>(found[0], "began_at"),
+        db::get<base::time_point>(found[0], "started_at"),
         db::get_optional<base::time_point>(found[0], "ended_at"));
     return {db::get<std::string>(found[0], "title"), db::column<std::int64_t>(minutes, "viewers")};
 }
@@ -114,7 +114,7 @@ stream_analytics load_stream_analytics(db::transaction& tx, const stream& s)
 {
     stream_analytics out;
     out.audience = db::read<audience_totals>(tx.exec(select_audience_totals, s.show_id)[0]);
-    for (const auto& row : tx.exec(select_stream_minutes, s.show_id, s.time_zone, s.began_at, s.ended_at)) {
+    for (const auto& row : tx.exec(select_stream_minutes, s.show_id, s.time_zone, s.started_at, s.ended_at)) {
         out.minutes.push_back({db::get<base::time_point>(row, "minute"), db::get<std::string>(row, "clock"),
             db::get<std::int64_t>(row, "viewers"), db::get<std::string>(row, "offer")});
         out.peak = std::max(out.peak, out.minutes.back().viewers);

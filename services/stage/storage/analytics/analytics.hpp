@@ -38,11 +38,11 @@ struct stream_revenue
 {
     std::int64_t orders = 0; // without tips
     std::vector<base::money> sales{};
-    std::vector<base::money> thanks{};
+    std::vector<base::money> tip{};
 
     void add(const stream_revenue& more);
 };
-BOOST_DESCRIBE_STRUCT(stream_revenue, (), (orders, sales, thanks))
+BOOST_DESCRIBE_STRUCT(stream_revenue, (), (orders, sales, tip))
 
 struct stream_minute
 {
@@ -50,9 +50,9 @@ struct stream_minute
     std::string clock;        // "19:05" in the show's zone
     std::int64_t viewers = 0; // who saw the video within this minute
     std::string offer;        // the title of the product below the video; empty: none
-    stream_revenue takings{};
+    stream_revenue revenue_totals{};
 };
-BOOST_DESCRIBE_STRUCT(stream_minute, (), (minute, clock, viewers, offer, takings))
+BOOST_DESCRIBE_STRUCT(stream_minute, (), (minute, clock, viewers, offer, revenue_totals))
 
 struct offer_analytics
 {
@@ -62,21 +62,21 @@ struct offer_analytics
     std::optional<base::time_point> hidden_at{};
     std::string clock;        // of `shown_at`
     std::int64_t viewers = 0; // who saw the video in a minute of the offer
-    stream_revenue takings{}; // of this product, until it was offered again
+    stream_revenue revenue_totals{}; // of this product, until it was offered again
 };
-BOOST_DESCRIBE_STRUCT(offer_analytics, (), (offer_id, title, shown_at, hidden_at, clock, viewers, takings))
+BOOST_DESCRIBE_STRUCT(offer_analytics, (), (offer_id, title, shown_at, hidden_at, clock, viewers, revenue_totals))
 
 struct stream_analytics
 {
     audience_totals audience{};
     std::int64_t peak = 0;                // peak viewers per minute
-    stream_revenue takings{};             // also what was paid before the first and after the last minute
+    stream_revenue revenue_totals{};             // also what was paid before the first and after the last minute
     std::vector<stream_minute> minutes{}; // each from the beginning to the end, or to now
     std::vector<offer_analytics> offers{};
     std::vector<std::int64_t> stars{}; // five counts: the ratings with one star come first
     std::vector<rating> comments{};    // the last 20 ratings that have a comment
 };
-BOOST_DESCRIBE_STRUCT(stream_analytics, (), (audience, peak, takings, minutes, offers, stars, comments))
+BOOST_DESCRIBE_STRUCT(stream_analytics, (), (audience, peak, revenue_totals, minutes, offers, stars, comments))
 
 // Computed on each call from the recorded watch time and billing's orders.
 stream_analytics load_stream_analytics(db::transaction& tx, const stream& s);
@@ -99,10 +99,10 @@ struct listed_viewer
     bool has_seen_offer = false;
     std::optional<bool> has_bought{}; // nullopt: the reader may not see sales
     std::optional<int> stars{};
-    std::string words;
+    std::string comment;
 };
 BOOST_DESCRIBE_STRUCT(listed_viewer, (),
-    (name, email, since, live_seconds, recording_seconds, has_seen_offer, has_bought, stars, words))
+    (name, email, since, live_seconds, recording_seconds, has_seen_offer, has_bought, stars, comment))
 
 struct viewer_search
 {

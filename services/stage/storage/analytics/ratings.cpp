@@ -15,19 +15,19 @@ constexpr db::statement select_has_watched{
     "ratings.is_watcher", "select from stage.v_watchers where show_id = $1 and user_id = $2"};
 
 constexpr db::statement select_own_rating{
-    "ratings.find", "select stars::int, words from stage.ratings where show_id = $1 and user_id = $2"};
+    "ratings.find", "select stars::int, comment from stage.ratings where show_id = $1 and user_id = $2"};
 
 constexpr db::statement upsert_rating{"ratings.save", R"(
-    insert into stage.ratings (show_id, user_id, stars, words) values ($1, $2, $3, $4)
-    on conflict (show_id, user_id) do update set stars = $3, words = $4, rated_at = now())"};
+    insert into stage.ratings (show_id, user_id, stars, comment) values ($1, $2, $3, $4)
+    on conflict (show_id, user_id) do update set stars = $3, comment = $4, rated_at = now())"};
 
 constexpr db::statement move_ratings_and_replays{"ratings.join", R"(
     with rated as (delete from stage.ratings where user_id = $1 returning *),
     played as (delete from stage.replays where user_id = $1 returning *),
     moved as (
-        insert into stage.ratings as r (show_id, user_id, stars, words, rated_at)
-        select show_id, $2, stars, words, rated_at from rated
-        on conflict (show_id, user_id) do update set stars = excluded.stars, words = excluded.words, rated_at = excluded.rated_at
+        insert into stage.ratings as r (show_id, user_id, stars, comment, rated_at)
+        select show_id, $2, stars, comment, rated_at from rated
+        on conflict (show_id, user_id) do update set stars = excluded.stars, comment = excluded.comment, rated_at = excluded.rated_at
         where excluded.rated_at > r.rated_at)
     insert into stage.replays as r (show_id, user_id, since, counted_at, seconds, tickets)
     select show_id, $2, since, counted_at, seconds, tickets from played
@@ -64,9 +64,9 @@ rating save_rating(db::transaction& tx, const base::uuid& show_id, const base::u
         no.set_user_message({text, {}});
         throw no;
     }
-    given.words =
-        base::trimmed(given.words).empty() ? "" : site::validate_plain_text(given.words, "words", 500);
-    tx.exec(upsert_rating, show_id, user_id, given.stars, given.words);
+    given.comment =
+        base::trimmed(given.comment).empty() ? "" : site::validate_plain_text(given.comment, "comment", 500);
+    tx.exec(upsert_rating, show_id, user_id, given.stars, given.comment);
     return given;
 }
 

@@ -15,9 +15,9 @@ namespace coursegate::stage {
 struct rating
 {
     int stars = 0; // 1 to 5
-    std::string words;
+    std::string comment;
 };
-BOOST_DESCRIBE_STRUCT(rating, (), (stars, words))
+BOOST_DESCRIBE_STRUCT(rating, (), (stars, comment))
 
 // The stream is over, and the user has watched the stream or its recording.
 bool may_rate(db::transaction& tx, const stream& s, const base::uuid& user_id);

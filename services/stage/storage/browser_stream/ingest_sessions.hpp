@@ -17,7 +17,7 @@ inline constexpr const char* session_pending_topic = "take_waits";
 
 struct video_chunk
 {
-    base::uuid filming_id{};
+    base::uuid browser_stream_id{};
     std::int64_t take = 0;
     std::int64_t number = 0;
     std::string container; // "matroska" or "mp4"
@@ -30,7 +30,7 @@ std::string accept_chunk(db::transaction& tx, const base::uuid& show_id, const v
 
 struct claimed_session
 {
-    base::uuid take_id{};
+    base::uuid ingest_session_id{};
     base::uuid show_id{};
     std::string container;
     bool is_h264 = false;
@@ -48,10 +48,10 @@ struct fetched_chunks
 };
 
 // Removes the waiting chunks and returns their bytes in order. One statement.
-fetched_chunks pop_pending_chunks(db::transaction& tx, const base::uuid& take_id);
+fetched_chunks pop_pending_chunks(db::transaction& tx, const base::uuid& ingest_session_id);
 
 // The page learns at its next chunk that it has to begin a new session.
-void mark_ingest_session_lost(db::transaction& tx, const base::uuid& take_id);
+void mark_ingest_session_lost(db::transaction& tx, const base::uuid& ingest_session_id);
 void purge_ingest_sessions(db::transaction& tx);
 
 extern const db::due_condition ingest_session_is_waiting;

@@ -18,7 +18,7 @@ namespace {
 constexpr db::statement call_post_chat_message{
     "stage.call_post_chat_message", "select * from stage.post_chat_message($1, $2, $3, $4, $5, $6)"};
 constexpr db::statement call_add_tip_message{
-    "stage.call_add_thanks_message", "select stage.add_tip_message($1, $2, $3, $4, $5, $6, $7)"};
+    "stage.call_add_tips_message", "select stage.add_tip_message($1, $2, $3, $4, $5, $6, $7)"};
 constexpr db::statement call_add_reactions{
     "stage.call_tap", "select stage.add_reactions($1, $2, $3, $4) as refusal"};
 constexpr db::statement call_poll_chat_batch{
@@ -28,9 +28,9 @@ constexpr db::statement select_chat{"stage.select_chat", R"(
         'pinned', stage.pinned_message($1),
         'is_banned', stage.is_banned($1, $2), 'messages', coalesce(jsonb_agg(one order by number), '[]')) as chat
     from (select number, stage.message_json(m) as one from stage.messages m
-          where show_id = $1 and hidden_in is null order by number desc limit 50) newest)"};
+          where show_id = $1 and hidden_in_batch is null order by number desc limit 50) newest)"};
 constexpr db::statement select_messages_after{"stage.select_messages_after", R"(
-    select stage.message_json(m) || jsonb_build_object('is_hidden', hidden_in is not null) as message
+    select stage.message_json(m) || jsonb_build_object('is_hidden', hidden_in_batch is not null) as message
     from stage.messages m where show_id = $1 and number > $2::bigint order by number limit $3)"};
 
 // Of two rows of reactions for one show, the second stays without an owner, so that the totals stay.

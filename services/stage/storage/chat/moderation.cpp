@@ -14,11 +14,11 @@ namespace {
 
 constexpr db::statement call_lock_chat{"stage.call_lock_chat", "select * from stage.lock_chat($1)"};
 constexpr db::statement update_chat_rules{"stage.update_chat_rules",
-    "update stage.chats set slow_seconds = $2, is_questions_only = $3 where show_id = $1"};
+    "update stage.chats set slow_mode_seconds = $2, is_questions_only = $3 where show_id = $1"};
 constexpr db::statement update_pinned_message{"stage.update_pinned_message", R"(
     update stage.chats set pinned_number = $2, is_changed = true where show_id = $1 and pinned_number is distinct from $2)"};
 constexpr db::statement select_sender{"stage.select_writer",
-    "select user_id, is_staff, hidden_in from stage.messages where show_id = $1 and number = $2::bigint"};
+    "select user_id, is_staff, hidden_in_batch from stage.messages where show_id = $1 and number = $2::bigint"};
 constexpr db::statement select_named_sender{"stage.select_named_sender", R"(
     select user_id from stage.messages
     where show_id = $1 and number = $2::bigint and user_id is not null and not is_staff and not is_anonymous)"};
@@ -54,17 +54,17 @@ std::optional<chat_participant> find_participant(
     return chat_participant{s.show_id, who.user_id, admitted->is_staff};
 }
 
-void set_chat_rules(db::transaction& tx, const site::actor& by, const stream& s, std::int64_t slow_seconds,
+void set_chat_rules(db::transaction& tx, const site::actor& by, const stream& s, std::int64_t slow_mode_seconds,
     bool is_questions_only)
 {
-    site::validate_range(slow_seconds, "slow_seconds", 0, max_slow_mode_seconds);
+    site::validate_range(slow_mode_seconds, "slow_mode_seconds", 0, max_slow_mode_seconds);
     const auto old = tx.exec(call_lock_chat, s.show_id)[0];
-    const nlohmann::json before{{"slow_seconds", db::get<int>(old, "slow_seconds")},
+    const nlohmann::json before{{"slow_mode_seconds", db::get<int>(old, "slow_mode_seconds")},
         {"is_questions_only", db::get<bool>(old, "is_questions_only")}};
-    const nlohmann::json after{{"slow_seconds", slow_seconds}, {"is_questions_only", is_questions_only}};
+    const nlohmann::json after{{"slow_mode_seconds", slow_mode_seconds}, {"is_questions_only", is_questions_only}};
     if (before == after)
         return;
-    tx.exec(update_chat_rules, s.show_id, slow_seconds, is_questions_only);
+    tx.exec(update_chat_rules, s.show_id, slow_mode_seconds, is_questions_only);
     site::write_audit(tx, "stage", by, "stream.chat_rules", s.audit_target(), before, after);
 }
 
@@ -80,7 +80,7 @@ void pin_message(
 {
     if (number) {
         const auto message = lock_and_find_sender(tx, s, *number);
-        if (!db::get<bool>(message, "is_staff") || !message["hidden_in"].is_null())
+        if (!db::get<bool>(message, "is_staff") || !message["hidden_in_batch"].is_null())
             throw site::validation_error(
                 "number", texts::say("Only a visible message from the course team can be pinned."));
     }

@@ -18,7 +18,7 @@ constexpr db::statement call_issue_playback_token{
     "stage.issue_playback_token", "select * from stage.issue_playback_token($1, $2, $3, $4, $5, $6, $7)"};
 constexpr db::statement select_other_device{"stage.select_other_device", R"(
     select 'elsewhere' as verdict, w.device as other_device from stage.viewer_access($1, $2) a,
-        stage.viewings_to_evict($1, $2, $3, stage.device_limit(a.is_staff, a.places, $4)) w
+        stage.viewings_to_evict($1, $2, $3, stage.device_limit(a.is_staff, a.ticket_count, $4)) w
     where w.is_elsewhere)"};
 constexpr db::statement call_end_invalid_viewings{
     "stage.end_invalid_viewings", "select stage.end_invalid_viewings($1, $2)"};

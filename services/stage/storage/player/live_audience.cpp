@@ -34,15 +34,15 @@ constexpr db::statement delete_live_guest{
 constexpr db::statement mark_notified_viewers{"stage.mark_called_guests", R"(
     with due as (
         select g.user_id, g.show_id from stage.live_guests g join stage.streams s using (show_id)
-        where s.state = 'live' and s.began_at > now() - interval '10 minutes' and not g.is_told
+        where s.state = 'live' and s.started_at > now() - interval '10 minutes' and not g.is_notified
         limit 200 for update of g skip locked)
-    update stage.live_guests g set is_told = true from due join stage.live_shows() s using (show_id)
+    update stage.live_guests g set is_notified = true from due join stage.live_shows() s using (show_id)
     where (g.user_id, g.show_id) = (due.user_id, due.show_id)
     returning g.user_id, g.show_id, not exists (select from tickets.v_requested_tickets t
         where t.show_id = g.show_id and t.user_id = g.user_id and t.is_valid) as is_unasked,
-      s.course_id, s.title, s.began_at, exists (
+      s.course_id, s.title, s.started_at, exists (
         select from stage.viewing_sessions v where (v.user_id, v.show_id) = (g.user_id, g.show_id)
-            and v.seen_at > s.began_at - interval '40 seconds') as is_there)"};
+            and v.seen_at > s.started_at - interval '40 seconds') as is_there)"};
 
 struct viewer_to_notify
 {
@@ -51,11 +51,11 @@ struct viewer_to_notify
     bool is_unasked = false;
     std::int64_t course_id = 0;
     std::string title;
-    base::time_point began_at{}; // a postponed show starts again
+    base::time_point started_at{}; // a postponed show starts again
     bool is_there = false;
 };
 BOOST_DESCRIBE_STRUCT(
-    viewer_to_notify, (), (user_id, show_id, is_unasked, course_id, title, began_at, is_there))
+    viewer_to_notify, (), (user_id, show_id, is_unasked, course_id, title, started_at, is_there))
 
 // True: more guests may be due.
 bool notify_audience_batch(db::transaction& tx)
@@ -67,7 +67,7 @@ bool notify_audience_batch(db::transaction& tx)
             continue;
         const auto id = base::to_string(g.show_id);
         events::notification_requested n(events::sender::course_update(g.course_id, !g.is_unasked), g.user_id,
-            "stream_began/" + id + "/" + base::to_iso8601(g.began_at), say("We are live: “{title}”"),
+            "stream_began/" + id + "/" + base::to_iso8601(g.started_at), say("We are live: “{title}”"),
             say("The stream has started. Join now."), {{"title", g.title}});
         n.topic = "streams";
         n.set_link("/live/" + id, say("Watch"));

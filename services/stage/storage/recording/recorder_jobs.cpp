@@ -13,10 +13,10 @@
 
 namespace coursegate::stage {
 
-BOOST_DESCRIBE_STRUCT(recorder_status, (), (is_paused, has_files_work, has_notices, has_upload))
+BOOST_DESCRIBE_STRUCT(recorder_status, (), (is_paused, has_files_work, has_notifications, has_upload))
 BOOST_DESCRIBE_STRUCT(aired_span, (), (begins, ends, follows_preview))
 BOOST_DESCRIBE_STRUCT(recording_files, (), (show_id, version))
-BOOST_DESCRIBE_STRUCT(concat_job, (), (show_id, version, next_version, tries))
+BOOST_DESCRIBE_STRUCT(concat_job, (), (show_id, version, next_version, attempt_count))
 BOOST_DESCRIBE_STRUCT(upload_job, (), (show_id, version, upload_url))
 
 namespace {
@@ -29,16 +29,16 @@ constexpr db::statement select_times_to_record{
     "stage.times_to_record", "select * from stage.times_to_record($1)"};
 
 constexpr db::statement select_recordings_to_clean_up{
-    "stage.select_recordings_to_clean_up", "select show_id, version from stage.recordings where not is_tidy"};
+    "stage.select_recordings_to_clean_up", "select show_id, version from stage.recordings where not is_cleaned_up"};
 constexpr db::statement update_recording_cleaned_up{"stage.update_recording_cleaned_up",
-    "update stage.recordings set is_tidy = true where show_id = $1 and version is not distinct from $2"};
+    "update stage.recordings set is_cleaned_up = true where show_id = $1 and version is not distinct from $2"};
 
 constexpr db::statement update_recording_joining{"stage.begin_joining", R"(
-    update stage.recordings set state = 'joining', problem = null, retry_at = null, tries = tries + 1,
-        next_version = gen_random_uuid(), is_tidy = false
+    update stage.recordings set state = 'joining', problem = null, retry_at = null, attempt_count = attempt_count + 1,
+        next_version = gen_random_uuid(), is_cleaned_up = false
     where show_id = (select show_id from stage.recordings where state in ('wanted', 'joining') or retry_at <= now()
-        order by tries, over_at limit 1 for update)
-    returning show_id, version, next_version, tries, extract(epoch from over_at)::float8 as over_at)"};
+        order by attempt_count, over_at limit 1 for update)
+    returning show_id, version, next_version, attempt_count, extract(epoch from over_at)::float8 as over_at)"};
 
 constexpr db::statement update_recording_ready{"stage.update_recording_ready", R"(
     update stage.recordings set state = 'ready', version = next_version, joined_until = over_at, seconds = $3, bytes = $4,
@@ -50,11 +50,11 @@ constexpr db::statement update_recording_ready{"stage.update_recording_ready", R
 // Retries back off to an hour. Waiting does not help if there are no segments.
 constexpr db::statement update_recording_failed{"stage.update_recording_failed", R"(
     update stage.recordings set state = 'failed', problem = $3, skipped = case when version is null then $4 else skipped end,
-        retry_at = case when $3 <> 'nothing' then now() + make_interval(mins => least(tries * tries, 60)) end
+        retry_at = case when $3 <> 'nothing' then now() + make_interval(mins => least(attempt_count * attempt_count, 60)) end
     where show_id = $1 and state = 'joining' and next_version = $2)"};
 
 constexpr db::statement select_unannounced_recording{"stage.select_unannounced_recording",
-    "select show_id, version, told_up_to from stage.recordings where state = 'ready' and not is_told limit 1 for update"};
+    "select show_id, version, notified_up_to from stage.recordings where state = 'ready' and not is_notified limit 1 for update"};
 // Viewers are notified each time the stream ends. From the third end on, these notifications count against the
 // author's limit.
 constexpr db::statement select_recording_viewers{"stage.recording_holders", R"(
@@ -66,11 +66,11 @@ constexpr db::statement select_recording_viewers{"stage.recording_holders", R"(
         and stage.recording_until(false, r.recording_days, s.ended_at) > now()
     group by r.user_id, s.ended_at order by r.user_id limit 200)"};
 constexpr db::statement update_recording_announced{"stage.update_recording_announced",
-    "update stage.recordings set told_up_to = $2, is_told = $2::uuid is null where show_id = $1"};
+    "update stage.recordings set notified_up_to = $2, is_notified = $2::uuid is null where show_id = $1"};
 
 constexpr db::statement select_recording_staff{"stage.select_recording_staff", R"(
     select user_id from accounts.v_roles where course_id = $1 and role = 'author'
-    union select user_id from accounts.v_team_members where course_id = $1 and 'sales' = any (rights))"};
+    union select user_id from accounts.v_team_members where course_id = $1 and 'sales' = any (permissions))"};
 
 // `due_at` is later than `delete_at` if access was granted or extended since the last check. A reopened stream has no
 // end, and is checked a day later.
@@ -172,7 +172,7 @@ bool notify_recording_ready(db::transaction& tx)
     const auto heading = say("The recording is ready: “{title}”");
     std::optional<base::uuid> last;
     for (const auto& row :
-        tx.exec(select_recording_viewers, show_id, db::get_optional<base::uuid>(untold[0], "told_up_to")))
+        tx.exec(select_recording_viewers, show_id, db::get_optional<base::uuid>(untold[0], "notified_up_to")))
     {
         if (!s)
             break;

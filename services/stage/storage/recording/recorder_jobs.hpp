@@ -16,7 +16,7 @@ struct recorder_status
 {
     bool is_paused = false;
     bool has_files_work = false; // for claim_concat_job() or recordings_to_clean_up()
-    bool has_notices = false;    // for notify_recording_ready() or expire_recordings()
+    bool has_notifications = false;    // for notify_recording_ready() or expire_recordings()
     bool has_upload = false;
 };
 // One statement; the SQL function of this name has the rule.
@@ -38,7 +38,7 @@ struct concat_job
     base::uuid show_id{};
     std::optional<base::uuid> version{}; // the recording from before the stream was opened again
     base::uuid next_version{};
-    int tries = 0; // this one included
+    int attempt_count = 0; // this one included
     std::vector<aired_span> times{};
 };
 // Also reclaims a job interrupted by a crash.

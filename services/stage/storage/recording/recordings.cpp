@@ -34,8 +34,8 @@ constexpr db::statement update_recording_retention{"stage.update_recording_reten
     where show_id = $1 and state <> 'deleted' and delete_at < now() + make_interval(days => $2 - 1))"};
 
 constexpr db::statement update_recording_deleted{"stage.delete_recording", R"(
-    update stage.recordings set state = 'deleted', problem = null, retry_at = null, version = null, is_tidy = false,
-        joined_until = over_at, seconds = 0, bytes = 0, skipped = 0, encoded = 0, paused_seconds = 0, told_up_to = null
+    update stage.recordings set state = 'deleted', problem = null, retry_at = null, version = null, is_cleaned_up = false,
+        joined_until = over_at, seconds = 0, bytes = 0, skipped = 0, encoded = 0, paused_seconds = 0, notified_up_to = null
     where show_id = $1 and state <> 'deleted')"};
 
 } // namespace

@@ -19,7 +19,7 @@ struct recording
 {
     std::string
         state; // "none" until the stream is over; then wanted, concatenation, ready, failed or deleted
-    std::optional<std::string> problem{}; // of a failed recording: nothing, no_room, broken
+    std::optional<std::string> problem{}; // of a failed recording: nothing, storage_full, broken
     std::optional<base::uuid> version{};  // names the files
     int seconds = 0;
     std::int64_t bytes = 0;

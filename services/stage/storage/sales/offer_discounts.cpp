@@ -76,8 +76,8 @@ std::vector<offerable_code> visible_codes(
         offerable_code c{db::get<base::uuid>(row, "code_id"), db::get<std::string>(row, "code"),
             db::get<int>(row, "percent"), read_amount(row), db::get_optional<base::uuid>(row, "product_id")};
         const auto& prices = shop.prices[c.product_id];
-        if ((may_discount || !site::is_large_discount(c.percent, c.less, prices)) &&
-            (may_give || !site::is_free_discount(c.percent, c.less, prices)))
+        if ((may_discount || !site::is_large_discount(c.percent, c.amount_off, prices)) &&
+            (may_give || !site::is_free_discount(c.percent, c.amount_off, prices)))
             out.push_back(std::move(c));
     }
     return out;
@@ -91,7 +91,7 @@ void authorize_existing_code(db::transaction& tx, const site::visitor& who, cons
         throw site::validation_error("code_id", say("This promo code is no longer valid."));
     const auto& c = found.front();
     const auto lowers = [&](const base::money& price) {
-        return base::discounted_price(price, c.percent, c.less) != price;
+        return base::discounted_price(price, c.percent, c.amount_off) != price;
     };
     auto shop = load_shop_with_prices(tx, s);
     if (c.product_id.value_or(product_id) != product_id ||

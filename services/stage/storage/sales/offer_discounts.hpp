@@ -28,7 +28,7 @@ struct offerable_code
     base::uuid code_id{};
     std::string code;
     int percent = 0;                        // the discount is either a percentage,
-    std::optional<base::money> less{};      // or a fixed amount
+    std::optional<base::money> amount_off{};      // or a fixed amount
     std::optional<base::uuid> product_id{}; // nullopt: it applies to all products
 };
 

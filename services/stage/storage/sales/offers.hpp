@@ -18,7 +18,7 @@
 
 namespace coursegate::stage {
 
-// The card as batches have it: {title, path, prices: {"RUB": 150000}, places_left, discount}. Null if no product is
+// The card as batches have it: {title, path, prices: {"RUB": 150000}, seats_left, discount}. Null if no product is
 // shown, billing does not sell the product now, or it has yet to create the offer's promo code.
 nlohmann::json load_current_offer(db::transaction& tx, const base::uuid& show_id);
 
@@ -58,11 +58,11 @@ struct stream_order
     std::string currency;
     std::int64_t amount = 0; // in minor units
     std::int64_t refunded = 0;
-    bool is_thanks = false;
+    bool is_tip = false;
 
     base::money to_money(std::int64_t parts) const { return {parts, base::parse_currency(currency).value()}; }
 };
-BOOST_DESCRIBE_STRUCT(stream_order, (), (order_id, title, paid_at, currency, amount, refunded, is_thanks))
+BOOST_DESCRIBE_STRUCT(stream_order, (), (order_id, title, paid_at, currency, amount, refunded, is_tip))
 
 std::vector<stream_order> list_stream_orders(
     db::transaction& tx, const base::uuid& show_id); // the newest first

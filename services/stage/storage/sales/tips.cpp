@@ -14,9 +14,9 @@
 namespace coursegate::stage {
 namespace {
 
-constexpr db::statement select_tip_product{"stage.select_thanks_item", R"(
-    select item_id as product_id, is_on, array(select currency from billing.v_open_amounts a
-      where a.item_id = i.item_id and is_on and not is_cancelled and sells_until > now()) as currencies
+constexpr db::statement select_tip_product{"stage.select_tips_item", R"(
+    select item_id as product_id, is_enabled, array(select currency from billing.v_open_amounts a
+      where a.item_id = i.item_id and is_enabled and not is_cancelled and sells_until > now()) as currencies
     from stage.tip_items i where show_id = $1)"};
 
 // $1 maps a language to the product title. A show that is no longer streamed here counts as cancelled.
@@ -24,7 +24,7 @@ constexpr db::statement upsert_tip_products{"stage.upsert_tip_items", R"(
     with shows as (select show_id, course_id, title, is_cancelled, greatest(ends_at, ended_at) + interval '14 days' as sells_until
         from stage.live_shows() where greatest(ends_at, ended_at) > now() - interval '15 days'),
       wanted as (select show_id, course_id, coalesce($1::jsonb ->> (select n.locale from accounts.v_roles r
-            join accounts.v_notice_settings n using (user_id) where r.role = 'author' and r.course_id = s.course_id
+            join accounts.v_notification_settings n using (user_id) where r.role = 'author' and r.course_id = s.course_id
             order by user_id limit 1), $1::jsonb ->> 'ru') || ': ' || title, title, is_cancelled, sells_until
         from shows s
         except select show_id, course_id, title, show_title, is_cancelled, sells_until
@@ -38,8 +38,8 @@ constexpr db::statement upsert_tip_products{"stage.upsert_tip_items", R"(
         where sells_until > now() and not is_cancelled and show_id not in (select show_id from shows) returning course_id)
     select course_id from saved union select course_id from gone)"};
 
-constexpr db::statement update_tips_enabled{"stage.update_thanks_switch",
-    "update stage.tip_items set is_on = $2 where show_id = $1 and is_on <> $2"};
+constexpr db::statement update_tips_enabled{"stage.update_tips_switch",
+    "update stage.tip_items set is_enabled = $2 where show_id = $1 and is_enabled <> $2"};
 
 constexpr db::statement select_tip_restrictions{"stage.select_tip_restrictions",
     "select not (stage.chat_rules($1) -> 'is_open')::boolean as is_closed, stage.is_banned($1, $2)"};
@@ -48,7 +48,7 @@ constexpr db::statement select_tip_restrictions{"stage.select_tip_restrictions",
 constexpr db::statement insert_tip_message{"stage.insert_tip_message", R"(
     with dropped as (delete from stage.tip_messages where show_id = $1 and user_id = $2 and written_at <= (
       select written_at from stage.tip_messages where show_id = $1 and user_id = $2 order by written_at desc offset 19 limit 1))
-    insert into stage.tip_messages (show_id, user_id, words, is_anonymous) values ($1, $2, $3, $4))"};
+    insert into stage.tip_messages (show_id, user_id, comment, is_anonymous) values ($1, $2, $3, $4))"};
 
 // An order without a message bypassed the tip form, so its buyer has not agreed to be named.
 constexpr db::statement claim_unposted_tips{"stage.claim_unposted_tips", R"(
@@ -59,13 +59,13 @@ constexpr db::statement claim_unposted_tips{"stage.claim_unposted_tips", R"(
         order by o.paid_at limit 200),
       told as (insert into stage.announced_tips select order_id, show_id from due order by order_id
         on conflict do nothing returning order_id)
-    select d.*, coalesce(w.words, '') as words, coalesce(w.is_anonymous, true) as is_anonymous
-    from due d join told using (order_id) left join lateral (select words, is_anonymous from stage.tip_messages
+    select d.*, coalesce(w.comment, '') as comment, coalesce(w.is_anonymous, true) as is_anonymous
+    from due d join told using (order_id) left join lateral (select comment, is_anonymous from stage.tip_messages
       where show_id = d.show_id and user_id = d.user_id and written_at <= d.created_at order by written_at desc limit 1) w on true
     order by d.show_id, d.paid_at)"};
 
-constexpr db::statement delete_old_tips{"stage.delete_old_thanks", R"(
-    with words as (delete from stage.tip_messages where written_at < now() - interval '30 days')
+constexpr db::statement delete_old_tips{"stage.delete_old_tips", R"(
+    with comment as (delete from stage.tip_messages where written_at < now() - interval '30 days')
     delete from stage.announced_tips t where not exists (select from billing.v_goods_sales o where o.order_id = t.order_id))"};
 
 constexpr db::statement move_tip_messages{
@@ -96,13 +96,13 @@ void reconcile_tip_products(db::transaction& tx, const texts::catalogue& catalog
         publish_listings_changed(tx, db::get<std::int64_t>(r, "course_id"));
 }
 
-void set_tips_enabled(db::transaction& tx, const site::actor& by, const stream& s, bool is_on)
+void set_tips_enabled(db::transaction& tx, const site::actor& by, const stream& s, bool is_enabled)
 {
-    if (tx.exec(update_tips_enabled, s.show_id, is_on).affected_rows() == 0)
+    if (tx.exec(update_tips_enabled, s.show_id, is_enabled).affected_rows() == 0)
         return;
     publish_listings_changed(tx, s.course_id);
     site::write_audit(
-        tx, "stage", by, "stream.switch_thanks", s.audit_target(), {{"is_on", !is_on}}, {{"is_on", is_on}});
+        tx, "stage", by, "stream.switch_tips", s.audit_target(), {{"is_enabled", !is_enabled}}, {{"is_enabled", is_enabled}});
 }
 
 tip_restrictions load_tip_restrictions(
@@ -114,13 +114,13 @@ tip_restrictions load_tip_restrictions(
 tip_product save_tip_message(db::transaction& tx, const base::uuid& show_id, const base::uuid& user_id,
     const std::string& text, bool is_anonymous)
 {
-    const auto line = site::validate_form_line(text, "words", max_message_length);
+    const auto line = site::validate_form_line(text, "comment", max_message_length);
     auto item = find_tip_product(tx, show_id).value_or(tip_product{});
     if (item.currencies.empty())
-        throw site::validation_error("words", texts::say("The author is not accepting tips right now."));
+        throw site::validation_error("comment", texts::say("The author is not accepting tips right now."));
     if (const auto found = load_tip_restrictions(tx, show_id, user_id); found.is_closed || found.is_banned)
         throw site::validation_error(
-            "words", texts::say("You cannot send a tip because you cannot post in this chat right now."));
+            "comment", texts::say("You cannot send a tip because you cannot post in this chat right now."));
     tx.exec(insert_tip_message, show_id, user_id, line, is_anonymous);
     return item;
 }
@@ -131,7 +131,7 @@ void post_paid_tips_to_chat(db::transaction& tx, const std::optional<base::uuid>
         const base::money amount{db::get<std::int64_t>(r, "total"),
             base::parse_currency(db::get<std::string>(r, "currency")).value()};
         add_tip_message(tx, db::get<base::uuid>(r, "show_id"), db::get<base::uuid>(r, "user_id"),
-            db::get<base::uuid>(r, "order_id"), amount, db::get<std::string>(r, "words"),
+            db::get<base::uuid>(r, "order_id"), amount, db::get<std::string>(r, "comment"),
             db::get<bool>(r, "is_anonymous"));
         tx.after_commit([] { tips_posted.increment(); });
     }

@@ -18,10 +18,10 @@ namespace coursegate::stage {
 struct tip_product
 {
     base::uuid product_id{};
-    bool is_on = true;                   // the author's switch
+    bool is_enabled = true;                   // the author's switch
     std::vector<std::string> currencies; // in which a viewer can pay now; empty: billing takes no tips
 };
-BOOST_DESCRIBE_STRUCT(tip_product, (), (product_id, is_on, currencies))
+BOOST_DESCRIBE_STRUCT(tip_product, (), (product_id, is_enabled, currencies))
 
 // nullopt: reconcile_tip_products() has not seen the show yet.
 std::optional<tip_product> find_tip_product(db::transaction& tx, const base::uuid& show_id);
@@ -31,7 +31,7 @@ std::optional<tip_product> find_tip_product(db::transaction& tx, const base::uui
 void reconcile_tip_products(db::transaction& tx, const texts::catalogue& catalog);
 
 // Disabling cancels unpaid orders, and billing refunds late payments.
-void set_tips_enabled(db::transaction& tx, const site::actor& by, const stream& s, bool is_on);
+void set_tips_enabled(db::transaction& tx, const site::actor& by, const stream& s, bool is_enabled);
 
 // Why a user cannot tip now.
 struct tip_restrictions

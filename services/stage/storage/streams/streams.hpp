@@ -16,7 +16,7 @@ namespace coursegate::stage {
 
 BOOST_DESCRIBE_STRUCT(stream, (),
     (show_id, number, course_id, title, starts_at, ends_at, time_zone, poster_path, is_cancelled, state,
-        began_at, ended_at, place))
+        started_at, ended_at, venue))
 
 // No permission check. nullopt: there is no such show, or it is a draft, or it is not streamed here.
 std::optional<stream> find_stream(db::transaction& tx, const base::uuid& show_id);

@@ -37,13 +37,13 @@ constexpr db::statement select_encoders{"stage.select_encoders", R"(
     from stage.streams left join stage.encoder_statistics using (show_id) where encoder_since is not null)"};
 constexpr db::statement mark_signal_loss_notified{"stage.mark_signal_loss_notified", R"(
     with told as (
-        update stage.streams set told_away_since = state_since
-        where state = 'away' and state_since < now() - interval '2 minutes' and told_away_since is distinct from state_since
+        update stage.streams set notified_offline_since = state_since
+        where state = 'away' and state_since < now() - interval '2 minutes' and notified_offline_since is distinct from state_since
         returning show_id, state_since)
     select show_id, t.state_since, s.title, s.course_id, p.user_id
     from told t join stage.live_shows() s using (show_id) cross join lateral (
         select user_id from accounts.v_roles where course_id = s.course_id and role = 'author'
-        union select user_id from accounts.v_team_members where course_id = s.course_id and rights @> '{sales}') p)"};
+        union select user_id from accounts.v_team_members where course_id = s.course_id and permissions @> '{sales}') p)"};
 constexpr db::statement call_reconcile_with_origin{
     "stage.reconcile_with_origin", "select name, client_id from stage.reconcile_with_origin($1, $2)"};
 constexpr db::statement call_record_origin_outage{
@@ -128,7 +128,7 @@ streams_snapshot advance_stream_states(db::transaction& tx)
 
 std::vector<rtmp_publisher> reconcile_with_origin(db::transaction& tx,
     const std::vector<rtmp_publisher>& seen, std::map<std::string, encoder_timing> timings,
-    base::time_point asked_at)
+    base::time_point requested_at)
 {
     auto arrivals = nlohmann::json::array();
     for (const auto& one : seen) {
@@ -136,7 +136,7 @@ std::vector<rtmp_publisher> reconcile_with_origin(db::transaction& tx,
         arrivals.back().update(site::json_of(timings[one.name]));
     }
     std::vector<rtmp_publisher> out;
-    for (const auto& row : tx.exec(call_reconcile_with_origin, arrivals.dump(), asked_at))
+    for (const auto& row : tx.exec(call_reconcile_with_origin, arrivals.dump(), requested_at))
         out.push_back({db::get<std::string>(row, "name"), db::get<std::int64_t>(row, "client_id")});
     return out;
 }

@@ -47,11 +47,11 @@ struct streams_snapshot
 // Applies transitions caused by time and by changes to shows, and notifies staff of a long signal loss.
 streams_snapshot advance_stream_states(db::transaction& tx);
 
-// `asked_at` is a time before /stat was asked, and `timings` are by stream name. Returns the connections that may not
+// `requested_at` is a time before /stat was asked, and `timings` are by stream name. Returns the connections that may not
 // send.
 std::vector<rtmp_publisher> reconcile_with_origin(db::transaction& tx,
     const std::vector<rtmp_publisher>& seen, std::map<std::string, encoder_timing> timings,
-    base::time_point asked_at);
+    base::time_point requested_at);
 void record_origin_outage(db::transaction& tx);
 
 // The names of up to four streams whose sound is due to be measured. No other instance gets them meanwhile.

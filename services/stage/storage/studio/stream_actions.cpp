@@ -23,9 +23,9 @@ constexpr db::statement update_stream_key{"stage.update_stream_key", R"(
     update stage.streams set key_salt = gen_random_uuid(), encoder_id = null, state = stage.state_without_encoder(state)
     where show_id = $1)"};
 constexpr db::statement select_stream_status{"stage.select_stream_status", R"(
-    select jsonb_build_object('is_origin_away', coalesce(silent_since < now() - interval '5 seconds', false)
+    select jsonb_build_object('is_origin_down', coalesce(silent_since < now() - interval '5 seconds', false)
             and exists (select from stage.current_streams() where show_id = $1),
-        'arrival', (select to_jsonb(a) - 'show_id' from stage.judged_arrivals a where show_id = $1)) as status
+        'encoder_statistics', (select to_jsonb(a) - 'show_id' from stage.judged_arrivals a where show_id = $1)) as status
     from stage.origin_health)"};
 
 site::request_error stream_state_error(std::string_view text)
@@ -97,7 +97,7 @@ nlohmann::json stream_status_json(db::transaction& tx, const stream& s)
     auto out =
         nlohmann::json::parse(db::get<std::string>(tx.exec(select_stream_status, s.show_id).at(0), "status"));
     out.update({{"show_id", base::to_string(s.show_id)}, {"state", s.state},
-        {"began_at", site::json_of(s.began_at)}, {"ended_at", site::json_of(s.ended_at)}});
+        {"started_at", site::json_of(s.started_at)}, {"ended_at", site::json_of(s.ended_at)}});
     return out;
 }
 

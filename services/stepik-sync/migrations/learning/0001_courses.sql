@@ -6,12 +6,12 @@ create table courses (
     first_seen_at timestamptz not null default now(),
     -- structure
     structure_due_at timestamptz not null default now(), -- read it again from here on
-    structure_asked_at timestamptz, -- a structure_sync_due is in progress since
+    structure_requested_at timestamptz, -- a structure_sync_due is in progress since
     structure_claimed_by uuid, -- message that is being handled
     structure_claimed_until timestamptz,
     structure_read_at timestamptz, -- start of the last complete sync
     structure_failures int not null default 0, -- in a row
-    structure_mark text not null default '', -- differs when the course object says it was edited
+    structure_fingerprint text not null default '', -- differs when the course object says it was edited
     announce_structure boolean not null default true, -- publish the next sync even if nothing changed
     unreadable_lessons int not null default 0, -- lessons whose steps Stepik did not show
     -- the source of progress (domain/progress_source_choice.hpp)
@@ -34,7 +34,7 @@ create table courses (
     absent_steps bigint[] not null default '{}', -- gradable steps that no row of it had
     steps_gone bigint[] not null default '{}', -- since the last sweep began: students who lacked one are re-evaluated
     learners_group bigint, -- where students are found by email; null: not shown to us
-    doubted_absences int not null default 0, -- students missing from the gradebook whose departure is implausible
+    unconfirmed_absences int not null default 0, -- students missing from the gradebook whose departure is implausible
     rating double precision not null default 0, -- the reviews' average, 1 to 5; 0: none
     reviews int not null default 0
 );
@@ -44,7 +44,7 @@ create table stepik_modules (
     module_id bigint not null, -- Stepik's section
     position int not null,
     title text not null,
-    vanished_at timestamptz, -- not seen since; kept, because lessons and grants name it
+    removed_at timestamptz, -- not seen since; kept, because lessons and grants name it
     primary key (course_id, module_id)
 );
 
@@ -57,7 +57,7 @@ create table stepik_lessons (
     steps_amount int not null,
     gradable_steps int not null, -- 0: nobody can be seen passing it
     first_seen_at timestamptz not null,
-    vanished_at timestamptz,
+    removed_at timestamptz,
     steps_read_at timestamptz, -- start of the last sync that showed its steps; null: none since this column
     primary key (course_id, lesson_id)
 );
@@ -71,10 +71,10 @@ create table stepik_steps (
     gradable boolean not null,
     -- '-infinity' for what the course's first sync found: only later additions can be newer than a grades row.
     first_seen_at timestamptz not null,
-    vanished_at timestamptz,
+    removed_at timestamptz,
     primary key (course_id, step_id)
 );
-create index stepik_steps_young on stepik_steps (course_id, first_seen_at) where gradable and vanished_at is null;
+create index stepik_steps_young on stepik_steps (course_id, first_seen_at) where gradable and removed_at is null;
 create index stepik_steps_lesson on stepik_steps (course_id, lesson_id);
 
 -- Course covers, which pages serve from our own origin.

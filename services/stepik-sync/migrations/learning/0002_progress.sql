@@ -70,8 +70,8 @@ create table student_tokens (
     connection_id uuid not null, -- changes each time the student connects
     connected_at timestamptz not null,
     refreshes int not null default 0, -- with connection_id, the version of the tokens
-    access_token_box bytea,
-    refresh_token_box bytea,
+    access_token_ciphertext bytea,
+    refresh_token_ciphertext bytea,
     expires_at timestamptz, -- of the access token
     refresh_claimed_until timestamptz,
     lost_at timestamptz -- Stepik rejected the refresh token, so the student must connect again
@@ -106,7 +106,7 @@ create table student_checks (
     course_id bigint not null,
     stepik_user_id bigint not null,
     request_id uuid not null,
-    asked_at timestamptz not null,
+    requested_at timestamptz not null,
     primary key (course_id, stepik_user_id)
 );
 

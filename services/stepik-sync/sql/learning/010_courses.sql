@@ -3,7 +3,7 @@
 create or replace view v_structure as
     select l.course_id, l.module_id, m.position as module_position, m.title as module_title,
            l.lesson_id, l.position as lesson_position, l.title as lesson_title, l.gradable_steps,
-           l.vanished_at is not null as vanished
+           l.removed_at is not null as vanished
     from stepik_lessons l
     join stepik_modules m using (course_id, module_id);
 
@@ -12,7 +12,7 @@ create or replace view v_steps as
     select s.course_id, s.lesson_id, s.step_id, s.position, s.gradable
     from stepik_steps s
     join stepik_lessons l using (course_id, lesson_id)
-    where s.vanished_at is null and l.vanished_at is null;
+    where s.removed_at is null and l.removed_at is null;
 
 -- Courses in which only students who have connected Stepik are visible.
 create or replace view v_token_courses as select course_id, needed_plan from courses where progress_source = 'student_tokens';

@@ -41,7 +41,7 @@ create or replace view v_course_health as
 -- The kind says who can help: the author, nobody, or the operator.
 create or replace view v_problems as
     select case when problem_names && '{unreadable_key,wrong_secret,token_refused,course_not_found,grade_book_not_visible}' then 'stepik'
-                when 'stepik_unreachable' = any (problem_names) then 'stepik_away'
+                when 'stepik_unreachable' = any (problem_names) then 'stepik_unavailable'
                 when problem_names && '{sweep_too_old,not_reported}'
                     and not problem_names && '{structure_empty,students_missing}' then 'sweeps_late'
                 else 'stepik' end as kind,

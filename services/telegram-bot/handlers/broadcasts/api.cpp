@@ -24,7 +24,7 @@ nlohmann::json broadcast_json(const broadcast& b)
     return {{"broadcast_id", base::to_string(b.id)}, {"course_ids", b.courses}, {"audience", to_string(b.to)},
         {"subject", b.subject}, {"text", b.text}, {"is_offer", b.is_offer}, {"is_automatic", b.is_automatic},
         {"state", b.state}, {"recipients", b.recipients}, {"outcomes", outcomes},
-        {"send_at", site::json_of(b.send_at)}, {"has_lost_rights", b.has_lost_rights},
+        {"send_at", site::json_of(b.send_at)}, {"has_lost_permissions", b.has_lost_permissions},
         {"created_at", base::to_iso8601(b.created_at)}};
 }
 
@@ -167,7 +167,7 @@ nlohmann::json automated_message_json(
 {
     const auto found =
         preview_broadcast(tx, as_broadcast(ctx.bot_ctx, a, "en"), available_transports(ctx.bot_ctx));
-    return {{"occasion", audience_kind_name(a.who)}, {"is_on", a.is_on},
+    return {{"occasion", audience_kind_name(a.who)}, {"is_enabled", a.is_enabled},
         {"subject", site::json_of(a.subject)}, {"text", site::json_of(a.text)}, {"is_offer", a.is_offer},
         {"reach", recipient_counts_json(found.reach)}};
 }
@@ -181,7 +181,7 @@ async::task<http::response> automated_messages_route(
         resolve_broadcast_target(tx, who, {{}, course_id}); // checks the permission and the course
         nlohmann::json out;
         for (const auto occasion : automation_triggers)
-            out["letters"].push_back(
+            out["messages"].push_back(
                 automated_message_json(tx, ctx, load_automated_message(tx, course_id, occasion)));
         return out;
     };
@@ -196,7 +196,7 @@ async::task<http::response> put_automated_message_route(
     a.course_id = site::path_id(request, "course_id");
     site::body_reader body(request);
     a.who = validate_trigger(body.text("occasion"), "occasion");
-    a.is_on = body.flag("is_on");
+    a.is_enabled = body.flag("is_enabled");
     a.is_offer = body.optional_flag("is_offer").value_or(false);
     a.changed_by = who.user_id;
     const auto content = parse_content(body, ctx, a.who, who);

@@ -38,7 +38,7 @@ nlohmann::json automated_message_section(db::transaction& tx, const bot_context&
         out["wrong"][sent.error.field] = sent.error.sentence;
     const auto found = preview_broadcast(tx, b, available_transports(ctx));
     out["audience"] = audience_title(v, b.to);
-    out["is_on"] = a.is_on;
+    out["is_enabled"] = a.is_enabled;
     out["reach"] = found.reach.reachable() + found.reach.limited > 0
                        ? format_recipient_counts(v, b.to, found.reach)
                        : "";
@@ -65,9 +65,9 @@ async::task<http::response> show_automated_messages(const site_context& ctx, con
                     {{"id", c.course_id}, {"option", c.title}, {"chosen", c.course_id == courses.front()}});
         for (const auto occasion : automation_triggers) {
             auto a = load_automated_message(tx, courses.front(), occasion);
-            if (!a.is_on)
+            if (!a.is_enabled)
                 a.changed_by = who.user_id;
-            data["letters"].push_back(
+            data["messages"].push_back(
                 automated_message_section(tx, ctx.bot_ctx, site::page_translator(ctx.pages, who), a, sent));
         }
         return data;
@@ -95,7 +95,7 @@ async::task<http::response> handle_automation_form(
     automated_message a;
     a.course_id = f.id("course");
     a.who = validate_trigger(sent.values.occasion, "occasion");
-    a.is_on = f.text("switch") == "on";
+    a.is_enabled = f.text("switch") == "on";
     a.is_offer = sent.values.is_offer == "on";
     a.changed_by = who.user_id;
     f.reject_unread_fields();

@@ -145,7 +145,7 @@ void set_automated_message(db::transaction& tx, const bot_context& ctx, const si
     a.subject = in_english.subject == ready.subject ? std::nullopt : std::optional(content.subject);
     a.text = in_english.text == ready.text ? std::nullopt : std::optional(content.text);
     save_automated_message(tx, by, a);
-    if (a.is_on)
+    if (a.is_enabled)
         send_to_due_recipients(tx, ctx, a);
 }
 
@@ -157,7 +157,7 @@ async::task<void> send_automated_messages(bot_context& ctx)
         if (!due)
             co_return;
         auto send = [&](db::transaction& tx) {
-            if (const auto a = load_automated_message(tx, due->course_id, due->who); a.is_on)
+            if (const auto a = load_automated_message(tx, due->course_id, due->who); a.is_enabled)
                 send_to_due_recipients(tx, ctx, a);
         };
         co_await ctx.db.transact(send);

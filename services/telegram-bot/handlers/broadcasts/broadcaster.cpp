@@ -44,10 +44,10 @@ int enqueue_batch(
     for (const auto& r : all) {
         const auto not_before = recipient_quiet_until(r);
         ready += not_before ? 0 : 1;
-        if (r.letter_id) {
+        if (r.email_id) {
             auto content = to_email(ctx, b, r);
             mail::queued_email l;
-            l.id = *r.letter_id;
+            l.id = *r.email_id;
             l.kind = broadcast_kind;
             l.user_id = r.user_id;
             l.language = r.locale;
@@ -64,7 +64,7 @@ int enqueue_batch(
         m.not_before = not_before;
         m.priority = message_priority::broadcast;
         m.content = to_telegram_message(ctx, b, r);
-        m.twice_if_unsure = false;
+        m.resend_if_unconfirmed = false;
     }
     enqueue_messages(tx, messages);
     return ready;

@@ -134,9 +134,9 @@ nlohmann::json compose_form_data(db::transaction& tx, const site_context& ctx, c
     data["has_unreachable"] = found.reach.unreachable > 0 && ctx.bot_ctx.has_mail;
     data["has_limited"] = found.reach.limited > 0;
     data["daily_limit"] = daily_cold_message_limit;
-    if (found.reach.told_before > 0)
-        data["told_before"] = v.plural(texts::say("{n} of them has already received a message about this."),
-            texts::say("{n} of them have already received a message about this."), found.reach.told_before);
+    if (found.reach.notified_before > 0)
+        data["notified_before"] = v.plural(texts::say("{n} of them has already received a message about this."),
+            texts::say("{n} of them have already received a message about this."), found.reach.notified_before);
     data["reply_to"] = found.example.reply_to;
     data["course_title"] = b.course_title;
     data["once"] = base::to_string(base::new_uuid());

@@ -43,7 +43,7 @@ async::task<http::response> broadcast_list_page(
     if (site::drop_extra_row(all, history_rows))
         data["next"] = std::to_string(skipped + history_rows);
     for (const auto& b : all)
-        data["letters"].push_back(history_row(v, b));
+        data["messages"].push_back(history_row(v, b));
     co_return ctx.render("broadcasts", data, who);
 }
 
@@ -65,7 +65,7 @@ async::task<http::response> broadcast_details_page(
     auto readers = co_await ctx.bot_ctx.db.snapshot(read);
     auto data = history_row(site::page_translator(ctx.pages, who), b);
     data["text"] = site::render_message(site::parse_message(b.text)).html;
-    data["is_under_way"] = b.is_in_progress();
+    data["is_in_progress"] = b.is_in_progress();
     data["may_stop"] = b.is_in_progress() && b.state != "stopping" && can_stop_broadcast(rights_of(who), b);
     data["may_cancel"] = b.state == "scheduled" && can_stop_broadcast(rights_of(who), b);
     data["lacks_mail"] = !ctx.bot_ctx.has_mail && (b.state == "scheduled" || b.declined > 0);

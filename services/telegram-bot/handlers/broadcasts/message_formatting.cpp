@@ -99,7 +99,7 @@ std::string format_delivery_summary(const texts::localizer& v, const broadcast& 
     if (b.state == "scheduled")
         return v.text(say("Scheduled for {time}. Recipients are chosen at that time."),
             {{"time", v.format_event_time(*b.send_at)}});
-    if (b.has_lost_rights && b.recipients == 0)
+    if (b.has_lost_permissions && b.recipients == 0)
         return v.text(say("Not sent: its author no longer has permission to message these people."));
     if (b.state == "stopped" && b.send_at && b.recipients == 0)
         return v.text(say("Cancelled before sending."));
@@ -113,7 +113,7 @@ std::string format_delivery_summary(const texts::localizer& v, const broadcast& 
                        : b.state == "sending" ? say("Sending")
                                               : say("Stopped");
     return v.text(state) + (counts.empty() ? "" : ": ") + counts + "." +
-           (b.has_lost_rights
+           (b.has_lost_permissions
                    ? " " + v.text(say("Its author no longer has permission to message these people."))
                    : "");
 }

@@ -65,10 +65,10 @@ std::vector<base::uuid> parse_show_ids(const std::vector<std::string>& texts)
 nlohmann::json channel_data(db::transaction& tx, const channel_context& ctx, const channel_view& c)
 {
     auto out = site::json_of(c);
-    out.update({{"path", channel_path(c.channel_id)}, {"is", {{c.kind, true}, {c.bot_is, true}}},
+    out.update({{"path", channel_path(c.channel_id)}, {"is", {{c.kind, true}, {c.bot_status, true}}},
         {"has_course", c.course_id.has_value()}, {"has_buyers", c.buyers > 0}});
-    for (const auto& name : c.missing_rights)
-        if (c.bot_is == "administrator" &&
+    for (const auto& name : c.missing_permissions)
+        if (c.bot_status == "administrator" &&
             (name == "post" ? ctx.bot_ctx.hooks.sends_posts
                             : !c.username)) // a public channel only takes posts
             out["lacks"][name] = true;
@@ -125,7 +125,7 @@ async::task<http::response> render_channel_details(
         data.update({{"error", error}, {"bot_name", b.username}, {"telegram_links", ctx.telegram_links},
             {"may_change", !c.course_id || rights_of(who).can_edit(*c.course_id)},
             {"may_give", !c.username || c.with_course || !c.show_ids.empty()},
-            {"may_disconnect", c.buyers == 0 || c.bot_is != "administrator"}});
+            {"may_disconnect", c.buyers == 0 || c.bot_status != "administrator"}});
         if (!c.course_id) {
             for (const auto& one : courses_for_bot(tx, who, b))
                 data["courses"].push_back({{"id", std::to_string(one.course_id)}, {"option", one.title}});

@@ -56,10 +56,10 @@ async::task<void> update_backlog_metrics(bot_context& ctx)
         by_priority.at(static_cast<std::size_t>(l.priority)) = l;
     for (std::size_t i = 0; i < priorities.size(); ++i) {
         metrics::get_gauge(
-            "coursegate_telegram_messages_waiting", "Messages not sent yet", {{"lane", priorities[i]}})
+            "coursegate_telegram_messages_waiting", "Messages not sent yet", {{"priority", priorities[i]}})
             .set(static_cast<double>(by_priority[i].waiting));
         metrics::get_gauge("coursegate_telegram_oldest_message_seconds", "Age of the oldest unhandled update",
-            {{"lane", priorities[i]}})
+            {{"priority", priorities[i]}})
             .set(static_cast<double>(by_priority[i].oldest.count()));
     }
 }

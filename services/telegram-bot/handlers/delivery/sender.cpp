@@ -36,7 +36,7 @@ void count_send_attempt(int priority, const std::string& outcome)
 {
     static constexpr std::array priorities{"answer", "notice", "broadcast"};
     metrics::get_counter("coursegate_telegram_messages_total", "Message send attempts, by outcome",
-        {{"lane", priorities.at(static_cast<std::size_t>(priority))}, {"outcome", outcome}})
+        {{"priority", priorities.at(static_cast<std::size_t>(priority))}, {"outcome", outcome}})
         .increment();
 }
 
@@ -263,7 +263,7 @@ async::task<void> sender::send_message(bot_state& s, outgoing_message m)
     if (m.after.count() > 0)
         co_await async::sleep_for(m.after);
     const auto* const method = m.edits != 0 ? "editMessageText" : "sendMessage";
-    const auto body = decrypt_message_secret(ctx_.keys, s.bot, m.key, m.secret_box, m.body);
+    const auto body = decrypt_message_secret(ctx_.keys, s.bot, m.key, m.secret_ciphertext, m.body);
     if (!body) {
         --s.calls;
         s.ended.push_back(
@@ -294,7 +294,7 @@ async::task<void> sender::send_message(bot_state& s, outgoing_message m)
             s.pause.reset();
         }
     }
-    count_send_attempt(m.lane, end.what.is_unsure ? "unsure" : end.what.state);
+    count_send_attempt(m.priority, end.what.is_unsure ? "unsure" : end.what.state);
     s.ended.push_back(std::move(end));
     s.wake->set();
 }
@@ -338,12 +338,12 @@ sender::send_result sender::retry_or_fail(
     const bool is_telegram = ++s.failures >= outage_failure_threshold;
     if (is_telegram)
         wait_for_telegram(s);
-    const bool is_last = is_unsure ? !m.twice_if_unsure || m.was_unsure
-                                   : !is_telegram && m.tries + 1 >= settings_.max_attempts;
+    const bool is_last = is_unsure ? !m.resend_if_unconfirmed || m.was_unsure
+                                   : !is_telegram && m.attempt_count + 1 >= settings_.max_attempts;
     send_result out{make_outcome(m, !is_last ? "waiting" : is_unsure ? "unsure" : "refused", std::move(why))};
     out.what.has_failed = !is_telegram;
     out.what.is_unsure = is_unsure;
-    const milliseconds pause(500 * (1 << std::min(m.tries, 6)));
+    const milliseconds pause(500 * (1 << std::min(m.attempt_count, 6)));
     if (!is_last)
         out.side_effect = [bot = s.bot, chat = m.chat_id, pause](
                               db::transaction& tx) { pause_chat(tx, bot, chat, pause); };

@@ -297,19 +297,19 @@ async::task<update_result> dispatcher::run_without_reply(const bot& b, const upd
 async::task<bool> dispatcher::handle_failure(
     const claimed_update& one, const std::string& why, bool is_waiting_for_others)
 {
-    const auto tries = one.row.tries + 1;
+    const auto attempt_count = one.row.attempt_count + 1;
     const auto age = base::now() - one.row.received_at;
     // An update may be old only because we were down, so its dependency must also fail a few times before we
     // give up.
     const bool is_given_up = is_waiting_for_others
-                                 ? age > settings_.dependency_timeout && tries >= min_attempts
-                                 : tries >= settings_.max_attempts;
+                                 ? age > settings_.dependency_timeout && attempt_count >= min_attempts
+                                 : attempt_count >= settings_.max_attempts;
     const bool expects_reply =
         one.parsed.kind == update_kind::message || one.parsed.kind == update_kind::button_pressed;
     const auto tr = localizer_for(one.parsed, {});
     log::write(is_given_up ? log::level::error : log::level::warning,
         is_given_up ? "update failed permanently" : "update failed; retrying",
-        {{"bot", one.row.bot}, {"update_id", one.row.id}, {"tries", tries}, {"error", why}});
+        {{"bot", one.row.bot}, {"update_id", one.row.id}, {"attempt_count", attempt_count}, {"error", why}});
     try {
         if (is_given_up) {
             update_result out;
@@ -325,9 +325,9 @@ async::task<bool> dispatcher::handle_failure(
             outcome_counter("given_up").increment();
             co_return true;
         }
-        const auto doubled = settings_.initial_backoff * (1 << std::min(tries - 1, 10));
+        const auto doubled = settings_.initial_backoff * (1 << std::min(attempt_count - 1, 10));
         const auto pause = std::min<std::chrono::milliseconds>(doubled, max_backoff);
-        const bool notify = is_waiting_for_others && expects_reply && tries == 2;
+        const bool notify = is_waiting_for_others && expects_reply && attempt_count == 2;
         const auto late = status_reply_for_update(one.row, "late",
             tr.text(say("This is taking longer than usual. I will reply as soon as I can.")));
         const auto body = [&](db::transaction& tx) {

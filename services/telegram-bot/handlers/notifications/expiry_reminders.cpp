@@ -25,7 +25,7 @@ void send_expiry_reminder(
     const texts::localizer tr(ctx.texts, who.locale, who.now);
     const expiring_course what{c.title, c.closes_at};
     new_notification notification;
-    notification.id = c.notice_id;
+    notification.id = c.notification_id;
     notification.bot = *bot;
     auto by_telegram = expiry_message(ctx, tr, what);
     auto by_mail = expiry_email(ctx, tr, what);

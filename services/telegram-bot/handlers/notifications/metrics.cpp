@@ -22,7 +22,7 @@ void record_metrics(const notification_backlog& waiting)
     constexpr auto name = "coursegate_notifications_waiting";
     constexpr auto help = "Unlocked lessons awaiting a notification, plus notifications being delivered";
     static auto& openings = metrics::get_gauge(name, help, {{"what", "lessons"}});
-    static auto& notifications = metrics::get_gauge(name, help, {{"what", "notices"}});
+    static auto& notifications = metrics::get_gauge(name, help, {{"what", "notifications"}});
     openings.set(static_cast<double>(waiting.unlocks));
     notifications.set(static_cast<double>(waiting.notifications));
 }

@@ -37,7 +37,7 @@ struct on_grant_issued
         o.user_id = e.user_id;
         o.course_id = e.course_id;
         o.lesson_id = e.lesson_id;
-        o.is_backfill = e.lane == "backfill";
+        o.is_backfill = e.priority == "backfill";
         o.confirmed_at = e.confirmed_at;
         auto body = [&](db::transaction& tx) {
             if (!is_unlocked_by_purchase(tx, e))

@@ -30,7 +30,7 @@ public:
     notification_sender(async::executor ex, bot_context& ctx, std::optional<mail::settings> mail);
     ~notification_sender() override;
 
-    std::string_view name() const override { return "notices"; }
+    std::string_view name() const override { return "notifications"; }
     async::task<void> start() override;
     async::task<void> stop() override;
     async::health check() const override; // unhealthy if one of its loops has stalled for a minute

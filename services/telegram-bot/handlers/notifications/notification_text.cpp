@@ -76,7 +76,7 @@ std::string email_footer(const bot_context& ctx, const texts::localizer& tr)
     if (ctx.site.empty())
         return {};
     return mail::footer_separator + tr.text(say("Notification settings")) + ":\n" + ctx.site +
-           "/profile#notices\n";
+           "/profile#notifications\n";
 }
 
 std::string expiry_headline(const texts::localizer& tr, const expiring_course& what)

@@ -87,7 +87,7 @@ response prompt_student_message(const update_context& t, nlohmann::json known, s
 }
 
 async::task<message> request_access_change(
-    staff_api& gateway, const update_context& t, const nlohmann::json& known, std::string for_student)
+    staff_api& gateway, const update_context& t, const nlohmann::json& known, std::string message_to_student)
 {
     const auto user = base::parse_uuid(known.at("user").get<std::string>());
     const auto open = known.at("do") == "open";
@@ -95,7 +95,7 @@ async::task<message> request_access_change(
     const auto lesson_id = known.at("lesson").get<std::int64_t>();
     auto reason = known.at("reason").get<std::string>();
     const auto request_id = co_await gateway.request_lock_or_unlock(
-        open, *user, course_id, lesson_id, std::move(reason), std::move(for_student), t.idempotency_key());
+        open, *user, course_id, lesson_id, std::move(reason), std::move(message_to_student), t.idempotency_key());
     if (!request_id)
         co_return gateway_error_message(t.tr, request_id.error_code);
     std::string when;
@@ -121,7 +121,7 @@ async::task<message> retry_failed_grants(
     failure_group what;
     what.course_id = known.at("course").get<std::int64_t>();
     what.reason = known.at("provider_reason").get<std::string>();
-    what.for_person = known.at("for_person").get<bool>();
+    what.needs_manual_action = known.at("needs_manual_action").get<bool>();
     const auto retried =
         co_await gateway.retry_failures(std::move(what), std::move(reason), t.idempotency_key());
     if (!retried)

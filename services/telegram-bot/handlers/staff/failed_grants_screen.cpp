@@ -32,7 +32,7 @@ std::string failure_text(const texts::localizer& v, const std::string& course, c
     else
         out += ".";
     return out + " " +
-           (f.for_person ? v.text(say("This needs manual review."))
+           (f.needs_manual_action ? v.text(say("This needs manual review."))
                          : v.text(say("It will be retried automatically.")));
 }
 
@@ -129,7 +129,7 @@ async::task<response> prompt_retry_reason(
     known["do"] = "again";
     known["course"] = found->course_id;
     known["provider_reason"] = found->reason;
-    known["for_person"] = found->for_person;
+    known["needs_manual_action"] = found->needs_manual_action;
     co_return prompt_for_reason(t,
         t.tr.plural(say("Unlocking will be retried for {n} video: {why}"),
             say("Unlocking will be retried for {n} videos: {why}"), found->videos,

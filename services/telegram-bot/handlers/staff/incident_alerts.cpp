@@ -55,7 +55,7 @@ message incident_message(
 {
     message out;
     out.html = "🚨 <b>" + escape_truncated(title_of(f), 120) + "</b>\n" + translate(v, f.sentence()) + "\n" +
-               v.text(say("Since {when}."), {{"when", v.with_full_dates().format_event_time(i.began_at)}});
+               v.text(say("Since {when}."), {{"when", v.with_full_dates().format_event_time(i.started_at)}});
     if (const auto extent = translate(v, f.impact()); !extent.empty())
         out.html += " " + extent;
     if (const auto why = translate(v, f.explanation()); !why.empty())
@@ -69,7 +69,7 @@ message incident_message(
 
 message resolved_message(const texts::localizer& v, const incident& i, const std::string& title)
 {
-    const std::chrono::duration<double> lasted = i.well_since - i.began_at;
+    const std::chrono::duration<double> lasted = i.recovered_at - i.started_at;
     message out;
     out.html = "✅ <b>" + escape_truncated(title, 120) + "</b>\n" +
                v.text(say("Resolved after {time}."), {{"time", format_short_duration(v, lasted.count())}});

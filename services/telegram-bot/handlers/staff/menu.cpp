@@ -35,7 +35,7 @@ async::task<response> send_problems_message(
 constexpr std::array<menu_screen, 14> screens{{
     {"today", show_today_summary, right::member},
     {"never", cancel_prompt, right::member},
-    {"trouble", show_problems, right::students},
+    {"problems", show_problems, right::students},
     {"incident", send_problems_message, right::students},
     {"again", prompt_retry_reason, right::students},
     {"back", prompt_redrive_reason, right::owner},
@@ -108,9 +108,9 @@ async::task<response> handle_staff_input(bot_context& ctx, const update_context&
 {
     // A prompt needs the permission of the screen that asked it; the permission may have been revoked since.
     const bool is_reason = t.prompt->step == "staff.reason";
-    const auto asked_by =
+    const auto requested_by =
         is_reason ? nlohmann::json::parse(t.prompt->data).at("do").get<std::string>() : "find";
-    if (auto no = check_staff_access(ctx, t, find_screen(ctx, asked_by).permission)) {
+    if (auto no = check_staff_access(ctx, t, find_screen(ctx, requested_by).permission)) {
         response out(std::move(*no));
         if (t.account && !t.account->is_locked)
             clear_prompt(out, t);

@@ -85,7 +85,7 @@ std::string grant_status_text(const texts::localizer& v, const lesson_grant& g)
                v.text(say("Boomstream rejected the request: {why}"),
                    {{"why", escape_truncated(g.provider_reason)}}) +
                " " +
-               (g.next_try_at ? v.text(say("Next retry: {when}."), {{"when", when(g.next_try_at)}})
+               (g.next_attempt_at ? v.text(say("Next retry: {when}."), {{"when", when(g.next_attempt_at)}})
                               : v.text(say("This needs manual review.")));
     return "⏳ " + v.text(say("Waiting for Boomstream."));
 }

@@ -63,7 +63,7 @@ async::task<response> send_support_reply(bot_context& ctx, const update_context&
     const auto sent = co_await ctx.gateway.call(std::move(call));
     auto m =
         sent.is_ok() ? message{translate_html(t.tr, say("Reply sent."))} : support_error_message(t.tr, sent);
-    if (sent.is_ok() && !sent.body.at("waits_since").is_null()) {
+    if (sent.is_ok() && !sent.body.at("waiting_since").is_null()) {
         m.html += " " + translate_html(t.tr, say("A new message arrived while you were typing."));
         m.rows.push_back({callback_button(
             t.tr.text(say("Reply here")), "reply_" + encode_short_uuid(base::parse_uuid(id).value()))});

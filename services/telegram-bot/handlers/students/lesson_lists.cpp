@@ -51,7 +51,7 @@ std::vector<lock_reason> group_lock_reasons(
     courses::for_each_lesson(s.view, c, [&](const courses::visible_lesson& l) {
         if (l.seen == display_state::open)
             return;
-        const auto written = l.t.decision ? l.t.decision->for_student.value_or("") : std::string();
+        const auto written = l.t.decision ? l.t.decision->message_to_student.value_or("") : std::string();
         const auto same = std::find_if(out.begin(), out.end(), [&](const lock_reason& r) {
             return r.at == l.at && r.written == written && r.first.lesson.state == l.seen;
         });

@@ -137,9 +137,9 @@ message topic_settings_message(const texts::localizer& v, const nlohmann::json& 
         translate_html(v,
             say("Your choice applies to Telegram and email. Receipts, tickets and security alerts are always sent."));
     for (const auto& topic : slices::notification_topics()) {
-        const bool is_on = topics.value(topic.name, true);
-        out.rows.push_back({callback_button((is_on ? "✅ " : "🔕 ") + v.text(topic.title),
-            (is_on ? "notify_topic_0_" : "notify_topic_1_") + topic.name)});
+        const bool is_enabled = topics.value(topic.name, true);
+        out.rows.push_back({callback_button((is_enabled ? "✅ " : "🔕 ") + v.text(topic.title),
+            (is_enabled ? "notify_topic_0_" : "notify_topic_1_") + topic.name)});
     }
     out.rows.push_back({callback_button("← " + v.text(say("Notifications")), "notify")});
     return out;
@@ -148,7 +148,7 @@ message topic_settings_message(const texts::localizer& v, const nlohmann::json& 
 // `account` as the gateway describes it.
 message notification_settings_message(const update_context& t, const nlohmann::json& account)
 {
-    const auto& n = account.at("notices");
+    const auto& n = account.at("notifications");
     const auto zone = site::canonical_zone_name(account.value("time_zone", "UTC"));
     const auto* const lives_in = find_city_by_zone(zone);
     const auto from = time_setting(n, "quiet_from");
@@ -168,10 +168,10 @@ message notification_settings_message(const update_context& t, const nlohmann::j
             {{"from", from}, {"to", to}, {"zone", lives_in != nullptr ? t.tr.text(lives_in->name) : zone}});
 
     const auto toggle = [&](const char* icon, std::string_view msgid, const std::string& what) {
-        const bool is_on = n.value("by_" + what, false);
+        const bool is_enabled = n.value("by_" + what, false);
         const auto text =
-            t.tr.text(is_on ? say("{way}: on") : say("{way}: off"), {{"way", t.tr.text(msgid)}});
-        return callback_button(std::string(icon) + " " + text, "notify_" + what + (is_on ? "_0" : "_1"));
+            t.tr.text(is_enabled ? say("{method}: on") : say("{method}: off"), {{"method", t.tr.text(msgid)}});
+        return callback_button(std::string(icon) + " " + text, "notify_" + what + (is_enabled ? "_0" : "_1"));
     };
     out.rows.push_back({callback_button("🔔 " + t.tr.text(say("What to notify me about")), "notify_topic")});
     out.rows.push_back({toggle("💬", "Telegram", "telegram")});
@@ -238,12 +238,12 @@ async::task<response> configure_notifications(bot_context& ctx, const update_con
         account = co_await ctx.gateway.call(std::move(get_account));
     }
     else
-        account = co_await update_account(ctx, t, "notices", requested);
+        account = co_await update_account(ctx, t, "notifications", requested);
     if (!account.is_ok())
         co_return response::edit_or_send(t, generic_error_message(t));
     if (pressed.string_at(1) == "topic")
         co_return response::edit_or_send(
-            t, topic_settings_message(t.tr, account.body.at("notices").at("topics")));
+            t, topic_settings_message(t.tr, account.body.at("notifications").at("topics")));
     // Every account starts with UTC, which is rarely the real zone, so ask for the zone.
     const bool is_quiet = requested.contains("quiet_from") && !requested["quiet_from"].is_null();
     if (is_quiet && account.body.value("time_zone", "") == "UTC")
@@ -262,10 +262,10 @@ async::task<response> disable_notifications(bot_context& ctx, const update_conte
         co_return response::edit_or_send(t, std::move(out));
     }
     const auto off = parse_notification_setting("notify_telegram_0");
-    const auto changed = co_await update_account(ctx, t, "notices", off);
+    const auto changed = co_await update_account(ctx, t, "notifications", off);
     if (!changed.is_ok())
         co_return response::edit_or_send(t, generic_error_message(t));
-    const bool by_email = changed.body.at("notices").value("by_email", false);
+    const bool by_email = changed.body.at("notifications").value("by_email", false);
     out.html =
         "🔕 " +
         translate_html(t.tr,

@@ -14,13 +14,13 @@ create table bots (
     courses bigint[] not null default '{}', -- that the bot serves; empty: all
     stars_read integer, -- of Telegram's own list of payments; null: it has never made an invoice
     stars_read_at timestamptz, -- when that list was last read to its end
-    named_at timestamptz not null default now() -- when it was last seen in an instance's settings
+    last_configured_at timestamptz not null default now() -- when it was last seen in an instance's settings
 );
 
 -- How much of a bot's allowance is used. The row is locked while messages are claimed: one instance at a time.
 create table bot_rate_limits (
     bot text primary key,
-    paced_until timestamptz not null default 'epoch', -- up to here
+    throttled_until timestamptz not null default 'epoch', -- up to here
     closed_until timestamptz not null default 'epoch' -- rate limited (429); only ever moves later
 );
 
@@ -30,7 +30,7 @@ create table chats (
     chat_id bigint not null,
     is_group boolean not null default false,
     -- When the chat's allowance is full again; so many seconds before that it is spent.
-    paced_until timestamptz not null default 'epoch',
+    throttled_until timestamptz not null default 'epoch',
     closed_until timestamptz not null default 'epoch', -- rate limited (429), or a try failed; only ever moves later
     gone_at timestamptz, -- blocked, deactivated, removed: nothing is sent until the person writes
     moved_to bigint, -- a group that became a supergroup
@@ -44,9 +44,9 @@ create table updates (
     chat_id bigint not null, -- within it order is kept; a person's id where there is no chat
     body text not null, -- JSON as Telegram sent it; empty once it is handled
     received_at timestamptz not null default now(),
-    taken_by text,
-    taken_until timestamptz, -- until then nobody else touches the chat
-    tries integer not null default 0, -- that failed
+    claimed_by text,
+    claimed_until timestamptz, -- until then nobody else touches the chat
+    attempt_count integer not null default 0, -- that failed
     handled_at timestamptz, -- in the transaction of its effects
     failure text, -- why it failed permanently
     primary key (bot, update_id)
@@ -60,35 +60,35 @@ create table messages (
     bot text not null,
     key text not null, -- what it is about: 'update/4711/0', 'notice/<id>', …
     chat_id bigint not null,
-    lane smallint not null, -- priority: 0 replies, 1 notifications, 2 broadcasts
+    priority smallint not null, -- priority: 0 replies, 1 notifications, 2 broadcasts
     body text not null, -- JSON: parameters of sendMessage or editMessageText but for the ids; {} once it is done
     edits_message bigint, -- Telegram's id of the message that is changed …
     edits_key text, -- … or our key of it, when it may not be sent yet
-    twice_if_unsure boolean not null, -- sent again when nobody knows whether it arrived
+    resend_if_unconfirmed boolean not null, -- sent again when nobody knows whether it arrived
     state text not null default 'waiting',
     not_before timestamptz not null default now(),
-    taken_by text,
-    taken_until timestamptz, -- by then a call has ended, or its process has
-    tries integer not null default 0,
-    unsure_at timestamptz, -- nobody knows whether a try arrived: if it was repeated, it may be there twice
+    claimed_by text,
+    claimed_until timestamptz, -- by then a call has ended, or its process has
+    attempt_count integer not null default 0,
+    unconfirmed_at timestamptz, -- nobody knows whether a try arrived: if it was repeated, it may be there twice
     message_id bigint, -- Telegram's
     failure text, -- Telegram's error text
     created_at timestamptz not null default now(),
     done_at timestamptz, -- nothing more will happen to it
     quiet_from timestamptz, -- the recipient's next quiet hours …
     quiet_until timestamptz, -- … in which it waits for their end
-    secret_box bytea, -- the encrypted URL of a sign-in button or QR code; `body` has a placeholder for it
+    secret_ciphertext bytea, -- the encrypted URL of a sign-in button or QR code; `body` has a placeholder for it
     until timestamptz, -- the same
-    -- sent; refused: permanently rejected by Telegram; unsure: see unsure_at; dropped: the chat is gone, or a later
+    -- sent; refused: permanently rejected by Telegram; unsure: see unconfirmed_at; dropped: the chat is gone, or a later
     -- change of the same message came first
     constraint messages_state_known
         check (state in ('waiting', 'sending', 'sent', 'refused', 'unsure', 'dropped')),
     unique (bot, key)
 ) with (fillfactor = 50, autovacuum_vacuum_scale_factor = 0.02, autovacuum_vacuum_cost_delay = 0);
 -- With statistics from a table without pending messages, the planner rates both indexes equally for finding a chat's
--- messages, although the first scans all pending ones. So it serves only queries that filter by `lane`.
-create index messages_open on messages (bot, lane, id) where done_at is null and lane >= 0;
-create index messages_open_by_chat on messages (bot, chat_id, lane, id) where done_at is null;
+-- messages, although the first scans all pending ones. So it serves only queries that filter by `priority`.
+create index messages_open on messages (bot, priority, id) where done_at is null and priority >= 0;
+create index messages_open_by_chat on messages (bot, chat_id, priority, id) where done_at is null;
 create index messages_by_age on messages using brin (created_at);
 
 -- Users who have written to a bot, as Telegram last described them.
@@ -99,7 +99,7 @@ create table telegram_users (
     username text not null default '',
     language_code text not null default '',
     language text, -- chosen with /lang before there was an account
-    changed_at timestamptz not null default now()
+    updated_at timestamptz not null default now()
 );
 
 -- The active prompt: at most one per chat, the latest.

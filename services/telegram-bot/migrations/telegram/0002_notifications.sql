@@ -9,46 +9,46 @@ create table unlocked_lessons (
     is_backfill boolean not null, -- passed long ago: reported in a summary, or not at all
     confirmed_at timestamptz not null, -- the last of its grants
     known_at timestamptz not null default now(),
-    notice_id uuid, -- its notification; null: none yet
+    notification_id uuid, -- its notification; null: none yet
     tried_telegram boolean not null default false, -- Telegram rejected such a notification: it goes by email
     dropped text, -- why no notification is sent
     primary key (user_id, course_id, lesson_id)
 );
-create index unlocked_lessons_waiting on unlocked_lessons (user_id) where notice_id is null and dropped is null;
-create index unlocked_lessons_by_notice on unlocked_lessons (notice_id) where notice_id is not null;
+create index unlocked_lessons_waiting on unlocked_lessons (user_id) where notification_id is null and dropped is null;
+create index unlocked_lessons_by_notification on unlocked_lessons (notification_id) where notification_id is not null;
 
 -- Subscribers: users who may have pending notifications. The transaction that decides what to send locks the row.
 create table notification_recipients (
     user_id uuid primary key,
     is_urgent boolean not null, -- has a fresh unlock, which goes before backfill
     due_at timestamptz, -- check the person then; null: nothing waits
-    told_at timestamptz -- the last notification; unlocks within a minute of it are batched
+    notified_at timestamptz -- the last notification; unlocks within a minute of it are batched
 ) with (fillfactor = 70);
 create index notification_recipients_due on notification_recipients (is_urgent desc, due_at) where due_at is not null;
 
 -- One notification to one user by one channel. An unlock is in one notification; it gets another only when Telegram
 -- has not accepted the first.
 create table notifications (
-    notice_id uuid primary key,
+    notification_id uuid primary key,
     user_id uuid not null,
     channel text not null,
-    bot text, -- telegram: its row in `messages` has the key 'notice/<notice_id>'
+    bot text, -- telegram: its row in `messages` has the key 'notice/<notification_id>'
     subject text, -- null, as is body: an email's text is in mail_queue
     body text,
     state text not null default 'waiting',
     due_at timestamptz, -- email: the next try, or until when this one may last
-    tries integer not null default 0,
-    unsure_at timestamptz, -- nobody knows whether a try arrived: repeated, it may be there twice
+    attempt_count integer not null default 0,
+    unconfirmed_at timestamptz, -- nobody knows whether a try arrived: repeated, it may be there twice
     problem text,
     created_at timestamptz not null default now(),
-    told_at timestamptz, -- Telegram, or the mail server, has it
+    notified_at timestamptz, -- Telegram, or the mail server, has it
     -- The recipient's preferences are checked again when an email is sent.
     is_urgent boolean not null default false, -- sent regardless of preferences
     until timestamptz, -- later it is not sent
     constraint notifications_channel_known check (channel in ('telegram', 'email')),
     -- unsure: an email's repeated try ended like the first, and nobody knows whether it arrived
     constraint notifications_state_known check (state in ('waiting', 'sending', 'told', 'failed', 'unsure')),
-    constraint notifications_told_at check ((told_at is not null) = (state = 'told'))
+    constraint notifications_notified_at check ((notified_at is not null) = (state = 'told'))
 );
 create index notifications_open on notifications (channel, due_at) where state in ('waiting', 'sending');
 
@@ -60,12 +60,12 @@ create table incidents (
     kind text not null,
     detail text not null,
     affected bigint not null,
-    began_at timestamptz not null default now(),
-    told_at timestamptz, -- null: too recent to report
-    told_detail text not null default '', -- what the message says now
-    told_affected bigint not null default 0,
+    started_at timestamptz not null default now(),
+    notified_at timestamptz, -- null: too recent to report
+    notified_detail text not null default '', -- what the message says now
+    notified_affected bigint not null default 0,
     told integer not null default 0, -- report count; numbers the edits of the message
-    well_since timestamptz, -- recovered, but not yet considered resolved
+    recovered_at timestamptz, -- recovered, but not yet considered resolved
     ended_at timestamptz
 );
 -- One open incident at a time, so the same problem maps to the same incident.
@@ -85,16 +85,16 @@ create table notification_requests (
     user_id uuid not null,
     fact text not null,
     wanted text, -- data of the event, as long as it may be needed
-    notice_id uuid, -- its notification; null: none yet
+    notification_id uuid, -- its notification; null: none yet
     tried_telegram boolean not null default false, -- Telegram rejected it: it goes by email
     dropped text, -- why no notification is sent
     known_at timestamptz not null default now(),
     about_user_id uuid, -- another person whom it names or quotes
     primary key (user_id, fact)
 );
-create index notification_requests_waiting on notification_requests (user_id) where notice_id is null and dropped is null;
+create index notification_requests_waiting on notification_requests (user_id) where notification_id is null and dropped is null;
 create index notification_requests_by_subject on notification_requests (about_user_id) where about_user_id is not null;
-create index notification_requests_by_notice on notification_requests (notice_id) where notice_id is not null;
+create index notification_requests_by_notification on notification_requests (notification_id) where notification_id is not null;
 
 -- What an author sends to people who are not their students has a daily limit.
 create table unsolicited_notifications (

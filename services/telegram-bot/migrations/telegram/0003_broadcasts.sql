@@ -25,7 +25,7 @@ create table broadcasts (
     created_at timestamptz not null default now(),
     started_at timestamptz,
     finished_at timestamptz,
-    told_at timestamptz not null default '-infinity',
+    notified_at timestamptz not null default '-infinity',
     told integer not null default 0, -- report count; numbers the edits of the message
     courses bigint[], -- null: course_id alone
     student uuid, -- the recipient of the audience 'one'
@@ -37,11 +37,11 @@ create table broadcasts (
     filter jsonb, -- the site::audience that the writer's rights allowed; null: `audience` in `courses`
     required text[] not null default '{}', -- the rights that its writer and its readers need, such as '5:sales'
     send_at timestamptz, -- null: it was not scheduled
-    has_lost_rights boolean not null default false, -- stopped because its writer no longer had `required`
+    has_lost_permissions boolean not null default false, -- stopped because its writer no longer had `required`
     constraint broadcasts_state_known
         check (state in ('draft', 'scheduled', 'confirmed', 'running', 'accepted', 'sending', 'stopping', 'done', 'stopped'))
 ) with (fillfactor = 50);
-create index broadcasts_under_way on broadcasts (started_at) where state in ('confirmed', 'running', 'stopping');
+create index broadcasts_in_progress on broadcasts (started_at) where state in ('confirmed', 'running', 'stopping');
 create index broadcasts_by_age on broadcasts (created_at);
 create index broadcasts_to_send on broadcasts (started_at) where state in ('accepted', 'sending');
 create index broadcasts_scheduled on broadcasts (send_at) where state = 'scheduled';
@@ -51,31 +51,31 @@ create index broadcasts_by_student on broadcasts (student) where student is not 
 -- Kept for a year. A row is written once more, when the outcome of its message is known.
 create table broadcast_recipients (
     broadcast_id uuid not null references broadcasts on delete cascade,
-    place integer not null, -- 1, 2, …
+    ordinal integer not null, -- 1, 2, …
     chat_id bigint not null,
     user_id uuid not null,
     outcome text, -- sent, gone, declined, failed, withdrawn
     course_id bigint, -- null: the broadcast's
     bot text, -- '': email; null: the broadcast's, or none
-    letter_id uuid, -- in mail_queue
+    email_id uuid, -- in mail_queue
     is_stranger boolean not null default false, -- counts towards the daily limit
-    primary key (broadcast_id, place)
+    primary key (broadcast_id, ordinal)
 );
 -- Finds queued recipients without an outcome, without scanning finished ones.
-create index broadcast_recipients_open on broadcast_recipients (broadcast_id, place) where outcome is null;
+create index broadcast_recipients_open on broadcast_recipients (broadcast_id, ordinal) where outcome is null;
 create index broadcast_recipients_by_user on broadcast_recipients (user_id);
 create index broadcast_recipients_strangers on broadcast_recipients (broadcast_id) where is_stranger;
 
 -- Whether the instance that started last has a mail server, for Health.
 create table mail_setup (
-    only_one boolean primary key default true check (only_one),
+    is_singleton boolean primary key default true check (is_singleton),
     has_server boolean not null
 );
 
 create table automated_messages (
     course_id bigint not null,
     audience text not null check (audience in ('stuck', 'away', 'finishing')),
-    is_on boolean not null,
+    is_enabled boolean not null,
     subject text, -- null: the default
     body text, -- null: the default
     is_offer boolean not null,

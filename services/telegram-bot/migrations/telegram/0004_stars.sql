@@ -15,7 +15,7 @@ create table star_payments (
     payment_id uuid not null, -- billing's, as the invoice names it
     stars bigint not null,
     paid_at timestamptz not null,
-    asked_by uuid, -- the last request for a refund that Telegram has answered
+    requested_by uuid, -- the last request for a refund that Telegram has answered
     refusal text not null default '', -- what it said
     returned_at timestamptz,
     renewal_stopped_at timestamptz -- when we cancelled the subscription that began with this charge
@@ -53,11 +53,11 @@ create table gift_calls (
         check (state in ('waiting', 'asked', 'unknown', 'done', 'refused', 'not_done')),
     reason text not null default '', -- events::gift_reason
     detail text not null default '', -- Telegram's error text, or the network's
-    wanted_at timestamptz not null default now(),
+    queued_at timestamptz not null default now(),
     not_before timestamptz not null default now(),
     bot_id bigint, -- Telegram's id of the bot that called
     chat_id bigint, -- Telegram's id of the receiver, while a transaction is awaited
-    asked_at timestamptz, -- committed before the call
+    requested_at timestamptz, -- committed before the call
     settled_at timestamptz,
     transaction_id text,
     unique (bot_id, transaction_id)
@@ -65,9 +65,9 @@ create table gift_calls (
 create unique index gift_calls_one_at_a_time on gift_calls (bot) where state = 'asked';
 -- Two such calls could not be distinguished in the list of transactions.
 create unique index gift_calls_one_unsettled on gift_calls (bot, chat_id, gift_id) where state in ('asked', 'unknown');
-create index gift_calls_open on gift_calls (bot, wanted_at) where settled_at is null;
+create index gift_calls_open on gift_calls (bot, queued_at) where settled_at is null;
 create index gift_calls_awaiting on gift_calls (bot, chat_id) where chat_id is not null;
-create index gift_calls_by_time on gift_calls (bot, asked_at);
+create index gift_calls_by_time on gift_calls (bot, requested_at);
 create index gift_calls_by_user on gift_calls (user_id) where user_id is not null;
 
 -- Gifts in a bot's transactions that belong to no call: a restored backup has lost their calls.

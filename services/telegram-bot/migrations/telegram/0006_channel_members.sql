@@ -36,11 +36,11 @@ create table channel_members (
     is_managed boolean not null default false, -- removed when access ends: admitted by the bot, or set by the author
     seen_at timestamptz not null default now(), -- Telegram's last update about it
     checked_at timestamptz, -- the last response of getChatMember
-    doubted_at timestamptz, -- `status` may be wrong since then, so getChatMember comes first
-    asked_at timestamptz, -- of a request to join that has no response
+    stale_since timestamptz, -- `status` may be wrong since then, so getChatMember comes first
+    requested_at timestamptz, -- of a request to join that has no response
     by_our_link boolean not null default false, -- that request
-    told_at timestamptz, -- when it was last notified why a request waits
-    has_right boolean not null default false,
+    notified_at timestamptz, -- when it was last notified why a request waits
+    has_access boolean not null default false,
     user_id uuid,
     why text,
     source text,
@@ -53,7 +53,7 @@ create table channel_members (
     ban_until timestamptz, -- the end of the bot's ban, by which the bot knows its own
     due_at timestamptz, -- null: nothing to do; during a call, the end of the claim
     claimed_at timestamptz, -- of the call that is in progress
-    tries integer not null default 0, -- calls in a row that failed
+    attempt_count integer not null default 0, -- calls in a row that failed
     primary key (channel_id, telegram_id)
 );
 create index channel_members_due on channel_members (due_at) where due_at is not null;

@@ -26,7 +26,7 @@ create table channel_posts (
     chat_id bigint,
     message_id bigint,
     sent_at timestamptz, -- of the last sendMessage
-    is_broken_off boolean not null default false, -- the last sendMessage has ended without Telegram's response
+    is_interrupted boolean not null default false, -- the last sendMessage has ended without Telegram's response
     is_undeletable boolean not null default false,
     -- The search for a post in the state 'sending': ids up to searched_id are not the post.
     searched_id bigint,

@@ -7,14 +7,14 @@ set local check_function_bodies = off;
 -- their erasure would not find it.
 create or replace function erase_content() returns trigger language plpgsql as $$
 begin
-    new.secret_box := null;
+    new.secret_ciphertext := null;
     new.body := '{}';
     return new;
 end $$;
 create or replace trigger messages_erase_content before insert or update on messages for each row
     when (new.done_at is not null) execute function erase_content();
 
-create or replace view v_bots as select name, username, courses, named_at, stars_read_at from bots;
+create or replace view v_bots as select name, username, courses, last_configured_at, stars_read_at from bots;
 
 -- What the bot shows to an account. Always one row; `roles` is null for non-staff.
 create or replace function rights_of(person uuid)
@@ -38,7 +38,7 @@ end $$;
 -- this.
 create or replace function teams_of(person uuid) returns text[] language plpgsql stable as $$
 begin
-    return array(select m.course_id || ':' || one from accounts.v_team_members m, unnest(m.rights || '{member}') one
+    return array(select m.course_id || ':' || one from accounts.v_team_members m, unnest(m.permissions || '{member}') one
         where m.user_id = person);
 end $$;
 

@@ -6,7 +6,7 @@ set local check_function_bodies = off;
 create or replace view v_mail_setup as select has_server from mail_setup;
 
 create or replace view v_broadcast_recipients as
-    select r.user_id, coalesce(r.course_id, b.course_id) as course_id, b.started_at, r.place,
+    select r.user_id, coalesce(r.course_id, b.course_id) as course_id, b.started_at, r.ordinal,
         -- A cut between words splits no emoji.
         coalesce(nullif(b.subject, ''), substring(left(b.body || ' ', 61) from '^(.+)\s'), left(b.body, 60)) as subject,
         case when r.outcome is null then case when b.state = 'stopped' then 'withdrawn' else 'waiting' end
@@ -40,7 +40,7 @@ create or replace function has_rights(person uuid, required text[]) returns bool
         where not exists (select from accounts.v_roles r where r.user_id = person
                 and (r.role = 'admin' or r.role = 'author' and r.course_id::text = split_part(one, ':', 1)))
             and not exists (select from accounts.v_team_members m where m.user_id = person
-                and m.course_id::text = split_part(one, ':', 1) and split_part(one, ':', 2) = any (m.rights || '{member}'))) $$;
+                and m.course_id::text = split_part(one, ':', 1) and split_part(one, ':', 2) = any (m.permissions || '{member}'))) $$;
 
 -- Whether the person has paid for something in the course, asked for something such as a ticket, or accepted a gift. In
 -- plpgsql, so that only the rows that need it pay for it.
@@ -72,7 +72,7 @@ language sql stable as $$
         end,
         (not k.is_enrolled or (n.telegram_id is null
             and exists (select from accounts.v_unverified_stepik_ids s where s.user_id = r.user_id)
-            and not exists (select from accounts.v_emails m where m.user_id = r.user_id and m.proved_at is not null)))
+            and not exists (select from accounts.v_emails m where m.user_id = r.user_id and m.verified_at is not null)))
             and not k.has_accepted
     -- After DISTINCT ON or "nth = 1" the planner would expect a few hundred people, and look each of them up singly.
     from (select * from (select m.user_id, m.course_id, e.last_viewed, e.user_id is not null as is_enrolled,
@@ -80,7 +80,7 @@ language sql stable as $$
         from (select unnest(people), unnest(their_courses)) m (user_id, course_id)
         left join accounts.v_user_enrolments e on e.user_id = m.user_id and e.course_id = m.course_id
             and e.course_id = any (delivery_routes.courses)) f where nth <= 1) r
-    left join accounts.v_notice_settings n on n.user_id = r.user_id
+    left join accounts.v_notification_settings n on n.user_id = r.user_id
     left join accounts.v_readers p on p.user_id = r.user_id and is_offer
     left join accounts.v_blocked_senders x on x.user_id = r.user_id
         and (x.sender in ('course/' || r.course_id, 'user/' || writer) or x.sender in (
@@ -102,18 +102,18 @@ returns table (bot text) language sql stable as $$
 -- Stepik for 30 days.
 create or replace function resolve_recipients(people uuid[], their_courses bigint[], courses bigint[], kind text, writer uuid,
     is_offer boolean, is_automatic boolean, bots text[], has_mail boolean, strangers_a_day integer)
-returns table (user_id uuid, course_id bigint, occasion text, was_told boolean, chat_id bigint, bot text, is_stranger boolean, outcome text)
+returns table (user_id uuid, course_id bigint, occasion text, was_notified boolean, chat_id bigint, bot text, is_stranger boolean, outcome text)
 language sql stable as $$
     with found as materialized (
-        select r.user_id, r.course_id, o.occasion, t.was_told, r.chat_id, r.bot, r.is_stranger
+        select r.user_id, r.course_id, o.occasion, t.was_notified, r.chat_id, r.bot, r.is_stranger
         from telegram.delivery_routes(people, their_courses, courses, writer, is_offer, bots, has_mail) r
         cross join lateral (select case kind when 'finishing' then kind
             when 'away' then 'away/' || (r.last_viewed at time zone 'UTC')::date
             when 'stuck' then 'stuck/' || coalesce((select lesson_id from telegram.next_lesson_of(r.user_id, r.course_id)), 0)
             end as occasion offset 0) o
         cross join lateral (select o.occasion is not null and exists (select from telegram.automated_message_deliveries t
-            where t.user_id = r.user_id and t.course_id = r.course_id and t.occasion = o.occasion) as was_told) t
-        where not is_automatic or (not t.was_told and r.last_viewed > now() - interval '30 days'))
+            where t.user_id = r.user_id and t.course_id = r.course_id and t.occasion = o.occasion) as was_notified) t
+        where not is_automatic or (not t.was_notified and r.last_viewed > now() - interval '30 days'))
     select *, case when bot is null then 'declined'
         when is_stranger and user_id >= (select user_id from found where is_stranger and bot is not null order by user_id
             limit 1 offset greatest(0, strangers_a_day - (select count(*) from telegram.broadcasts b
@@ -137,7 +137,7 @@ begin
         coalesce(nullif(c.title, ''), course::text), coalesce(nullif(c.contact, ''), w.email, ''),
         case when c.contact ~ '^[^@/]+@' then c.contact else coalesce(w.email, '') end
     from (select) one left join catalog.v_course_titles c on c.course_id = course
-    left join accounts.v_notice_settings w on w.user_id = writer
+    left join accounts.v_notification_settings w on w.user_id = writer
         and (exists (select from accounts.v_roles r where r.user_id = writer and (r.role = 'admin' or r.course_id = course))
             or exists (select from accounts.v_team_members m where m.user_id = writer and m.course_id = course));
 end $$;
@@ -148,6 +148,6 @@ returns table (stage text, course_ids bigint[], course_title text, author text) 
     select case b.state when 'confirmed' then 'accepted' when 'running' then 'sending' else b.state end, c.ids,
         (select string_agg(coalesce(nullif(h.title, ''), course_id::text), ', ' order by course_id)
             from unnest(c.ids) as course_id left join catalog.v_course_titles h using (course_id)),
-        coalesce((select email from accounts.v_notice_settings n where n.user_id = b.written_by), '')
+        coalesce((select email from accounts.v_notification_settings n where n.user_id = b.written_by), '')
     from telegram.broadcasts b, lateral (select coalesce(b.courses, array[b.course_id]) as ids) c
     where b.broadcast_id = id $$;

@@ -3,7 +3,7 @@
 create or replace view v_star_invoices as select payment_id, link, refusal, cancelled_at from star_invoices;
 
 create or replace view v_star_payments as
-    select charge_id, bot, payment_id, stars, paid_at, asked_by, refusal, returned_at, renewal_stopped_at from star_payments;
+    select charge_id, bot, payment_id, stars, paid_at, requested_by, refusal, returned_at, renewal_stopped_at from star_payments;
 
 -- `gifts`: [{"gift_id": "5170145012310081615", "stars": 15, "emoji": "💝"}, …] in Telegram's order; a limited gift also
 -- has "remaining" and "total". `gifts` and `balance` are null if the read failed or is older than five minutes.
@@ -14,7 +14,7 @@ create or replace view v_gift_lists as
         case when l.read_at > now() - interval '5 minutes' then l.balance - (
             select coalesce(sum(c.stars), 0)::bigint from gift_calls c
             where c.bot = l.bot and c.state = 'done' and c.settled_at > l.read_at
-                and c.asked_at > l.read_at - interval '1 minute') end as balance,
+                and c.requested_at > l.read_at - interval '1 minute') end as balance,
         l.read_at
     from gift_lists l;
 
@@ -22,7 +22,7 @@ create or replace view v_gift_lists as
 -- waiting. not_done → done happens only if Telegram pays later than it promises. `stars` of a done call is what was
 -- paid.
 create or replace view v_gift_calls as
-    select purchase_id, bot, gift_id, stars, state, reason, detail, wanted_at, asked_at, settled_at from gift_calls;
+    select purchase_id, bot, gift_id, stars, state, reason, detail, queued_at, requested_at, settled_at from gift_calls;
 
 -- `content` is image/webp, image/jpeg or image/png for a thumbnail, and unpacked Lottie (application/json) for an
 -- animation. `sha256` (hex) names it in URLs.

@@ -16,7 +16,7 @@ language sql stable as $$
             where course_id = course and left_at is not null) h
     where h.has_access
         and not exists (select from access.v_lesson_decision d
-            where d.user_id = h.user_id and d.course_id = course and d.reason = 'closed_by_hand'
+            where d.user_id = h.user_id and d.course_id = course and d.reason = 'locked_manually'
                 and not exists (select from access.v_lesson_decision o where o.user_id = d.user_id and o.course_id = course and o.open))
 $$;
 
@@ -29,7 +29,7 @@ create or replace function shows_granting_channels()
 returns table (channel_id uuid, show_id uuid, course_id bigint, until timestamptz, is_free_for_students boolean)
 language sql stable as $$
     select g.channel_id, g.show_id, s.course_id, telegram.show_channel_expiry(s.ends_at),
-        s.audience = 'course' and (not s.is_online or s.places is null)
+        s.audience = 'course' and (not s.is_online or s.capacity is null)
     from telegram.channel_shows g join telegram.v_shows s using (show_id)
     where s.state = 'announced' and telegram.show_channel_expiry(s.ends_at) > now()
 $$;
@@ -65,28 +65,28 @@ create or replace function courses_sold_by(person bigint, served bigint[]) retur
             and (exists (select from accounts.v_roles r where r.user_id = s.user_id
                     and (r.role = 'admin' or r.role = 'author' and r.course_id = h.course_id))
                 or exists (select from accounts.v_team_members m where m.user_id = s.user_id
-                    and m.course_id = h.course_id and 'sales' = any (m.rights))))
+                    and m.course_id = h.course_id and 'sales' = any (m.permissions))))
 $$;
 
 create or replace function is_below_channel_limit(course bigint) returns boolean language sql stable as $$
     select count(*) < 50 from telegram.channels where course_id = course
 $$;
 
--- `rights` holds 'post', 'invite' and 'restrict'; null: the bot is no administrator.
-create or replace function set_channel_rights(channel uuid, rights text[], is_held boolean) returns void language sql as $$
-    update telegram.channels set checked_at = now(), held_rights = case when is_held then rights end,
-        admin_since = case when rights is not null then coalesce(admin_since, now()) end,
-        can_post = not is_held and coalesce('post' = any (rights), false),
-        can_invite = not is_held and coalesce('invite' = any (rights), false),
-        can_restrict = not is_held and coalesce('restrict' = any (rights), false)
+-- `permissions` holds 'post', 'invite' and 'restrict'; null: the bot is no administrator.
+create or replace function set_channel_rights(channel uuid, permissions text[], is_held boolean) returns void language sql as $$
+    update telegram.channels set checked_at = now(), held_rights = case when is_held then permissions end,
+        admin_since = case when permissions is not null then coalesce(admin_since, now()) end,
+        can_post = not is_held and coalesce('post' = any (permissions), false),
+        can_invite = not is_held and coalesce('invite' = any (permissions), false),
+        can_restrict = not is_held and coalesce('restrict' = any (permissions), false)
     where channel_id = channel;
-    delete from telegram.channels where channel_id = channel and rights is null and course_id is null;
+    delete from telegram.channels where channel_id = channel and permissions is null and course_id is null;
 $$;
 
 -- Stores the status that `person` gave the bot in a chat. `bots` are the names of all bots in the settings. Returns
 -- the message for that person: connected, choose, back, other_bot, or null for nothing.
 create or replace function record_bot_membership(of_bot text, chat bigint, is_channel boolean, new_title text, new_username text,
-    rights text[], person bigint, served bigint[], bots text[]) returns text language plpgsql as $$
+    permissions text[], person bigint, served bigint[], bots text[]) returns text language plpgsql as $$
 declare
     c telegram.channels;
     sold bigint[] := telegram.courses_sold_by(person, served);
@@ -96,27 +96,27 @@ begin
     perform pg_advisory_xact_lock(hashtextextended('telegram.channels', chat));
     select * into c from telegram.channels where chat_id = chat for no key update;
     if not found then
-        if rights is null then
+        if permissions is null then
             return null;
         end if;
         insert into telegram.channels (bot, chat_id, kind, title)
         values (of_bot, chat, case when is_channel then 'channel' else 'group' end, new_title) returning * into c;
     elsif c.bot <> of_bot then
-        if rights is null or c.admin_since is not null and c.bot = any (bots) then
-            return case when rights is not null and sold <> '{}' then 'other_bot' end;
+        if permissions is null or c.admin_since is not null and c.bot = any (bots) then
+            return case when permissions is not null and sold <> '{}' then 'other_bot' end;
         end if;
         update telegram.channels set bot = of_bot, admin_since = null where channel_id = c.channel_id returning * into c;
     end if;
 
     -- The chat may have changed hands while the bot was out, so only the course's staff bring the channel back.
-    is_return := rights is not null and (c.admin_since is null or c.held_rights is not null);
+    is_return := permissions is not null and (c.admin_since is null or c.held_rights is not null);
     is_held := is_return and c.course_id is not null and c.course_id <> all (sold);
     update telegram.channels set title = new_title, username = nullif(new_username, ''),
         added_by = case when is_return or course_id is null and sold <> '{}' then person else added_by end
     where channel_id = c.channel_id;
-    perform telegram.set_channel_rights(c.channel_id, rights, is_held);
+    perform telegram.set_channel_rights(c.channel_id, permissions, is_held);
 
-    if rights is null or not is_return and (c.course_id is not null or c.added_by = person) then
+    if permissions is null or not is_return and (c.course_id is not null or c.added_by = person) then
         return null;
     elsif c.course_id = any (sold) then
         return 'back';
@@ -195,7 +195,7 @@ create or replace view v_item_ids as select channel_id as item_id, null::text as
 create or replace view v_goods_terms as
     select channel_id as item_id, null::boolean as is_once,
         not (course_id is not null and username is null and can_invite and can_restrict) as is_paused,
-        'Access to a private Telegram channel or group for one Telegram account. You can join right after payment.' as about,
+        'Access to a private Telegram channel or group for one Telegram account. You can join right after payment.' as description,
         'A refund ends access to the Telegram channel.' as on_refund
     from channels;
 

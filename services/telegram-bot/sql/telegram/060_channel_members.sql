@@ -22,17 +22,17 @@ $$;
 -- Why the member has no access. `is_sure`: a record says so, and not just the absence of a row.
 create or replace function access_loss_reason(m channel_members, out loss text, out is_sure boolean) language plpgsql stable as $$
 declare
-    account uuid := coalesce((select joined_to from accounts.v_merged_accounts where user_id = m.user_id), m.user_id);
+    account uuid := coalesce((select merged_into from accounts.v_merged_accounts where user_id = m.user_id), m.user_id);
 begin
     loss := case
         when m.why is null then 'never_had'
-        when exists (select from accounts.v_closed_accounts where user_id = account and joined_to is null) then 'erased'
+        when exists (select from accounts.v_closed_accounts where user_id = account and merged_into is null) then 'erased'
         when exists (select from accounts.v_students where user_id = account and telegram_id is distinct from m.telegram_id)
             then 'unlinked'
         when m.why = 'show' and exists (select from telegram.v_shows
             where show_id::text = m.source and telegram.show_channel_expiry(ends_at) <= now()) then 'show_over'
         when m.until <= now() then 'ended'
-        when m.why = 'product' then (select case when is_given then 'revoked' else 'refunded' end
+        when m.why = 'product' then (select case when is_complimentary then 'revoked' else 'refunded' end
             from telegram.v_goods_sales where order_id = m.source::uuid and item_id = m.channel_id and state = 'refunded')
         when m.why = 'show' then (select 'show_cancelled' from telegram.v_shows
             where show_id = m.source::uuid and state = 'cancelled') end;
@@ -59,7 +59,7 @@ $$;
 create or replace function refresh_channel_entitlements(c channels) returns void language plpgsql as $$
 begin
     with fresh as materialized (
-        select distinct on (1) coalesce(j.joined_to, r.user_id) as user_id, r.why, r.source, r.until
+        select distinct on (1) coalesce(j.merged_into, r.user_id) as user_id, r.why, r.source, r.until
         from telegram.channel_rights() r left join accounts.v_merged_accounts j using (user_id)
         where r.channel_id = c.channel_id and (r.why <> 'staff' or c.username is null)
         order by 1, r.why <> 'staff', r.until desc, r.why, r.source),
@@ -77,16 +77,16 @@ declare
     unsure integer;
     managed integer;
 begin
-    update telegram.channel_members m set has_right = true, user_id = h.user_id, why = h.why, source = h.source,
+    update telegram.channel_members m set has_access = true, user_id = h.user_id, why = h.why, source = h.source,
         until = h.until, loss = null, lost_at = null, is_sure = false, is_held = false
     from telegram.channel_entitlements h join accounts.v_students s using (user_id)
     where h.channel_id = c.channel_id and m.channel_id = c.channel_id and m.telegram_id = s.telegram_id
-        and (m.has_right, m.user_id, m.why, m.source, m.until) is distinct from (true, h.user_id, h.why, h.source, h.until);
+        and (m.has_access, m.user_id, m.why, m.source, m.until) is distinct from (true, h.user_id, h.why, h.source, h.until);
 
     -- Staff who unlink Telegram stay until they link another account.
-    update telegram.channel_members m set has_right = false, lost_at = now(),
+    update telegram.channel_members m set has_access = false, lost_at = now(),
         (loss, is_sure) = (select * from telegram.access_loss_reason(m))
-    where m.channel_id = c.channel_id and m.loss is null and (m.has_right or m.is_managed)
+    where m.channel_id = c.channel_id and m.loss is null and (m.has_access or m.is_managed)
         and not exists (select from telegram.channel_entitlements h join accounts.v_students s using (user_id)
             where h.channel_id = c.channel_id and s.telegram_id = m.telegram_id)
         and not exists (select from telegram.channel_entitlements h join accounts.v_students s using (user_id)
@@ -106,18 +106,18 @@ end $$;
 create or replace function plan_member_calls(c channels) returns void language plpgsql as $$
 begin
     update telegram.channel_members m set due_at = now()
-    where m.channel_id = c.channel_id and m.due_at is null and ((m.asked_at is not null and m.has_right)
+    where m.channel_id = c.channel_id and m.due_at is null and ((m.requested_at is not null and m.has_access)
         or (c.can_restrict and c.username is null and telegram.is_due_for_removal(m)));
     if c.username is not null or not (c.can_invite or c.can_restrict) then
         return;
     end if;
-    insert into telegram.channel_members (channel_id, telegram_id, user_id, doubted_at, due_at)
+    insert into telegram.channel_members (channel_id, telegram_id, user_id, stale_since, due_at)
     select c.channel_id, s.telegram_id, s.user_id, now(), now()
     from telegram.channel_entitlements h join accounts.v_students s using (user_id)
     where h.channel_id = c.channel_id and s.telegram_id is not null
         and not exists (select from telegram.channel_members m where m.channel_id = c.channel_id and m.telegram_id = s.telegram_id)
     limit 5 on conflict do nothing;
-    update telegram.channel_members set doubted_at = now(), due_at = now()
+    update telegram.channel_members set stale_since = now(), due_at = now()
     where channel_id = c.channel_id and due_at is null and telegram_id in (select telegram_id from telegram.channel_members
         where channel_id = c.channel_id and due_at is null and status in ('inside', 'manager', 'banned')
             and coalesce(checked_at, seen_at) < now() - interval '1 day' order by checked_at nulls first limit 5);
@@ -162,11 +162,11 @@ create or replace function purge_members() returns void language plpgsql as $$
 begin
     -- A sweep changes the same rows in another order. It locks its row of channel_invite_links, which serializes the two.
     perform from telegram.channel_invite_links order by channel_id for no key update;
-    update telegram.channel_members m set user_id = j.joined_to from accounts.v_merged_accounts j where j.user_id = m.user_id;
+    update telegram.channel_members m set user_id = j.merged_into from accounts.v_merged_accounts j where j.user_id = m.user_id;
     delete from telegram.channel_entitlements h using accounts.v_closed_accounts e where e.user_id = h.user_id;
     insert into telegram.retained_bans select user_id, channel_id
     from telegram.channel_members join accounts.v_closed_accounts using (user_id) where status = 'banned' on conflict do nothing;
-    update telegram.channel_members set name = '', username = '', language_code = '', user_id = null, has_right = false,
+    update telegram.channel_members set name = '', username = '', language_code = '', user_id = null, has_access = false,
         why = null, source = null, until = null, loss = 'erased', lost_at = now(), is_sure = true, is_held = false
     where (channel_id, telegram_id) in (
         select channel_id, telegram_id from telegram.channel_members join accounts.v_closed_accounts using (user_id)
@@ -180,16 +180,16 @@ end $$;
 
 create or replace view member_problems as
     select case when m.is_held then 'channel_removals_held' else 'channel_members_stuck' end as kind, c.course_id,
-        min(coalesce(m.lost_at, m.asked_at)) as since, count(*) as n, c.title
+        min(coalesce(m.lost_at, m.requested_at)) as since, count(*) as n, c.title
     from channel_members m join channels c using (channel_id)
     where c.course_id is not null and c.username is null
         and ((m.is_managed and m.loss is not null and m.status = 'inside' and (m.is_held or m.lost_at < now() - interval '10 minutes'))
-            or (m.due_at is not null and m.tries >= 5 and (m.asked_at is not null or m.status = 'ejected')))
+            or (m.due_at is not null and m.attempt_count >= 5 and (m.requested_at is not null or m.status = 'ejected')))
     group by 1, c.channel_id;
 
 create or replace view member_personal_data as
     select m.user_id, jsonb_build_object('telegram_channel', c.title, 'name', m.name, 'username', m.username,
-        'status', m.status, 'seen_at', m.seen_at, 'asked_to_join_at', m.asked_at) as data, null::bigint[] as courses
+        'status', m.status, 'seen_at', m.seen_at, 'asked_to_join_at', m.requested_at) as data, null::bigint[] as courses
     from channel_members m join channels c using (channel_id) where m.user_id is not null;
 
 -- The member with the access that its account has at this moment: a sweep may be seconds old.
@@ -199,16 +199,16 @@ declare
     holder uuid;
     r record;
 begin
-    m.has_right := false;
+    m.has_access := false;
     m.user_id := coalesce(m.user_id, account);
     for holder in select account where account is not null
-        union all select user_id from accounts.v_merged_accounts where joined_to = account
+        union all select user_id from accounts.v_merged_accounts where merged_into = account
     loop
         select * into r from telegram.channel_rights() where channel_id = m.channel_id and user_id = holder
         order by why <> 'staff', until desc, why, source limit 1;
         if found then
             select true, account, r.why, r.source, r.until, null, null, false, false
-            into m.has_right, m.user_id, m.why, m.source, m.until, m.loss, m.lost_at, m.is_sure, m.is_held;
+            into m.has_access, m.user_id, m.why, m.source, m.until, m.loss, m.lost_at, m.is_sure, m.is_held;
             exit;
         end if;
     end loop;
@@ -219,14 +219,14 @@ end $$;
 -- is stored as an intent before it is made. handlers/members/membership_worker.hpp says what a crash does.
 create or replace function next_member_step(m channel_members, c channels) returns text language sql stable as $$
     select case
-        when m.doubted_at is not null then 'getChatMember'
+        when m.stale_since is not null then 'getChatMember'
         when m.status = 'ejected' then 'unbanChatMember'
         when m.is_leaving then 'tell_loss'
         -- The request of a banned person waits in Telegram, where the channel's administrators can approve it.
-        when m.asked_at is not null and m.has_right then
+        when m.requested_at is not null and m.has_access then
             case when not telegram.is_banned_in_other_account(m) then 'approveChatJoinRequest' end
         -- A request by another link, to a channel that is not on sale, is the author's own business.
-        when m.asked_at is not null and coalesce(m.told_at < m.asked_at - interval '1 hour', true) and c.course_id is not null
+        when m.requested_at is not null and coalesce(m.notified_at < m.requested_at - interval '1 hour', true) and c.course_id is not null
             and (m.by_our_link or telegram.product_of_channel(c.channel_id) is not null) then 'tell_wait'
         -- A ban would replace the author's own, or hit a new administrator, so a fresh check comes first.
         when telegram.is_due_for_removal(m) and c.can_restrict and c.username is null and c.course_id is not null then
@@ -238,23 +238,23 @@ create or replace function claim_member_step(m channel_members, c channels) retu
 declare
     step text;
 begin
-    if m.doubted_at is null and (m.asked_at is not null or telegram.is_due_for_removal(m)) then
+    if m.stale_since is null and (m.requested_at is not null or telegram.is_due_for_removal(m)) then
         m := telegram.with_current_access(m);
     end if;
     step := telegram.next_member_step(m, c);
     m.claimed_at := case when step not like 'tell%' then clock_timestamp() end;
     if step in ('approveChatJoinRequest', 'banChatMember', 'unbanChatMember') then
-        m.doubted_at := m.claimed_at;
+        m.stale_since := m.claimed_at;
     end if;
     if step = 'banChatMember' and coalesce(m.ban_until < now() + interval '10 minutes', true) then
         m.ban_until := date_trunc('second', now()) + interval '1 hour';
     end if;
-    update telegram.channel_members set has_right = m.has_right, user_id = m.user_id, why = m.why, source = m.source,
+    update telegram.channel_members set has_access = m.has_access, user_id = m.user_id, why = m.why, source = m.source,
         until = m.until, loss = m.loss, lost_at = m.lost_at, is_sure = m.is_sure, is_held = m.is_held,
-        claimed_at = m.claimed_at, doubted_at = m.doubted_at, ban_until = m.ban_until,
+        claimed_at = m.claimed_at, stale_since = m.stale_since, ban_until = m.ban_until,
         is_managed = is_managed or step is not distinct from 'approveChatJoinRequest',
         is_leaving = case step when 'banChatMember' then true when 'tell_loss' then false else is_leaving end,
-        told_at = case step when 'tell_wait' then now() else told_at end,
+        notified_at = case step when 'tell_wait' then now() else notified_at end,
         due_at = case when step is not null then coalesce(m.claimed_at + interval '12 seconds', now()) end
     where channel_id = m.channel_id and telegram_id = m.telegram_id;
     if step is null then
@@ -289,7 +289,7 @@ begin
     most := most - n;
     for r in select m, c from telegram.channel_members m join telegram.channels c using (channel_id)
         where m.due_at <= now() and c.bot = any (bots) and (c.can_invite or c.can_restrict)
-        order by m.asked_at is null, not m.is_leaving, m.loss is null, m.checked_at desc nulls last
+        order by m.requested_at is null, not m.is_leaving, m.loss is null, m.checked_at desc nulls last
         limit most + 50 for no key update of m skip locked -- a row may turn out to need no step
     loop
         exit when most = 0;
@@ -323,21 +323,21 @@ begin
             case when result ->> 'until_date' = extract(epoch from m.ban_until)::bigint::text then 'ejected' else 'banned' end
         when result ->> 'status' = 'member' or result ->> 'is_member' = 'true' then 'inside'
         else 'left' end;
-    if m.asked_at <= claim and (found_status in ('inside', 'manager', 'banned')
+    if m.requested_at <= claim and (found_status in ('inside', 'manager', 'banned')
         or refusal ~ 'HIDE_REQUESTER_MISSING|USER_ALREADY_PARTICIPANT|deactivated') then
-        m.asked_at := null;
+        m.requested_at := null;
     end if;
     if found_status is null then -- the status stays uncertain, so getChatMember settles the outcome
-        update telegram.channel_members set asked_at = m.asked_at, claimed_at = null, tries = tries + 1,
-            due_at = now() + least(2 ^ least(tries, 9) - 1, case when refusal is null then 5 else 300 end) * interval '1 second'
+        update telegram.channel_members set requested_at = m.requested_at, claimed_at = null, attempt_count = attempt_count + 1,
+            due_at = now() + least(2 ^ least(attempt_count, 9) - 1, case when refusal is null then 5 else 300 end) * interval '1 second'
         where channel_id = channel and telegram_id = person;
         return;
     end if;
-    update telegram.channel_members set status = found_status, asked_at = m.asked_at, claimed_at = null, due_at = now(),
-        tries = case when method <> 'getChatMember' or (m.asked_at is null and loss is null) then 0 else tries end,
-        doubted_at = case when doubted_at > claim then doubted_at end,
+    update telegram.channel_members set status = found_status, requested_at = m.requested_at, claimed_at = null, due_at = now(),
+        attempt_count = case when method <> 'getChatMember' or (m.requested_at is null and loss is null) then 0 else attempt_count end,
+        stale_since = case when stale_since > claim then stale_since end,
         checked_at = case when method = 'getChatMember' then now() else checked_at end,
-        is_managed = is_managed and (found_status in ('inside', 'manager') or doubted_at > claim) is true,
+        is_managed = is_managed and (found_status in ('inside', 'manager') or stale_since > claim) is true,
         is_leaving = is_leaving and found_status in ('ejected', 'left'),
         name = case when result ? 'user' and loss is distinct from 'erased'
             then concat_ws(' ', result #>> '{user,first_name}', result #>> '{user,last_name}') else name end,
@@ -362,10 +362,10 @@ create or replace function end_channel_call(channel uuid, method text, result js
 $$;
 
 create or replace view v_goods_ownership as
-    select user_id, channel_id as item_id, false as is_had,
+    select user_id, channel_id as item_id, false as is_owned,
         'This channel is included in your course. You can join it from your library without paying.' as note
     from channel_entitlements where why = 'course'
     union all
-    select account_of_member(telegram_id) as user_id, channel_id as item_id, false as is_had,
+    select account_of_member(telegram_id) as user_id, channel_id as item_id, false as is_owned,
         'An administrator has banned you from this channel. You cannot join until the school lifts the ban.' as note
     from channel_members where status = 'banned';

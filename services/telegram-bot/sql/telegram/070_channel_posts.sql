@@ -12,7 +12,7 @@ create or replace view v_posts as
 -- The posts with a call to come, and when the channel's limits allow the call. A limit of 0 is no limit. The half
 -- second covers calls that reach Telegram with different delays. A search sends nothing to the channel.
 create or replace function pending_post_calls(per_second float8, per_minute integer)
-returns table (placement_id uuid, bot text, channel_id uuid, is_search boolean, free_at timestamptz)
+returns table (placement_id uuid, bot text, channel_id uuid, is_search boolean, available_at timestamptz)
 language sql stable as $$
     select p.placement_id, p.bot, p.channel_id, p.state = 'sending',
         greatest(p.due_at, case when p.state <> 'sending' then greatest(pace.closed_until,
@@ -69,8 +69,8 @@ begin
     elsif p.state = 'sending' then
         next_id := next_searched_id(p);
         -- A call that Telegram has broken off may still be carried out, so the chat is searched again three minutes later.
-        if next_id = 0 and p.is_broken_off then
-            update channel_posts set is_broken_off = false, searched_id = null, others = 0, method = null,
+        if next_id = 0 and p.is_interrupted then
+            update channel_posts set is_interrupted = false, searched_id = null, others = 0, method = null,
                 due_at = sent_at + interval '3 minutes'
             where placement_id = id;
             return;
@@ -105,7 +105,7 @@ begin
     where placement_id = id;
     if method = 'sendMessage' then
         update channel_posts set state = 'sending', chat_id = c.chat_id, sent_at = now(), last_other_id = null, others = 0,
-            is_broken_off = false, previous_id = (select max(message_id) from channel_posts where chat_id = c.chat_id)
+            is_interrupted = false, previous_id = (select max(message_id) from channel_posts where chat_id = c.chat_id)
         where placement_id = id;
     end if;
     if next_id is null and c.channel_id is not null then
@@ -131,7 +131,7 @@ begin
     if not found then
         return;
     elsif result = 'unknown' then
-        update channel_posts set is_broken_off = is_broken_off or method = 'sendMessage' where placement_id = id;
+        update channel_posts set is_interrupted = is_interrupted or method = 'sendMessage' where placement_id = id;
         return;
     end if;
     update channel_posts set method = null, failures = case result when 'later' then failures + 1 else 0 end

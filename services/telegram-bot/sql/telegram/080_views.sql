@@ -9,8 +9,8 @@ create or replace view v_problems as
     select 'email_budget', null, null, min(held_at), count(*), null, null, null from mail_queue
     where state = 'waiting' and source is not null and charged_at is null and held_at is not null having count(*) > 0
     union all
-    select 'gifts_unknown', null, null, min(asked_at), count(*), null, null, null
-    from gift_calls where state = 'unknown' and asked_at < now() - interval '20 minutes' having count(*) > 0
+    select 'gifts_unknown', null, null, min(requested_at), count(*), null, null, null
+    from gift_calls where state = 'unknown' and requested_at < now() - interval '20 minutes' having count(*) > 0
     union all
     select kind, course_id::text, null, since, n, people::text, detail, null from channel_problems
     union all
@@ -21,7 +21,7 @@ create or replace view v_personal_data as
         'outcome', outcome) as data, null::bigint[] as courses
     from v_broadcast_recipients
     union all
-    select user_id, jsonb_build_object('gift_in_telegram', gift_id, 'wanted_at', wanted_at, 'outcome', state), null
+    select user_id, jsonb_build_object('gift_in_telegram', gift_id, 'queued_at', queued_at, 'outcome', state), null
     from gift_calls where user_id is not null
     union all
     select * from member_personal_data;

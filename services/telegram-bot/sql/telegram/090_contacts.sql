@@ -9,7 +9,7 @@ create or replace view v_contact_activity as
     select *, false as for_authors, null::bigint as number, null::text as detail, null::text as time_zone,
         false as is_at_venue, null::text as currency, null::bigint as amount, null::bigint as paid
     from (select m.user_id, 'channel' as kind, array[c.course_id] as courses, c.title,
-            case when m.asked_at is not null then 'requested to join' when m.status in ('inside', 'manager') then 'in the channel'
+            case when m.requested_at is not null then 'requested to join' when m.status in ('inside', 'manager') then 'in the channel'
                 when m.status = 'banned' then 'banned by a channel administrator' else 'not in the channel' end as note,
             '/admin/channels/' || channel_id || '/members' as path, null::timestamptz as at
         from channel_members m join channels c using (channel_id) where c.course_id is not null

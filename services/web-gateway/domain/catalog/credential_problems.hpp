@@ -8,7 +8,7 @@ namespace coursegate::web_gateway {
 
 enum class credential_problem
 {
-    stepik_away,            // no usable response
+    stepik_unavailable,            // no usable response
     stepik_busy,            // Stepik limits our rate
     wrong_secret,           // Stepik rejects the application
     course_not_found,       // or not shown to the application's owner
@@ -16,7 +16,7 @@ enum class credential_problem
     grade_book_needs_plan,  // a free course: progress is read with students' own tokens
     grade_book_refused,     // even to an admin of the course, and Stepik names no plan
     learners_not_visible,   // the owner is not shown the list of students
-    boomstream_away,
+    boomstream_unavailable,
     boomstream_unclear, // Boomstream answered, but not what we asked
     wrong_api_key,
     subscription_not_found,

@@ -48,7 +48,7 @@ access_rule validate_rule(std::int64_t course_id, const std::string& scope,
 void reject_env_overrides(const course_settings& desired, const course_settings& given)
 {
     const auto refuse = [](const char* field, const char* variable) {
-        throw request_error(error_kind::conflict, slug::given_by_environment,
+        throw request_error(error_kind::conflict, slug::set_by_environment,
             std::string("This course is configured in the environment of web-gateway: change ") + variable +
                 " there and restart it.",
             field);

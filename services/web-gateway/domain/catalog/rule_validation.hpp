@@ -17,7 +17,7 @@ std::int64_t validate_scope(
     std::int64_t course_id, const std::string& scope, std::optional<std::int64_t> scope_id);
 
 // An author may not change a value that the environment gives, because the next start would restore it. Throws
-// `request_error` (given_by_environment) naming the field. Sending the same value is not a change.
+// `request_error` (set_by_environment) naming the field. Sending the same value is not a change.
 void reject_env_overrides(const course_settings& desired, const course_settings& given);
 
 // The source of the keys of the course in `desired`: "environment" for the environment's course (after the check

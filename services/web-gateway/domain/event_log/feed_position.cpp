@@ -8,14 +8,14 @@ namespace coursegate::web_gateway {
 
 bool feed_cursor::existed_at_start(const feed_position& p) const
 {
-    return p.xid < began_at && !std::binary_search(running.begin(), running.end(), p.xid);
+    return p.xid < started_at && !std::binary_search(running.begin(), running.end(), p.xid);
 }
 
 void feed_cursor::advance_to(const feed_position& p)
 {
     after = std::max(after, p);
-    if (after.xid >= began_at) {
-        began_at = 0;
+    if (after.xid >= started_at) {
+        started_at = 0;
         running.clear();
     }
 }
@@ -23,9 +23,9 @@ void feed_cursor::advance_to(const feed_position& p)
 std::string to_string(const feed_cursor& p)
 {
     auto out = std::to_string(p.after.xid) + "." + std::to_string(p.after.seq);
-    if (p.began_at == 0)
+    if (p.started_at == 0)
         return out;
-    out += "." + std::to_string(p.began_at);
+    out += "." + std::to_string(p.started_at);
     for (const auto xid : p.running)
         out += "." + std::to_string(xid);
     return out;
@@ -51,7 +51,7 @@ base::result<feed_cursor> parse_feed_cursor(std::string_view text)
     feed_cursor out;
     out.after = {numbers[0], static_cast<std::int64_t>(numbers[1])};
     if (numbers.size() > 2) {
-        out.began_at = numbers[2];
+        out.started_at = numbers[2];
         out.running.assign(numbers.begin() + 3, numbers.end());
         if (!std::is_sorted(out.running.begin(), out.running.end()))
             return malformed();

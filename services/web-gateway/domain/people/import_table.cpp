@@ -375,7 +375,7 @@ public:
             if (seen_.insert(std::string(column) + "=" + value).second)
                 return;
             if (!r.error)
-                r.error = row_error{std::string(column), std::string(twice_in_file)};
+                r.error = row_error{std::string(column), std::string(duplicate_in_file)};
         };
         taken("email", base::to_lower(r.values.email));
         if (r.values.stepik_user_id)

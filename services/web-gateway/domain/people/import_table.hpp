@@ -18,10 +18,10 @@ inline constexpr std::size_t max_student_rows = 10'000;
 struct row_error
 {
     std::string column; // "email", …; "line": there are more cells than columns
-    std::string reason; // slug::invalid_value, slug::missing_field, slug::duplicate, or twice_in_file
+    std::string reason; // slug::invalid_value, slug::missing_field, slug::duplicate, or duplicate_in_file
     input::error_message detail{}; // further explanation, if any
 };
-inline constexpr std::string_view twice_in_file = "twice_in_file";
+inline constexpr std::string_view duplicate_in_file = "duplicate_in_file";
 
 struct student_row
 {

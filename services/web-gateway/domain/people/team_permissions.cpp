@@ -12,7 +12,7 @@ namespace {
 
 request_error invalid_permissions_error(std::string_view sentence)
 {
-    auto out = invalid("rights", std::string(sentence));
+    auto out = invalid("permissions", std::string(sentence));
     out.set_user_message({std::string(sentence), {}});
     return out;
 }
@@ -31,7 +31,7 @@ std::set<right> parse_permissions(const std::vector<std::string>& names)
     for (const auto& name : names) {
         const auto one = slices::parse_right(name);
         if (!one || std::ranges::count(slices::grantable_rights, *one) == 0)
-            throw invalid("rights", "Unknown permission.");
+            throw invalid("permissions", "Unknown permission.");
         out.insert(*one);
     }
     if (out.empty())

@@ -46,7 +46,7 @@ bool can_stop_search(const project_view& project, const media_catalog& media)
 {
     const auto found = available_project_videos(project, media);
     if (found.problem == credential_problem::wrong_api_key ||
-        found.problem == credential_problem::boomstream_away)
+        found.problem == credential_problem::boomstream_unavailable)
         return true;
     const auto proposed = match_videos_by_title(media, found.videos).size();
     const auto& asked = project.subscriptions;

@@ -240,7 +240,7 @@ async::task<http::response> connect_course_form(gateway& g, http::request& reque
     catch (const request_error& error) {
         who.refused_field = error.field();
         wrong.push_back(
-            tr.text(error.slug() == slug::given_by_environment
+            tr.text(error.slug() == slug::set_by_environment
                         ? say("The API keys of this course can only be changed in the server configuration.")
                         : field_error_message(error.field())));
     }

@@ -94,7 +94,7 @@ nlohmann::json sync_status_json(const page_translator& tr, const pages& site, co
         out["waiting"] = tr.text(
             say("Queued: {fresh} new, {old} older"), {{"fresh", tr.number(v.provider->waiting_fresh)},
                                                          {"old", tr.number(v.provider->waiting_backfill)}});
-        if (const auto n = v.provider->ends_to_follow; n > 0) {
+        if (const auto n = v.provider->pending_expiry_updates; n > 0) {
             // The estimate puts this work behind the waiting backfill, so the promised time holds.
             const auto calls = static_cast<double>(n + v.provider->waiting_backfill);
             const std::chrono::duration<double> left(calls / std::max(1.0, v.provider->rate_per_second));
@@ -347,8 +347,8 @@ async::task<http::response> change_settings(gateway& g, http::request& request, 
     if (const auto day = site::parse_day_range(until, site::reader_of(who)))
         end_of_day = texts::within_last_day(day->to); // in the author's calendar
     desired.state = f.text_or("paused", "") == "on" ? "paused" : "connected";
-    desired.closes_earlier_for =
-        validate_number(f.text_or("closes_earlier_for", "0"), "closes_earlier_for", 0, INT32_MAX);
+    desired.students_losing_access =
+        validate_number(f.text_or("students_losing_access", "0"), "students_losing_access", 0, INT32_MAX);
     f.reject_unread_fields();
     const auto source = credentials_source(desired, g.environment_course);
     const auto by = who.as_actor(request);
@@ -358,8 +358,8 @@ async::task<http::response> change_settings(gateway& g, http::request& request, 
         there = require_course(tx, desired.id, "course");
         // An unchanged day keeps the stored time: access may have ended at noon.
         desired.access_until = until == last_access_day(there, who) ? there.access_until : end_of_day;
-        concerned = put_course(tx, g.keys, by, desired, source, true).closes_earlier_for;
-        if (concerned > desired.closes_earlier_for)
+        concerned = put_course(tx, g.keys, by, desired, source, true).students_losing_access;
+        if (concerned > desired.students_losing_access)
             return;
         concerned = 0;
         put_course(tx, g.keys, by, desired, source);
@@ -378,7 +378,7 @@ async::task<http::response> change_settings(gateway& g, http::request& request, 
     data["fields"] = nlohmann::json::array({{{"name", "title"}, {"value", *desired.title}},
         {{"name", "sweep_seconds"}, {"value", seconds}}, {{"name", "access_until"}, {"value", until}},
         {{"name", "paused"}, {"value", desired.state == "paused" ? "on" : ""}},
-        {{"name", "closes_earlier_for"}, {"value", std::to_string(concerned)}}});
+        {{"name", "students_losing_access"}, {"value", std::to_string(concerned)}}});
     co_return render_admin_page(g, who, section, "confirm_earlier_expiry", std::move(data));
 }
 

@@ -56,8 +56,8 @@ course_settings parse_course_settings(body_reader body, const http::request& req
     }
     if (const auto contact = body.nullable_text("contact"))
         desired.contact = validate_contact(contact->value_or(""), "contact");
-    if (const auto people = body.optional_integer("closes_earlier_for"))
-        desired.closes_earlier_for = validate_range(*people, "closes_earlier_for", 0, INT32_MAX);
+    if (const auto people = body.optional_integer("students_losing_access"))
+        desired.students_losing_access = validate_range(*people, "students_losing_access", 0, INT32_MAX);
     body.reject_unread_fields();
     return desired;
 }
@@ -258,7 +258,7 @@ async::task<http::response> put_course_route(gateway& g, api_call& c)
         const auto done = put_course(tx, g.keys, c.by, desired, source, dry_run);
         auto out = json_of(done.course);
         if (dry_run)
-            out["closes_earlier_for"] = done.closes_earlier_for;
+            out["students_losing_access"] = done.students_losing_access;
         return json_response(done.created && !dry_run ? 201 : 200, out);
     };
     co_return co_await write_idempotently(g, c, work);

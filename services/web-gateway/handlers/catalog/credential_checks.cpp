@@ -19,10 +19,10 @@ constexpr auto call_timeout = std::chrono::milliseconds(6000);
 async::task<credential_check> verify_credentials(course_checks& checks, course_credentials keys)
 {
     credential_check out;
-    auto at_stepik = co_await checks.stepik.check_course_access(std::move(keys.stepik));
-    out.problems = std::move(at_stepik.errors);
-    out.title = std::move(at_stepik.title);
-    out.is_managed = at_stepik.is_managed;
+    auto stepik_link_status = co_await checks.stepik.check_course_access(std::move(keys.stepik));
+    out.problems = std::move(stepik_link_status.errors);
+    out.title = std::move(stepik_link_status.title);
+    out.is_managed = stepik_link_status.is_managed;
     if (!keys.boomstream_api_key)
         co_return out;
     std::optional<credential_problem> error;
@@ -88,7 +88,7 @@ async::task<project_view> fetch_project_subscriptions(course_checks& checks, bas
 std::string_view problem_message(credential_problem f)
 {
     switch (f) {
-    case credential_problem::stepik_away:
+    case credential_problem::stepik_unavailable:
         return say("Stepik is not responding correctly. Try again in a minute.");
     case credential_problem::stepik_busy:
         return say("The Stepik rate limit was reached. Try again in a minute.");
@@ -123,7 +123,7 @@ std::string_view problem_message(credential_problem f)
     case credential_problem::buyer_calls_refused:
         return say("Boomstream accepts the key but rejects requests about buyers, so videos cannot be "
                    "unlocked. Ask Boomstream support whether your plan includes the PPV API.");
-    case credential_problem::boomstream_away:
+    case credential_problem::boomstream_unavailable:
         return say("Boomstream is not responding correctly. Try again in a minute.");
     case credential_problem::boomstream_unclear:
         return say("Boomstream returned an unexpected response.");

@@ -131,7 +131,7 @@ nlohmann::json scope_options(const page_translator& tr, const rules_view& v, con
 void add_rule_form_data(nlohmann::json& data, const page_translator& tr, const rules_view& v,
     const rule_input& entered, const staff_rights& may)
 {
-    data["places"] = scope_options(tr, v, entered.scope_key);
+    data["scope_options"] = scope_options(tr, v, entered.scope_key);
     data["rules"] = nlohmann::json::array();
     data["rules"].push_back(
         select_option("default", tr.text(say("use the inherited rule")), entered.name == "default"));

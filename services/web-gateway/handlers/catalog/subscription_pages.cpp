@@ -92,7 +92,7 @@ nlohmann::json change_preview(const page_translator& tr, const media_view& v, co
     const auto change = plan_change(v.media, asked.code, asked.reported);
     const auto obstacle = subscription_change_error(change, v.course, false);
     nlohmann::json out;
-    out["obstacle"] = obstacle.empty() ? std::string() : tr.text(obstacle);
+    out["blocked_reason"] = obstacle.empty() ? std::string() : tr.text(obstacle);
     out["is_possible"] = subscription_change_error(change, v.course, true).empty();
     out["missing"] = nlohmann::json::array();
     if (change.missing && change.kind != "group")
@@ -117,7 +117,7 @@ async::task<nlohmann::json> subscription_page_data(gateway& g, const visitor& wh
     data["sentence"] = subscription_summary(tr, status);
     data["lacks_key"] = !c.has_boomstream_key;
     data["is_exposed"] = status.exposed_videos > 0;
-    data["move_stopped"] = status.move_stopped;
+    data["migration_stopped"] = status.migration_stopped;
     data["offers_change"] = status.exposed_videos > 0 || status.unassigned_videos > 0;
     data["default_subscription"] = c.default_subscription.value_or("");
     data["subscription_code"] = "";
@@ -144,7 +144,7 @@ std::string subscription_summary(const page_translator& tr, const subscription_s
     if (status.exposed_videos > 0)
         return tr.plural(say("Subscription: one code unlocks {n} video"),
             say("Subscription: one code unlocks {n} videos"), status.exposed_videos);
-    if (status.move_stopped)
+    if (status.migration_stopped)
         return tr.text(say("Subscription: student migration has stopped"));
     return tr.text(say("Subscription: each new code unlocks only one lesson"));
 }
@@ -251,7 +251,7 @@ async::task<http::response> subscription_route(gateway& g, api_call& c)
         const auto s = subscription_status_of(tx, id);
         return nlohmann::json{{"unknown_types", s.unknown_types}, {"unassigned_videos", s.unassigned_videos},
             {"exposed_videos", s.exposed_videos}, {"former_buyers", s.former_buyers},
-            {"move_stopped", s.move_stopped}};
+            {"migration_stopped", s.migration_stopped}};
     };
     const auto out = co_await g.db.snapshot(body);
     co_return http::response::json(200, out);

@@ -46,7 +46,7 @@ nlohmann::json conversation_data(const page_translator& tr, const question_threa
             {"html", plain_text_to_html(m.text)}, {"when", tr.format_time(m.written_at)}});
     out["seen"] = q.messages.size();
     out["beginning"] = excerpt_of(q.messages.front().text, 80);
-    out["waits"] = q.waits_since.has_value();
+    out["waits"] = q.waiting_since.has_value();
     out["is_answered"] = q.messages.back().is_answer;
     return out;
 }

@@ -74,12 +74,12 @@ async::task<http::response> questions_page(gateway& g, http::request& request, c
     if (drop_extra_row(found, questions_per_page))
         data["next"] = skipped + questions_per_page;
     for (const auto& q : found) {
-        auto& list = data[q.waits_since ? "waiting" : "earlier"];
+        auto& list = data[q.waiting_since ? "waiting" : "earlier"];
         list.push_back(question_data(tr, who, q, links));
         list.back()["is_first"] = list.size() == 1;
     }
-    data["none_waits"] = skipped == 0 && (found.empty() || !found.front().waits_since);
-    data["has_earlier"] = !found.empty() && !found.back().waits_since;
+    data["none_waits"] = skipped == 0 && (found.empty() || !found.front().waiting_since);
+    data["has_earlier"] = !found.empty() && !found.back().waiting_since;
     if (just_answered)
         data["answered"] = question_data(tr, who, *just_answered, links);
     co_return render_admin_page(g, who, questions_path, "questions", std::move(data));

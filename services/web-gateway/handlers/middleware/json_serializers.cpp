@@ -19,7 +19,7 @@ nlohmann::json json_of(const course& c)
         {"stepik_client_id", c.stepik_client_id}, {"has_boomstream_key", c.has_boomstream_key},
         {"default_subscription", json_of(c.default_subscription)}, {"access_until", json_of(c.access_until)},
         {"sweep_seconds", json_of(c.sweep_seconds)}, {"contact", json_or_null(c.contact)},
-        {"connected_at", base::to_iso8601(c.connected_at)}, {"changed_at", base::to_iso8601(c.changed_at)}};
+        {"connected_at", base::to_iso8601(c.connected_at)}, {"updated_at", base::to_iso8601(c.updated_at)}};
 }
 
 nlohmann::json json_of(const lesson& l)
@@ -93,9 +93,9 @@ nlohmann::json json_of(const std::optional<provider_health>& h, const course& c)
 nlohmann::json json_of(const trail_grant& g)
 {
     return {{"grant_id", base::to_string(g.id)}, {"subscription_code", g.subscription_code},
-        {"state", g.state}, {"cause", g.cause}, {"lane", g.lane}, {"attempts", g.attempts},
-        {"provider_reason", json_of(g.provider_reason)}, {"next_try_at", json_of(g.next_try_at)},
-        {"wanted_at", json_of(g.wanted_at)}, {"asked_at", json_of(g.asked_at)},
+        {"state", g.state}, {"cause", g.cause}, {"priority", g.priority}, {"attempts", g.attempts},
+        {"provider_reason", json_of(g.provider_reason)}, {"next_attempt_at", json_of(g.next_attempt_at)},
+        {"queued_at", json_of(g.queued_at)}, {"requested_at", json_of(g.requested_at)},
         {"confirmed_at", json_of(g.confirmed_at)}, {"revoked_at", json_of(g.revoked_at)},
         {"revoked_by", json_of(g.revoked_by)}, {"revoke_reason", json_of(g.revoke_reason)},
         {"end_date", json_of(g.end_date)}};
@@ -113,7 +113,7 @@ nlohmann::json json_of(const sync_estimate& e)
 
 nlohmann::json json_of(const audit_state& a)
 {
-    return {{"dry_run", a.dry_run}, {"missing", a.missing}, {"extra", a.extra}, {"wrong_end", a.wrong_end},
+    return {{"dry_run", a.dry_run}, {"missing", a.missing}, {"extra", a.extra}, {"wrong_expiry", a.wrong_expiry},
         {"repaired", a.repaired}, {"started_at", json_of(a.started_at)}};
 }
 

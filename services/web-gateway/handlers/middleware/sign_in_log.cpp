@@ -29,12 +29,12 @@ void log_failed_sign_in(const gateway& g, const http::request& request, std::str
     std::string_view outcome, std::string_view account, std::string_view detail)
 {
     metrics::get_counter("coursegate_sign_ins_total", "Website sign-in attempts, by outcome",
-        {{"outcome", std::string(outcome)}, {"way", std::string(method)}})
+        {{"outcome", std::string(outcome)}, {"method", std::string(method)}})
         .increment();
     const auto network = http::anonymize_address(request.remote_address);
     const auto kind = network + " " + std::string(method) + " " + std::string(outcome);
     g.failed_sign_ins->write(kind, request.log, log::level::warning, "sign-in failed",
-        {{"way", method}, {"outcome", outcome}, {"network", network},
+        {{"method", method}, {"outcome", outcome}, {"network", network},
             {"account", account_fingerprint(g, account)}, {"detail", detail}});
 }
 

@@ -12,7 +12,7 @@
 namespace coursegate::web_gateway {
 
 // Writes one log line and increments one counter. `method`: "password", "code", "link", "google", "api_key",
-// "second_factor" …; `outcome`: "wrong", "must_wait", "refused", "unknown", "not_proved". Both are metric labels, so
+// "second_factor" …; `outcome`: "wrong", "must_wait", "refused", "unknown", "not_verified". Both are metric labels, so
 // never pass user input. `account`: the target, such as the email as typed or any other identifier. The line shows its
 // HMAC, which is the same for one account across all methods. `detail` must hold no secret.
 void log_failed_sign_in(const gateway& g, const http::request& request, std::string_view method,

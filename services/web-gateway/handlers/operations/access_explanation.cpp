@@ -146,7 +146,7 @@ nlohmann::json trail_json(const access_trail& t)
         decision["detail"] = describe_decision(t, *t.decision);
         decision["by"] = json_of(t.decision->by);
         decision["because"] = json_of(t.decision->because);
-        decision["for_student"] = json_of(t.decision->for_student);
+        decision["message_to_student"] = json_of(t.decision->message_to_student);
         decision["decided_at"] = json_of(t.decision->decided_at);
         out["decision"] = std::move(decision);
     }

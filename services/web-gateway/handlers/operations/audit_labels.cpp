@@ -20,7 +20,7 @@ constexpr auto audit_action_labels = std::to_array<std::pair<std::string_view, s
     {"user.create", say("Account created")},
     {"user.change", say("Account updated")},
     {"user.rotate_code", say("Access code changed")},
-    {"user.notices", say("Notification settings updated")},
+    {"user.notifications", say("Notification settings updated")},
     {"identity.link", say("External account linked")},
     {"identity.claim", say("Account ownership verified by the student")},
     {"sign_in_link.create", say("Sign-in link created")},

@@ -175,7 +175,7 @@ async::task<http::response> list_external_buyers_route(gateway& g, api_call& c)
     const auto shape = [](const external_buyer& b) -> nlohmann::json {
         return {{"buyer_id", base::to_string(b.id)}, {"email", b.email},
             {"subscription_code", b.subscription_code}, {"lessons", b.lessons},
-            {"ends_at", json_of(b.ends_at)}, {"left_alone", b.is_ignored}, {"user_id", json_of(b.user_id)}};
+            {"ends_at", json_of(b.ends_at)}, {"is_ignored", b.is_ignored}, {"user_id", json_of(b.user_id)}};
     };
     const auto cursor = [&](const external_buyer&) { return std::to_string(skip + limit); };
     auto out = list_response("buyers", found, limit, shape, cursor);

@@ -25,12 +25,12 @@ namespace coursegate::web_gateway {
 namespace {
 
 constexpr std::string_view default_accent = "#1a56c4"; // site.css's default: choosing it stores no color
-constexpr site::image_field logo_field{"mark", {256, 256, 100 * 1024}, images::encode_png};
+constexpr site::image_field logo_field{"logo", {256, 256, 100 * 1024}, images::encode_png};
 constexpr base::uuid any_admin{}; // people and the admin token share one turn for uploads
 
 std::string logo_path(const school_branding& s)
 {
-    return s.mark_id ? "/school/" + base::to_string(*s.mark_id) + ".png" : std::string();
+    return s.logo_id ? "/school/" + base::to_string(*s.logo_id) + ".png" : std::string();
 }
 
 void apply_branding(const school_branding& s)
@@ -73,7 +73,7 @@ async::task<branding_input> parse_branding_form(const http::request& request)
     branding_input out;
     out.name = validate_line(f.text("name"), "name", 60);
     out.accent = validate_accent(f.text("accent"));
-    if (const auto file = f.content("mark"); !file.empty())
+    if (const auto file = f.content("logo"); !file.empty())
         out.logo = co_await site::reencode_image(any_admin, logo_field, std::string(file));
     else if (!f.content("no_mark").empty())
         out.logo = "";
@@ -83,7 +83,7 @@ async::task<branding_input> parse_branding_form(const http::request& request)
 nlohmann::json branding_json(const school_branding& s)
 {
     return {{"name", json_or_null(s.name)}, {"accent", json_or_null(s.accent)},
-        {"mark", json_or_null(logo_path(s))}};
+        {"logo", json_or_null(logo_path(s))}};
 }
 
 http::response render_branding_page(

@@ -280,7 +280,7 @@ async::task<http::response> dead_letters_form(gateway& g, http::request& request
 {
     auto f = submitted_form(request);
     const auto w = read_search_fields([&](const char* name) { return f.text_if_sent(name); });
-    const bool forgets = f.text_or("do", "") == "forget";
+    const bool forgets = f.text_or("do", "") == "discard";
     const auto by = actor_with_reason(who, request, f);
     f.reject_unread_fields();
     const auto which = co_await build_dead_letter_filter(g, who, w);
@@ -292,7 +292,7 @@ async::task<http::response> dead_letters_form(gateway& g, http::request& request
         co_return http::response::redirect(std::string(dead_letters_path));
     if (forgets) {
         co_await discard_dead_letters(g, by, queue, which, found);
-        co_return http::response::redirect(std::string(dead_letters_section) + "?done=forgotten");
+        co_return http::response::redirect(std::string(dead_letters_section) + "?done=discarded");
     }
     auto body = [&](db::transaction& tx) { return record_redrive(tx, by, queue, which, found); };
     const auto id = co_await g.db.transact(body);
@@ -327,7 +327,7 @@ async::task<http::response> redrive_page(gateway& g, http::request& request, con
         };
         add(r.pending, say("retrying"));
         add(r.done, say("done"));
-        add(asked->done_before, say("already processed"));
+        add(asked->previously_processed, say("already processed"));
         names = load_subject_names(tx, shown);
     };
     co_await g.db.snapshot(body);
@@ -345,9 +345,9 @@ async::task<http::response> redrive_page(gateway& g, http::request& request, con
         data["counts"][name] = tr.number(static_cast<std::int64_t>(n));
     };
     count("done", r.done.size());
-    count("done_before", asked->done_before.size());
+    count("previously_processed", asked->previously_processed.size());
     count("failed_again", r.failed_again.size());
-    count("on_the_way", r.pending.size());
+    count("in_queue", r.pending.size());
     if (!r.failed_again.empty())
         data["failed_path"] = path_with_filter({}, "queue", asked->queue);
     data["rows"] = nlohmann::json::array();
@@ -357,7 +357,7 @@ async::task<http::response> redrive_page(gateway& g, http::request& request, con
         row["cause"] = dead_letter_cause(shown[i]);
         data["rows"].push_back(std::move(row));
     }
-    data["cut"] = total + asked->done_before.size() > shown.size();
+    data["cut"] = total + asked->previously_processed.size() > shown.size();
     const bool auto_refreshes = over < total && tr.now() - asked->at < auto_refresh_period;
     auto out = render_admin_page(g, who, dead_letters_section, "redrive", std::move(data));
     if (auto_refreshes)

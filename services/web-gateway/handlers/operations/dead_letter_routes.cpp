@@ -39,9 +39,9 @@ dead_letter_filter read_dead_letter_filter(std::optional<std::string> (Reader::*
     dead_letter_filter out;
     if (const auto id = (r.*text)("message_id"))
         out.ids.insert(validate_line(*id, "message_id", 255, 1));
-    if (auto cause = (r.*text)("put_aside_for")) {
+    if (auto cause = (r.*text)("reason_contains")) {
         if (cause->empty() || cause->find('\0') != cause->npos) // the audit log can't hold NUL
-            throw invalid("put_aside_for", "No failed messages match this reason.");
+            throw invalid("reason_contains", "No failed messages match this reason.");
         out.cause = std::move(*cause);
     }
     if (const auto from = (r.*text)("from"))
@@ -70,7 +70,7 @@ nlohmann::json dead_letter_json(const failed_message& m)
 {
     return {{"message_id", m.message_id}, {"type", m.type}, {"reason", m.reason}, {"handler", m.handler},
         {"error", m.error}, {"failed_at", m.failed_at ? base::to_iso8601(*m.failed_at) : std::string()},
-        {"done_already", m.is_done}, {"body", is_utf8(m.body) ? m.body : std::string("(binary data)")}};
+        {"already_processed", m.is_done}, {"body", is_utf8(m.body) ? m.body : std::string("(binary data)")}};
 }
 
 nlohmann::json failure_causes_json(const std::vector<failed_message>& messages)
@@ -94,7 +94,7 @@ async::task<http::response> list_dead_letters_route(gateway& g, api_call& c)
     nlohmann::json out;
     out["queues"] = nlohmann::json::array();
     for (const auto& [queue, count] : found)
-        out["queues"].push_back({{"queue", queue}, {"parked", count}});
+        out["queues"].push_back({{"queue", queue}, {"dead_letter_count", count}});
     co_return http::response::json(200, out);
 }
 
@@ -113,7 +113,7 @@ async::task<http::response> preview_dead_letters_route(gateway& g, api_call& c)
     const auto& all = found.messages;
     nlohmann::json out;
     out["found"] = all.size();
-    out["done_already"] = std::count_if(all.begin(), all.end(), [](const auto& m) { return m.is_done; });
+    out["already_processed"] = std::count_if(all.begin(), all.end(), [](const auto& m) { return m.is_done; });
     out["more"] = found.more;
     out["causes"] = failure_causes_json(all);
     out["messages"] = nlohmann::json::array();
@@ -132,7 +132,7 @@ async::task<http::response> redrive_route(gateway& g, api_call& c)
     std::optional<std::string> student;
     auto which =
         read_dead_letter_filter(&body_reader::optional_text, body, body.optional_integer("course"), student);
-    const bool forgets = body.optional_flag("forget").value_or(false);
+    const bool forgets = body.optional_flag("discard").value_or(false);
     c.by.why = body.reason();
     body.reject_unread_fields();
     if (student)
@@ -140,7 +140,7 @@ async::task<http::response> redrive_route(gateway& g, api_call& c)
     const auto found = co_await search_dead_letters(g, queue, which);
     if (forgets) {
         co_await discard_dead_letters(g, c.by, queue, which, found);
-        co_return http::response::json(200, {{"forgotten", found.messages.size()}, {"more", found.more}});
+        co_return http::response::json(200, {{"discarded", found.messages.size()}, {"more", found.more}});
     }
     auto work = [&](db::transaction& tx) {
         const auto id = base::to_string(record_redrive(tx, c.by, queue, which, found));
@@ -166,9 +166,9 @@ async::task<http::response> redrive_result_route(gateway& g, api_call& c)
         throw request_error(
             error_kind::not_found, slug::not_found, "No redrive found with this ID.", "redrive_id");
     const auto r = co_await load_redrive_result(g, *asked);
-    nlohmann::json out{{"queue", asked->queue}, {"asked_at", base::to_iso8601(asked->at)},
-        {"done", r.done.size()}, {"done_before", asked->done_before.size()},
-        {"failed_again", r.failed_again.size()}, {"on_the_way", r.pending.size()}};
+    nlohmann::json out{{"queue", asked->queue}, {"requested_at", base::to_iso8601(asked->at)},
+        {"done", r.done.size()}, {"previously_processed", asked->previously_processed.size()},
+        {"failed_again", r.failed_again.size()}, {"in_queue", r.pending.size()}};
     auto& list = out["messages"] = nlohmann::json::array();
     const auto add = [&](const std::string& message_id, const char* outcome, const std::string& reason) {
         if (list.size() < limit)
@@ -177,11 +177,11 @@ async::task<http::response> redrive_result_route(gateway& g, api_call& c)
     for (const auto& m : r.failed_again)
         add(m.message_id, "failed_again", m.reason);
     for (const auto& one : r.pending)
-        add(one, "on_the_way", "");
+        add(one, "in_queue", "");
     for (const auto& one : r.done)
         add(one, "done", "");
-    for (const auto& one : asked->done_before)
-        add(one, "done_before", "");
+    for (const auto& one : asked->previously_processed)
+        add(one, "previously_processed", "");
     co_return http::response::json(200, out);
 }
 

@@ -41,9 +41,9 @@ constexpr int max_shown = 200;
 constexpr int max_retried = 500; // grants of one press of the button
 
 std::string next_retry_text(
-    const page_translator& tr, bool for_person, const std::optional<base::time_point>& at)
+    const page_translator& tr, bool needs_manual_action, const std::optional<base::time_point>& at)
 {
-    if (for_person || !at)
+    if (needs_manual_action || !at)
         return tr.text(say("action required"));
     return *at <= tr.now() ? tr.text(say("retrying now"))
                            : tr.text(say("next retry {when}"), {{"when", tr.format_time(*at)}});
@@ -56,12 +56,12 @@ std::string audit_result_text(const page_translator& tr, const audit_state& a)
         return tr.text(say("Failed: {why}"), {{"why", translate(tr, texts::phrase(a.detail.value_or("?")))}});
     if (!a.finished_at)
         return tr.text(a.started_at ? say("In progress.") : say("Queued."));
-    if (a.missing + a.extra + a.wrong_end == 0)
+    if (a.missing + a.extra + a.wrong_expiry == 0)
         return tr.text(say("Boomstream is in sync."));
     auto out =
         tr.text(say("Missing in Boomstream: {missing}; unexpected: {extra}; expiring too early: {early}."),
             {{"missing", std::to_string(a.missing)}, {"extra", std::to_string(a.extra)},
-                {"early", std::to_string(a.wrong_end)}});
+                {"early", std::to_string(a.wrong_expiry)}});
     if (!a.dry_run)
         out += " " + tr.text(say("Fixed: {n}."), {{"n", std::to_string(a.repaired)}});
     return out;
@@ -131,7 +131,7 @@ nlohmann::json failure_group_json(const page_translator& tr, const failure_group
     one["grants"] = tr.plural(say("{n} video"), say("{n} videos"), f.grants);
     one["people"] = tr.plural(say("{n} person waiting"), say("{n} people waiting"), f.people);
     one["since"] = tr.format_time(f.since);
-    one["next"] = next_retry_text(tr, f.cause.needs_action, f.next_try_at);
+    one["next"] = next_retry_text(tr, f.cause.needs_action, f.next_attempt_at);
     return one;
 }
 
@@ -162,7 +162,7 @@ nlohmann::json problem_json(
     if (f.user_id)
         links.add_to(one, f.user_id, name_or_email("", f.email));
     else if (may_open_problem_page(who, f))
-        one["way"] = tr.text(f.kind->link);
+        one["action_label"] = tr.text(f.kind->link);
     if (f.kind->name == "devices" && may.can_repair(*f.course_id))
         one["gives_devices"] = {{"user_id", base::to_string(*f.user_id)}, {"course_id", *f.course_id}};
     return one;
@@ -222,12 +222,12 @@ async::task<bool> add_dead_letters(
         is_away = true;
     }
     data["broker_is_away"] = is_away;
-    data["some_parked"] = !queues.empty();
-    data["shows_parked"] = is_away || !queues.empty();
+    data["some_dead_letters"] = !queues.empty();
+    data["shows_dead_letters"] = is_away || !queues.empty();
     if (!may.repairs)
         co_return false; // the queues hold messages of all courses
     for (const auto& [queue, count] : queues)
-        data["parked"].push_back({{"queue", queue},
+        data["dead_letter_count"].push_back({{"queue", queue},
             {"count", tr.plural(say("{n} message"), say("{n} messages"), static_cast<std::int64_t>(count))}});
     co_return is_away || !queues.empty();
 }
@@ -338,7 +338,7 @@ async::task<http::response> failures_page(gateway& g, http::request& request, co
         data["rows"].push_back(
             {{"lesson", f.lesson_title.empty() ? std::to_string(f.lesson_id) : f.lesson_title},
                 {"attempts", f.attempts}, {"since", tr.format_time(f.since)},
-                {"next", next_retry_text(tr, cause.needs_action, f.next_try_at)}});
+                {"next", next_retry_text(tr, cause.needs_action, f.next_attempt_at)}});
         const auto name =
             links.path(f.user_id).empty() ? std::string() : f.name; // a gift that is not accepted
         links.add_to(data["rows"].back(), f.user_id, name_or_email(name, f.email));
@@ -413,7 +413,7 @@ async::task<http::response> list_problems_route(gateway& g, api_call& c)
             {"page", problem_page_path(f)}};
     };
     const auto cursor = [&](const staff_problem&) { return std::to_string(skip + limit); };
-    co_return http::response::json(200, list_response("trouble", std::move(all), limit, shape, cursor));
+    co_return http::response::json(200, list_response("problems", std::move(all), limit, shape, cursor));
 }
 
 async::task<http::response> list_failures_route(gateway& g, api_call& c)
@@ -428,8 +428,8 @@ async::task<http::response> list_failures_route(gateway& g, api_call& c)
     const auto found = co_await g.db.transact(body);
     const auto shape = [](const failure_group& f) -> nlohmann::json {
         return {{"course_id", f.cause.course_id}, {"provider_reason", f.cause.reason},
-            {"for_person", f.cause.needs_action}, {"grants", f.grants}, {"people", f.people},
-            {"since", base::to_iso8601(f.since)}, {"next_try_at", json_of(f.next_try_at)}};
+            {"needs_manual_action", f.cause.needs_action}, {"grants", f.grants}, {"people", f.people},
+            {"since", base::to_iso8601(f.since)}, {"next_attempt_at", json_of(f.next_attempt_at)}};
     };
     const auto cursor = [&](const failure_group&) { return std::to_string(skip + limit); };
     co_return http::response::json(200, list_response("failures", found, limit, shape, cursor));
@@ -442,7 +442,7 @@ async::task<http::response> retry_failed_grants_route(gateway& g, api_call& c)
     failure_cause cause;
     cause.course_id = validate_id(body.integer("course"), "course");
     cause.reason = body.text("provider_reason");
-    cause.needs_action = body.flag("for_person");
+    cause.needs_action = body.flag("needs_manual_action");
     c.by.why = body.reason();
     body.reject_unread_fields();
     auto work = [&](db::transaction& tx) {

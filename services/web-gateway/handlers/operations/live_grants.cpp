@@ -158,7 +158,7 @@ private:
     {
         nlohmann::json out;
         out["grant_id"] = base::to_string(g.grant_id);
-        const auto changed = g.changed_at ? g.changed_at : g.confirmed_at ? g.confirmed_at : g.wanted_at;
+        const auto changed = g.updated_at ? g.updated_at : g.confirmed_at ? g.confirmed_at : g.queued_at;
         out["when"] = changed ? pages_.format_time(*changed, now, seen_by) : std::string();
         out["when_exactly"] = changed ? base::to_iso8601(*changed) : std::string();
         const auto name =
@@ -169,23 +169,23 @@ private:
         out["course"] = g.course_title.empty() ? std::to_string(g.course_id) : g.course_title;
         const auto* state = find_label(states, g.state);
         out["state"] = state != nullptr ? state->style : std::string_view();
-        out["state_word"] = state != nullptr ? text(state->text) : g.state;
+        out["state_label"] = state != nullptr ? text(state->text) : g.state;
         out["note"] = g.state == "failed"    ? g.provider_reason.value_or("")
                       : g.state == "revoked" ? g.revoke_reason.value_or("")
                                              : std::string();
         const auto* cause = find_label(causes, g.cause);
         out["cause"] = cause != nullptr ? text(cause->text) : g.cause;
         out["caught_up"] =
-            g.lane == "backfill" && g.cause != "backfill" ? text(say("for earlier progress")) : std::string();
+            g.priority == "backfill" && g.cause != "backfill" ? text(say("for earlier progress")) : std::string();
         // Stepik gives no time for a pass. We only know that the previous read did not have it.
         out["to_seen"] = elapsed_text(g.passed_after, g.seen_at);
-        const auto known = g.seen_at ? g.seen_at : g.wanted_at;
-        out["to_asked"] = elapsed_text(known, g.asked_at);
-        out["to_confirmed"] = elapsed_text(g.asked_at ? g.asked_at : known, g.confirmed_at);
-        // A reopened lesson gets no new notification, so an earlier told_at belongs to the first opening.
-        const bool is_notified = g.lane == "fresh" && g.told_at >= g.confirmed_at;
-        out["to_told"] = is_notified ? elapsed_text(g.confirmed_at, g.told_at) : std::string();
-        out["in_all"] = g.lane == "fresh" ? elapsed_text(g.passed_after, g.confirmed_at) : std::string();
+        const auto known = g.seen_at ? g.seen_at : g.queued_at;
+        out["to_asked"] = elapsed_text(known, g.requested_at);
+        out["to_confirmed"] = elapsed_text(g.requested_at ? g.requested_at : known, g.confirmed_at);
+        // A reopened lesson gets no new notification, so an earlier notified_at belongs to the first opening.
+        const bool is_notified = g.priority == "fresh" && g.notified_at >= g.confirmed_at;
+        out["to_notified"] = is_notified ? elapsed_text(g.confirmed_at, g.notified_at) : std::string();
+        out["in_all"] = g.priority == "fresh" ? elapsed_text(g.passed_after, g.confirmed_at) : std::string();
         return out;
     }
 

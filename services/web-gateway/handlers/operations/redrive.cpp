@@ -19,7 +19,7 @@ nlohmann::json selection_json(const dead_letter_filter& which, const dead_letter
     if (!which.ids.empty())
         out["only"] = which.ids;
     if (!which.cause.empty())
-        out["put_aside_for"] = which.cause;
+        out["reason_contains"] = which.cause;
     if (which.from)
         out["from"] = base::to_iso8601(*which.from);
     if (which.to)
@@ -73,11 +73,11 @@ base::uuid record_redrive(db::transaction& tx, const actor& by, const std::strin
     r.queue = queue;
     r.who = by.who;
     for (const auto& m : found.messages)
-        (m.is_done ? r.done_before : r.sent).push_back(m.message_id);
+        (m.is_done ? r.previously_processed : r.sent).push_back(m.message_id);
     save_redrive(tx, r);
     auto after = selection_json(which, found);
     after["redrive"] = base::to_string(r.id);
-    after["done_before"] = r.done_before.size();
+    after["previously_processed"] = r.previously_processed.size();
     write_audit(tx, by, "messages.redrive", "queue/" + queue, nullptr, after);
     return r.id;
 }
@@ -86,8 +86,8 @@ async::task<void> execute_redrive(gateway& g, base::uuid id)
 {
     auto body = [&](db::transaction& tx) { return find_redrive(tx, id).value(); };
     const auto r = co_await g.db.transact(body);
-    if (!r.done_before.empty())
-        co_await g.dead_letters.drop(r.queue, r.done_before);
+    if (!r.previously_processed.empty())
+        co_await g.dead_letters.drop(r.queue, r.previously_processed);
     if (!r.sent.empty())
         co_await g.dead_letters.redrive(r.queue, r.sent);
 }

@@ -48,7 +48,7 @@ async::task<http::response> handle_lesson_request(gateway& g, api_call& c, lesso
     const auto course_id = validate_id(body.integer("course"), "course");
     const auto lesson_id = validate_id(body.integer("lesson"), "lesson");
     c.by.why = body.reason();
-    c.by.for_student = body.note_for_student();
+    c.by.message_to_student = body.note_for_student();
     body.reject_unread_fields();
 
     auto work = [&](db::transaction& tx) {

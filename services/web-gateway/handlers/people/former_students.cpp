@@ -105,7 +105,7 @@ async::task<http::response> revoke_former_students_form(
     const auto call = form_idempotency_key(who, request, f);
     const auto people = parse_user_ids(f.text("people"));
     auto by = actor_with_reason(who, request, f);
-    by.for_student = note_for_student(f);
+    by.message_to_student = note_for_student(f);
     f.reject_unread_fields();
     auto body = [&](db::transaction& tx) {
         return run_idempotent(tx, g.keys, call, [&] {
@@ -146,7 +146,7 @@ async::task<http::response> revoke_former_students_route(gateway& g, api_call& c
             people->insert(validate_uuid(one, "people"));
     }
     c.by.why = body.reason();
-    c.by.for_student = body.note_for_student();
+    c.by.message_to_student = body.note_for_student();
     body.reject_unread_fields();
     auto work = [&](db::transaction& tx) {
         require_course(tx, id, "course_id");

@@ -23,7 +23,7 @@ std::string import_formatter::format_row_error(const row_error& f) const
 {
     if (f.column == "line")
         return text(say("This row has more cells than there are columns. A cell may contain the delimiter."));
-    if (f.reason == twice_in_file)
+    if (f.reason == duplicate_in_file)
         return text(say("{field}: duplicate of an earlier row."),
             {{"field", field_label(pages_, language(), f.column)}});
     return f.detail.empty() ? form_error_text(pages_, language(), f.reason, f.column)
@@ -65,7 +65,7 @@ std::string import_formatter::format_stepik_status(const std::string& state) con
     if (state == "several")
         return text(
             say("Several Stepik users match this email address. Select the right one on the student page."));
-    if (state == "somebody_elses")
+    if (state == "linked_to_other_user")
         return text(say("Their Stepik account is already linked to another account."));
     if (state == "others_student") // found before unverified IDs were restricted to their author's courses
         return text(
@@ -111,7 +111,7 @@ nlohmann::json import_formatter::rows_json(const std::vector<import_row>& list) 
             {"student", r.first_name + (r.last_name.empty() ? "" : " ") + r.last_name},
             {"reason", r.error                ? format_row_error(*r.error)
                        : r.outcome == "fills" ? format_filled_fields(r)
-                                              : format_stepik_status(r.at_stepik)}});
+                                              : format_stepik_status(r.stepik_link_status)}});
         if (r.user_id)
             out.back()["student_path"] = student_page_path(*r.user_id);
     }

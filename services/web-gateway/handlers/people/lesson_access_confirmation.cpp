@@ -97,12 +97,12 @@ async::task<http::response> confirm_lesson_access_page(
                        : std::string();
     }
     data["reason"] = by.why.value_or("");
-    data["for_student"] = by.for_student.value_or("");
+    data["message_to_student"] = by.message_to_student.value_or("");
     data["once"] = base::to_string(base::new_uuid());
     data["lessons"] = nlohmann::json::array();
     for (const auto& l : meant)
         data["lessons"].push_back({{"lesson_id", l.lesson_id}, {"lesson", l.title},
-            {"state", to_string(l.state)}, {"state_word", tr.text(state_label_of(l.state))}});
+            {"state", to_string(l.state)}, {"state_label", tr.text(state_label_of(l.state))}});
     co_return render_admin_page(g, who, "/admin/students", "confirm_lesson_access", std::move(data));
 }
 

@@ -278,7 +278,7 @@ async::task<http::response> import_details_page(gateway& g, http::request& reque
 
     const import_formatter formatter(g.pages, reader_of(who));
     auto data = formatter.summary_json(i);
-    data["looked_at"] = i.state == "looked_at";
+    data["previewed"] = i.state == "previewed";
     data["running"] = i.state == "running";
     data["over"] = i.state == "done";
     const int done = i.total - i.waiting - i.fills;
@@ -402,8 +402,8 @@ async::task<http::response> download_import_results(gateway& g, http::request& r
         for (const auto& r : rows)
             out.rows += csv.format_row({std::to_string(r.line), r.email, r.first_name, r.last_name,
                 formatter.format_outcome(r), r.error ? formatter.format_row_error(*r.error) : std::string(),
-                r.at_stepik == "linked" ? formatter.text(say("linked"))
-                                        : formatter.format_stepik_status(r.at_stepik),
+                r.stepik_link_status == "linked" ? formatter.text(say("linked"))
+                                        : formatter.format_stepik_status(r.stepik_link_status),
                 r.generated_code ? input::format_access_code(r.generated_code->expose()) : std::string()});
         out.is_last = rows.size() < static_cast<std::size_t>(rows_per_chunk);
         if (!rows.empty())
@@ -500,7 +500,7 @@ async::task<http::response> import_rows_route(gateway& g, api_call& c)
         out["last_name"] = r.last_name;
         out["outcome"] = r.outcome;
         out["fills"] = r.fills;
-        out["at_stepik"] = r.at_stepik.empty() ? nlohmann::json() : nlohmann::json(r.at_stepik);
+        out["stepik_link_status"] = r.stepik_link_status.empty() ? nlohmann::json() : nlohmann::json(r.stepik_link_status);
         if (!r.access.empty())
             out["access"] = r.access;
         if (!r.identities.empty())

@@ -188,7 +188,7 @@ nlohmann::json student_contact_links_json(const page_translator& tr, const stude
 {
     auto out = nlohmann::json::array();
     const auto add = [&](std::string shown, std::string method) {
-        out.push_back({{"shown", std::move(shown)}, {"way", std::move(method)}});
+        out.push_back({{"shown", std::move(shown)}, {"href", std::move(method)}});
     };
     if (const auto email = display_email(s.user.email); !email.empty()) {
         const auto at = email.rfind('@');
@@ -412,7 +412,7 @@ async::task<http::response> student_lessons_form(gateway& g, http::request& requ
         if (params.lessons.size() == 1 && !params.all)
             only = {params.course_id, *params.lessons.begin()};
         auto by = actor_with_reason(who, request, f);
-        by.for_student = note_for_student(f);
+        by.message_to_student = note_for_student(f);
         const bool is_sure = f.text_or("sure", "") == "on";
         f.reject_unread_fields();
         require_can_edit(who, params.course_id);

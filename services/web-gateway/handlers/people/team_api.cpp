@@ -15,7 +15,7 @@ namespace {
 
 nlohmann::json team_invitation_json(const team_invitation& i)
 {
-    nlohmann::json out{{"id", base::to_string(i.id)}, {"rights", permission_names(i.permissions)},
+    nlohmann::json out{{"id", base::to_string(i.id)}, {"permissions", permission_names(i.permissions)},
         {"expires_at", base::to_iso8601(i.expires_at)}, {"accepted_by", nullptr}};
     if (i.accepted_by)
         out["accepted_by"] = i.accepted_by->name;
@@ -28,7 +28,7 @@ nlohmann::json team_json(db::transaction& tx, std::int64_t course_id)
     nlohmann::json out{{"members", nlohmann::json::array()}, {"invitations", nlohmann::json::array()}};
     for (const auto& m : list_team_members(tx, course_id, std::nullopt))
         out["members"].push_back({{"user_id", base::to_string(m.user_id)}, {"name", m.name},
-            {"email", m.email}, {"rights", permission_names(m.permissions)}, {"has_joined", m.has_joined}});
+            {"email", m.email}, {"permissions", permission_names(m.permissions)}, {"has_joined", m.has_joined}});
     for (const auto& i : list_pending_team_invitations(tx, course_id))
         out["invitations"].push_back(team_invitation_json(i));
     return out;
@@ -37,7 +37,7 @@ nlohmann::json team_json(db::transaction& tx, std::int64_t course_id)
 std::set<right> parse_body_permissions(api_call& c)
 {
     body_reader body(c.request);
-    const auto names = body.optional_texts("rights");
+    const auto names = body.optional_texts("permissions");
     c.by.why = body.optional_reason();
     body.reject_unread_fields();
     return parse_permissions(names.value_or(std::vector<std::string>()));

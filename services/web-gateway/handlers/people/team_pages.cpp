@@ -42,7 +42,7 @@ nlohmann::json invitation_row(const page_translator& tr, const team_invitation& 
         {"until", tr.format_time(i.expires_at)}};
     if (const auto& person = i.accepted_by) {
         out["person"] = person->name;
-        out["proved_email"] = person->verified_email;
+        out["verified_email"] = person->verified_email;
         out["telegram"] = person->telegram_username;
         out["stepik_id"] = person->stepik_user_id ? std::to_string(*person->stepik_user_id) : std::string();
         out["is_unproved"] =

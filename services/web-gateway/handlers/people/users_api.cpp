@@ -183,7 +183,7 @@ async::task<http::response> request_lesson_access_route(gateway& g, api_call& c)
     for (const auto lesson : body.optional_integers("lessons", max_lessons))
         params.lessons.insert(validate_id(lesson, "lessons"));
     c.by.why = body.reason();
-    c.by.for_student = body.note_for_student();
+    c.by.message_to_student = body.note_for_student();
     body.reject_unread_fields();
     if (params.all == !params.lessons.empty())
         throw request_error(

@@ -45,15 +45,15 @@ account_changes parse_account_changes(const http::request& request)
     out.last_name = body.optional_text("last_name");
     out.locale = body.optional_text("locale");
     out.time_zone = body.optional_text("time_zone");
-    if (auto notifications = body.optional_object("notices")) {
+    if (auto notifications = body.optional_object("notifications")) {
         out.by_email = notifications->optional_flag("by_email");
         out.by_telegram = notifications->optional_flag("by_telegram");
         out.quiet_from = notifications->nullable_text("quiet_from");
         out.quiet_to = notifications->nullable_text("quiet_to");
         if (auto topics = notifications->optional_object("topics")) {
             for (const auto& topic : slices::notification_topics())
-                if (const auto is_on = topics->optional_flag(topic.name.c_str()))
-                    out.topics[topic.name] = *is_on;
+                if (const auto is_enabled = topics->optional_flag(topic.name.c_str()))
+                    out.topics[topic.name] = *is_enabled;
             topics->reject_unread_fields();
         }
         notifications->reject_unread_fields();
@@ -96,14 +96,14 @@ nlohmann::json load_account_json(db::transaction& tx, const base::uuid& user_id)
     auto out = json_of(*u);
     out["time_zone"] = p->time_zone;
     const auto notifications = load_notification_settings(tx, user_id);
-    out["notices"] = json_of(notifications);
+    out["notifications"] = json_of(notifications);
     for (const auto& topic : slices::notification_topics())
-        out["notices"]["topics"][topic.name] = !notifications.muted_topics.contains(topic.name);
+        out["notifications"]["topics"][topic.name] = !notifications.muted_topics.contains(topic.name);
     out["roles"] = json_of(roles_of(tx, user_id));
     out["identities"] = nlohmann::json::array();
     for (const auto& [provider, shown] : list_identities(tx, user_id)) {
         nlohmann::json one;
-        one["way"] = name_of(provider);
+        one["method"] = name_of(provider);
         one["account"] = shown;
         out["identities"].push_back(std::move(one));
     }
@@ -154,8 +154,8 @@ async::task<http::response> update_my_account_route(gateway& g, http::request& r
         notifications.by_telegram = changes.by_telegram.value_or(notifications.by_telegram);
         notifications.quiet_from = changes.quiet_from.value_or(notifications.quiet_from);
         notifications.quiet_to = changes.quiet_to.value_or(notifications.quiet_to);
-        for (const auto& [topic, is_on] : changes.topics)
-            if (is_on)
+        for (const auto& [topic, is_enabled] : changes.topics)
+            if (is_enabled)
                 notifications.muted_topics.erase(topic);
             else
                 notifications.muted_topics.insert(topic);
@@ -176,7 +176,7 @@ async::task<http::response> my_sessions_route(gateway& g, http::request& request
     const auto found = co_await g.db.transact(body);
     const auto shape = [&](const listed_session& s) {
         auto out = session_json(s);
-        out["is_this"] = s.session_id == who.session_id;
+        out["is_current"] = s.session_id == who.session_id;
         return out;
     };
     const auto cursor = [](const listed_session& s) { return cursor_after(s.session_id); };

@@ -51,7 +51,7 @@ http::response render_email_page(const gateway& g, const visitor& who, const ema
 {
     nlohmann::json data;
     data["email"] = display_email(who.email);
-    data["is_proved"] = own.is_verified;
+    data["is_verified"] = own.is_verified;
     data["opens"] = own.can_sign_in;
     data["error"] = s.error;
     data["done"] = s.done;
@@ -156,9 +156,9 @@ async::task<http::response> change_email_form(gateway& g, http::request& request
         co_return render_email_page(g, who, own, feedback, 422);
     // The limits are the same whether or not an account has the address. These emails sign nobody in, so they must not
     // use up the quota of sign-in emails.
-    const auto asker = attempt_keys{g.keys.hmac("confirmation_letter_by",
+    const auto asker = attempt_keys{g.keys.hmac("confirmation_email_by",
         own.is_verified ? input::normalize_mailbox(who.email) : base::to_string(who.user_id))};
-    const auto mailbox = email_request_keys(g, request, email, "confirmation_letter");
+    const auto mailbox = email_request_keys(g, request, email, "confirmation_email");
     const auto token = generate_token();
     auto mine = co_await begin_throttled_attempt(g, request, mailbox, attempt_kind::email);
     auto wait = mine.wait;

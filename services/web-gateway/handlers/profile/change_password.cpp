@@ -135,7 +135,7 @@ async::task<http::response> change_password_form(gateway& g, http::request& requ
     const auto token = generate_token();
     auto session = prepare_session(request, token, "password");
     session.user_id = who.user_id;
-    session.factor_at = who.auth.factor_at;
+    session.second_factor_at = who.auth.second_factor_at;
     const auto by = who.as_actor(request);
     ownership_proof alone;
     alone.method = password_method;
@@ -159,7 +159,7 @@ async::task<http::response> email_password_link_form(gateway& g, http::request& 
         co_return g.pages.error_page(404, reader_of(who));
     auto f = submitted_form(request);
     f.reject_unread_fields();
-    const auto keys = email_request_keys(g, request, who.email, "password_letter");
+    const auto keys = email_request_keys(g, request, who.email, "password_email");
     const auto token = generate_token();
     bool opens = false;
     auto body = [&](db::transaction& tx) {

@@ -100,7 +100,7 @@ nlohmann::json profile_json(
         zones.push_back(select_option_json(zone, zone, zone == own_zone && !is_city));
     for (const auto& topic : slices::notification_topics())
         out["topics"].push_back({{"value", topic.name}, {"label", tr.text(topic.title)},
-            {"is_on", !f.notifications.muted_topics.contains(topic.name)}});
+            {"is_enabled", !f.notifications.muted_topics.contains(topic.name)}});
     out["by_email"] = f.notifications.by_email;
     out["wants_offers"] = f.notifications.wants_offers;
     std::string sellers;
@@ -115,8 +115,8 @@ nlohmann::json profile_json(
         nlohmann::json one;
         one["session_id"] = base::to_string(s.session_id);
         one["device"] = browser_display_name(s.user_agent);
-        one["is_this"] = s.session_id == who.session_id;
-        one["way"] = tr.text(sign_in_method_label(s.signed_in_by));
+        one["is_current"] = s.session_id == who.session_id;
+        one["method"] = tr.text(sign_in_method_label(s.signed_in_by));
         one["seen"] = tr.text(say("last active {when}"), {{"when", tr.time_ago(s.last_seen_at)}});
         one["address"] = s.address;
         out["sessions"].push_back(std::move(one));
@@ -176,7 +176,7 @@ form_feedback feedback_from_query(const http::request& request)
 {
     form_feedback out;
     if (const auto card = request.query.get("saved"))
-        out.saved = *card == "notices" ? "notices" : "me";
+        out.saved = *card == "notifications" ? "notifications" : "me";
     return out;
 }
 
@@ -323,7 +323,7 @@ async::task<http::response> notification_settings_form(gateway& g, http::request
 {
     const auto last = co_await save_notification_form(g, request, who);
     if (last.error.empty())
-        co_return http::response::redirect("/profile?saved=notices#notices");
+        co_return http::response::redirect("/profile?saved=notifications#notifications");
     co_return co_await render_profile_page(g, who, last);
 }
 
@@ -334,7 +334,7 @@ async::task<http::response> app_notifications_form(gateway& g, http::request& re
         co_return co_await render_mini_app_profile(g, who, last);
     http::response out;
     out.status = 204;
-    out.headers.set("Location", "/profile?saved=notices");
+    out.headers.set("Location", "/profile?saved=notifications");
     co_return out;
 }
 

@@ -55,8 +55,8 @@ std::optional<first_sign_in> read_first_sign_in_cookie(
     const auto blank = text.find(' ');
     const first_sign_in out{*base::parse_uuid(text.substr(0, blank)), std::stoll(text.substr(blank + 1))};
     const bool is_fresh = out.at > to_microseconds(who.auth.now - fresh_sign_in_window);
-    const bool is_earlier = out.at < to_microseconds(who.auth.signed_in_at);
-    return is_fresh && is_earlier && out.user_id != who.user_id ? std::optional(out) : std::nullopt;
+    const bool is_past_graduate = out.at < to_microseconds(who.auth.signed_in_at);
+    return is_fresh && is_past_graduate && out.user_id != who.user_id ? std::optional(out) : std::nullopt;
 }
 
 bool is_owners_session(db::transaction& tx, const visitor& who)
@@ -152,7 +152,7 @@ async::task<http::response> self_merge_form(gateway& g, http::request& request, 
         merge_accounts(tx, by, plan->target.id, plan->source.id, true);
         visitor staying;
         staying.user_id = session.user_id = plan->target.id;
-        session.factor_at = staying.user_id == who.user_id ? who.auth.factor_at : std::nullopt;
+        session.second_factor_at = staying.user_id == who.user_id ? who.auth.second_factor_at : std::nullopt;
         start_session(tx, staying.as_actor(request), session);
         return true;
     };

@@ -35,7 +35,7 @@ email_template email_template_for(std::string_view kind)
         return {say("Your sign-in link"),
             say("Here is the sign-in link you requested. It can be used once and expires in one hour:"),
             say("If you did not request this link, you can safely ignore this email."), "/login/link?token="};
-    if (kind == "let_in_again")
+    if (kind == "restore_access")
         return {say("A sign-in link was created for your account"),
             say("Your course team created a one-time sign-in link for your account, valid for 24 hours. If "
                 "you requested it, no action is needed."),

@@ -49,13 +49,13 @@ async::task<http::response> permanent_method_page(gateway& g, http::request& req
     data["next"] = next;
     data["is_needed"] = request.query.get("needed").has_value();
     data["by_letter"] = g.passwords.can_send_email();
-    data["ways"] = nlohmann::json::array();
+    data["methods"] = nlohmann::json::array();
     for (const auto provider : enabled_providers(g)) {
         nlohmann::json one;
-        one["way"] = name_of(provider);
+        one["method"] = name_of(provider);
         one["label"] =
-            g.pages.text(who.language, say("Sign in with {way}"), {{"way", std::string(title_of(provider))}});
-        data["ways"].push_back(std::move(one));
+            g.pages.text(who.language, say("Sign in with {method}"), {{"method", std::string(title_of(provider))}});
+        data["methods"].push_back(std::move(one));
     }
     data["by_bot"] = has_bot(g) && !enabled_providers(g).contains(identity_provider::telegram);
     data["by_password"] = is_sign_in_method_enabled(g, "password") && !is_placeholder_email(who.email);

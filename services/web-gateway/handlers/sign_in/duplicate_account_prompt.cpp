@@ -13,7 +13,7 @@
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr std::string_view last_method_cookie = "__Host-way";
+constexpr std::string_view last_method_cookie = "__Host-method";
 constexpr std::chrono::hours last_method_ttl{400 * 24}; // browsers keep no cookie longer
 
 std::optional<std::string> last_sign_in_method(const http::request& request)
@@ -48,12 +48,12 @@ nlohmann::json last_method_json(const gateway& g, const http::request& request, 
     out["sign_in"] = with_next_param("/login", next);
     const auto offer = [&](std::string_view sentence, std::string_view label, const std::string& address,
                            std::string_view title = {}) {
-        const values args{{"way", std::string(title)}};
+        const values args{{"method", std::string(title)}};
         out["last"] = {{"sentence", g.pages.text(language, sentence, args)},
             {"label", g.pages.text(language, label, args)}, {"address", address}};
     };
     if (const auto w = parse_provider(last); w && enabled_providers(g).contains(*w))
-        offer(say("You last signed in with {way} on this browser."), say("Sign in with {way}"),
+        offer(say("You last signed in with {method} on this browser."), say("Sign in with {method}"),
             provider_sign_in_path(*w, next), title_of(*w));
     else if (last == "password" && is_sign_in_method_enabled(g, "password"))
         offer(say("You last signed in with a password on this browser."), say("Sign in with password"),
@@ -69,9 +69,9 @@ http::response existing_account_prompt(
 {
     const auto who = reader_of(request);
     auto data = last_method_json(
-        g, request, with_next_param("/login/add?way=" + std::string(name_of(provider)), next));
-    data["unknown"] = g.pages.text(who.language, say("This {way} account has not been used here before."),
-        {{"way", std::string(title_of(provider))}});
+        g, request, with_next_param("/login/add?method=" + std::string(name_of(provider)), next));
+    data["unknown"] = g.pages.text(who.language, say("This {method} account has not been used here before."),
+        {{"method", std::string(title_of(provider))}});
     data["anew"] = with_next_param(provider_sign_in_path(provider, "") + "?anew=1", next);
     data["here"] = with_next_param("/login", next);
     auto out = g.pages.render("existing_account_prompt", data, who);
@@ -82,13 +82,13 @@ http::response existing_account_prompt(
 async::task<http::response> add_sign_in_method_page(gateway& g, http::request& request, const visitor& who)
 {
     const auto next = safe_redirect_path(request.query.get("next").value_or(""));
-    const auto w = parse_provider(request.query.get("way").value_or(""));
+    const auto w = parse_provider(request.query.get("method").value_or(""));
     auto body = [&](db::transaction& tx) { return list_verified_identities(tx, who.user_id); };
     const auto linked = co_await g.db.transact(body);
     if (!w || !enabled_providers(g).contains(*w) || linked.contains(*w))
         co_return http::response::redirect(next);
     nlohmann::json data;
-    data["way"] = title_of(*w);
+    data["method"] = title_of(*w);
     data["way_name"] = name_of(*w);
     data["next"] = next;
     co_return g.pages.render("add_sign_in_method", data, reader_of(who));

@@ -19,7 +19,7 @@ namespace {
 
 constexpr auto unlink_failed_text = say("Could not unlink account");
 constexpr auto only_method_text =
-    say("{way} is your only sign-in method. Link another account or set a password before "
+    say("{method} is your only sign-in method. Link another account or set a password before "
         "unlinking it.");
 
 } // namespace
@@ -36,31 +36,31 @@ async::task<http::response> linked_accounts_page(gateway& g, http::request& requ
     const auto linked = co_await g.db.transact(body);
     const auto on = enabled_providers(g);
     nlohmann::json data;
-    data["ways"] = nlohmann::json::array();
+    data["methods"] = nlohmann::json::array();
     for (const auto provider : all_identity_providers) {
         const auto at = linked.find(provider);
         const bool by_bot = provider == identity_provider::telegram && has_bot(g);
         if (at == linked.end() && on.count(provider) == 0 && !by_bot)
             continue;
-        const values args{{"way", std::string(title_of(provider))}};
+        const values args{{"method", std::string(title_of(provider))}};
         nlohmann::json one;
-        one["way"] = name_of(provider);
+        one["method"] = name_of(provider);
         one["title"] = title_of(provider);
         one["linked"] = at != linked.end();
         one["by_site"] = on.count(provider) > 0;
         one["by_bot"] = by_bot;
         one["shown"] = at != linked.end() ? at->second : std::string();
-        one["link"] = g.pages.text(who.language, say("Link {way}"), args);
-        one["unlink"] = g.pages.text(who.language, say("Unlink {way}"), args);
+        one["link"] = g.pages.text(who.language, say("Link {method}"), args);
+        one["unlink"] = g.pages.text(who.language, say("Unlink {method}"), args);
         if (provider == identity_provider::stepik && at != linked.end() && on.count(provider) > 0) {
             one["switch"]["is_unlisted"] = is_unlisted;
             one["switch"]["site"] = g.providers.stepik_site;
         }
-        data["ways"].push_back(std::move(one));
+        data["methods"].push_back(std::move(one));
     }
     if (const auto next = request.query.get("next"))
         data["next"] = safe_redirect_path(*next);
-    data["none"] = data["ways"].empty();
+    data["none"] = data["methods"].empty();
     if (request.query.get("by_bot") && linked.count(identity_provider::telegram) > 0)
         data["bot"] = has_bot(g) ? g.urls.bot_link() : std::string();
     data["done"] = data.contains("bot");
@@ -70,7 +70,7 @@ async::task<http::response> linked_accounts_page(gateway& g, http::request& requ
 // A crash before COMMIT leaves the account linked. After COMMIT the person sees the result at the next visit.
 async::task<http::response> unlink_identity_form(gateway& g, http::request& request, const visitor& who)
 {
-    const auto w = parse_provider(request.path_parameters.at("way"));
+    const auto w = parse_provider(request.path_parameters.at("method"));
     if (!w)
         co_return g.pages.error_page(404, reader_of(who));
     require_fresh_sign_in(who);

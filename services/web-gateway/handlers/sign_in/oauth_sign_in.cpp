@@ -39,18 +39,18 @@ constexpr auto link_failed_text = say("Could not link account");
 constexpr auto attempt_expired_text =
     say("Sign-in timed out or was started in another window. Please try again.");
 constexpr auto consent_denied_text =
-    say("Sign-in with {way} was cancelled. Try again or use another sign-in method.");
-constexpr auto provider_down_text = say("{way} is not responding. Please try again in a minute.");
+    say("Sign-in with {method} was cancelled. Try again or use another sign-in method.");
+constexpr auto provider_down_text = say("{method} is not responding. Please try again in a minute.");
 constexpr auto email_exists_text =
-    say("An account with the same email address as this {way} account already exists. Sign in with "
-        "your usual method, then link {way} in your profile.");
+    say("An account with the same email address as this {method} account already exists. Sign in with "
+        "your usual method, then link {method} in your profile.");
 constexpr auto no_account_text =
-    say("This {way} account is not linked to any user. Sign in another way, then link {way} in "
+    say("This {method} account is not linked to any user. Sign in another way, then link {method} in "
         "your profile.");
 constexpr auto linked_to_other_text =
-    say("This {way} account is linked to another user. If both accounts are yours, you can merge "
+    say("This {method} account is linked to another user. If both accounts are yours, you can merge "
         "them.");
-constexpr auto already_linked_text = say("You have already linked another {way} account. Unlink it first.");
+constexpr auto already_linked_text = say("You have already linked another {method} account. Unlink it first.");
 constexpr auto session_ended_text =
     say("You signed out or switched accounts while linking. Sign in and try again.");
 
@@ -149,7 +149,7 @@ async::task<http::response> redirect_to_provider(
     const auto address = co_await provider_redirect_url(g, provider, cookie, a.session_id.has_value());
     if (!address.has_value()) {
         request.log.warning(
-            "could not start sign-in", {{"way", name_of(provider)}, {"detail", address.error().detail}});
+            "could not start sign-in", {{"method", name_of(provider)}, {"detail", address.error().detail}});
         co_return failed_attempt_response(g, request, a, 502, provider_down_text);
     }
     auto body = [&](db::transaction& tx) { return save_sign_in_attempt(tx, a); };
@@ -256,7 +256,7 @@ http::response email_exists_page(const gateway& g, const http::request& request,
     const auto who = reader_of(request);
     nlohmann::json data;
     data["sentence"] =
-        g.pages.text(who.language, email_exists_text, {{"way", std::string(title_of(provider))}});
+        g.pages.text(who.language, email_exists_text, {{"method", std::string(title_of(provider))}});
     data["sign_in"] = data["here"] = with_next_param("/login", next);
     data["anew"] =
         may_begin ? with_next_param(provider_sign_in_path(provider, "") + "?anew=1", next) : std::string();
@@ -339,8 +339,8 @@ async::task<http::response> handle_provider_callback(
         co_return failed_attempt_response(g, request, *attempt, 403, attempt_expired_text);
     if (request.query.get("error"))
         co_return failed_attempt_response(g, request, *attempt, 403, consent_denied_text);
-    const auto not_proved = [&](const base::error& why) {
-        log_failed_sign_in(g, request, name_of(provider), "not_proved", {}, why.detail);
+    const auto not_verified = [&](const base::error& why) {
+        log_failed_sign_in(g, request, name_of(provider), "not_verified", {}, why.detail);
         // The browser's proof is old or invalid.
         if (why.code == oidc_errc::refused || why.code == stepik::stepik_errc::refused)
             return failed_attempt_response(g, request, *attempt, 403, attempt_expired_text);
@@ -352,13 +352,13 @@ async::task<http::response> handle_provider_callback(
     if (provider == identity_provider::stepik && !attempt->session_id && !again) {
         auto session = co_await verify_stepik_callback(g, request);
         if (!session.has_value())
-            co_return not_proved(session.error());
+            co_return not_verified(session.error());
         co_return co_await handle_stepik_sign_in(
             g, request, std::move(*session), attempt->next, attempt->replaces);
     }
     const auto who = co_await verify_provider_callback(g, request, provider, *cookie);
     if (!who.has_value())
-        co_return not_proved(who.error());
+        co_return not_verified(who.error());
     if (again)
         co_return co_await complete_provider_reauth(g, request, *again, *who);
     if (attempt->session_id)
@@ -446,10 +446,10 @@ nlohmann::json provider_buttons_json(const gateway& g, const std::string& langua
     {
         if (!on.contains(provider))
             continue;
-        const values args{{"way", std::string(title_of(provider))}};
+        const values args{{"method", std::string(title_of(provider))}};
         nlohmann::json one;
         one["address"] = provider_sign_in_path(provider, next);
-        one["label"] = g.pages.text(language, say("Sign in with {way}"), args);
+        one["label"] = g.pages.text(language, say("Sign in with {method}"), args);
         one["main"] = first.empty();
         one["is_stepik"] = provider == identity_provider::stepik;
         (provider == identity_provider::google ? others : first).push_back(std::move(one));
@@ -538,7 +538,7 @@ async::task<http::response> telegram_widget_page(gateway& g, http::request& requ
 
 async::task<http::response> link_identity_form(gateway& g, http::request& request, const visitor& who)
 {
-    const auto w = parse_provider(request.path_parameters.at("way"));
+    const auto w = parse_provider(request.path_parameters.at("method"));
     if (!w || !is_provider_enabled(g, *w))
         co_return provider_not_found_page(g, request);
     require_fresh_sign_in(who);

@@ -76,7 +76,7 @@ async::task<http::response> provider_callback_page(gateway& g, http::request& re
 // /login/telegram/widget: the page with Telegram's legacy widget, when only the bot is set up.
 async::task<http::response> telegram_widget_page(gateway& g, http::request& request);
 
-// For signed-in users: redirects the browser to the provider, to link an account there. {way} is in the path.
+// For signed-in users: redirects the browser to the provider, to link an account there. {method} is in the path.
 async::task<http::response> link_identity_form(gateway& g, http::request& request, const visitor& who);
 
 } // namespace coursegate::web_gateway

@@ -31,7 +31,7 @@ namespace coursegate::web_gateway {
 namespace {
 
 constexpr std::string_view sign_in_purpose = "password_csrf";
-constexpr std::string_view reset_purpose = "password_letter_csrf";
+constexpr std::string_view reset_purpose = "password_email_csrf";
 constexpr std::string_view set_purpose = "password_set_csrf";
 constexpr std::size_t min_password_length = 10; // characters
 // An anonymous form holds a new password twice, and a character takes up to 12 bytes there. The rest of the 4 KB is
@@ -366,7 +366,7 @@ async::task<http::response> run_password_step(
 
 async::task<http::response> handle_reset_request(gateway& g, http::request& request, const password_input& s)
 {
-    const auto keys = email_request_keys(g, request, s.email, "password_letter");
+    const auto keys = email_request_keys(g, request, s.email, "password_email");
     const auto email = normalized_email_or_empty(s.email);
     const auto token = generate_token();
     auto mine = co_await begin_throttled_attempt(g, request, keys, attempt_kind::email);

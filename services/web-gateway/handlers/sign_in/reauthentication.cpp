@@ -40,20 +40,20 @@ struct available_methods
 // The value of `failed` in the page's URL and its sentence, in the order of reauth_failure.
 constexpr auto reauth_failure_texts = std::to_array<std::pair<std::string_view, std::string_view>>({
     {"late", say("Sign-in timed out, or the link has already been used. Please try again.")},
-    {"not_agreed", say("Sign-in with {way} was cancelled. Try again or use another sign-in method.")},
-    {"no_answer", say("{way} is not responding. Please try again in a minute.")},
+    {"not_agreed", say("Sign-in with {method} was cancelled. Try again or use another sign-in method.")},
+    {"no_answer", say("{method} is not responding. Please try again in a minute.")},
     {"other_account",
-        say("A different {way} account is linked to your profile. Switch accounts in {way} or use "
+        say("A different {method} account is linked to your profile. Switch accounts in {method} or use "
             "another sign-in method.")},
 });
 
 // Empty if the URL names no failure.
 std::string failure_message_from_query(const gateway& g, const http::request& request, const visitor& who)
 {
-    const auto w = parse_provider(request.query.get("way").value_or(""));
+    const auto w = parse_provider(request.query.get("method").value_or(""));
     for (const auto& [name, sentence] : reauth_failure_texts)
         if (request.query.get("failed") == name)
-            return g.pages.text(who.language, sentence, {{"way", std::string(w ? title_of(*w) : "")}});
+            return g.pages.text(who.language, sentence, {{"method", std::string(w ? title_of(*w) : "")}});
     return {};
 }
 
@@ -78,16 +78,16 @@ async::task<http::response> render_reauth_page(
     };
     const auto own = co_await g.db.transact(body);
     nlohmann::json data;
-    data["ways"] = nlohmann::json::array();
+    data["methods"] = nlohmann::json::array();
     for (const auto provider : enabled_providers(g)) {
         if (!own.linked.contains(provider) ||
             (provider == identity_provider::telegram && !telegram_suffices_for_reauth(who)))
             continue;
-        const values args{{"way", std::string(title_of(provider))}};
+        const values args{{"method", std::string(title_of(provider))}};
         nlohmann::json one;
         one["address"] = "/login/" + std::string(name_of(provider)) + "?next=" + resume_path;
-        one["label"] = g.pages.text(who.language, say("Sign in with {way}"), args);
-        data["ways"].push_back(std::move(one));
+        one["label"] = g.pages.text(who.language, say("Sign in with {method}"), args);
+        data["methods"].push_back(std::move(one));
     }
     const bool by_bot =
         has_bot(g) && own.linked.contains(identity_provider::telegram) && telegram_suffices_for_reauth(who);
@@ -101,7 +101,7 @@ async::task<http::response> render_reauth_page(
     data["is_mailed"] = is_mailed;
     if (own.by_code && is_sign_in_method_enabled(g, "code"))
         data["by_code"] = std::string("/login?again=1&next=") + resume_path;
-    data["has_way"] = own.has_password || !data["ways"].empty() || by_bot || data["mails"].get<bool>() ||
+    data["has_way"] = own.has_password || !data["methods"].empty() || by_bot || data["mails"].get<bool>() ||
                       data.contains("by_code");
     data["runs_site"] = who.has_role(role::admin);
     data["account"] = base::to_string(who.user_id);
@@ -124,7 +124,7 @@ http::response reauth_failed_redirect(identity_provider provider, reauth_failure
 {
     const auto failure = reauth_failure_texts.at(static_cast<std::size_t>(why)).first;
     auto out = http::response::redirect(
-        "/login/again?way=" + std::string(name_of(provider)) + "&failed=" + std::string(failure));
+        "/login/again?method=" + std::string(name_of(provider)) + "&failed=" + std::string(failure));
     out.headers.set("Cache-Control", "no-store");
     return out;
 }
@@ -179,12 +179,12 @@ async::task<http::response> reauth_password_form(gateway& g, http::request& requ
     session.user_id = who.user_id;
     const auto by = who.as_actor(request);
     auto settle = [&](db::transaction& tx) {
-        const bool is_right = fits && lock_password_if_current(tx, who.user_id, hash);
-        if (is_right)
+        const bool is_correct = fits && lock_password_if_current(tx, who.user_id, hash);
+        if (is_correct)
             start_session(tx, by, session);
         else
             record_sign_in_failure(tx, keys);
-        return is_right;
+        return is_correct;
     };
     const bool is_in = co_await g.db.transact(settle);
     if (is_in) {
@@ -202,7 +202,7 @@ async::task<http::response> reauth_email_form(gateway& g, http::request& request
 {
     if (!g.passwords.can_send_email_to(who.email))
         co_return g.pages.error_page(404, reader_of(who));
-    const auto keys = email_request_keys(g, request, who.email, "password_letter");
+    const auto keys = email_request_keys(g, request, who.email, "password_email");
     const auto token = generate_token();
     auto body = [&](db::transaction& tx) {
         return queue_sign_in_link_email(tx, g, keys, who.email, token, who.user_id);

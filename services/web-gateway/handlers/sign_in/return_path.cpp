@@ -65,7 +65,7 @@ std::string format_unambiguous_price(
     std::from_chars(typed.data(), typed.data() + typed.size(), quantity);
     if (!asked.get("code").value_or("").empty() || quantity == 0)
         return {};
-    const auto way = asked.get("way").value_or(""); // "stripe USD 1900"
+    const auto way = asked.get("payment_method").value_or(""); // "stripe USD 1900"
     std::vector<std::string> possible;
     for (const auto& [currency, amount] : offer.prices)
         if (way.empty() || way.find(" " + currency + " ") != way.npos)
@@ -173,7 +173,7 @@ bool needs_receipt_email(const std::string& next)
 {
     const auto query = next.find('?');
     return query != next.npos && is_checkout_path(next) &&
-           http::query::parse(next.substr(query + 1)).get("way").value_or("").starts_with("yookassa ");
+           http::query::parse(next.substr(query + 1)).get("payment_method").value_or("").starts_with("yookassa ");
 }
 
 http::response sign_in_error_page(const gateway& g, const http::request& request, int status,
@@ -181,7 +181,7 @@ http::response sign_in_error_page(const gateway& g, const http::request& request
 {
     const auto who = reader_of(request);
     nlohmann::json data;
-    data["sentence"] = g.pages.text(who.language, sentence, {{"way", std::string(method_title)}});
+    data["sentence"] = g.pages.text(who.language, sentence, {{"method", std::string(method_title)}});
     data["sign_in"] = data["here"] = with_next_param("/login", next);
     auto out = g.pages.render("sign_in_error", data, who, status);
     out.headers.set("Cache-Control", "no-store");

@@ -43,7 +43,7 @@ async::task<std::string> sign_in_prompt_for(gateway& g, const http::request& req
 // Whether `next` is a purchase whose payment method emails a receipt, and so needs an email address.
 bool needs_receipt_email(const std::string& next);
 
-// A page with `sentence` (a catalogue key; {way} is `method_title`) that leads back to the sign-in page.
+// A page with `sentence` (a catalogue key; {method} is `method_title`) that leads back to the sign-in page.
 http::response sign_in_error_page(const gateway& g, const http::request& request, int status,
     std::string_view sentence, std::string_view method_title, const std::string& next);
 

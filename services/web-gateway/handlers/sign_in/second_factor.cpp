@@ -26,10 +26,10 @@ constexpr const char* page_path = "/profile/second-factor";
 async::task<http::response> render_two_factor_settings(
     gateway& g, const visitor& who, std::string error, int status = 200)
 {
-    const bool is_on = who.auth.has_factor;
+    const bool is_enabled = who.auth.has_factor;
     second_factor now;
     auto load = [&](db::transaction& tx) {
-        if (!is_on)
+        if (!is_enabled)
             now.secret = pending_totp_secret(tx, g.keys, who.user_id, generate_totp_secret());
         else if (auto found = load_second_factor(tx, g.keys, who.user_id))
             now = std::move(*found);
@@ -40,7 +40,7 @@ async::task<http::response> render_two_factor_settings(
     data["error"] = std::move(error);
     data["once"] = base::to_string(base::new_uuid());
     data["is_required"] = who.has_role(role::admin);
-    if (is_on) {
+    if (is_enabled) {
         data["on"]["since"] =
             tr.text(say("Enabled on {day}."), {{"day", tr.format_day(now.since.value_or(base::now()))}});
         data["on"]["codes"] =

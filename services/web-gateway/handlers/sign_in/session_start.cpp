@@ -85,7 +85,7 @@ http::response signed_in_response(
 http::response render_message_page(const gateway& g, const reader& who, int status, std::string_view heading,
     std::string_view sentence, const std::string& continue_url, std::string_view method_title)
 {
-    const values args{{"way", std::string(method_title)}};
+    const values args{{"method", std::string(method_title)}};
     const auto page = g.pages.message_page(
         g.pages.text(who.language, heading), g.pages.text(who.language, sentence, args), continue_url, who);
     auto out = g.pages.wrap_in_layout(page, {}, who, status);

@@ -361,10 +361,10 @@ async::task<http::response> login_form(gateway& g, http::request& request)
             feedback.next_step = translate_for_request(g, request, link_emailed_text);
             co_return co_await render_login_page(g, request, 200, feedback, t);
         }
-        const bool is_right = done.result == attempt_outcome::code_insufficient;
-        log_failed_sign_in(g, request, "code", is_right ? "refused" : "wrong", t.email);
+        const bool is_correct = done.result == attempt_outcome::code_insufficient;
+        log_failed_sign_in(g, request, "code", is_correct ? "refused" : "wrong", t.email);
         feedback.error =
-            translate_for_request(g, request, is_right ? code_insufficient_text : wrong_code_text);
+            translate_for_request(g, request, is_correct ? code_insufficient_text : wrong_code_text);
         co_return co_await render_login_page(g, request, 422, feedback, t);
     }
     catch (const base::dependency_down&) {

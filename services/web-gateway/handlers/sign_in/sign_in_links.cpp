@@ -115,7 +115,7 @@ stored_response issue_recovery_link(db::transaction& tx, const gateway& g, const
     require_sign_in_link_quota(tx, by, user_id);
     auto out = issue_sign_in_link(tx, g, by, link, token);
     if (g.passwords.can_send_email())
-        queue_account_email(tx, g.keys, user_id, "let_in_again");
+        queue_account_email(tx, g.keys, user_id, "restore_access");
     publish_sign_in_link_issued(tx, by, user_id);
     return out;
 }
@@ -125,7 +125,7 @@ async::task<http::response> create_sign_in_link_route(gateway& g, api_call& c)
     body_reader body(c.request);
     const auto who = body.text("user");
     const auto make =
-        body.optional_flag("let_in_again").value_or(false) ? issue_recovery_link : issue_bot_sign_in_link;
+        body.optional_flag("restore_access").value_or(false) ? issue_recovery_link : issue_bot_sign_in_link;
     c.by.why = body.optional_reason();
     body.reject_unread_fields();
     const auto token = generate_token();
@@ -228,7 +228,7 @@ async::task<http::response> handle_widget_callback(gateway& g, http::request& re
         login = verify_widget_login(request.query.all(), g.providers.telegram_bot_token, base::now());
     }
     catch (const request_error& error) {
-        log_failed_sign_in(g, request, "telegram", "not_proved", {}, error.message());
+        log_failed_sign_in(g, request, "telegram", "not_verified", {}, error.message());
         co_return render_message_page(g, reader_of(request), 403, heading, not_from_telegram, "/login");
     }
     // This browser gets the same link whenever it brings the same consent, and no other browser gets a link

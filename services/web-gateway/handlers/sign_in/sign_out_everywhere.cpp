@@ -66,7 +66,7 @@ nlohmann::json sign_in_method_checkboxes(
     nlohmann::json out;
     if (methods.empty())
         return out;
-    out["ways"] = nlohmann::json::array();
+    out["methods"] = nlohmann::json::array();
     for (const auto& w : methods) {
         nlohmann::json one;
         one["name"] = w.name;
@@ -80,7 +80,7 @@ nlohmann::json sign_in_method_checkboxes(
                                   : tr.text(say("never used"));
         one["ticked"] = !w.is_new || w.name == canonical_method_name(signed_in_by);
         one["is_new"] = w.is_new;
-        out["ways"].push_back(std::move(one));
+        out["methods"].push_back(std::move(one));
     }
     return out;
 }

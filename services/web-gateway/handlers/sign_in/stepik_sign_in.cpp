@@ -134,7 +134,7 @@ async::task<nlohmann::json> pending_stepik_sign_in_json(gateway& g, const http::
         out["has_account"]["may_begin"] = may_begin; // only if a course here lists the person
         for (const auto provider : enabled_providers(g))
             if (methods.contains(provider)) {
-                out["has_account"]["way"] = title_of(provider);
+                out["has_account"]["method"] = title_of(provider);
                 out["has_account"]["way_address"] = provider_sign_in_path(provider, proof->next);
             }
     }

@@ -46,11 +46,11 @@ constexpr auto link_heading = say("Invalid or expired link");
 constexpr auto link_expired_text = say("The link is more than 30 minutes old. Ask the bot for a new one.");
 constexpr auto link_failed_text = say("Could not link account");
 constexpr auto no_account_text =
-    say("This {way} account is not linked to any user. Sign in another way and confirm linking it. "
-        "After that, you can sign in with {way}.");
+    say("This {method} account is not linked to any user. Sign in another way and confirm linking it. "
+        "After that, you can sign in with {method}.");
 constexpr auto linked_to_other_text =
-    say("This {way} account is linked to another user. Sign in as that user and unlink it first.");
-constexpr auto already_linked_text = say("You have already linked another {way} account. Unlink it first.");
+    say("This {method} account is linked to another user. Sign in as that user and unlink it first.");
+constexpr auto already_linked_text = say("You have already linked another {method} account. Unlink it first.");
 
 // ---- What both sides have in common ----
 
@@ -249,8 +249,8 @@ struct email_limit_keys
 email_limit_keys make_email_limit_keys(const gateway& g, const std::string& entered, std::int64_t telegram_id)
 {
     email_limit_keys out;
-    out.mailbox.account = g.keys.hmac("telegram_letter_to", email_limit_key(entered));
-    out.requester.account = g.keys.hmac("telegram_letter_by", std::to_string(telegram_id));
+    out.mailbox.account = g.keys.hmac("telegram_email_to", email_limit_key(entered));
+    out.requester.account = g.keys.hmac("telegram_email_by", std::to_string(telegram_id));
     return out;
 }
 

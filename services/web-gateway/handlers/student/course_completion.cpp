@@ -37,17 +37,17 @@ nlohmann::json next_step_links(
             if (l.state == display_state::open && !l.video.is_watched)
                 unseen.push_back(&l);
     if (!unseen.empty())
-        out.push_back({{"path", unseen.front()->path}, {"way", unseen.front()->title},
+        out.push_back({{"path", unseen.front()->path}, {"label", unseen.front()->title},
             {"about", tr.plural(say("{n} video left to watch"), say("{n} videos left to watch"),
                           std::ssize(unseen))}});
     for (const auto& c : all.courses)
         if (!c.progress.is_complete())
-            out.push_back({{"path", "/dashboard#course-" + std::to_string(c.course_id)}, {"way", c.title},
+            out.push_back({{"path", "/dashboard#course-" + std::to_string(c.course_id)}, {"label", c.title},
                 {"about", c.progress.label}});
     if (site::current_school().sells_anything)
         out.push_back({{"path", slices::find_page_by_role(slices::page_role::shop).path},
-            {"way", tr.text(say("Choose your next course"))}, {"about", ""}});
-    out.push_back({{"path", "/dashboard"}, {"way", tr.text(say("Home"))}, {"about", ""}});
+            {"label", tr.text(say("Choose your next course"))}, {"about", ""}});
+    out.push_back({{"path", "/dashboard"}, {"label", tr.text(say("Home"))}, {"about", ""}});
     return out;
 }
 

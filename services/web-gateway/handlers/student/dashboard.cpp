@@ -49,7 +49,7 @@ void write_json(json_writer& out, const lesson_view& l)
     out.member("title", l.title);
     out.member("path", l.path);
     out.member("state", to_string(l.state));
-    out.member("state_word", l.state_label);
+    out.member("state_label", l.state_label);
     out.member("sentence", l.sentence);
     out.member("action", l.action);
     out.member("link", l.link.empty() ? std::nullopt : std::optional(l.link));
@@ -96,7 +96,7 @@ std::string dashboard_json(const dashboard_view& all, const std::string& languag
     json_writer out;
     out.begin_object();
     out.member("language", language);
-    out.member("moves", all.in_progress);
+    out.member("updating", all.in_progress);
     out.name("next");
     if (all.next)
         write_json(out, *all.next);

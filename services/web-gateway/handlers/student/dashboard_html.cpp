@@ -79,7 +79,7 @@ public:
             return to_string(l_.state);
         if (name == "icon")
             return l_.icon;
-        if (name == "state_word")
+        if (name == "state_label")
             return std::string_view(l_.state_label);
         if (name == "sentence")
             return std::string_view(l_.brief.empty() ? l_.sentence : l_.brief);
@@ -285,7 +285,7 @@ public:
 
     value find(std::string_view name) const override
     {
-        if (name == "moves")
+        if (name == "updating")
             return std::string_view(all_.in_progress ? "true" : "false");
         if (name == "may_miss_courses")
             return all_.may_miss_courses && !viewed_student_;

@@ -55,7 +55,7 @@ public:
         for (const auto& p : all) {
             out["courses"].push_back(
                 {{"course_title", p.t.course.name()}, {"path", path_of_lesson(lesson_id, p.t.course.id)},
-                    {"state", to_string(p.seen)}, {"state_word", text(state_label_of(p.seen))}});
+                    {"state", to_string(p.seen)}, {"state_label", text(state_label_of(p.seen))}});
         }
         return out;
     }
@@ -74,7 +74,7 @@ public:
         out["title"] = l.name();
         out["path"] = path_of_lesson(l.id, p.t.course.id);
         out["state"] = to_string(p.seen);
-        out["state_word"] = text(state_label_of(p.seen));
+        out["state_label"] = text(state_label_of(p.seen));
         out["rule"] = json_of(p.t.rule);
         out["progress"] = progress_json(p.t);
         out["last_read_at"] = json_of(p.t.enrolment ? p.t.enrolment->last_read_at : std::nullopt);
@@ -99,9 +99,9 @@ public:
         out["on_stepik"] = stepik_step_url(l.id, {});
         out["state"] = to_string(p.seen);
         out["icon"] = icon_of(p.at);
-        out["state_word"] = text(state_label_of(p.at));
+        out["state_label"] = text(state_label_of(p.at));
         out["from"] = path_of_lesson(l.id, p.t.course.id);
-        out["moves"] = p.seen == display_state::moving ? "true" : "false";
+        out["updating"] = p.seen == display_state::moving ? "true" : "false";
         out["before"] = p.before ? adjacent_lesson_json(*p.before, p.t.course.id) : nlohmann::json();
         out["after"] = p.after ? next_lesson_json(*p.after, p.seen == display_state::open) : nlohmann::json();
         out["sentence"] = status_message(p).sentence; // for screen readers
@@ -169,7 +169,7 @@ private:
         auto out = adjacent_lesson_json(l.t.lesson, l.t.course.id);
         out["state"] = to_string(l.seen);
         out["icon"] = icon_of(l.at);
-        out["state_word"] = text(state_label_of(l.at));
+        out["state_label"] = text(state_label_of(l.at));
         const bool is_to_solve = l.at == stage::steps_missing;
         out["how_far"] = is_to_solve ? task_progress_text(make_localizer(), l.t) : std::string();
         if (l.seen == display_state::open && !l.t.media.empty())
@@ -253,8 +253,8 @@ private:
                 g_.pages.time_ago(*p.t.enrolment->last_read_at, p.t.now, reader_));
         std::optional<base::time_point> asked;
         for (const auto& grant : p.t.grants)
-            if (grant.asked_at && (!asked || *grant.asked_at > *asked))
-                asked = grant.asked_at;
+            if (grant.requested_at && (!asked || *grant.requested_at > *asked))
+                asked = grant.requested_at;
         // A lesson that was once open and is now closed also has a request time, which says nothing about
         // today.
         if (asked && (p.seen != display_state::locked || p.at == stage::needs_author))
@@ -325,7 +325,7 @@ nlohmann::json lesson_page_json(const gateway& g, const reader& seen_by, const r
     out["homework"] = homework_json(tr, seen.homework, found.t.lesson.id);
     out["description_html"] = markdown_to_html(seen.description, 2);
     out["is_free"] = seen.is_free;
-    out["check_notice"] = refresh_status_text(tr, seen.view, found);
+    out["check_notification"] = refresh_status_text(tr, seen.view, found);
     return out;
 }
 

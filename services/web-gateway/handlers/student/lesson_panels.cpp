@@ -34,7 +34,7 @@ nlohmann::json lesson_list_item(
         {"path", student != nullptr ? lesson_path(*student, l.course_id, l.lesson_id)
                                     : path_of_lesson(l.lesson_id, l.course_id)},
         {"state", to_string(l.state)}, {"icon", is_watched ? std::string_view("watched") : l.icon},
-        {"state_word", is_watched ? tr.text(say("watched")) : l.state_label}, {"is_open", is_open},
+        {"state_label", is_watched ? tr.text(say("watched")) : l.state_label}, {"is_open", is_open},
         {"is_watched", is_watched}, {"is_done", l.is_done}, {"is_here", is_here},
         {"length",
             is_open && l.video.seconds > 0 ? courses::format_video_time(l.video.seconds) : std::string()}};
@@ -76,7 +76,7 @@ nlohmann::json homework_json(const texts::localizer& tr, const lesson_homework& 
         });
         out["tasks"].push_back({{"number", t.number}, {"sent", input::shorten(t.sent, 120)}, {"path", t.path},
             {"look", t.state == "done" ? "open" : "moving"},
-            {"state_word", tr.text(submission_state_label(t.state))}, {"when", tr.time_ago(t.changed_at)},
+            {"state_label", tr.text(submission_state_label(t.state))}, {"when", tr.time_ago(t.updated_at)},
             {"answer_html", site::plain_text_to_html(t.answer)},
             {"reply_path", t.state == "done" && is_of_package ? t.reply_path : std::string()}});
     }

@@ -74,7 +74,7 @@ http::response render_app_message(const gateway& g, int status, const app_messag
 {
     const auto text = [&](std::string_view msgid) {
         return g.pages.text(
-            seen_by.language, msgid, {{"way", std::string(title_of(identity_provider::telegram))}});
+            seen_by.language, msgid, {{"method", std::string(title_of(identity_provider::telegram))}});
     };
     nlohmann::json data;
     data["heading"] = text(n.heading);
@@ -333,7 +333,7 @@ async::task<http::response> app_session_route(gateway& g, http::request& request
             throw invalid("init_data", "The launch data does not identify a user.");
     }
     catch (const request_error& error) {
-        log_failed_sign_in(g, request, "mini_app", "not_proved", {}, error.message());
+        log_failed_sign_in(g, request, "mini_app", "not_verified", {}, error.message());
         const app_message no_word{say("You are not signed in"), sign_in_expired_text, sign_in_links(g)};
         co_return render_app_message(g, 403, no_word, seen_by);
     }

@@ -179,7 +179,7 @@ stall_diagnosis diagnose_stall(
     if (!link || !link->is_used)
         return out;
     out.is_known = true;
-    auto asked = link->look_request;
+    auto asked = link->diagnosis_request_id;
     if (!asked) {
         asked =
             request_more_devices(tx, who.as_actor(request), who.user_id, link->course_id, link->lesson_id);

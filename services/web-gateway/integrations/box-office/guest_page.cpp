@@ -26,7 +26,7 @@ async::task<http::response> render_guest_page(
         {"once", base::to_string(base::new_uuid())}, {"sends_email", g.passwords.can_send_email()},
         {"is_added", request.query.get("added").has_value()}, {"error", error}};
     for (const auto& type : types)
-        data["types"].push_back({{"kind_id", base::to_string(type.kind_id)}, {"type_title", type.title},
+        data["types"].push_back({{"ticket_type_id", base::to_string(type.ticket_type_id)}, {"type_title", type.title},
             {"is_sold_out", type.is_sold_out()}});
     co_return render_admin_page(g, who, request.path, "event_guest", data, error.empty() ? 200 : 422);
 }
@@ -41,7 +41,7 @@ async::task<http::response> add_event_guest_form(gateway& g, http::request& requ
     const auto show_id = path_uuid(request, "id");
     auto body = [&](db::transaction& tx) {
         auto f = submitted_form(request);
-        const event_guest guest{show_id, validate_uuid(f.text("kind_id"), "kind_id"),
+        const event_guest guest{show_id, validate_uuid(f.text("ticket_type_id"), "ticket_type_id"),
             validate_uuid(f.text("once"), "once"), validate_line(f.text("name"), "name", 100, 1),
             validate_email(f.text("email"), "email")};
         f.reject_unread_fields();

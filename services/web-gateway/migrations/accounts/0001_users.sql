@@ -64,7 +64,7 @@ create table users (
     first_name text not null default '',
     last_name text not null default '',
     -- These two stay null: a student's Boomstream codes are in access.buyers.
-    boom_code_box bytea,
+    boom_code_ciphertext bytea,
     boom_code_hmac bytea,
     code_version integer not null default 1, -- +1 with each rotation
     stepik_user_id bigint,
@@ -73,11 +73,11 @@ create table users (
     role text not null default 'student',
     locale text not null default 'ru',
     created_at timestamptz not null default now(),
-    changed_at timestamptz not null default now(),
+    updated_at timestamptz not null default now(),
     time_zone text not null default 'UTC'
         constraint users_time_zone_form check (time_zone ~ '^[A-Za-z0-9_+/-]{1,64}$'), -- an IANA name
-    notice_telegram boolean not null default true,
-    notice_email boolean not null default true,
+    notify_by_telegram boolean not null default true,
+    notify_by_email boolean not null default true,
     muted_topics text[] not null default '{}', -- of notifications; slice.json declares them
     quiet_from time, -- in the person's own time zone; may end on the next day
     quiet_to time,
@@ -88,17 +88,17 @@ create table users (
     code_given boolean not null default true,
     -- Digits only, with the country code. Entered by staff; Telegram verifies its owner.
     phone text constraint users_phone_form check (phone ~ '^[1-9][0-9]{7,14}$'),
-    stepik_proved_at timestamptz, -- when Stepik verified the ID; null: entered by staff, unverified
+    stepik_verified_at timestamptz, -- when Stepik verified the ID; null: entered by staff, unverified
     buyer_email text, -- what Boomstream gets; null: the email
     locale_known boolean not null default false, -- chosen by a user, or reported by a browser
     time_zone_known boolean not null default false,
     first_code_hmac bytea, -- of the account's ID and the code
     first_code_until timestamptz, -- of a code that others may know, too, such as one from an imported table
-    telegram_proved_at timestamptz, -- when Telegram verified the ID; null: entered by staff, unverified
+    telegram_verified_at timestamptz, -- when Telegram verified the ID; null: entered by staff, unverified
     stepik_courses bigint[], -- the courses in which the Stepik ID applies; null: all
-    joined_to uuid, -- the account that this one was merged into
-    email_proved_at timestamptz, -- when the owner first verified the address
-    email_closed_at timestamptz, -- the owner used another method: email sign-in is disabled until verified
+    merged_into uuid, -- the account that this one was merged into
+    email_verified_at timestamptz, -- when the owner first verified the address
+    email_sign_in_disabled_at timestamptz, -- the owner used another method: email sign-in is disabled until verified
     shares_email boolean not null default false, -- another account had the address first
     waiting_stepik_id bigint, -- entered by an author; takes effect once the author's course lists it
     offers_consent text, -- the consent text that the user accepted; null: no consent
@@ -106,16 +106,16 @@ create table users (
     -- What limits per person count. An unverified address that staff entered counts as no mailbox: else an author could
     -- use up its owner's limits, or learn from them what the owner has done.
     mailbox_id uuid not null generated always as (case when email like '%.invalid'
-        or created_by like 'user/%' and email_proved_at is null and lower(google_email) <> lower(email) then id
+        or created_by like 'user/%' and email_verified_at is null and lower(google_email) <> lower(email) then id
         else md5(normalize_mailbox(email))::uuid end) stored,
     links_revoked_at timestamptz, -- see v_link_revocations
     search_key text not null generated always as (search_key(first_name || ' ' || last_name || ' ' || telegram_username
         || case when email like '%.invalid' then '' else ' ' || email end)) stored,
     constraint users_role_known check (role in ('student', 'author', 'operator')),
     constraint users_locale_known check (locale in ('ru', 'uk', 'en')),
-    constraint users_code_whole check ((boom_code_box is null) = (boom_code_hmac is null)),
+    constraint users_code_whole check ((boom_code_ciphertext is null) = (boom_code_hmac is null)),
     constraint users_quiet_whole check ((quiet_from is null) = (quiet_to is null)),
-    constraint users_email_one_state check (email_proved_at is null or email_closed_at is null)
+    constraint users_email_one_state check (email_verified_at is null or email_sign_in_disabled_at is null)
 );
 create unique index users_boom_code_key on users (boom_code_hmac);
 create unique index users_stepik_user_id_key on users (stepik_user_id);
@@ -124,7 +124,7 @@ create unique index users_google_sub_key on users (google_sub);
 create index users_by_creator on users (created_by) where created_by is not null;
 create index users_by_words on users using gin (search_key gin_trgm_ops);
 -- Used for lookups in the views.
-create index users_by_own_telegram on users ((case when telegram_proved_at is not null then telegram_id end));
+create index users_by_own_telegram on users ((case when telegram_verified_at is not null then telegram_id end));
 -- Few rows: accounts with an unverified Stepik ID entered by an author.
 create index users_with_noted_courses on users (id) where stepik_courses is not null;
 -- Addresses are unique whatever their case; the spelling of the first who wrote it is kept.
@@ -132,11 +132,11 @@ create unique index users_email_key on users (lower(email)) where not shares_ema
 create index users_by_email on users (lower(email));
 -- Of two requests of one author at the same moment only one makes an account.
 create unique index users_noted_email_key on users (lower(email), created_by)
-    where created_by like 'user/%' and email_proved_at is null and email_closed_at is null;
+    where created_by like 'user/%' and email_verified_at is null and email_sign_in_disabled_at is null;
 create index users_by_mailbox on users (mailbox_id);
 create index users_by_phone on users (phone) where phone is not null;
 create index users_by_waiting_stepik_id on users (waiting_stepik_id) where waiting_stepik_id is not null;
-create index users_by_joined_to on users (joined_to) where joined_to is not null;
+create index users_by_joined_to on users (merged_into) where merged_into is not null;
 
 -- Lists for a day the chats that telegram-bot must erase, since the account no longer has the Telegram ID.
 create table unlinked_chats (

@@ -8,8 +8,8 @@ create table user_roles (
     role text not null,
     course_id bigint,
     given_at timestamptz not null default now(),
-    -- For people without a second factor; second_factors.bot_until counts for the others.
-    bot_until timestamptz,
+    -- For people without a second factor; second_factors.bot_unlocked_until counts for the others.
+    bot_unlocked_until timestamptz,
     constraint user_roles_course check ((role = 'author') = (course_id is not null)),
     constraint user_roles_known check (role in ('author', 'support', 'ops', 'admin', 'member'))
 );
@@ -18,7 +18,7 @@ create unique index user_roles_key on user_roles (user_id, role, coalesce(course
 create table team_members (
     course_id bigint not null,
     user_id uuid not null references users on delete cascade,
-    rights text[] not null, -- names of slices::right
+    permissions text[] not null, -- names of slices::right
     joined_at timestamptz not null default now(),
     primary key (course_id, user_id)
 );
@@ -26,20 +26,20 @@ create index on team_members (user_id);
 
 -- `sales` and its sub-permissions. They hold in all courses of the seller, while the member is in the team of one of
 -- them.
-create table seller_rights (
+create table seller_permissions (
     seller_id uuid not null references users on delete cascade,
     user_id uuid not null references users on delete cascade,
-    rights text[] not null,
+    permissions text[] not null,
     primary key (user_id, seller_id)
 );
-create index on seller_rights (seller_id);
+create index on seller_permissions (seller_id);
 
 -- A person joins a team by a link, and the owner confirms who accepted.
 create table team_invitations (
     invitation_id uuid primary key,
     course_id bigint not null,
     token_hash bytea not null unique,
-    rights text[] not null,
+    permissions text[] not null,
     invited_by uuid references users on delete cascade, -- null: the admin token
     accepted_by uuid references users on delete cascade,
     is_confirmed boolean not null default false,

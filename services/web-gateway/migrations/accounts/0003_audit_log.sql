@@ -48,7 +48,7 @@ create table requests (
     batch_id uuid, -- groups the requests of one action
     undone_at timestamptz,
     reason text not null default '', -- for colleagues
-    for_student text,
+    message_to_student text,
     constraint requests_kind_known
         check (kind in ('grant', 'revoke', 'sync', 'audit', 'devices', 'takeover'))
 );

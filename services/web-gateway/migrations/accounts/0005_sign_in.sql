@@ -10,9 +10,9 @@ create table sessions (
     expires_at timestamptz not null,
     user_agent text not null default '', -- its first characters, for the person to know the device by
     address text not null default '', -- of the sign-in
-    factor_at timestamptz, -- when the second factor was last shown in it
+    second_factor_at timestamptz, -- when the second factor was last shown in it
     -- Actors, as the audit log names them.
-    lent_by text, -- the author whose code or link began it; null: the owner's own
+    delegated_by text, -- the author whose code or link began it; null: the owner's own
     constraint sessions_token_hash_size check (octet_length(token_hash) = 32),
     constraint sessions_signed_in_by_known check (signed_in_by
         in ('code', 'password', 'telegram', 'bot_link', 'google', 'stepik', 'mini_app', 'mail_link', 'staff_link'))
@@ -36,7 +36,7 @@ create index sign_in_failures_by_age on sign_in_failures (at);
 -- from its cookie under our key: here is only a hash of the cookie.
 create table sign_in_attempts (
     cookie_hash bytea primary key, -- SHA-256
-    way text not null,
+    method text not null,
     -- The session that wants to link an account; the attempt ends with it. Null: an anonymous sign-in.
     session_id uuid references sessions on delete cascade,
     next text not null default '',
@@ -44,7 +44,7 @@ create table sign_in_attempts (
     -- The user wants to replace the linked Stepik account.
     replaces boolean not null default false,
     constraint sign_in_attempts_cookie_hash_size check (octet_length(cookie_hash) = 32),
-    constraint sign_in_attempts_way_known check (way in ('google', 'telegram', 'stepik'))
+    constraint sign_in_attempts_way_known check (method in ('google', 'telegram', 'stepik'))
 );
 create index sign_in_attempts_by_expiry on sign_in_attempts (expires_at);
 create index sign_in_attempts_by_session on sign_in_attempts (session_id);
@@ -57,15 +57,15 @@ create table sign_in_links (
     signed_in_by text not null,
     proof_hash bytea, -- SHA-256 of Telegram's signature that it was made for
     expires_at timestamptz not null, -- of the link
-    forget_at timestamptz not null, -- of the row
+    purge_at timestamptz not null, -- of the row
     used_at timestamptz,
-    handed_out_by text, -- the staff member who created it
+    issued_by text, -- the staff member who created it
     constraint sign_in_links_token_hash_size check (octet_length(token_hash) = 32),
     constraint sign_in_links_signed_in_by_known
         check (signed_in_by in ('telegram', 'bot_link', 'mail_link', 'staff_link'))
 );
 create unique index sign_in_links_proof_key on sign_in_links (proof_hash);
-create index sign_in_links_by_age on sign_in_links (forget_at);
+create index sign_in_links_by_age on sign_in_links (purge_at);
 create index sign_in_links_by_user on sign_in_links (user_id);
 
 -- Telegram's signed launch data may come again within its hour, and then continues the session that it began. It never
@@ -74,11 +74,11 @@ create table mini_app_sign_ins (
     proof_hash bytea primary key, -- SHA-256 of Telegram's signature of one launch
     user_id uuid not null references users on delete cascade,
     session_id uuid not null, -- no reference: the row is there to outlive its session
-    forget_at timestamptz not null, -- Telegram's signature has expired by then
+    purge_at timestamptz not null, -- Telegram's signature has expired by then
     constraint mini_app_sign_ins_proof_hash_size check (octet_length(proof_hash) = 32)
 );
 create index mini_app_sign_ins_by_user on mini_app_sign_ins (user_id);
-create index mini_app_sign_ins_by_age on mini_app_sign_ins (forget_at);
+create index mini_app_sign_ins_by_age on mini_app_sign_ins (purge_at);
 
 -- A key may do what both its scopes and its owner's current roles allow.
 create table api_keys (
@@ -91,7 +91,7 @@ create table api_keys (
     created_at timestamptz not null default now(),
     expires_at timestamptz, -- nothing: until it is revoked
     last_used_at timestamptz, -- to five minutes
-    is_end_told boolean not null default false, -- the owner is notified once, a week before the key expires
+    is_expiry_notified boolean not null default false, -- the owner is notified once, a week before the key expires
     constraint api_keys_key_hash_size check (octet_length(key_hash) = 32),
     constraint api_keys_are_for_something check (cardinality(scopes) > 0)
 );
@@ -117,10 +117,10 @@ create index password_links_by_age on password_links (expires_at);
 -- What Telegram's login widget signs is valid for an hour and may be seen by others, so it is accepted only once.
 create table telegram_consents (
     proof_hash bytea primary key, -- SHA-256 of Telegram's signature
-    forget_at timestamptz not null, -- Telegram's signature has expired by then
+    purge_at timestamptz not null, -- Telegram's signature has expired by then
     constraint telegram_consents_proof_hash_size check (octet_length(proof_hash) = 32)
 );
-create index telegram_consents_by_age on telegram_consents (forget_at);
+create index telegram_consents_by_age on telegram_consents (purge_at);
 
 -- Confirms a change of address. The link goes to the new address, and the old one is notified.
 create table email_links (
@@ -140,9 +140,9 @@ create table telegram_links (
     telegram_id bigint, -- … or the Telegram account
     telegram_username text not null default '',
     -- An author may invite a student who has never signed in; the invitation ends when the student signs in otherwise.
-    only_newcomer boolean not null default false,
+    is_for_first_sign_in boolean not null default false,
     expires_at timestamptz not null,
-    handed_out_by text, -- the same, or the author whose delegated session made it
+    issued_by text, -- the same, or the author whose delegated session made it
     constraint telegram_links_token_hash_size check (octet_length(token_hash) = 32),
     constraint telegram_links_one_side check ((user_id is null) <> (telegram_id is null))
 );
@@ -155,7 +155,7 @@ create table telegram_codes (
     telegram_id bigint primary key,
     user_id uuid references users on delete cascade,
     code_hmac bytea not null,
-    tries integer not null default 0,
+    attempt_count integer not null default 0,
     expires_at timestamptz not null
 );
 create index telegram_codes_by_user on telegram_codes (user_id);
@@ -181,36 +181,36 @@ create table stepik_connections (
     stepik_user_id bigint primary key,
     connection_id uuid not null, -- new with each sign-in
     connected_at timestamptz not null,
-    access_token_box bytea not null,
-    refresh_token_box bytea not null,
+    access_token_ciphertext bytea not null,
+    refresh_token_ciphertext bytea not null,
     expires_at timestamptz not null -- of the access token
 );
 
 -- Changes of sign-in methods of which the person has not been notified yet: one row a person, and what follows soon
 -- joins it.
 create table security_alerts (
-    notice_id uuid primary key,
+    notification_id uuid primary key,
     user_id uuid not null references users on delete cascade,
     email text, -- the address before the change; null: not reachable by email
     telegram_id bigint, -- the same
     language text not null,
     changes jsonb not null, -- [{"text": …, "with": {…}}], catalogue keys
     due_at timestamptz not null,
-    told_at timestamptz,
+    notified_at timestamptz,
     by_telegram boolean not null default false -- sent by the bot
 );
-create unique index security_alerts_waiting on security_alerts (user_id) where told_at is null;
-create index security_alerts_by_user on security_alerts (user_id, told_at);
-create index security_alerts_by_age on security_alerts (told_at);
+create unique index security_alerts_waiting on security_alerts (user_id) where notified_at is null;
+create index security_alerts_by_user on security_alerts (user_id, notified_at);
+create index security_alerts_by_age on security_alerts (notified_at);
 
 -- Required of admins and optional for others, so that a stolen password, mailbox or Telegram account is not enough.
 create table second_factors (
     user_id uuid primary key references users on delete cascade,
-    secret_box bytea not null, -- encrypted: 20 bytes that the device and we know
+    secret_ciphertext bytea not null, -- encrypted: 20 bytes that the device and we know
     made_at timestamptz not null default now(),
     confirmed_at timestamptz, -- confirmed with a code; null: setup was only started
     last_step bigint not null default 0, -- half minutes since 1970 of the last code: none counts twice
-    bot_until timestamptz -- until then the bot's staff commands are open
+    bot_unlocked_until timestamptz -- until then the bot's staff commands are open
 );
 
 create table recovery_codes (
@@ -237,7 +237,7 @@ create table email_sign_ins (
     code_hmac bytea not null, -- of the eight digits
     browser_hash bytea not null, -- the code is valid only in the browser that asked for the email
     next text not null, -- the page that the person came for
-    wrong_tries integer not null default 0,
+    failed_attempts integer not null default 0,
     code_until timestamptz not null,
     expires_at timestamptz not null,
     used_at timestamptz

@@ -13,7 +13,7 @@ create table play_links (
     created_at timestamptz not null default now(),
     expires_at timestamptz not null,
     used_at timestamptz,
-    look_request uuid, -- its player did not start: the request to find out why
+    diagnosis_request_id uuid, -- its player did not start: the request to find out why
     -- The seconds already added to `playback_positions`; a player reports its total since it started.
     played integer not null default 0,
     constraint play_links_id_hash_size check (octet_length(id_hash) = 32)

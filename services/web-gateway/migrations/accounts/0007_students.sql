@@ -10,7 +10,7 @@ create table imports (
     user_id uuid not null references users on delete cascade, -- the owner; hidden from everyone else
     file_name text not null,
     unused text[] not null, -- unrecognized columns
-    state text not null default 'looked_at',
+    state text not null default 'previewed',
     created_at timestamptz not null default now(),
     started_at timestamptz,
     finished_at timestamptz,
@@ -20,7 +20,7 @@ create table imports (
     separator text not null default '', -- , ; or a tab; empty: one column
     course_id bigint, -- of the rows' access_until; null: the import changes no access expiry
     is_started_by_operator boolean not null default false, -- only then are the rows' Telegram and Google IDs linked
-    constraint imports_state_known check (state in ('looked_at', 'running', 'done'))
+    constraint imports_state_known check (state in ('previewed', 'running', 'done'))
 );
 create index imports_running on imports (started_at) where state = 'running';
 create index imports_by_user on imports (user_id, created_at);
@@ -33,13 +33,13 @@ create table import_rows (
     first_name text not null,
     last_name text not null,
     stepik_user_id bigint,
-    code_box bytea, -- encrypted; after the account is created, kept only if generated
+    code_ciphertext bytea, -- encrypted; after the account is created, kept only if generated
     locale text not null,
     outcome text not null,
-    fault_column text not null default '', -- for a rejected row
-    fault_reason text not null default '',
+    error_column text not null default '', -- for a rejected row
+    error_reason text not null default '',
     phone text,
-    fault_said jsonb, -- ["catalogue key", [["placeholder", "value"], …]]
+    error_message jsonb, -- ["catalogue key", [["placeholder", "value"], …]]
     fills text[] not null default '{}', -- fields that the account lacks and the table has
     -- Only `coursegate-ctl move-in` gives the next four.
     access_until timestamptz,
@@ -61,7 +61,7 @@ create table stepik_matches (
     found_at timestamptz not null default now(),
     constraint stepik_matches_outcome_known check (outcome in
         ('linked',
-        'somebody_elses', -- another account is linked to this Stepik ID
+        'linked_to_other_user', -- another account is linked to this Stepik ID
         'others_student', -- the account's creator may not link a student of another author's course
         'unclear')) -- another account's email contains this one: Stepik may have found that person
 );
@@ -98,7 +98,7 @@ create table invitation_emails (
     host_id uuid not null, -- who asked for the email
     course_id bigint, -- null: the host has no course, or several
     senders text[] not null, -- as in blocked_senders
-    asked_at timestamptz not null default now(),
+    requested_at timestamptz not null default now(),
     -- Also set if the email was held back, so that its host does not learn who has blocked them.
     sent_at timestamptz,
     address_hmac bytea, -- null: no email went out

@@ -16,11 +16,11 @@ create table questions (
     lesson_id bigint, -- where the question was asked, if at a lesson
     homework_number bigint, -- of the submission that the asker names; only a label
     bot text not null, -- in whose chat the asker wrote last; empty: on the site, in the Mini App or by the API
-    waits_since timestamptz, -- null: answered, or closed without an answer
+    waiting_since timestamptz, -- null: answered, or closed without an answer
     last_at timestamptz not null default now()
 );
 create index on questions (user_id);
-create index on questions (course_id) where waits_since is not null;
+create index on questions (course_id) where waiting_since is not null;
 
 create table question_messages (
     message_id uuid primary key,

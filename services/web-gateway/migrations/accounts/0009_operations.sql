@@ -3,7 +3,7 @@
 -- Stops all changes at Boomstream. boomstream-grant reads it in each transaction that claims calls, so it works without
 -- the broker.
 create table boomstream_pause (
-    is_on boolean primary key default true check (is_on), -- one row at most
+    is_enabled boolean primary key default true check (is_enabled), -- one row at most
     paused_at timestamptz not null default now(),
     paused_by text not null, -- as the audit log names them
     reason text not null
@@ -16,7 +16,7 @@ create table redrives (
     who text not null, -- as the audit log has it
     at timestamptz not null default now(),
     sent text[] not null, -- IDs of messages
-    done_before text[] not null -- already processed: not resent, and no longer dead letters
+    previously_processed text[] not null -- already processed: not resent, and no longer dead letters
 );
 create index redrives_by_age on redrives (at);
 
@@ -24,7 +24,7 @@ create index redrives_by_age on redrives (at);
 create table backups (
     -- proof: a test restore. archive: this row only says that the WAL should be archived; see wal_archive_fault().
     what text primary key check (what in ('backup', 'proof', 'archive')),
-    tried_at timestamptz not null default now(),
+    last_attempt_at timestamptz not null default now(),
     succeeded_at timestamptz, -- the last one that did
     problem text not null -- of the last attempt; empty: it succeeded
 );

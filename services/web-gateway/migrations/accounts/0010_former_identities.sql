@@ -8,7 +8,7 @@ select set_config('search_path', 'accounts, public, ' || quote_ident(n.nspname),
 
 -- The key is in the database so that a trigger can cover every statement that changes an identity.
 create table identity_key (
-    only_one boolean primary key default true check (only_one),
+    is_singleton boolean primary key default true check (is_singleton),
     key bytea not null
 );
 insert into identity_key (key) values (gen_random_bytes(32));

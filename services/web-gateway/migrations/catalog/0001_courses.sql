@@ -6,19 +6,19 @@ create table courses (
     state text not null default 'connected',
     source text not null, -- 'environment' wins: it is written again at each start
     stepik_client_id text not null,
-    stepik_client_secret_box bytea not null, -- bound to (catalog.courses, stepik_client_secret_box, course_id)
-    boomstream_api_key_box bytea, -- bound to (catalog.courses, boomstream_api_key_box, course_id)
+    stepik_client_secret_ciphertext bytea not null, -- bound to (catalog.courses, stepik_client_secret_ciphertext, course_id)
+    boomstream_api_key_ciphertext bytea, -- bound to (catalog.courses, boomstream_api_key_ciphertext, course_id)
     default_subscription text, -- used where a lesson's media name none
     access_until timestamptz, -- null: never ends
     sweep_seconds integer, -- null: stepik-sync's default interval
     connected_at timestamptz not null default now(),
-    changed_at timestamptz not null default now(),
+    updated_at timestamptz not null default now(),
     stepik_keys_at timestamptz, -- when the keys were entered; they are never shown again
     boomstream_key_at timestamptz,
     map_version bigint not null default 0,
-    end_told timestamptz, -- the expiry for which access_ended was published
+    announced_expiry timestamptz, -- the expiry for which access_ended was published
     contact text not null default '', -- an email, '@name' at Telegram, or an https address
-    steps_away_at timestamptz, -- null: the setup checklist is shown while a step is left
+    checklist_dismissed_at timestamptz, -- null: the setup checklist is shown while a step is left
     free_subscription text, -- holds the visitors' buyers of free lessons
     constraint courses_id_positive check (course_id > 0),
     constraint courses_state_known check (state in ('connected', 'paused')),
@@ -88,7 +88,7 @@ create table lesson_descriptions (
 create table free_lessons (
     course_id bigint not null references courses,
     lesson_id bigint not null,
-    asked_at timestamptz not null default now(),
+    requested_at timestamptz not null default now(),
     primary key (course_id, lesson_id)
 );
 
@@ -105,8 +105,8 @@ create table uploads (
     state text not null default 'waiting'
         check (state in ('waiting', 'done', 'not_arrived', 'not_processed', 'not_attached')),
     boom_media text,
-    asked_at timestamptz not null default now(),
-    look_at timestamptz not null default now()
+    requested_at timestamptz not null default now(),
+    next_check_at timestamptz not null default now()
 );
 
 create sequence map_versions; -- not a counter in the row: a number that was rolled back must not come again

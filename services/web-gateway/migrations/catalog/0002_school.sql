@@ -1,10 +1,10 @@
 -- The school's name, logo and color, for pages, emails and the Mini App.
 
 create table school (
-    is_it boolean primary key default true check (is_it), -- single row
+    is_singleton boolean primary key default true check (is_singleton), -- single row
     name text not null default '', -- empty: Coursegate
     accent text not null default '' check (accent ~ '^(#[0-9a-f]{6})?$'),
-    mark_id uuid, -- changes with the image; null: none
-    mark bytea, -- PNG, at most 100 KB
-    changed_at timestamptz not null default now()
+    logo_id uuid, -- changes with the image; null: none
+    logo bytea, -- PNG, at most 100 KB
+    updated_at timestamptz not null default now()
 );

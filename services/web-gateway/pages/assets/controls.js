@@ -17,12 +17,12 @@ async function shrinkImage(field) {
   if (field.files[0] === file && small.size < file.size) field.files = chosen.files;
 }
 
-// <input type="file" data-most-bytes data-too-large>: a file that is too large is rejected beside its field, before it
+// <input type="file" data-max-bytes data-too-large>: a file that is too large is rejected beside its field, before it
 // is sent.
 document.addEventListener('change', async ({ target: field }) => {
-  if (!field.dataset?.mostBytes) return;
+  if (!field.dataset?.maxBytes) return;
   if (field.accept.startsWith('image/')) await shrinkImage(field).catch(() => {});
-  const isTooLarge = [...field.files].some((file) => file.size > Number(field.dataset.mostBytes));
+  const isTooLarge = [...field.files].some((file) => file.size > Number(field.dataset.maxBytes));
   const id = `${field.id}-wrong`;
   const others = (field.getAttribute('aria-describedby') ?? '').split(' ').filter((one) => one && one !== id);
   document.getElementById(id)?.remove();

@@ -193,7 +193,7 @@ function render(html) {
 
 // ---- Refresh scheduling ----
 
-const isUnlocking = () => page.part.querySelector('[data-moves]')?.dataset.moves === 'true';
+const isUnlocking = () => page.part.querySelector('[data-updating]')?.dataset.updating === 'true';
 // Waiting for an external result that no stream reports, such as a bank payment.
 const awaitsExternal = () => page.part.querySelector('[data-waits]') !== null;
 

@@ -21,11 +21,11 @@ const isPlayer = (frame) => /^\/(app\/)?play\//.test(frame.getAttribute('src') ?
 // position shows which applies, or that the player was not ready. Stops if the viewer has seeked elsewhere.
 function createSeeker(frame, { code, duration }, targetTime) {
   const percent = (100 * targetTime) / duration;
-  let tries = 0;
+  let attempt_count = 0;
   let since = 0;
 
   function seek(data) {
-    tries += 1;
+    attempt_count += 1;
     since = Date.now();
     frame.contentWindow.postMessage({ code, method: 'action', action: 'seek', data }, '*');
   }
@@ -34,8 +34,8 @@ function createSeeker(frame, { code, duration }, targetTime) {
   return (time) => { // true: there is nothing more to do
     if (Date.now() - since < seekDelay) return false;
     const near = (playhead) => Math.abs(time - playhead) < 5;
-    if (near(targetTime) || tries === 3) return true;
-    if (near(percent) && (tries > 1 || !near(0))) seek(targetTime);
+    if (near(targetTime) || attempt_count === 3) return true;
+    if (near(percent) && (attempt_count > 1 || !near(0))) seek(targetTime);
     else if (near(0)) seek(percent);
     else return true;
     return false;

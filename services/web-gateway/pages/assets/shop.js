@@ -22,7 +22,7 @@ async function boughtFrame(poster) {
     }
     const waiting = page.querySelector('iframe.player');
     if (waiting) return waiting;
-    if (Date.now() - startedAt > 20_000 && !page.querySelector('[data-moves=true]')) break; // the lesson is to be passed first
+    if (Date.now() - startedAt > 20_000 && !page.querySelector('[data-updating=true]')) break; // the lesson is to be passed first
     await new Promise((resolve) => { setTimeout(resolve, 1_500); });
   }
   return null;
@@ -82,8 +82,8 @@ function resumeCheckout() {
   if (!(Date.now() - intent.at < intentTtl)) return;
   if (order.elements.full_name) order.elements.full_name.value = intent.name ?? '';
   if (intent.wantsOffers && order.elements.wants_offers) order.elements.wants_offers.checked = true;
-  const button = order.querySelector('button[name=way]');
-  const matchesIntent = amountOf(button.value) === 0 || (kindOf(button.value) === kindOf(intent.way) && amountOf(button.value) <= amountOf(intent.way));
+  const button = order.querySelector('button[name=payment_method]');
+  const matchesIntent = amountOf(button.value) === 0 || (kindOf(button.value) === kindOf(intent.payment_method) && amountOf(button.value) <= amountOf(intent.payment_method));
   const isComplete = !('needsEmail' in order.dataset) || order.elements.email.value !== '';
   if ('mayGoOn' in order.dataset && isComplete && matchesIntent && intent.opens === opens) order.requestSubmit(button);
 }
@@ -92,14 +92,14 @@ const earlyFields = document.querySelector('#before-sign-in');
 if (earlyFields) {
   earlyFields.hidden = false;
   earlyFields.addEventListener('keydown', (event) => {
-    if (event.key === 'Enter') document.querySelector('[data-way]').click();
+    if (event.key === 'Enter') document.querySelector('[data-payment_method]').click();
   });
 }
 
-function saveIntent(way) {
+function saveIntent(payment_method) {
   const name = earlyFields?.querySelector('[name=full_name]').value;
   const wantsOffers = earlyFields?.querySelector('[name=wants_offers]')?.checked;
-  tryStorage(() => localStorage.setItem('wish', JSON.stringify({ product, way, opens, name, wantsOffers, at: Date.now() })));
+  tryStorage(() => localStorage.setItem('wish', JSON.stringify({ product, payment_method, opens, name, wantsOffers, at: Date.now() })));
 }
 
 if (order) {
@@ -128,9 +128,9 @@ if (buyBar) {
 // ---- Taps ----
 
 document.addEventListener('click', async (event) => {
-  const target = event.target.closest('[data-way], [data-plays]');
+  const target = event.target.closest('[data-payment_method], [data-plays]');
   if (!target) return;
-  const { way: paymentMethod, plays } = target.dataset;
+  const { payment_method: paymentMethod, plays } = target.dataset;
   if (paymentMethod) saveIntent(paymentMethod);
   else if (!tried.has(target) && !event.ctrlKey && !event.metaKey && (plays !== 'trailer' || target.origin === player)) {
     event.preventDefault();

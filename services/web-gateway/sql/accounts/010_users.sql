@@ -93,20 +93,20 @@ end $$;
 -- Published. An address in .invalid (RFC 2606) is our placeholder for an account without one.
 create or replace view v_users as
     select id as user_id, coalesce(buyer_email, email) as email, first_name, last_name, stepik_user_id, telegram_id,
-        case when deleted_at is null then ''::bytea end as boom_code_box, -- holds no code; see has_code
+        case when deleted_at is null then ''::bytea end as boom_code_ciphertext, -- holds no code; see has_code
         code_version, locale, created_at, deleted_at is null as has_code
     from users;
 
 -- Published for notification senders. Deleted users are never notified.
-create or replace view v_notice_settings as
+create or replace view v_notification_settings as
     select id as user_id, case when email like '%.invalid' then '' else email end as email,
-        case when telegram_proved_at is not null then telegram_id end as telegram_id, locale, time_zone,
-        notice_telegram as by_telegram, notice_email as by_email, quiet_from, quiet_to, muted_topics
+        case when telegram_verified_at is not null then telegram_id end as telegram_id, locale, time_zone,
+        notify_by_telegram as by_telegram, notify_by_email as by_email, quiet_from, quiet_to, muted_topics
     from users where deleted_at is null;
 
 -- For libs/courses: no address, name or code. A Telegram ID counts only once its owner has linked it.
 create or replace view v_students as
-    select id as user_id, stepik_user_id, case when telegram_proved_at is not null then telegram_id end as telegram_id,
+    select id as user_id, stepik_user_id, case when telegram_verified_at is not null then telegram_id end as telegram_id,
         true as has_code, locale, time_zone
     from users where deleted_at is null;
 
@@ -122,11 +122,11 @@ create or replace view v_mailboxes as select id as user_id, mailbox_id from user
 create or replace view v_unlinked_chats as select telegram_id, left_at from unlinked_chats;
 
 -- Lets other slices follow a merge of accounts even if its event is late or lost.
-create or replace view v_merged_accounts as select id as user_id, joined_to from users where joined_to is not null;
+create or replace view v_merged_accounts as select id as user_id, merged_into from users where merged_into is not null;
 
 -- Deleted and merged accounts, for every slice (libs/runtime).
 create or replace view v_closed_accounts as
-    select id as user_id, joined_to, deleted_at as ended_at from users where deleted_at is not null;
+    select id as user_id, merged_into, deleted_at as ended_at from users where deleted_at is not null;
 
 create or replace view v_blocked_senders as select user_id, sender from blocked_senders;
 
@@ -138,7 +138,7 @@ create or replace view v_readers as
 -- Only accounts that their owners have linked: an ID that staff entered may be somebody else's.
 create or replace view v_telegram_names as
     select id as user_id, telegram_id, telegram_username from users
-    where telegram_proved_at is not null and telegram_id is not null and deleted_at is null;
+    where telegram_verified_at is not null and telegram_id is not null and deleted_at is null;
 
 -- Published for search_matches(): the name, the Telegram username and the email address.
 create or replace view v_search_keys as select id as user_id, search_key from users where deleted_at is null;

@@ -7,14 +7,14 @@ create or replace view v_roles as select user_id, role, course_id from user_role
 -- null for an author once the owner has verified anything.
 create or replace view v_emails as
     select u.id as user_id, u.email,
-           case when u.created_by like 'user/%' and u.email_proved_at is null and lower(u.google_email) <> lower(u.email)
+           case when u.created_by like 'user/%' and u.email_verified_at is null and lower(u.google_email) <> lower(u.email)
                  and not exists (select from user_roles r where 'user/' || r.user_id = u.created_by and r.role = 'admin')
                 then u.created_by end as written_by,
-           case when u.google_sub is null and coalesce(u.email_proved_at, u.stepik_proved_at, u.telegram_proved_at) is null
+           case when u.google_sub is null and coalesce(u.email_verified_at, u.stepik_verified_at, u.telegram_verified_at) is null
                  or u.created_by not like 'user/%'
                  or exists (select from user_roles r where 'user/' || r.user_id = u.created_by and r.role = 'admin')
                 then u.created_by end as made_by,
-           u.email_proved_at as proved_at, u.shares_email
+           u.email_verified_at as verified_at, u.shares_email
     from users u where u.deleted_at is null;
 
 -- Whether `actor` (as the audit log and users.created_by name one) is a person and no admin. Null is nobody.
@@ -30,13 +30,13 @@ create or replace function is_only_author(actor text) returns boolean language s
 -- One row for each course in which a person has permissions as a member.
 create or replace view v_team_members as
     select held.user_id, held.course_id,
-        coalesce(array_agg(distinct one) filter (where one is not null), '{}') as rights
-    from (select user_id, course_id, rights from team_members
-        union all select s.user_id, a.course_id, s.rights from seller_rights s
+        coalesce(array_agg(distinct one) filter (where one is not null), '{}') as permissions
+    from (select user_id, course_id, permissions from team_members
+        union all select s.user_id, a.course_id, s.permissions from seller_permissions s
         join user_roles a on a.user_id = s.seller_id and a.role = 'author'
         where exists (select from team_members m join user_roles b using (course_id)
             where m.user_id = s.user_id and b.user_id = s.seller_id and b.role = 'author')) held
-    left join unnest(held.rights) one on true
+    left join unnest(held.permissions) one on true
     group by held.user_id, held.course_id;
 
 create or replace function sync_member_role() returns trigger language plpgsql as $$
@@ -56,6 +56,6 @@ create or replace trigger sync_member_role after insert or delete on team_member
 -- As site::parse_team_rights reads them. In plpgsql, so that the statement which begins every request plans none of this.
 create or replace function teams_of(person uuid) returns text[] language plpgsql stable as $$
 begin
-    return array(select m.course_id || ':' || one from accounts.v_team_members m, unnest(m.rights || '{member}') one
+    return array(select m.course_id || ':' || one from accounts.v_team_members m, unnest(m.permissions || '{member}') one
         where m.user_id = person);
 end $$;

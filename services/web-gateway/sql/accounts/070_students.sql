@@ -6,7 +6,7 @@ set local check_function_bodies = off;
 -- Published: accounts without a Stepik ID, and among whose students each may be looked for. The accounts that an
 -- author has made are of that author's courses, all others of any. Staff say themselves who they are on Stepik.
 create or replace view v_without_stepik as
-    select u.id as user_id, u.email, u.changed_at,
+    select u.id as user_id, u.email, u.updated_at,
         coalesce(u.created_by, '') not like 'user/%'
             or exists (select 1 from user_roles r where 'user/' || r.user_id = u.created_by and r.role = 'admin')
             as in_any_course,
@@ -47,7 +47,7 @@ end $$;
 -- Whether `created_by` still gives permissions. An author can write anybody's address, so after the owner's first
 -- proof it does only while the owner has one of that author's courses.
 create or replace function creator_has_access(u users) returns boolean language sql stable as $$
-    select case when u.google_sub is null and coalesce(u.email_proved_at, u.stepik_proved_at, u.telegram_proved_at) is null then true
+    select case when u.google_sub is null and coalesce(u.email_verified_at, u.stepik_verified_at, u.telegram_verified_at) is null then true
         else not accounts.acts_as_author(u.created_by) or accounts.is_student_of_author(u.created_by, u.id) end $$;
 
 -- The contacts of a member of the staff. storage/student_scope.hpp explains the arguments. An author can give a course
@@ -79,7 +79,7 @@ create or replace function courses_of_student(person uuid) returns table (course
     union select g.course_id from access.v_grants g
     where g.user_id = person and g.entitled_by is null and g.cause not in ('manual', 'always')
     union select g.course_id from accounts.users j join access.v_grants g on g.user_id = j.id
-    where j.joined_to = person and g.entitled_by is null and g.cause not in ('manual', 'always')
+    where j.merged_into = person and g.entitled_by is null and g.cause not in ('manual', 'always')
     union select unnest(d.courses) from accounts.v_personal_data d where d.user_id = person $$;
 
 -- Each student of a course with the last lesson that they have passed, by its position in the course (0: none), and
@@ -133,7 +133,7 @@ create or replace view import_summaries as
             count(*) filter (where r.outcome = 'refused') as refused,
             count(u.id) as people, count(u.stepik_user_id) as linked
         from import_rows r left join users u on lower(u.email) = lower(r.email) and u.created_by = 'user/' || i.user_id
-            and r.outcome in ('created', 'filled', 'known') and i.state <> 'looked_at'
+            and r.outcome in ('created', 'filled', 'known') and i.state <> 'previewed'
             -- The case keeps the planner from asking this of all accounts.
             and case when r.line is not null then creator_has_access(u) end
         where r.import_id = i.import_id) counted;
@@ -153,12 +153,12 @@ end $$;
 -- link began the session, or the author made the account and nobody has chosen a sign-in method since.
 create or replace view v_delegated_sessions as
     select s.session_id, array(select r.course_id from user_roles r
-            where 'user/' || r.user_id = coalesce(s.lent_by, u.created_by) and r.role = 'author'
+            where 'user/' || r.user_id = coalesce(s.delegated_by, u.created_by) and r.role = 'author'
         union select m.course_id from v_team_members m
-            where 'user/' || m.user_id = s.lent_by and 'sign_in_links' = any (m.rights)) as courses
+            where 'user/' || m.user_id = s.delegated_by and 'sign_in_links' = any (m.permissions)) as courses
     from sessions s join users u on u.id = s.user_id
-    where s.lent_by is not null or (s.signed_in_by in ('code', 'staff_link') and u.created_by like 'user/%'
-        and coalesce(u.email_proved_at, u.email_closed_at, u.stepik_proved_at, u.telegram_proved_at) is null
+    where s.delegated_by is not null or (s.signed_in_by in ('code', 'staff_link') and u.created_by like 'user/%'
+        and coalesce(u.email_verified_at, u.email_sign_in_disabled_at, u.stepik_verified_at, u.telegram_verified_at) is null
         and u.google_sub is null and not exists (select from password_hashes p where p.user_id = u.id)
         and not exists (select from user_roles r
             where r.user_id = u.id or ('user/' || r.user_id = u.created_by and r.role not in ('author', 'member'))));
@@ -167,7 +167,7 @@ create or replace view v_delegated_sessions as
 create or replace function sign_in_link_courses(actor text) returns bigint[] language sql stable as $$
     select array(select course_id from accounts.user_roles where 'user/' || user_id = actor and role = 'author'
         union select course_id from accounts.v_team_members
-        where 'user/' || user_id = actor and 'sign_in_links' = any (rights)) $$;
+        where 'user/' || user_id = actor and 'sign_in_links' = any (permissions)) $$;
 
 create or replace view v_at_risk_students as select need, course_id, stepik_user_id from at_risk_students;
 
@@ -181,11 +181,11 @@ create or replace view v_invitation_emails as select invited_id, sent_at from in
 -- entering a stranger's address beside a Stepik ID that the author controls.
 create or replace function is_unconfirmed_match(u users) returns boolean language plpgsql stable as $$
 begin
-    if u.stepik_user_id is null or u.stepik_courses is null or u.stepik_proved_at is not null
-        or (u.google_sub is null and coalesce(u.email_proved_at, u.telegram_proved_at) is null) then
+    if u.stepik_user_id is null or u.stepik_courses is null or u.stepik_verified_at is not null
+        or (u.google_sub is null and coalesce(u.email_verified_at, u.telegram_verified_at) is null) then
         return false;
     end if;
     return not exists (select from accounts.lesson_views w where w.user_id = u.id and w.course_id = any (u.stepik_courses)
-            and w.last_at > coalesce(least(u.email_proved_at, u.email_closed_at, u.telegram_proved_at), '-infinity'))
+            and w.last_at > coalesce(least(u.email_verified_at, u.email_sign_in_disabled_at, u.telegram_verified_at), '-infinity'))
         and not exists (select from accounts.v_personal_data d where d.user_id = u.id and d.courses && u.stepik_courses);
 end $$;

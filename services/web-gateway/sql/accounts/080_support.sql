@@ -18,7 +18,7 @@ create or replace view v_question_messages as
 
 -- The lines of Today (libs/slices/README.md).
 create or replace view v_own_today as
-    select 'questions' as kind, array_remove(array[course_id], null) as courses, waits_since as since,
+    select 'questions' as kind, array_remove(array[course_id], null) as courses, waiting_since as since,
            '/admin/questions' as path, null::text as currency, null::bigint as amount,
            null::text as title, null::text as time_zone, false as is_at_venue
-    from questions where waits_since is not null;
+    from questions where waiting_since is not null;

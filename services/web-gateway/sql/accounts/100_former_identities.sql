@@ -11,7 +11,7 @@ begin atomic
     select hmac(convert_to(name, 'UTF8'), (select key from identity_key), 'sha256')
     from unnest(array[
         case when u.stepik_courses is null then 'stepik/' || u.stepik_user_id end,
-        case when u.telegram_proved_at is not null then 'telegram/' || u.telegram_id end,
+        case when u.telegram_verified_at is not null then 'telegram/' || u.telegram_id end,
         'mailbox/' || nullif(u.mailbox_id, u.id),
         'google/' || u.google_sub]) as name
     where name is not null;
@@ -23,21 +23,21 @@ return hmac(convert_to('unverified-stepik/' || stepik_user_id, 'UTF8'), (select 
 create or replace function remember_former_identities() returns trigger language plpgsql as $$
 begin
     if new.deleted_at is null then -- an admin who corrects a typo must not tie two strangers together
-        old.stepik_user_id := case when old.stepik_proved_at is not null then old.stepik_user_id end;
-        old.mailbox_id := case when old.email_proved_at is not null then old.mailbox_id end;
+        old.stepik_user_id := case when old.stepik_verified_at is not null then old.stepik_user_id end;
+        old.mailbox_id := case when old.email_verified_at is not null then old.mailbox_id end;
     end if;
     insert into accounts.former_identities (user_id, identity_hmac)
     select new.id, * from (select * from accounts.identity_hmacs(old) except select * from accounts.identity_hmacs(new)) lost
     on conflict (user_id, identity_hmac) do update set released_at = now(), inherited_by = null;
-    if new.joined_to is not null then
+    if new.merged_into is not null then
         insert into accounts.former_identities as f (user_id, identity_hmac, released_at, courses)
-        select new.joined_to, identity_hmac, released_at, courses from accounts.former_identities where user_id = new.id
+        select new.merged_into, identity_hmac, released_at, courses from accounts.former_identities where user_id = new.id
         on conflict (user_id, identity_hmac) do update set released_at = greatest(f.released_at, excluded.released_at);
     end if;
     return null;
 end $$;
 create or replace trigger remember_former_identities
-    after update of stepik_user_id, telegram_id, telegram_proved_at, email, email_proved_at, google_sub, joined_to on users
+    after update of stepik_user_id, telegram_id, telegram_verified_at, email, email_verified_at, google_sub, merged_into on users
     for each row execute function remember_former_identities();
 
 -- A mailbox is the only identity that two accounts can have at once. In plpgsql, so that callers plan none of this.
@@ -77,7 +77,7 @@ create or replace function restrictions_of(person uuid) returns table (course_id
 language sql stable as $$
     select d.course_id, d.lesson_id, null::timestamptz
     from access.v_lesson_decision d join accounts.users u on u.id = d.user_id
-    where d.user_id = person and d.reason = 'closed_by_hand' and u.deleted_at is null -- erasure closes every lesson
+    where d.user_id = person and d.reason = 'locked_manually' and u.deleted_at is null -- erasure closes every lesson
         and d.closed_by is distinct from 'user/' || person
     union all
     select e.course_id, null, e.access_until from accounts.student_expiries e where e.user_id = person

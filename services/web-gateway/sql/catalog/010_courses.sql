@@ -8,8 +8,8 @@ $$;
 
 -- Published.
 create or replace view v_courses as
-    select course_id, title, state, source, stepik_client_id, stepik_client_secret_box, boomstream_api_key_box,
-        default_subscription, access_until, sweep_seconds, connected_at, changed_at
+    select course_id, title, state, source, stepik_client_id, stepik_client_secret_ciphertext, boomstream_api_key_ciphertext,
+        default_subscription, access_until, sweep_seconds, connected_at, updated_at
     from courses;
 
 create or replace view v_lesson_media as
@@ -57,7 +57,7 @@ create or replace view used_subscriptions as
 
 -- The visitors' code is public. So it never goes into a group, nor into a subscription that students use.
 create or replace view v_free_lesson_requests as
-    select f.course_id, f.lesson_id, f.asked_at, s.subscription_code
+    select f.course_id, f.lesson_id, f.requested_at, s.subscription_code
     from free_lessons f join courses c using (course_id)
     join used_subscriptions s on s.course_id = c.course_id and s.subscription_code = c.free_subscription
     where s.kind = 'single' and s.videos = 0;
@@ -67,7 +67,7 @@ create or replace view v_problems as
     select 'subscription_type' as kind, s.course_id, null::uuid as user_id, s.set_at as since, null::bigint as n,
            null::bigint as people, s.subscription_code as detail, null::jsonb as reasons
     from used_subscriptions s join courses c using (course_id)
-    where s.kind is null and s.set_at < now() - interval '1 minute' and c.boomstream_api_key_box is not null
+    where s.kind is null and s.set_at < now() - interval '1 minute' and c.boomstream_api_key_ciphertext is not null
     union all
     select 'letters', null, null, min(created_at), count(*), null, max(problem), null
     from accounts.mail_queue where state = 'waiting' and problem <> '' having count(*) > 0

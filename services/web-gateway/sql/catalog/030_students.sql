@@ -31,9 +31,9 @@ create or replace view accounts.v_course_students as
         coalesce(c.access_until > now(), true),
         exists (select from accounts.v_buyers b where b.user_id = t.user_id and b.course_id = t.course_id offset 0)
             or exists (select from accounts.v_acceptances a where a.user_id = t.user_id and a.course_id = t.course_id
-                and a.accepted_at > least(u.email_proved_at, u.telegram_proved_at, u.stepik_proved_at) offset 0)
+                and a.accepted_at > least(u.email_verified_at, u.telegram_verified_at, u.stepik_verified_at) offset 0)
             or exists (select from accounts.lesson_views w where w.user_id = t.user_id and w.course_id = t.course_id
-                and w.last_at > least(u.email_proved_at, u.telegram_proved_at, u.stepik_proved_at))
+                and w.last_at > least(u.email_verified_at, u.telegram_verified_at, u.stepik_verified_at))
     from access.v_entitlements t join accounts.users u on u.id = t.user_id and u.deleted_at is null
     left join courses c on c.course_id = t.course_id
     where t.lesson_id is null and t.since <= now() and (t.until is null or t.until > now())

@@ -151,4 +151,4 @@ end $$;
 -- the author who made the account could have asked.
 create or replace view accounts.v_accepted_courses as
     select a.user_id, a.course_id from accounts.v_acceptances a join accounts.users u on u.id = a.user_id
-    where a.accepted_at > least(u.email_proved_at, u.telegram_proved_at, u.stepik_proved_at);
+    where a.accepted_at > least(u.email_verified_at, u.telegram_verified_at, u.stepik_verified_at);

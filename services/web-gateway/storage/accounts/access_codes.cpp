@@ -36,8 +36,8 @@ constexpr db::statement clear_code{"accounts.end_first_code",
     " where id = $1 and first_code_hmac is not null"};
 
 constexpr db::statement select_has_permanent{"accounts.select_has_permanent", R"(
-    select 1 from accounts.users u where id = $1 and (google_sub is not null or stepik_proved_at is not null
-      or (telegram_id is not null and telegram_proved_at is not null) or email_proved_at is not null
+    select 1 from accounts.users u where id = $1 and (google_sub is not null or stepik_verified_at is not null
+      or (telegram_id is not null and telegram_verified_at is not null) or email_verified_at is not null
       or exists (select from accounts.password_hashes p where p.user_id = u.id)))"};
 
 } // namespace

@@ -21,7 +21,7 @@ constexpr std::chrono::hours link_email_ttl{1};
 
 base::encryption_context encryption_context(const std::string& email_id)
 {
-    return {"accounts.mail_queue", "secret_box", email_id};
+    return {"accounts.mail_queue", "secret_ciphertext", email_id};
 }
 
 } // namespace
@@ -43,7 +43,7 @@ void queue_account_email(db::transaction& tx, const base::keyring& keys, const b
     out.language = db::get<std::string>(reader[0], "language");
     const auto id = base::to_string(out.id);
     if (token)
-        out.secret_box = keys.encrypt(encryption_context(id), *token);
+        out.secret_ciphertext = keys.encrypt(encryption_context(id), *token);
     if (token && !lists_changes)
         out.until = base::now() + link_email_ttl;
     mail::enqueue(tx, out);
@@ -68,17 +68,17 @@ void queue_sign_in_email(db::transaction& tx, const base::keyring& keys, const s
     out.source = source;
     out.language = language;
     const auto id = base::to_string(out.id);
-    out.secret_box = keys.encrypt(encryption_context(id), secret);
+    out.secret_ciphertext = keys.encrypt(encryption_context(id), secret);
     out.until = base::now() + link_email_ttl;
     mail::enqueue(tx, out);
 }
 
 base::secret decrypt_email_token(const base::keyring& keys, const mail::queued_email& l)
 {
-    if (l.secret_box.empty())
+    if (l.secret_ciphertext.empty())
         return {};
     const auto id = base::to_string(l.id);
-    auto token = keys.decrypt(encryption_context(id), l.secret_box);
+    auto token = keys.decrypt(encryption_context(id), l.secret_ciphertext);
     if (!token.has_value())
         throw std::runtime_error("could not decrypt the queued email with SECRET_KEY");
     return std::move(*token);

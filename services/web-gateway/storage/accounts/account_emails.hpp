@@ -16,7 +16,7 @@
 namespace coursegate::web_gateway {
 
 // `kind`: password_link, email_link, sign_in_link (with the token of their link), email_taken, email_changed,
-// email_unconfirmed, let_in_again, telegram_code (the code is the token), ways_in_changed (with the changes;
+// email_unconfirmed, restore_access, telegram_code (the code is the token), ways_in_changed (with the changes;
 // only storage/accounts/security_alerts writes it). The email goes to the person's email in the person's language,
 // unless `to` and `language` are given. Nothing is queued if the person does not exist or has no email. An email with
 // a token expires after an hour. `source` is that of the request's attempt_keys, if somebody requested the email.

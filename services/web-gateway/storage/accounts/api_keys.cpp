@@ -52,8 +52,8 @@ constexpr db::statement update_used{"accounts.update_used",
     " and (last_used_at is null or last_used_at < now() - interval '5 minutes')"};
 
 constexpr db::statement mark_expiring{"accounts.api_keys_that_end", R"(
-    update accounts.api_keys set is_end_told = true
-    where not is_end_told and expires_at between now() and now() + interval '7 days' and last_used_at > now() - interval '7 days'
+    update accounts.api_keys set is_expiry_notified = true
+    where not is_expiry_notified and expires_at between now() and now() + interval '7 days' and last_used_at > now() - interval '7 days'
     returning key_id, user_id, name, expires_at)"};
 
 constexpr db::statement count_expiring{"accounts.count_ending_api_keys", R"(

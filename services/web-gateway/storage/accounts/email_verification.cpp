@@ -27,37 +27,37 @@ constexpr db::statement purge_links{"accounts.purge_email_links",
 
 // is_vouched_for: an admin wrote the address or gave the account its role, and nobody signs in with the code.
 constexpr db::statement select_recipient{"accounts.select_recipient", R"(
-    select u.id, u.email_proved_at is not null as is_proved, u.email_closed_at is not null as is_closed,
+    select u.id, u.email_verified_at is not null as is_verified, u.email_sign_in_disabled_at is not null as is_closed,
       (not accounts.acts_as_author(u.created_by) or exists (select from accounts.v_roles r where r.user_id = u.id))
       and not (u.first_code_hmac is not null and coalesce(u.first_code_until > now(), true)
         and exists (select from accounts.audit_log a where a.target = 'user/' || u.id and a.what = 'session.start'
           and a.after->>'signed_in_by' = 'code')) as is_vouched_for
     from (select) one left join accounts.users u on lower(u.email) = lower($1) and u.deleted_at is null
       and ($2::uuid is null or u.id = $2)
-    order by u.email_proved_at is null, u.shares_email, u.email_closed_at is not null, u.id limit 1)"};
+    order by u.email_verified_at is null, u.shares_email, u.email_sign_in_disabled_at is not null, u.id limit 1)"};
 
 constexpr db::statement select_firm_holder{"accounts.firm_holder_of_email", R"(
     select from accounts.users u where lower(email) = lower($1) and not shares_email and id is distinct from $2
-      and (email_proved_at is not null or exists (select from accounts.v_roles r where r.user_id = u.id)
-        or (email_closed_at is null and not accounts.acts_as_author(created_by))))"};
+      and (email_verified_at is not null or exists (select from accounts.v_roles r where r.user_id = u.id)
+        or (email_sign_in_disabled_at is null and not accounts.acts_as_author(created_by))))"};
 
 constexpr db::statement update_released{"accounts.release_email",
     "update accounts.users set shares_email = true"
-    " where lower(email) = lower($1) and not shares_email and id is distinct from $2 and email_proved_at is null"};
+    " where lower(email) = lower($1) and not shares_email and id is distinct from $2 and email_verified_at is null"};
 
 // The first proof's time stays: an ordinary sign-in by email accepts no invitation that was made since.
 constexpr db::statement update_verified{"accounts.prove_email", R"(
-    update accounts.users u set email_proved_at = coalesce(email_proved_at, now()), email_closed_at = null,
-      notice_email = notice_email or (email_closed_at is not null and accounts.acts_as_author(created_by)),
+    update accounts.users u set email_verified_at = coalesce(email_verified_at, now()), email_sign_in_disabled_at = null,
+      notify_by_email = notify_by_email or (email_sign_in_disabled_at is not null and accounts.acts_as_author(created_by)),
       shares_email = shares_email and exists (select from accounts.users o
         where lower(o.email) = lower(u.email) and not o.shares_email)
     where id = $1)"};
 
 // Notifications to an address that an author wrote would tell the author what the owner learns and buys elsewhere.
 constexpr db::statement update_closed{"accounts.close_email", R"(
-    update accounts.users set email_proved_at = null, email_closed_at = now(),
-      notice_email = notice_email and not accounts.acts_as_author(created_by)
-    where id = $1 and email_closed_at is null and email not like '%.invalid')"};
+    update accounts.users set email_verified_at = null, email_sign_in_disabled_at = now(),
+      notify_by_email = notify_by_email and not accounts.acts_as_author(created_by)
+    where id = $1 and email_sign_in_disabled_at is null and email not like '%.invalid')"};
 
 std::optional<std::string> read_optional_email(const pqxx::result& rows)
 {
@@ -93,7 +93,7 @@ email_recipient find_email_recipient(
     const auto r = tx.exec(select_recipient, email, only)[0];
     email_recipient out;
     out.user_id = db::get_optional<base::uuid>(r, "id");
-    out.is_verified = db::get<bool>(r, "is_proved");
+    out.is_verified = db::get<bool>(r, "is_verified");
     // If the access code alone is not enough, neither is an email to an unverified address.
     const bool needs_more = needs_extra_verification(tx, out.user_id.value_or(base::uuid{}));
     const bool is_open_note =

@@ -32,40 +32,40 @@ constexpr db::statement lock_identity{
 constexpr db::statement select_google{
     "accounts.user_by_google", "select id from accounts.users where google_sub = $1 for share"};
 constexpr db::statement select_telegram{"accounts.user_by_telegram",
-    "select id from accounts.users where telegram_id = $1::bigint and telegram_proved_at is not null for share"};
+    "select id from accounts.users where telegram_id = $1::bigint and telegram_verified_at is not null for share"};
 constexpr db::statement select_stepik{
     "accounts.user_by_stepik", "select id from accounts.users where stepik_user_id = $1::bigint for share"};
 
 constexpr db::statement select_linked{"accounts.linked_of", R"(
     select google_sub, google_email, telegram_id, telegram_username, stepik_user_id,
-      stepik_proved_at is not null as is_stepik_proved, telegram_proved_at is not null as is_telegram_proved,
+      stepik_verified_at is not null as is_stepik_verified, telegram_verified_at is not null as is_telegram_verified,
       exists (select from accounts.password_hashes p where p.user_id = u.id) as has_password
     from accounts.users u where id = $1)"};
 
 constexpr db::statement select_linked_for_change{"accounts.linked_for_change", R"(
     select google_sub, google_email, telegram_id, telegram_username, stepik_user_id,
-      stepik_proved_at is not null as is_stepik_proved, telegram_proved_at is not null as is_telegram_proved,
+      stepik_verified_at is not null as is_stepik_verified, telegram_verified_at is not null as is_telegram_verified,
       exists (select from accounts.password_hashes p where p.user_id = u.id) as has_password
     from accounts.users u where id = $1 for update)"};
 
 // NULL takes the link away.
 constexpr db::statement update_google{"accounts.set_google",
-    "update accounts.users set google_sub = $2, google_email = $3, changed_at = now() where id = $1"};
+    "update accounts.users set google_sub = $2, google_email = $3, updated_at = now() where id = $1"};
 constexpr db::statement update_telegram{"accounts.set_telegram",
     "update accounts.users set telegram_id = $2::bigint, telegram_username = $3,"
-    " telegram_proved_at = case when $2::bigint is not null then now() end, changed_at = now() where id = $1"};
+    " telegram_verified_at = case when $2::bigint is not null then now() end, updated_at = now() where id = $1"};
 constexpr db::statement update_stepik{"accounts.set_stepik",
     "update accounts.users set stepik_user_id = $2::bigint, stepik_courses = null, waiting_stepik_id = null,"
-    " stepik_proved_at = case when $2::bigint is not null then now() end, changed_at = now() where id = $1"};
+    " stepik_verified_at = case when $2::bigint is not null then now() end, updated_at = now() where id = $1"};
 
 constexpr db::statement clear_verification{"accounts.clear_verification",
-    "update accounts.users set stepik_proved_at = null, changed_at = now() where id = $1"};
+    "update accounts.users set stepik_verified_at = null, updated_at = now() where id = $1"};
 
 constexpr db::statement select_unverified_stepik{"accounts.select_unverified_stepik",
-    "select id from accounts.users where stepik_user_id = $1::bigint and stepik_proved_at is null"
+    "select id from accounts.users where stepik_user_id = $1::bigint and stepik_verified_at is null"
     " and ($2::uuid is null or id <> $2) for update"};
 constexpr db::statement select_unverified_telegram{"accounts.select_unverified_telegram",
-    "select id from accounts.users where telegram_id = $1::bigint and telegram_proved_at is null"
+    "select id from accounts.users where telegram_id = $1::bigint and telegram_verified_at is null"
     " and ($2::uuid is null or id <> $2) for update"};
 
 struct linked_accounts
@@ -100,9 +100,9 @@ linked_accounts read_linked_accounts(const pqxx::row& r)
     take(identity_provider::google, "google_sub", "google_email");
     take(identity_provider::telegram, "telegram_id", "telegram_username");
     take(identity_provider::stepik, "stepik_user_id", nullptr);
-    if (!db::get<bool>(r, "is_stepik_proved"))
+    if (!db::get<bool>(r, "is_stepik_verified"))
         out.unverified.insert(identity_provider::stepik);
-    if (!db::get<bool>(r, "is_telegram_proved"))
+    if (!db::get<bool>(r, "is_telegram_verified"))
         out.unverified.insert(identity_provider::telegram);
     out.has_password = db::get<bool>(r, "has_password");
     return out;
@@ -142,7 +142,7 @@ void store_identity(db::transaction& tx, const base::uuid& user_id, identity_pro
 
 nlohmann::json identity_audit_json(identity_provider provider, const std::string& subject)
 {
-    return {{"way", name_of(provider)}, {"subject", subject}};
+    return {{"method", name_of(provider)}, {"subject", subject}};
 }
 
 void clear_unverified_identity(
@@ -179,14 +179,14 @@ std::optional<base::uuid> find_identity_owner(db::transaction& tx, const identit
 }
 
 void publish_account_linked(db::transaction& tx, const actor& by, const base::uuid& user_id,
-    const std::optional<std::int64_t>& stepik_user_id, const std::optional<base::uuid>& joined_to)
+    const std::optional<std::int64_t>& stepik_user_id, const std::optional<base::uuid>& merged_into)
 {
     if (stepik_user_id)
         inherit_restrictions(tx, user_id);
     events::account_linked linked;
     linked.user_id = user_id;
     linked.stepik_user_id = stepik_user_id;
-    linked.joined_to = joined_to;
+    linked.merged_into = merged_into;
     outbox::add(tx, service_name, linked, cause_of(by));
 }
 
@@ -231,8 +231,8 @@ link_result link_identity(db::transaction& tx, const actor& by, const base::uuid
     if (blank)
         delete_provisional_account(tx, by, *blank, user_id);
     queue_security_alert(tx, user_id, has_other ? security_change::changed : security_change::added,
-        texts::say("Sign-in method added: {way} {account}"),
-        {{"way", std::string(title_of(who.provider))}, {"account", who.display_name}});
+        texts::say("Sign-in method added: {method} {account}"),
+        {{"method", std::string(title_of(who.provider))}, {"account", who.display_name}});
     apply_ownership_proof(tx, by, user_id, shown);
     store_identity(tx, user_id, who.provider, who.subject, who.display_name);
     write_audit(tx, by, "identity.link", audit_user_name(user_id),
@@ -267,8 +267,8 @@ unlink_result unlink_identity(db::transaction& tx, const actor& by, const base::
                                   (on.email && can_sign_in_by_email(tx, user_id));
     if (before.is_verified(provider) && !has_other_method)
         return unlink_result::last_method;
-    queue_security_alert(tx, user_id, security_change::changed, texts::say("Sign-in method removed: {way}"),
-        {{"way", std::string(title_of(provider))}});
+    queue_security_alert(tx, user_id, security_change::changed, texts::say("Sign-in method removed: {method}"),
+        {{"method", std::string(title_of(provider))}});
     store_identity(tx, user_id, provider, std::nullopt, "");
     const auto ended = end_sessions_by_provider(tx, user_id, provider, keeps);
     write_audit(tx, by, "identity.unlink", audit_user_name(user_id),
@@ -315,8 +315,8 @@ void force_unlink_identity(
     const auto at = before.subjects.find(provider);
     if (at == before.subjects.end())
         return;
-    queue_security_alert(tx, user_id, security_change::changed, texts::say("Sign-in method removed: {way}"),
-        {{"way", std::string(title_of(provider))}});
+    queue_security_alert(tx, user_id, security_change::changed, texts::say("Sign-in method removed: {method}"),
+        {{"method", std::string(title_of(provider))}});
     if (provider == identity_provider::stepik)
         tx.exec(clear_verification, user_id);
     else

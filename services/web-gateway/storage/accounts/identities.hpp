@@ -48,11 +48,11 @@ void link_imported_identity(
 void clear_unverified_stepik_id(db::transaction& tx, const actor& by, std::int64_t stepik_user_id,
     const std::optional<base::uuid>& keeps = {});
 
-// Publishes `account_linked`: grants may be waiting for the link. `joined_to`: the account that this one was
+// Publishes `account_linked`: grants may be waiting for the link. `merged_into`: the account that this one was
 // merged into.
 // With a Stepik ID, the account first inherits the restrictions of the person's earlier accounts.
 void publish_account_linked(db::transaction& tx, const actor& by, const base::uuid& user_id,
-    const std::optional<std::int64_t>& stepik_user_id, const std::optional<base::uuid>& joined_to = {});
+    const std::optional<std::int64_t>& stepik_user_id, const std::optional<base::uuid>& merged_into = {});
 
 enum class unlink_result
 {

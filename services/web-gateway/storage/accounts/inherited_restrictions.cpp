@@ -14,7 +14,7 @@ constexpr db::statement insert_retained_restrictions{"accounts.retain_restrictio
 constexpr db::statement insert_unverified_id{"accounts.remember_unverified_id", R"(
     insert into accounts.former_identities (user_id, identity_hmac, courses)
     select id, accounts.unverified_id_hmac(stepik_user_id), coalesce(stepik_courses, array(select course_id from catalog.courses))
-    from accounts.users where id = $1 and stepik_user_id is not null and stepik_proved_at is null
+    from accounts.users where id = $1 and stepik_user_id is not null and stepik_verified_at is null
       and exists (select from accounts.restrictions_of($1))
     on conflict (user_id, identity_hmac) do update set released_at = now(), inherited_by = null, courses = excluded.courses)"};
 
@@ -35,7 +35,7 @@ constexpr db::statement copy_restrictions{"accounts.copy_restrictions", R"(
       on conflict do nothing)
     select course_id, lesson_id from inherited where lesson_id is not null
     except select course_id, lesson_id from access.v_lesson_decision
-      where user_id = $1 and reason in ('closed_by_hand', 'granted_by_hand'))"};
+      where user_id = $1 and reason in ('locked_manually', 'granted_manually'))"};
 
 constexpr db::statement delete_former_identities{"accounts.purge_former_identities", R"(
     delete from accounts.former_identities where ctid = any (array(

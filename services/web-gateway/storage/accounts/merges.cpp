@@ -28,9 +28,9 @@ constexpr db::statement lock_both{"accounts.lock_for_merge",
     "select id from accounts.users where id in ($1, $2) and deleted_at is null order by id for update"};
 
 constexpr db::statement select_credentials{"accounts.select_credentials", R"(
-    select email, email_proved_at, email_closed_at, shares_email, stepik_user_id,
-      stepik_proved_at is not null as is_stepik_proved, stepik_courses, telegram_id,
-      telegram_username, telegram_proved_at is not null as is_telegram_proved, google_sub, google_email, phone,
+    select email, email_verified_at, email_sign_in_disabled_at, shares_email, stepik_user_id,
+      stepik_verified_at is not null as is_stepik_verified, stepik_courses, telegram_id,
+      telegram_username, telegram_verified_at is not null as is_telegram_verified, google_sub, google_email, phone,
       accounts.has_signed_in(id) as has_come_in, accounts.acts_as_author(created_by) as is_authors,
       array(select r.course_id from accounts.user_roles r where 'user/' || r.user_id = u.created_by and r.role = 'author') as makers_courses,
       exists (select from accounts.second_factors f where f.user_id = u.id and f.confirmed_at is not null) as has_factor,
@@ -47,7 +47,7 @@ constexpr db::statement select_open{"accounts.open_in_other", R"(
     order by 1, 2)"};
 
 constexpr db::statement select_closed{"accounts.closed_in_other", R"(
-    select course_id, lesson_id from access.v_lesson_decision d where user_id = $2 and reason = 'closed_by_hand'
+    select course_id, lesson_id from access.v_lesson_decision d where user_id = $2 and reason = 'locked_manually'
       and not exists (select from access.v_grants o where o.user_id = $1 and o.course_id = d.course_id
         and o.lesson_id = d.lesson_id)
     order by 1, 2)"};
@@ -55,26 +55,26 @@ constexpr db::statement select_closed{"accounts.closed_in_other", R"(
 // A NULL parameter means that the value does not move.
 constexpr db::statement move_credentials{"accounts.move_credentials", R"(
     update accounts.users set email = coalesce($2, email),
-      email_proved_at = case when $2::text is null then email_proved_at else $14 end,
-      email_closed_at = case when $2::text is null then email_closed_at else $15 end,
+      email_verified_at = case when $2::text is null then email_verified_at else $14 end,
+      email_sign_in_disabled_at = case when $2::text is null then email_sign_in_disabled_at else $15 end,
       shares_email = case when $2::text is null then shares_email else $16 end,
       waiting_stepik_id = case when $3::bigint is null then waiting_stepik_id end,
       stepik_user_id = coalesce($3::bigint, stepik_user_id),
-      stepik_proved_at = case when $3::bigint is null then stepik_proved_at when $4::boolean then now() end,
+      stepik_verified_at = case when $3::bigint is null then stepik_verified_at when $4::boolean then now() end,
       stepik_courses = case when $3::bigint is null then stepik_courses else $12::bigint[] end,
       telegram_id = coalesce($5::bigint, telegram_id),
-      telegram_proved_at = case when $5::bigint is null then telegram_proved_at when $13::boolean then now() end,
+      telegram_verified_at = case when $5::bigint is null then telegram_verified_at when $13::boolean then now() end,
       telegram_username = case when $5::bigint is null then telegram_username else $6 end,
       google_sub = coalesce($7, google_sub),
       google_email = case when $7::text is null then google_email else $8 end,
       phone = coalesce($9, phone),
       first_name = case when first_name || last_name = '' then $10 else first_name end,
-      last_name = case when first_name || last_name = '' then $11 else last_name end, changed_at = now()
+      last_name = case when first_name || last_name = '' then $11 else last_name end, updated_at = now()
     where id = $1)"};
 
 // Also updates the accounts that were merged into the source account before.
 constexpr db::statement record_merged{
-    "accounts.record_merged", "update accounts.users set joined_to = $2 where id = $1 or joined_to = $1"};
+    "accounts.record_merged", "update accounts.users set merged_into = $2 where id = $1 or merged_into = $1"};
 
 constexpr db::statement move_password{
     "accounts.move_password", "insert into accounts.password_hashes (user_id, hash) values ($1, $2)"};
@@ -119,14 +119,14 @@ constexpr db::statement move_student_expiries{"accounts.move_student_expiries", 
 struct account_credentials
 {
     std::optional<std::string> email{};
-    std::optional<base::time_point> email_proved_at{};
-    std::optional<base::time_point> email_closed_at{};
+    std::optional<base::time_point> email_verified_at{};
+    std::optional<base::time_point> email_sign_in_disabled_at{};
     bool shares_email = false;
     std::optional<std::int64_t> stepik{};
-    bool is_stepik_proved = false;
+    bool is_stepik_verified = false;
     std::optional<std::vector<std::int64_t>> stepik_courses{}; // where an unverified ID counts
     std::optional<std::int64_t> telegram{};
-    bool is_telegram_proved = false;
+    bool is_telegram_verified = false;
     std::string telegram_username;
     std::optional<std::string> google{};
     std::string google_email;
@@ -139,8 +139,8 @@ struct account_credentials
     bool has_factor = false;
 };
 BOOST_DESCRIBE_STRUCT(account_credentials, (),
-    (email, email_proved_at, email_closed_at, shares_email, is_stepik_proved, stepik_courses,
-        is_telegram_proved, telegram_username, google_email, phone, sessions, has_come_in, is_authors,
+    (email, email_verified_at, email_sign_in_disabled_at, shares_email, is_stepik_verified, stepik_courses,
+        is_telegram_verified, telegram_username, google_email, phone, sessions, has_come_in, is_authors,
         makers_courses, has_factor))
 
 account_credentials load_credentials(db::transaction& tx, const base::uuid& id)
@@ -206,10 +206,10 @@ void prevent_author_takeover(merge_plan& p, const account_credentials& here, acc
     end("email", theirs.email);
     end("phone", theirs.phone);
     end("google", theirs.google);
-    if (theirs.is_telegram_proved)
+    if (theirs.is_telegram_verified)
         end("telegram", theirs.telegram);
     // The Stepik ID moves as an unverified ID entered by the author: its results count, and it signs nobody in.
-    if (std::exchange(theirs.is_stepik_proved, false))
+    if (std::exchange(theirs.is_stepik_verified, false))
         theirs.stepik_courses = theirs.makers_courses;
 }
 
@@ -218,9 +218,9 @@ void plan_credential_moves(merge_plan& p, const account_credentials& here, accou
 {
     field_merger s(p);
     s.move_or_drop("email", here.email, theirs.email);
-    s.move_or_drop("stepik", here.stepik, theirs.stepik, !here.is_stepik_proved && theirs.is_stepik_proved);
+    s.move_or_drop("stepik", here.stepik, theirs.stepik, !here.is_stepik_verified && theirs.is_stepik_verified);
     s.move_or_drop(
-        "telegram", here.telegram, theirs.telegram, !here.is_telegram_proved && theirs.is_telegram_proved);
+        "telegram", here.telegram, theirs.telegram, !here.is_telegram_verified && theirs.is_telegram_verified);
     s.move_or_drop("google", here.google, theirs.google);
     s.move_or_drop("phone", here.phone, theirs.phone);
     // A password moves only with its email, and never if it had a second factor, because the factor does not move.
@@ -295,21 +295,21 @@ merge_plan merge_accounts(db::transaction& tx, const actor& by, const base::uuid
     emptying.why = "The account was merged into another account.";
     anonymize_account(tx, emptying, source); // first, to free its IDs for the target account
     tx.exec(record_merged, source, target_id);
-    tx.exec(move_credentials, target_id, theirs.email, theirs.stepik, theirs.is_stepik_proved,
+    tx.exec(move_credentials, target_id, theirs.email, theirs.stepik, theirs.is_stepik_verified,
         theirs.telegram, theirs.telegram_username, theirs.google, theirs.google_email, theirs.phone,
-        out.source.first_name, out.source.last_name, theirs.stepik_courses, theirs.is_telegram_proved,
-        theirs.email_proved_at, theirs.email_closed_at, theirs.shares_email);
+        out.source.first_name, out.source.last_name, theirs.stepik_courses, theirs.is_telegram_verified,
+        theirs.email_verified_at, theirs.email_sign_in_disabled_at, theirs.shares_email);
     if (theirs.password)
         tx.exec(move_password, target_id, *theirs.password);
     if (has_permanent_sign_in_method(tx, target_id))
         revoke_access_code(tx, target_id);
     const auto target = audit_user_name(target_id);
     const auto other = audit_user_name(source);
-    write_audit(tx, by, "user.merge", target, nullptr, {{"from", other}, {"moves", out.moved_fields}});
+    write_audit(tx, by, "user.merge", target, nullptr, {{"from", other}, {"moved_fields", out.moved_fields}});
     write_audit(tx, by, "user.merge", other, nullptr, {{"into", target}});
     // Mark the target account as used, so that nobody can claim it as if it were new.
     if (theirs.has_come_in)
-        write_audit(tx, by, "identity.link", target, nullptr, {{"way", "merge"}, {"subject", other}});
+        write_audit(tx, by, "identity.link", target, nullptr, {{"method", "merge"}, {"subject", other}});
     publish_account_linked(tx, by, source, std::nullopt, target_id);
     publish_account_linked(tx, by, target_id, find_user(tx, target_id)->stepik_user_id);
     return out;

@@ -28,46 +28,46 @@ namespace {
 struct ownership
 {
     std::string email;
-    std::optional<base::time_point> email_proved_at{};
+    std::optional<base::time_point> email_verified_at{};
     bool has_owner = false; // somebody has verified something for the account
     bool has_role = false;
     bool is_by_staff = false;  // staff made the account
     bool is_by_author = false; // an author did
     bool has_rivals = false;   // there are courses here that are not that author's
-    std::string came_by;       // the method by which the session began; empty: there is no session
+    std::string tracking_tag;       // the method by which the session began; empty: there is no session
     std::optional<base::time_point> since{}; // when it began
-    std::optional<std::string> lent_by{};    // the author who issued the session or the link
+    std::optional<std::string> delegated_by{};    // the author who issued the session or the link
 };
 BOOST_DESCRIBE_STRUCT(ownership, (),
-    (email, email_proved_at, has_owner, has_role, is_by_staff, is_by_author, has_rivals, came_by, since,
-        lent_by))
+    (email, email_verified_at, has_owner, has_role, is_by_staff, is_by_author, has_rivals, tracking_tag, since,
+        delegated_by))
 
 constexpr db::statement select_ownership{"accounts.ownership", R"(
-    select u.email, u.email_proved_at,
-      u.google_sub is not null or coalesce(u.email_proved_at, u.stepik_proved_at, u.telegram_proved_at) is not null as has_owner,
+    select u.email, u.email_verified_at,
+      u.google_sub is not null or coalesce(u.email_verified_at, u.stepik_verified_at, u.telegram_verified_at) is not null as has_owner,
       exists (select from accounts.v_roles r where r.user_id = u.id) as has_role,
       coalesce(u.created_by, '') not like 'sign-in/%' as is_by_staff, accounts.acts_as_author(u.created_by) as is_by_author,
       exists (select from catalog.courses c where not exists (select from accounts.user_roles r
         where 'user/' || r.user_id = u.created_by and r.course_id = c.course_id)) as has_rivals,
-      case when s.signed_in_by in ('mini_app', 'bot_link') then 'telegram' else coalesce(s.signed_in_by, '') end as came_by,
-      s.created_at as since, coalesce(s.lent_by, case when accounts.is_only_author($3) then $3 end) as lent_by
+      case when s.signed_in_by in ('mini_app', 'bot_link') then 'telegram' else coalesce(s.signed_in_by, '') end as tracking_tag,
+      s.created_at as since, coalesce(s.delegated_by, case when accounts.is_only_author($3) then $3 end) as delegated_by
     from accounts.users u left join accounts.sessions s on s.session_id = $2 and s.user_id = u.id
     where u.id = $1 and u.deleted_at is null)"};
 
 // In the next five statements, methods added since $2 are kept; null keeps none.
 constexpr db::statement end_google{"accounts.end_others_google", R"(
-    update accounts.users u set google_sub = null, google_email = '', changed_at = now()
+    update accounts.users u set google_sub = null, google_email = '', updated_at = now()
     where id = $1 and google_sub is not null and not exists (select from accounts.audit_log a
-      where a.target = 'user/' || u.id and a.what = 'identity.link' and a.after->>'way' = 'google' and a.at >= $2))"};
+      where a.target = 'user/' || u.id and a.what = 'identity.link' and a.after->>'method' = 'google' and a.at >= $2))"};
 
 constexpr db::statement end_telegram{"accounts.end_others_telegram", R"(
-    update accounts.users set telegram_id = null, telegram_username = '', telegram_proved_at = null, changed_at = now()
-    where id = $1 and telegram_proved_at < coalesce($2::timestamptz, 'infinity'))"};
+    update accounts.users set telegram_id = null, telegram_username = '', telegram_verified_at = null, updated_at = now()
+    where id = $1 and telegram_verified_at < coalesce($2::timestamptz, 'infinity'))"};
 
 // The ID stays as unverified, so that its progress still counts.
 constexpr db::statement end_stepik{"accounts.end_others_stepik", R"(
-    update accounts.users set stepik_proved_at = null, changed_at = now()
-    where id = $1 and stepik_proved_at < coalesce($2::timestamptz, 'infinity'))"};
+    update accounts.users set stepik_verified_at = null, updated_at = now()
+    where id = $1 and stepik_verified_at < coalesce($2::timestamptz, 'infinity'))"};
 
 constexpr db::statement end_password{"accounts.end_others_password",
     "delete from accounts.password_hashes where user_id = $1 and set_at < coalesce($2::timestamptz, 'infinity')"};
@@ -77,35 +77,35 @@ constexpr db::statement end_keys{"accounts.end_others_keys",
 
 // The holder of a delegated session may be its issuer, who must not get the ID's other courses.
 constexpr db::statement restrict_stepik_id{"accounts.confine_lent_stepik_id", R"(
-    update accounts.users set stepik_courses = accounts.author_course_scope($2), changed_at = now()
+    update accounts.users set stepik_courses = accounts.author_course_scope($2), updated_at = now()
     where id = $1 and stepik_user_id is not null and stepik_courses is null returning stepik_user_id)"};
 
 // $2: also the links that the earlier owner made.
 constexpr db::statement end_links{"accounts.end_others_links", R"(
-    with invitations as (delete from accounts.telegram_links where user_id = $1 and ($2 or handed_out_by is not null)),
+    with invitations as (delete from accounts.telegram_links where user_id = $1 and ($2 or issued_by is not null)),
       emails as (delete from accounts.email_links where user_id = $1 and $2)
     delete from accounts.sign_in_links where user_id = $1 and ($2 or signed_in_by = 'staff_link'))"};
 
 // Delegated sessions always end. $3: all others, too. $4: those that any code or link of staff began.
 constexpr db::statement end_sessions{"accounts.end_others_sessions", R"(
     delete from accounts.sessions where user_id = $1 and session_id is distinct from $2
-      and (lent_by is not null or $3 or ($4 and signed_in_by in ('code', 'staff_link'))))"};
+      and (delegated_by is not null or $3 or ($4 and signed_in_by in ('code', 'staff_link'))))"};
 
 constexpr db::statement own_session{"accounts.make_session_own",
-    "update accounts.sessions set lent_by = null where session_id = $1 and lent_by is not null"};
+    "update accounts.sessions set delegated_by = null where session_id = $1 and delegated_by is not null"};
 
 constexpr db::statement select_session_issuer{"accounts.select_session_issuer",
-    "select lent_by from accounts.sessions where session_id = $1 and lent_by is not null"};
+    "select delegated_by from accounts.sessions where session_id = $1 and delegated_by is not null"};
 
 bool is_staff_issued(const ownership& before, const ownership_proof& proof)
 {
-    return before.came_by == "code" || before.came_by == "staff_link" || proof.issued_by;
+    return before.tracking_tag == "code" || before.tracking_tag == "staff_link" || proof.issued_by;
 }
 
 // Whether the sign-in methods that the account has may be an author's and not this person's.
 bool author_may_have_access(const ownership& before, const ownership_proof& proof)
 {
-    if (before.lent_by)
+    if (before.delegated_by)
         return true;
     // A verified Stepik ID exposes every course of its owner, however the owner signed in.
     const bool widens = proof.method == name_of(identity_provider::stepik) && before.has_rivals;
@@ -123,14 +123,14 @@ std::vector<std::string> revoke_earlier_methods(db::transaction& tx, const actor
                        "removed"));
     };
     // The previous owner is notified at their previous contact details.
-    const bool displaces_owner = before.lent_by && before.has_owner;
+    const bool displaces_owner = before.delegated_by && before.has_owner;
     if (displaces_owner)
         notify();
     // An issuer may have given the owner a link to the bot in this very session, so nothing of it stays.
-    const auto since = before.lent_by ? std::nullopt : before.since;
+    const auto since = before.delegated_by ? std::nullopt : before.since;
     std::vector<std::string> ended;
     const auto end = [&](const char* method, const db::statement& s) {
-        if (before.came_by != method && proof.method != method &&
+        if (before.tracking_tag != method && proof.method != method &&
             tx.exec(s, user_id, since).affected_rows() > 0)
             ended.emplace_back(method);
     };
@@ -139,8 +139,8 @@ std::vector<std::string> revoke_earlier_methods(db::transaction& tx, const actor
     end("stepik", end_stepik);
     end("password", end_password);
     end("api_keys", end_keys);
-    if (before.lent_by && proof.method != name_of(identity_provider::stepik))
-        for (const auto& r : tx.exec(restrict_stepik_id, user_id, *before.lent_by))
+    if (before.delegated_by && proof.method != name_of(identity_provider::stepik))
+        for (const auto& r : tx.exec(restrict_stepik_id, user_id, *before.delegated_by))
             publish_account_linked(tx, by, user_id, db::get<std::int64_t>(r, "stepik_user_id"));
     if (!displaces_owner && !ended.empty())
         notify();
@@ -155,10 +155,10 @@ void revoke_third_party_access(db::transaction& tx, const actor& by, const base:
     const bool starts_over = author_may_have_access(before, proof);
     auto ended =
         starts_over ? revoke_earlier_methods(tx, by, user_id, before, proof) : std::vector<std::string>();
-    const bool is_email_earlier = before.lent_by || !before.since || before.email_proved_at < before.since;
+    const bool is_email_earlier = before.delegated_by || !before.since || before.email_verified_at < before.since;
     const bool is_email_doubtful =
-        !before.email_proved_at || (starts_over && is_staff_issued(before, proof) && is_email_earlier);
-    const bool ends_all = starts_over && (is_first || before.lent_by || !ended.empty());
+        !before.email_verified_at || (starts_over && is_staff_issued(before, proof) && is_email_earlier);
+    const bool ends_all = starts_over && (is_first || before.delegated_by || !ended.empty());
     if (!keeps_email && is_email_doubtful && disable_email_sign_in(tx, user_id)) {
         delete_password_links(tx, user_id);
         delete_telegram_codes(tx, user_id);
@@ -173,7 +173,7 @@ void revoke_third_party_access(db::transaction& tx, const actor& by, const base:
         revoke_secret_links(tx, user_id);
     if ((is_first && before.is_by_staff) || !ended.empty() || sessions > 0)
         write_audit(tx, by, "identity.claim", audit_user_name(user_id), nullptr,
-            {{"way", proof.method}, {"ended", ended}, {"sessions_ended", sessions}});
+            {{"method", proof.method}, {"ended", ended}, {"sessions_ended", sessions}});
 }
 
 void claim_email_address(db::transaction& tx, const actor& by, const base::uuid& user_id,
@@ -187,7 +187,7 @@ void claim_email_address(db::transaction& tx, const actor& by, const base::uuid&
         apply_user_changes(tx, by, user_id, changes);
     }
     mark_email_verified(tx, user_id);
-    if (!proof.changes_email && !before.email_proved_at) // other slices have invitations, too
+    if (!proof.changes_email && !before.email_verified_at) // other slices have invitations, too
         publish_account_linked(tx, by, user_id, find_user(tx, user_id)->stepik_user_id);
 }
 
@@ -199,14 +199,14 @@ void apply_ownership_proof(
     lock_user_row(tx, user_id); // so that the next statement sees a sign-in or a change that was under way
     const auto before =
         db::read_first<ownership>(tx.exec(select_ownership, user_id, proof.session_id, proof.issued_by));
-    if (!before || (proof.method == password_method && !before->lent_by))
+    if (!before || (proof.method == password_method && !before->delegated_by))
         return;
     const auto is_own = [&](const std::string& email) {
         return base::to_lower(email) == base::to_lower(before->email);
     };
     const bool names_email = std::ranges::any_of(proof.emails, is_own);
     const bool is_repeated =
-        proof.is_repeated || (proof.method == email_method && names_email && before->email_proved_at);
+        proof.is_repeated || (proof.method == email_method && names_email && before->email_verified_at);
     if (!is_repeated)
         revoke_access_code(tx, user_id);
     if (is_repeated || before->has_role) {
@@ -234,7 +234,7 @@ void apply_email_proof(db::transaction& tx, const actor& by, const base::uuid& u
 
 std::optional<std::string> find_session_issuer(db::transaction& tx, const base::uuid& session_id)
 {
-    return db::get_first<std::string>(tx.exec(select_session_issuer, session_id), "lent_by");
+    return db::get_first<std::string>(tx.exec(select_session_issuer, session_id), "delegated_by");
 }
 
 } // namespace coursegate::web_gateway

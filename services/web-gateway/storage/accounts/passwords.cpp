@@ -40,7 +40,7 @@ constexpr db::statement consume_link{"accounts.take_password_link",
 constexpr db::statement delete_links{"accounts.delete_password_links", R"(with mailed as (
     delete from accounts.sign_in_links where user_id = $1 and signed_in_by = 'mail_link'),
     letters as (delete from accounts.email_sign_ins where used_at is null
-      and lower(email) = (select lower(email) from accounts.users where id = $1 and email_proved_at is not null))
+      and lower(email) = (select lower(email) from accounts.users where id = $1 and email_verified_at is not null))
     delete from accounts.password_links where user_id = $1)"};
 
 constexpr db::statement upsert_hash{"accounts.set_password",

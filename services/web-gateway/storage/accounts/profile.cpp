@@ -27,7 +27,7 @@ constexpr db::statement select_profile{"accounts.own_profile",
     "null"};
 
 constexpr db::statement update_profile{"accounts.change_own_profile", R"(
-    update accounts.users set first_name = $2, last_name = $3, locale = $4, time_zone = $5, changed_at = now(),
+    update accounts.users set first_name = $2, last_name = $3, locale = $4, time_zone = $5, updated_at = now(),
       locale_known = locale_known or locale <> $4, time_zone_known = time_zone_known or time_zone <> $5
     where id = $1)"};
 
@@ -35,10 +35,10 @@ constexpr db::statement select_language{
     "accounts.own_language", "select locale from accounts.users where id = $1 for update"};
 
 constexpr db::statement update_language{"accounts.change_own_language",
-    "update accounts.users set locale = $2, locale_known = true, changed_at = now() where id = $1"};
+    "update accounts.users set locale = $2, locale_known = true, updated_at = now() where id = $1"};
 
 constexpr db::statement select_notifications{"accounts.select_notifications", R"(
-    select notice_telegram, notice_email, muted_topics, to_char(quiet_from, 'HH24:MI') as quiet_from,
+    select notify_by_telegram, notify_by_email, muted_topics, to_char(quiet_from, 'HH24:MI') as quiet_from,
       to_char(quiet_to, 'HH24:MI') as quiet_to, offers_consent is not null as wants_offers,
       array(select distinct seller from accounts.v_offer_consents o
         where o.user_id = $1 and o.given_at > coalesce(offers_decided_at, '-infinity') order by 1) as sellers
@@ -51,8 +51,8 @@ constexpr db::statement lock_user{
     "accounts.lock_own_user", "select 1 from accounts.users where id = $1 for update"};
 
 constexpr db::statement update_notifications{"accounts.update_notifications",
-    "update accounts.users set notice_telegram = $2, notice_email = $3, quiet_from = $4::time,"
-    " quiet_to = $5::time, muted_topics = $6::text[], changed_at = now() where id = $1"};
+    "update accounts.users set notify_by_telegram = $2, notify_by_email = $3, quiet_from = $4::time,"
+    " quiet_to = $5::time, muted_topics = $6::text[], updated_at = now() where id = $1"};
 
 // $2, $3: the other slices and their keys in the file, even if they have no data. The actions of other
 // people are listed without their names and without their internal notes. '0' is the character after '/'.
@@ -64,22 +64,22 @@ constexpr db::statement select_all{"accounts.all_about", R"(
         'made_at', now(),
           'user', (select jsonb_build_object('id', id, 'email', case when email not like '%.invalid' then email end, 'first_name', first_name, 'last_name',
               last_name,
-              'stepik_user_id', coalesce(stepik_user_id, waiting_stepik_id), 'email_proved_at', email_proved_at, 'telegram_id', telegram_id, 'google_sub', google_sub,
+              'stepik_user_id', coalesce(stepik_user_id, waiting_stepik_id), 'email_verified_at', email_verified_at, 'telegram_id', telegram_id, 'google_sub', google_sub,
               'telegram_username', telegram_username, 'google_email', google_email, 'phone', phone,
               'language', locale,
               'time_zone', time_zone, 'has_password',
               exists (select 1 from accounts.password_hashes where user_id = $1), 'has_second_factor',
               exists (select 1 from accounts.second_factors where user_id = $1 and confirmed_at is not null),
               'created_at', created_at,
-              'changed_at', changed_at) from me),
-          'notices', (select jsonb_build_object('by_telegram', notice_telegram, 'by_email', notice_email,
+              'updated_at', updated_at) from me),
+          'notifications', (select jsonb_build_object('by_telegram', notify_by_telegram, 'by_email', notify_by_email,
               'muted_topics', muted_topics,
               'quiet_from', quiet_from, 'quiet_to', quiet_to, 'offers_consent', offers_consent,
               'offers_decided_at', offers_decided_at, 'offers_consents_in_orders', (select
                 coalesce(jsonb_agg(to_jsonb(o) - 'user_id' - 'slice'), '[]') from accounts.v_offer_consents o where o.user_id = $1)) from me),
           'roles', (select coalesce(jsonb_agg(jsonb_build_object('role', role, 'course_id', course_id,
                   'given_at', given_at)), '[]') from accounts.user_roles where user_id = $1 and role <> 'member'),
-          'teams', (select coalesce(jsonb_agg(jsonb_build_object('course_id', course_id, 'rights', rights)), '[]')
+          'teams', (select coalesce(jsonb_agg(jsonb_build_object('course_id', course_id, 'permissions', permissions)), '[]')
             from accounts.v_team_members where user_id = $1),
           'sessions', (select coalesce(jsonb_agg(jsonb_build_object('signed_in_by', signed_in_by,
                   'created_at', created_at, 'last_seen_at', last_seen_at, 'expires_at', expires_at,
@@ -96,7 +96,7 @@ constexpr db::statement select_all{"accounts.all_about", R"(
             and (me.stepik_courses is null or s.course_id = any (me.stepik_courses))),
           'grants', (select coalesce(jsonb_agg(to_jsonb(g) - 'buyer_ref' - 'revoked_by' - 'revoke_reason'), '[]')
           from access.v_grants g where g.user_id = $1),
-          'told', (select coalesce(jsonb_agg(to_jsonb(n) - 'user_id'), '[]') from telegram.v_notices n
+          'told', (select coalesce(jsonb_agg(to_jsonb(n) - 'user_id'), '[]') from telegram.v_notifications n
           where n.user_id = $1),
           'blocked_senders', (select coalesce(jsonb_agg(jsonb_build_object('course', sender, 'blocked_at', refused_at)), '[]')
           from accounts.blocked_senders where user_id = $1 and sender like 'course/%'),
@@ -138,12 +138,12 @@ constexpr db::statement select_open_lessons{"accounts.lessons_to_close",
 constexpr db::statement anonymize_user{"accounts.empty_user", R"(
     update accounts.users set email = 'deleted-' || id || '@deleted.invalid', first_name = '', last_name = '',
       code_version = code_version + 1, first_code_hmac = null,
-      first_code_until = null, telegram_proved_at = null, stepik_courses = null, stepik_user_id = null,
-      stepik_proved_at = null, buyer_email = null, telegram_id = null, google_sub = null, phone = null, telegram_username = '', google_email = '',
-      role = 'student', email_proved_at = null, email_closed_at = null, shares_email = false, waiting_stepik_id = null,
+      first_code_until = null, telegram_verified_at = null, stepik_courses = null, stepik_user_id = null,
+      stepik_verified_at = null, buyer_email = null, telegram_id = null, google_sub = null, phone = null, telegram_username = '', google_email = '',
+      role = 'student', email_verified_at = null, email_sign_in_disabled_at = null, shares_email = false, waiting_stepik_id = null,
       locale = 'ru', time_zone = 'UTC',
-      notice_telegram = false, notice_email = false, quiet_from = null, quiet_to = null, offers_consent = null,
-      muted_topics = '{}', changed_at = now(), deleted_at = now() where id = $1)"};
+      notify_by_telegram = false, notify_by_email = false, quiet_from = null, quiet_to = null, offers_consent = null,
+      muted_topics = '{}', updated_at = now(), deleted_at = now() where id = $1)"};
 
 // Text that is stored permanently must not name a person who has left.
 constexpr db::statement select_named_in{"accounts.named_in", R"(
@@ -155,23 +155,23 @@ constexpr db::statement select_named_in{"accounts.named_in", R"(
 // The rows stay, so that an import still reports how many it had. What one author wrote to an account, another
 // may have written of somebody else: it empties only that author's rows.
 constexpr db::statement anonymize_import_rows{"accounts.empty_import_rows_of", R"(
-    update accounts.import_rows r set email = '', first_name = '', last_name = '', phone = null, code_box = null,
+    update accounts.import_rows r set email = '', first_name = '', last_name = '', phone = null, code_ciphertext = null,
       telegram_id = null, google_sub = null,
       outcome = case when r.outcome in ('new', 'fills') then 'known' else r.outcome end
     from accounts.users u, accounts.imports i where u.id = $1 and i.import_id = r.import_id
       and (lower(r.email) = lower(u.email) or r.phone = u.phone or r.stepik_user_id = u.stepik_user_id)
       and (u.created_by = 'user/' || i.user_id or not accounts.acts_as_author(u.created_by)
-        or (u.email_proved_at is not null and lower(r.email) = lower(u.email))
-        or (u.stepik_proved_at is not null and r.stepik_user_id = u.stepik_user_id)))"};
+        or (u.email_verified_at is not null and lower(r.email) = lower(u.email))
+        or (u.stepik_verified_at is not null and r.stepik_user_id = u.stepik_user_id)))"};
 
 // Events hold reasons and messages to the student.
 constexpr db::statement delete_events{"accounts.delete_events_of",
     "delete from accounts.event_log where user_id = any"
-    " (array(select id from accounts.users where id = $1 or joined_to = $1))"}; // merged accounts, too
+    " (array(select id from accounts.users where id = $1 or merged_into = $1))"}; // merged accounts, too
 
 constexpr db::statement record_left_chat{"accounts.record_left_chat", R"(
     insert into accounts.unlinked_chats (telegram_id) select telegram_id from accounts.users
-    where id = $1 and telegram_proved_at is not null on conflict (telegram_id) do update set left_at = now())"};
+    where id = $1 and telegram_verified_at is not null on conflict (telegram_id) do update set left_at = now())"};
 
 constexpr db::statement delete_unlinked_chats{"accounts.purge_unlinked_chats",
     "delete from accounts.unlinked_chats where telegram_id in (select telegram_id from accounts.unlinked_chats"
@@ -211,7 +211,7 @@ constexpr db::statement delete_watching{
     "accounts.delete_watching_of", "delete from accounts.playback_positions where user_id = $1"};
 
 constexpr db::statement clear_reasons{"accounts.clear_reasons",
-    "update accounts.requests set reason = '', for_student = null where user_id = $1"};
+    "update accounts.requests set reason = '', message_to_student = null where user_id = $1"};
 
 // The audit rows stay, but lose their details about the person and the person's addresses. That includes the
 // address of a row by an identity provider (`sign-in/google`), which is the person's own. No database login
@@ -262,8 +262,8 @@ notification_settings load_notification_settings(db::transaction& tx, const base
 {
     notification_settings out;
     for (const auto& r : tx.exec(select_notifications, user_id)) {
-        out.by_telegram = db::get<bool>(r, "notice_telegram");
-        out.by_email = db::get<bool>(r, "notice_email");
+        out.by_telegram = db::get<bool>(r, "notify_by_telegram");
+        out.by_email = db::get<bool>(r, "notify_by_email");
         out.wants_offers =
             db::get<bool>(r, "wants_offers") || !db::get<std::vector<std::string>>(r, "sellers").empty();
         for (const auto& topic : db::get<std::vector<std::string>>(r, "muted_topics"))
@@ -313,7 +313,7 @@ void save_notification_settings(db::transaction& tx, const actor& by, const base
         if (params.wants_offers) // the log keeps the consent text after the consent is withdrawn
             after["offers_consent"] = offers_consent;
     }
-    write_audit(tx, by, "user.notices", audit_user_name(user_id), audit_json(before), after);
+    write_audit(tx, by, "user.notifications", audit_user_name(user_id), audit_json(before), after);
 }
 
 std::string export_personal_data(db::transaction& tx, const base::uuid& user_id, const base::uuid& session_id)

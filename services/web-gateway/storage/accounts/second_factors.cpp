@@ -13,13 +13,13 @@ namespace coursegate::web_gateway {
 namespace {
 
 constexpr db::statement select_factor{"accounts.select_factor", R"(
-    select secret_box, confirmed_at, bot_until, (select count(*) from accounts.recovery_codes c
+    select secret_ciphertext, confirmed_at, bot_unlocked_until, (select count(*) from accounts.recovery_codes c
       where c.user_id = f.user_id and c.used_at is null) as recovery_codes
     from accounts.second_factors f where f.user_id = $1 for update)"};
 
 constexpr db::statement offer_factor{"accounts.offer_factor", R"(
-    insert into accounts.second_factors as f (user_id, secret_box) values ($1, $2)
-    on conflict (user_id) do update set secret_box = excluded.secret_box, made_at = now()
+    insert into accounts.second_factors as f (user_id, secret_ciphertext) values ($1, $2)
+    on conflict (user_id) do update set secret_ciphertext = excluded.secret_ciphertext, made_at = now()
       where f.confirmed_at is null and f.made_at < now() - interval '1 hour')"};
 
 constexpr db::statement confirm_factor{"accounts.confirm_factor",
@@ -41,21 +41,21 @@ constexpr db::statement delete_factor{"accounts.delete_factor",
     "delete from accounts.second_factors where user_id = $1 returning confirmed_at is not null as was_on"};
 
 constexpr db::statement update_session{
-    "accounts.update_session", "update accounts.sessions set factor_at = now() where session_id = $1"};
+    "accounts.update_session", "update accounts.sessions set second_factor_at = now() where session_id = $1"};
 
 constexpr db::statement select_session{"accounts.has_just_shown_factor",
-    "select 1 from accounts.sessions where session_id = $1 and factor_at > now() - interval '1 minute'"};
+    "select 1 from accounts.sessions where session_id = $1 and second_factor_at > now() - interval '1 minute'"};
 
 // What a second factor has opened ends with that factor, so the roles keep the time only for people without one.
 constexpr db::statement unlock_bot{"accounts.open_bots_staff_commands", R"(
-    with by_factor as (update accounts.second_factors set bot_until = now() + make_interval(hours => $2)
+    with by_factor as (update accounts.second_factors set bot_unlocked_until = now() + make_interval(hours => $2)
         where user_id = $1 and confirmed_at is not null returning user_id)
-    update accounts.user_roles set bot_until = now() + make_interval(hours => $2)
+    update accounts.user_roles set bot_unlocked_until = now() + make_interval(hours => $2)
     where user_id = $1 and not exists (select from by_factor))"};
 
 base::encryption_context encryption_context(const std::string& row)
 {
-    return {"accounts.second_factors", "secret_box", row};
+    return {"accounts.second_factors", "secret_ciphertext", row};
 }
 
 } // namespace
@@ -67,14 +67,14 @@ std::optional<second_factor> load_second_factor(
     if (rows.empty())
         return std::nullopt;
     const auto row = base::to_string(user_id);
-    auto secret = keys.decrypt(encryption_context(row), db::get_bytes(rows[0], "secret_box"));
+    auto secret = keys.decrypt(encryption_context(row), db::get_bytes(rows[0], "secret_ciphertext"));
     if (!secret.has_value())
         throw std::runtime_error(
             "the two-factor secret of " + row + " could not be decrypted with SECRET_KEY");
     second_factor out;
     out.secret = std::move(*secret);
     out.since = db::get_optional<base::time_point>(rows[0], "confirmed_at");
-    out.bot_until = db::get_optional<base::time_point>(rows[0], "bot_until");
+    out.bot_unlocked_until = db::get_optional<base::time_point>(rows[0], "bot_unlocked_until");
     out.recovery_codes = db::get<int>(rows[0], "recovery_codes");
     return out;
 }

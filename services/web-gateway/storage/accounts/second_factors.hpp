@@ -22,7 +22,7 @@ struct second_factor
 {
     base::secret secret;
     std::optional<base::time_point> since{}; // nullopt: offered, but not yet confirmed with a code
-    std::optional<base::time_point> bot_until{};
+    std::optional<base::time_point> bot_unlocked_until{};
     int recovery_codes = 0; // unused ones
 };
 // Locks the row until the transaction ends.

@@ -12,37 +12,37 @@ namespace {
 // $4: notify even a user who had no sign-in method before. An address disabled for sign-in may be somebody else's, so
 // Telegram goes before it.
 constexpr db::statement insert_notification{"accounts.insert_notification", R"(
-    insert into accounts.security_alerts as n (notice_id, user_id, email, telegram_id, language, changes, due_at)
+    insert into accounts.security_alerts as n (notification_id, user_id, email, telegram_id, language, changes, due_at)
     select $1, u.id, case when u.email not like '%.invalid'
-        and (u.email_closed_at is null or u.telegram_proved_at is null) then u.email end,
-      case when u.telegram_proved_at is not null then u.telegram_id end, u.locale,
+        and (u.email_sign_in_disabled_at is null or u.telegram_verified_at is null) then u.email end,
+      case when u.telegram_verified_at is not null then u.telegram_id end, u.locale,
       jsonb_build_array($3::jsonb), greatest(now() + interval '5 seconds',
-        (select max(told_at) + interval '10 minutes' from accounts.security_alerts o where o.user_id = u.id))
+        (select max(notified_at) + interval '10 minutes' from accounts.security_alerts o where o.user_id = u.id))
     from accounts.users u where u.id = $2 and u.deleted_at is null
-      and ($4::boolean or u.google_sub is not null or u.telegram_proved_at is not null or u.stepik_proved_at is not null
+      and ($4::boolean or u.google_sub is not null or u.telegram_verified_at is not null or u.stepik_verified_at is not null
         or exists (select from accounts.password_hashes p where p.user_id = u.id)
         or exists (select from accounts.audit_log a where a.target = 'user/' || u.id
           and a.what = 'session.start' and a.at < now() - interval '1 hour'))
-    on conflict (user_id) where told_at is null do update set changes = n.changes || excluded.changes)"};
+    on conflict (user_id) where notified_at is null do update set changes = n.changes || excluded.changes)"};
 
 constexpr db::statement take_due{"accounts.take_due", R"(
-    update accounts.security_alerts set told_at = now(),
+    update accounts.security_alerts set notified_at = now(),
       by_telegram = not ($1::boolean and email is not null) and telegram_id is not null
-    where notice_id = (select notice_id from accounts.security_alerts where told_at is null and due_at <= now()
+    where notification_id = (select notification_id from accounts.security_alerts where notified_at is null and due_at <= now()
       order by due_at limit 1 for update skip locked)
-    returning notice_id, user_id, email, language, changes::text as changes)"};
+    returning notification_id, user_id, email, language, changes::text as changes)"};
 
 constexpr db::statement delete_old{"accounts.delete_old",
-    "delete from accounts.security_alerts where notice_id in (select notice_id from accounts.security_alerts"
-    " where told_at < now() - interval '1 day' limit $1)"};
+    "delete from accounts.security_alerts where notification_id in (select notification_id from accounts.security_alerts"
+    " where notified_at < now() - interval '1 day' limit $1)"};
 
 constexpr db::statement clear_address{
-    "accounts.clear_address", "update accounts.security_alerts set email = null where notice_id = $1"};
+    "accounts.clear_address", "update accounts.security_alerts set email = null where notification_id = $1"};
 
 } // namespace
 
 const db::due_condition security_alert_is_due{std::chrono::seconds(2),
-    "(select min(due_at) from accounts.security_alerts where told_at is null) <= now()"};
+    "(select min(due_at) from accounts.security_alerts where notified_at is null) <= now()"};
 
 void queue_security_alert(db::transaction& tx, const base::uuid& user_id, security_change how,
     std::string_view text, const std::vector<std::pair<std::string, std::string>>& args)
@@ -63,7 +63,7 @@ bool dispatch_next_security_alert(db::transaction& tx, const base::keyring& keys
         queue_account_email(tx, keys, db::get<base::uuid>(r, "user_id"),
             std::string(security_alert_email_kind), base::secret(db::get<std::string>(r, "changes")), email,
             db::get<std::string>(r, "language"));
-    tx.exec(clear_address, db::get<base::uuid>(r, "notice_id"));
+    tx.exec(clear_address, db::get<base::uuid>(r, "notification_id"));
     return true;
 }
 

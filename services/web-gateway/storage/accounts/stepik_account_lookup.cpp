@@ -18,32 +18,32 @@
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr db::statement select_verified{"accounts.is_proved_stepik_account",
-    "select 1 from accounts.users where stepik_user_id = $1 and stepik_proved_at is not null"};
+constexpr db::statement select_verified{"accounts.is_verified_stepik_account",
+    "select 1 from accounts.users where stepik_user_id = $1 and stepik_verified_at is not null"};
 
 // What the person has verified comes first: the ID, then an address. Then what staff wrote: the ID, an address in
 // Stepik's order, and an ID that still waits.
 constexpr db::statement select_account{"accounts.account_of_stepik", R"(
-    select u.id, u.email, u.stepik_user_id = $1 and u.stepik_proved_at is not null as is_proved,
+    select u.id, u.email, u.stepik_user_id = $1 and u.stepik_verified_at is not null as is_verified,
       lower(u.email) = any ($2::text[]) as has_its_email,
       u.stepik_courses is not null or u.stepik_user_id is distinct from $1 as is_authors_note,
       accounts.has_signed_in(u.id) as has_come_in,
       exists (select from accounts.user_roles r where r.user_id = u.id) as has_role
     from accounts.users u where u.deleted_at is null and (u.stepik_user_id = $1 or lower(u.email) = any ($2::text[])
       or (u.waiting_stepik_id = $1 and not accounts.has_signed_in(u.id)))
-    order by u.stepik_user_id is not distinct from $1 and u.stepik_proved_at is not null desc,
-      lower(u.email) = any ($2::text[]) and u.email_proved_at is not null and u.stepik_proved_at is null desc,
+    order by u.stepik_user_id is not distinct from $1 and u.stepik_verified_at is not null desc,
+      lower(u.email) = any ($2::text[]) and u.email_verified_at is not null and u.stepik_verified_at is null desc,
       u.stepik_user_id is distinct from $1, array_position($2::text[], lower(u.email)), u.shares_email, u.id limit 1)"};
 
 constexpr db::statement claim_account{"accounts.claim_by_stepik", R"(
-    update accounts.users set stepik_user_id = $2, stepik_proved_at = now(), stepik_courses = null,
-      waiting_stepik_id = null, telegram_id = null, telegram_username = '', telegram_proved_at = null,
+    update accounts.users set stepik_user_id = $2, stepik_verified_at = now(), stepik_courses = null,
+      waiting_stepik_id = null, telegram_id = null, telegram_username = '', telegram_verified_at = null,
       first_name = case when first_name || last_name = '' then $3 else first_name end,
-      last_name = case when first_name || last_name = '' then $4 else last_name end, changed_at = now()
+      last_name = case when first_name || last_name = '' then $4 else last_name end, updated_at = now()
     where id = $1)"};
 
 constexpr db::statement prove_account{"accounts.prove_new_stepik",
-    "update accounts.users set stepik_proved_at = now(), stepik_courses = null where id = $1"};
+    "update accounts.users set stepik_verified_at = now(), stepik_courses = null where id = $1"};
 
 constexpr db::statement select_listed{"accounts.is_listed_on_stepik",
     "select 1 from learning.v_enrolments where stepik_user_id = $1 and left_at is null"
@@ -103,7 +103,7 @@ std::optional<found_account> find_matching_account(db::transaction& tx, const st
     if (rows.empty())
         return std::nullopt;
     auto out = db::read<found_account>(rows[0]);
-    out.is_verified = db::get_optional<bool>(rows[0], "is_proved").value_or(false);
+    out.is_verified = db::get_optional<bool>(rows[0], "is_verified").value_or(false);
     out.may_be_claimed = !db::get<bool>(rows[0], "has_come_in") && !db::get<bool>(rows[0], "has_role");
     return out;
 }

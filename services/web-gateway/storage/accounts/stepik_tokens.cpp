@@ -7,12 +7,12 @@ namespace coursegate::web_gateway {
 namespace {
 
 constexpr db::statement upsert_connection{"accounts.save_stepik_connection", R"(
-    insert into accounts.stepik_connections as c (stepik_user_id, connection_id, connected_at, access_token_box,
-        refresh_token_box, expires_at)
+    insert into accounts.stepik_connections as c (stepik_user_id, connection_id, connected_at, access_token_ciphertext,
+        refresh_token_ciphertext, expires_at)
     values ($1, gen_random_uuid(), now(), $2, $3, now() + $4::bigint * interval '1 second')
     on conflict (stepik_user_id) do update set connection_id = excluded.connection_id,
-      connected_at = excluded.connected_at, access_token_box = excluded.access_token_box,
-      refresh_token_box = excluded.refresh_token_box, expires_at = excluded.expires_at
+      connected_at = excluded.connected_at, access_token_ciphertext = excluded.access_token_ciphertext,
+      refresh_token_ciphertext = excluded.refresh_token_ciphertext, expires_at = excluded.expires_at
     where c.connected_at < excluded.connected_at)"};
 
 constexpr db::statement select_token_courses{"learning.token_courses",
@@ -32,8 +32,8 @@ void save_stepik_connection(
     const auto encrypt = [&](const char* column, const base::secret& token) {
         return db::bytea_param(keys.encrypt({"accounts.stepik_connections", column, id}, token));
     };
-    tx.exec(upsert_connection, stepik_user_id, encrypt("access_token_box", tokens.access),
-        encrypt("refresh_token_box", tokens.refresh), tokens.lifetime.count());
+    tx.exec(upsert_connection, stepik_user_id, encrypt("access_token_ciphertext", tokens.access),
+        encrypt("refresh_token_ciphertext", tokens.refresh), tokens.lifetime.count());
 }
 
 std::vector<std::int64_t> courses_using_student_tokens(db::transaction& tx)

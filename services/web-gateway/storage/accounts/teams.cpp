@@ -26,11 +26,11 @@ constexpr db::statement select_team_seller{"accounts.seller_of_team", R"(
     order by user_id is distinct from $2::uuid, given_at, user_id limit 1)"};
 
 constexpr db::statement select_team{"accounts.members_of_team", R"(
-    select u.id, btrim(u.first_name || ' ' || u.last_name) as name, u.email, v.rights, m.user_id is not null as has_joined,
-      coalesce(m.rights, '{}') || coalesce(s.rights, '{}') as ticked
+    select u.id, btrim(u.first_name || ' ' || u.last_name) as name, u.email, v.permissions, m.user_id is not null as has_joined,
+      coalesce(m.permissions, '{}') || coalesce(s.permissions, '{}') as ticked
     from accounts.v_team_members v join accounts.users u on u.id = v.user_id
     left join accounts.team_members m on m.course_id = v.course_id and m.user_id = v.user_id
-    left join accounts.seller_rights s on s.user_id = v.user_id and s.seller_id = $2::uuid
+    left join accounts.seller_permissions s on s.user_id = v.user_id and s.seller_id = $2::uuid
     where v.course_id = $1 order by 2, u.email, u.id)"};
 
 constexpr db::statement select_any_team{
@@ -44,25 +44,25 @@ constexpr db::statement lock_course_of_team{
     "accounts.lock_team", "select from catalog.courses where course_id = $1 for no key update"};
 
 constexpr db::statement upsert_team_member{"accounts.upsert_team_member", R"(
-    insert into accounts.team_members (course_id, user_id, rights) values ($1, $2, $3)
-    on conflict (course_id, user_id) do update set rights = excluded.rights)"};
+    insert into accounts.team_members (course_id, user_id, permissions) values ($1, $2, $3)
+    on conflict (course_id, user_id) do update set permissions = excluded.permissions)"};
 
 constexpr db::statement replace_seller_rights{"accounts.replace_seller_rights", R"(
-    with none as (delete from accounts.seller_rights where seller_id = $1 and user_id = $2 and $3::text[] = '{}')
-    insert into accounts.seller_rights (seller_id, user_id, rights) select $1, $2, $3 where $3::text[] <> '{}'
-    on conflict (user_id, seller_id) do update set rights = excluded.rights)"};
+    with none as (delete from accounts.seller_permissions where seller_id = $1 and user_id = $2 and $3::text[] = '{}')
+    insert into accounts.seller_permissions (seller_id, user_id, permissions) select $1, $2, $3 where $3::text[] <> '{}'
+    on conflict (user_id, seller_id) do update set permissions = excluded.permissions)"};
 
 // An author may have written the author's own address into the account. An email there must not lead into a team.
 constexpr db::statement disable_unverified_email{"accounts.disable_unverified_email", R"(
-    update accounts.users set email_closed_at = now()
-    where id = $1 and email_proved_at is null and email_closed_at is null and accounts.acts_as_author(created_by)
+    update accounts.users set email_sign_in_disabled_at = now()
+    where id = $1 and email_verified_at is null and email_sign_in_disabled_at is null and accounts.acts_as_author(created_by)
       and not exists (select from accounts.user_roles where user_id = $1))"};
 
 constexpr db::statement delete_team_member{"accounts.delete_team_member",
-    "delete from accounts.team_members where course_id = $1 and user_id = $2 returning rights"};
+    "delete from accounts.team_members where course_id = $1 and user_id = $2 returning permissions"};
 
 constexpr db::statement delete_idle_seller_rights{"accounts.delete_idle_seller_rights", R"(
-    delete from accounts.seller_rights s where s.user_id = $1 and not exists (
+    delete from accounts.seller_permissions s where s.user_id = $1 and not exists (
       select from accounts.team_members m join accounts.user_roles a using (course_id)
       where m.user_id = $1 and a.user_id = s.seller_id and a.role = 'author'))"};
 
@@ -71,7 +71,7 @@ constexpr db::statement select_former_member{
 
 constexpr db::statement delete_teams_of{"accounts.delete_teams_of", R"(
     with invitations as (delete from accounts.team_invitations where invited_by = $1 or accepted_by = $1),
-      sales as (delete from accounts.seller_rights where seller_id = $1 or user_id = $1)
+      sales as (delete from accounts.seller_permissions where seller_id = $1 or user_id = $1)
     delete from accounts.team_members where user_id = $1)"};
 
 // The log shows the row to the authors of this course, and to no other author of the person's.
@@ -82,7 +82,7 @@ std::string member_audit_target(std::int64_t course_id, const base::uuid& user_i
 
 nlohmann::json permissions_audit_json(const std::set<right>& rights)
 {
-    return {{"rights", permission_names(rights)}};
+    return {{"permissions", permission_names(rights)}};
 }
 
 void revoke_overprivileged_keys(db::transaction& tx, const actor& by, const base::uuid& user_id)
@@ -122,7 +122,7 @@ std::vector<team_member> list_team_members(
     for (const auto& r : tx.exec(select_team, course_id, seller)) {
         const auto email = db::get<std::string>(r, "email");
         out.push_back({db::get<base::uuid>(r, "id"), name_or_email(db::get<std::string>(r, "name"), email),
-            display_email(email), permissions_from_names(db::get<std::vector<std::string>>(r, "rights")),
+            display_email(email), permissions_from_names(db::get<std::vector<std::string>>(r, "permissions")),
             permissions_from_names(db::get<std::vector<std::string>>(r, "ticked")),
             db::get<bool>(r, "has_joined")});
     }
@@ -167,7 +167,7 @@ void set_member_permissions(db::transaction& tx, const actor& by, const std::opt
     for (const auto one : rights)
         (is_seller_permission(one) ? of_seller : of_course).insert(one);
     if (!seller && !of_seller.empty())
-        throw invalid("rights", "Sales permissions require the course to have an author.");
+        throw invalid("permissions", "Sales permissions require the course to have an author.");
     if (is_new) {
         lock_user_row(tx, user_id); // an erasure is seen here, or removes the member afterwards
         tx.exec(disable_unverified_email, user_id);
@@ -190,7 +190,7 @@ bool remove_team_member(
         return false;
     tx.exec(delete_idle_seller_rights, user_id);
     write_audit(tx, by, "team.remove", member_audit_target(course_id, user_id),
-        permissions_audit_json(permissions_from_names(db::get<std::vector<std::string>>(gone[0], "rights"))),
+        permissions_audit_json(permissions_from_names(db::get<std::vector<std::string>>(gone[0], "permissions"))),
         nullptr);
     revoke_overprivileged_keys(tx, by, user_id);
     return true;

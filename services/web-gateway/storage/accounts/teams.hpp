@@ -1,4 +1,4 @@
-// accounts.team_members and accounts.seller_rights: who works in a course with its author. Every change leaves
+// accounts.team_members and accounts.seller_permissions: who works in a course with its author. Every change leaves
 // its audit row in the caller's transaction, and counts from the next request on.
 #pragma once
 

@@ -14,13 +14,13 @@ constexpr db::statement delete_invitations{
     "accounts.delete_invitations", "delete from accounts.telegram_links where user_id = $1"};
 
 constexpr db::statement insert_invitation{"accounts.invite_to_telegram",
-    "insert into accounts.telegram_links (token_hash, user_id, only_newcomer, expires_at, handed_out_by)"
+    "insert into accounts.telegram_links (token_hash, user_id, is_for_first_sign_in, expires_at, issued_by)"
     " values ($1, $2, $3, now() + make_interval(mins => $4), $5)"};
 
 constexpr db::statement select_invitation{"accounts.find_telegram_invitation", R"(
-    select l.user_id, l.handed_out_by from accounts.telegram_links l join accounts.users u on u.id = l.user_id
+    select l.user_id, l.issued_by from accounts.telegram_links l join accounts.users u on u.id = l.user_id
     where l.token_hash = $1 and l.expires_at > now() and u.deleted_at is null
-      and not (l.only_newcomer and accounts.has_signed_in(u.id)) and accounts.may_issue_sign_in(l.handed_out_by, u.id)
+      and not (l.is_for_first_sign_in and accounts.has_signed_in(u.id)) and accounts.may_issue_sign_in(l.issued_by, u.id)
     for update of l)"};
 
 constexpr db::statement insert_page{"accounts.insert_page", R"(
@@ -35,12 +35,12 @@ constexpr db::statement select_page{"accounts.telegram_of_page",
 constexpr db::statement upsert_code{"accounts.upsert_code", R"(
     insert into accounts.telegram_codes (telegram_id, user_id, code_hmac, expires_at)
     values ($1, $2, $3, now() + make_interval(mins => $4)) on conflict (telegram_id) do update set
-      user_id = excluded.user_id, code_hmac = excluded.code_hmac, expires_at = excluded.expires_at, tries = 0
+      user_id = excluded.user_id, code_hmac = excluded.code_hmac, expires_at = excluded.expires_at, attempt_count = 0
     returning expires_at)"};
 
 constexpr db::statement count_attempt{"accounts.try_telegram_code", R"(
-    update accounts.telegram_codes set tries = tries + 1
-    where telegram_id = $1 and expires_at > now() and tries < $3
+    update accounts.telegram_codes set attempt_count = attempt_count + 1
+    where telegram_id = $1 and expires_at > now() and attempt_count < $3
     returning case when code_hmac = $2 then user_id end as user_id)"};
 
 constexpr db::statement delete_code{
@@ -87,7 +87,7 @@ std::optional<opened_invitation> find_telegram_invitation(db::transaction& tx, c
     if (rows.empty())
         return std::nullopt;
     return opened_invitation{
-        db::get<base::uuid>(rows[0], "user_id"), db::get_optional<std::string>(rows[0], "handed_out_by")};
+        db::get<base::uuid>(rows[0], "user_id"), db::get_optional<std::string>(rows[0], "issued_by")};
 }
 
 std::optional<opened_invitation> consume_telegram_invitation(

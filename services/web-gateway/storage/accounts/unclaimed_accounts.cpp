@@ -31,9 +31,9 @@ constexpr db::statement select_invitations{"accounts.invitations_of_emails", R"(
       and u.deleted_at is null and accounts.acts_as_author(u.created_by) and not accounts.has_signed_in(u.id)
       and not exists (select from accounts.user_roles r where r.user_id = u.id)
       and not exists (select from accounts.users o where lower(o.email) = lower(u.email) and o.id <> $1
-        and not o.shares_email and o.email_proved_at is not null)
+        and not o.shares_email and o.email_verified_at is not null)
       and (not exists (select from accounts.users o where o.id = $1 and lower(o.email) = lower(u.email)
-          and o.email_proved_at < now())
+          and o.email_verified_at < now())
         or exists (select from accounts.students_in_scope(false, accounts.author_course_scope(u.created_by), u.created_by) s
           where s.id = $1))
     order by u.id limit $3)"};

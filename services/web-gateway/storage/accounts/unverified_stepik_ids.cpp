@@ -30,7 +30,7 @@ constexpr db::statement select_verdicts{"accounts.select_verdicts", R"(
 // If several authors entered the ID, the oldest entry wins.
 constexpr db::statement update_due{"accounts.count_waiting_stepik_ids", R"(
     update accounts.users u set stepik_user_id = u.waiting_stepik_id, waiting_stepik_id = null,
-      stepik_courses = accounts.author_course_scope(u.created_by), changed_at = now()
+      stepik_courses = accounts.author_course_scope(u.created_by), updated_at = now()
     from (select distinct on (w.waiting_stepik_id) w.id, w.waiting_stepik_id from accounts.users w
       join learning.v_enrolments e on e.stepik_user_id = w.waiting_stepik_id
       join accounts.user_roles r on r.course_id = e.course_id and 'user/' || r.user_id = w.created_by
@@ -43,7 +43,7 @@ constexpr db::statement update_due{"accounts.count_waiting_stepik_ids", R"(
 
 constexpr db::statement select_invited{"accounts.select_invited", R"(
     select distinct o.id, o.email from accounts.users w
-    join accounts.users o on lower(o.email) = lower(w.email) and not o.shares_email and o.email_proved_at is not null
+    join accounts.users o on lower(o.email) = lower(w.email) and not o.shares_email and o.email_verified_at is not null
     where w.shares_email and w.deleted_at is null and accounts.acts_as_author(w.created_by) and not accounts.has_signed_in(w.id)
       and not exists (select from accounts.user_roles r where r.user_id = w.id)
       and exists (select from accounts.students_in_scope(false, accounts.author_course_scope(w.created_by), w.created_by) s

@@ -51,7 +51,7 @@ constexpr db::statement select_user_by_email{"accounts.seen_user_by_email", R"(
     select *, deleted_at is null as has_code from accounts.users u
     where lower(email) = lower($4) and id is distinct from $5 and ($1 or 'user/' || id = $3
       or exists (select from accounts.students_in_scope(false, $2, $3) s where s.id = u.id))
-    order by shares_email, email_proved_at is null, id limit 1)"};
+    order by shares_email, email_verified_at is null, id limit 1)"};
 
 constexpr db::statement select_scope{"accounts.scope_of_actor",
     "select not accounts.is_only_author($1) as everybody, coalesce(accounts.author_course_scope($1), '{}') as courses"};
@@ -66,38 +66,38 @@ constexpr db::statement select_user_by_telegram_id{"accounts.user_by_telegram_id
 // has verified it.
 constexpr db::statement update_user{"accounts.update_user", R"(
     update accounts.users u set email = $2, first_name = $3, last_name = $4, stepik_user_id = $5, waiting_stepik_id = $10,
-      email_proved_at = case when lower(email) = lower($2) then email_proved_at when $12 then now() end,
-      email_closed_at = case when lower(email) = lower($2) then email_closed_at end,
+      email_verified_at = case when lower(email) = lower($2) then email_verified_at when $12 then now() end,
+      email_sign_in_disabled_at = case when lower(email) = lower($2) then email_sign_in_disabled_at end,
       shares_email = case when lower(email) = lower($2) then shares_email
         else $11 and exists (select from accounts.users o where lower(o.email) = lower($2) and not o.shares_email) end,
-      stepik_proved_at = case when stepik_user_id = $5 then stepik_proved_at end,
+      stepik_verified_at = case when stepik_user_id = $5 then stepik_verified_at end,
       stepik_courses = case when stepik_user_id = $5 then stepik_courses
         when $5::bigint is not null then accounts.author_course_scope($9) end,
       locale_known = locale_known or locale <> $6, locale = $6,
       telegram_username = case when telegram_id is not distinct from $7 then telegram_username else '' end,
-      telegram_proved_at = case when telegram_id = $7 then telegram_proved_at end,
-      telegram_id = $7, phone = $8, changed_at = now() where id = $1 returning *, deleted_at is null as has_code)"};
+      telegram_verified_at = case when telegram_id = $7 then telegram_verified_at end,
+      telegram_id = $7, phone = $8, updated_at = now() where id = $1 returning *, deleted_at is null as has_code)"};
 
 constexpr db::statement select_holder{"accounts.holder_of_email",
     "select from accounts.users where lower(email) = lower($1) and not shares_email and id is distinct from $2"};
 
 constexpr db::statement update_code{"accounts.update_code", R"(
     update accounts.users set code_version = code_version + 1, first_code_hmac = $2, first_code_until = null,
-      changed_at = now() where id = $1 returning *, deleted_at is null as has_code)"};
+      updated_at = now() where id = $1 returning *, deleted_at is null as has_code)"};
 
 constexpr db::statement confirm_stepik_id{"accounts.confirm_stepik_id", R"(
-    update accounts.users set stepik_courses = null, changed_at = now()
+    update accounts.users set stepik_courses = null, updated_at = now()
     where id = $1 and stepik_courses is not null and not accounts.acts_as_author($2))"};
 
 constexpr db::statement restrict_stepik_id{"accounts.confine_stepik_note", R"(
     update accounts.users set stepik_courses = accounts.author_course_scope(created_by)
-    where id = $1 and stepik_proved_at is null)"};
+    where id = $1 and stepik_verified_at is null)"};
 
 constexpr db::statement select_counts{"accounts.stepik_counts_in",
     "select 1 from accounts.users where id = $1 and (stepik_courses is null or $2 = any (stepik_courses))"};
 
 constexpr db::statement extend_stepik_ids{"accounts.widen_stepik_notes",
-    "update accounts.users set stepik_courses = stepik_courses || $2::bigint, changed_at = now()"
+    "update accounts.users set stepik_courses = stepik_courses || $2::bigint, updated_at = now()"
     " where created_by = 'user/' || $1::uuid and stepik_courses is not null and $2 <> all (stepik_courses)"
     " returning id, stepik_user_id"};
 
@@ -155,10 +155,10 @@ std::optional<user> find_visible_user(db::transaction& tx, const student_scope& 
 
 // Refuses an address only for an account that the writer sees; to its owner, only for an account that holds it.
 // Returns whether the address may be shared with an account that the writer does not see.
-bool check_email_conflict(db::transaction& tx, const actor& by, const std::string& email, bool is_proved,
+bool check_email_conflict(db::transaction& tx, const actor& by, const std::string& email, bool is_verified,
     const std::optional<base::uuid>& own)
 {
-    if (is_proved) {
+    if (is_verified) {
         if (!tx.exec(select_holder, email, own).empty())
             throw duplicate_field_error("email");
         return false;

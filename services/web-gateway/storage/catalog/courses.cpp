@@ -15,44 +15,44 @@ namespace coursegate::web_gateway {
 
 BOOST_DESCRIBE_STRUCT(course, (),
     (title, state, default_subscription, access_until, contact, source, stepik_client_id, has_boomstream_key,
-        sweep_seconds, connected_at, changed_at, stepik_keys_at, boomstream_key_at, free_subscription))
+        sweep_seconds, connected_at, updated_at, stepik_keys_at, boomstream_key_at, free_subscription))
 
 namespace {
 
 constexpr db::statement select_courses{"catalog.list_courses", R"(
-    select *, boomstream_api_key_box is not null as has_boomstream_key from catalog.courses order by course_id)"};
+    select *, boomstream_api_key_ciphertext is not null as has_boomstream_key from catalog.courses order by course_id)"};
 
 constexpr db::statement select_course{"catalog.course", R"(
-    select *, boomstream_api_key_box is not null as has_boomstream_key from catalog.courses where course_id = $1)"};
+    select *, boomstream_api_key_ciphertext is not null as has_boomstream_key from catalog.courses where course_id = $1)"};
 
 constexpr db::statement select_course_for_change{"catalog.course_for_change", R"(
-    select *, boomstream_api_key_box is not null as has_boomstream_key from catalog.courses
+    select *, boomstream_api_key_ciphertext is not null as has_boomstream_key from catalog.courses
     where course_id = $1 for update)"};
 
 constexpr db::statement insert_course{"catalog.insert_course", R"(
-    insert into catalog.courses (course_id, title, state, source, stepik_client_id, stepik_client_secret_box,
-        boomstream_api_key_box, default_subscription, access_until, sweep_seconds, stepik_keys_at,
+    insert into catalog.courses (course_id, title, state, source, stepik_client_id, stepik_client_secret_ciphertext,
+        boomstream_api_key_ciphertext, default_subscription, access_until, sweep_seconds, stepik_keys_at,
         boomstream_key_at, contact)
     values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13) on conflict do nothing
-    returning *, boomstream_api_key_box is not null as has_boomstream_key)"};
+    returning *, boomstream_api_key_ciphertext is not null as has_boomstream_key)"};
 
 constexpr db::statement update_course{"catalog.update_course", R"(
     update catalog.courses set title = $2, state = $3, source = $4, stepik_client_id = $5,
-      stepik_client_secret_box = $6, boomstream_api_key_box = $7, default_subscription = $8,
+      stepik_client_secret_ciphertext = $6, boomstream_api_key_ciphertext = $7, default_subscription = $8,
       access_until = $9,
-      sweep_seconds = $10, stepik_keys_at = $11, boomstream_key_at = $12, contact = $13, changed_at = now()
-    where course_id = $1 returning *, boomstream_api_key_box is not null as has_boomstream_key)"};
+      sweep_seconds = $10, stepik_keys_at = $11, boomstream_key_at = $12, contact = $13, updated_at = now()
+    where course_id = $1 returning *, boomstream_api_key_ciphertext is not null as has_boomstream_key)"};
 
 constexpr db::statement count_open{"catalog.people_with_open_videos", R"(
     select count(distinct g.user_id)::int as people from access.v_grants g join catalog.courses c using (course_id)
     where course_id = $1 and g.state = 'confirmed' and coalesce(c.access_until > now(), true))"};
 
 constexpr db::statement claim_expired_courses{"catalog.claim_expired_courses", R"(
-    update catalog.courses set end_told = access_until
-    where access_until <= now() and end_told is distinct from access_until returning course_id, access_until)"};
+    update catalog.courses set announced_expiry = access_until
+    where access_until <= now() and announced_expiry is distinct from access_until returning course_id, access_until)"};
 
 constexpr db::statement select_encrypted_keys{"catalog.select_encrypted_keys",
-    "select stepik_client_secret_box, boomstream_api_key_box from catalog.courses where course_id = $1"};
+    "select stepik_client_secret_ciphertext, boomstream_api_key_ciphertext from catalog.courses where course_id = $1"};
 
 constexpr db::statement lock_course_row{
     "catalog.lock_course", "select 1 from catalog.courses where course_id = $1 for update"};
@@ -70,7 +70,7 @@ course read_course(const pqxx::row& r)
 struct course_with_keys
 {
     web_gateway::course course;
-    std::string secret_box;
+    std::string secret_ciphertext;
     std::optional<std::string> api_key_box;
 };
 
@@ -81,9 +81,9 @@ std::optional<course_with_keys> load_course_for_update(db::transaction& tx, std:
         return std::nullopt;
     course_with_keys out;
     out.course = read_course(rows[0]);
-    out.secret_box = db::get_bytes(rows[0], "stepik_client_secret_box");
-    if (!rows[0]["boomstream_api_key_box"].is_null())
-        out.api_key_box = db::get_bytes(rows[0], "boomstream_api_key_box");
+    out.secret_ciphertext = db::get_bytes(rows[0], "stepik_client_secret_ciphertext");
+    if (!rows[0]["boomstream_api_key_ciphertext"].is_null())
+        out.api_key_box = db::get_bytes(rows[0], "boomstream_api_key_ciphertext");
     return out;
 }
 
@@ -133,11 +133,11 @@ course_with_keys apply_settings(const base::keyring& keys, const course_with_key
     c.access_until = desired.access_until.value_or(c.access_until);
     c.sweep_seconds = desired.sweep_seconds.value_or(c.sweep_seconds);
     c.contact = desired.contact.value_or(c.contact);
-    constexpr auto secret_column = "stepik_client_secret_box";
-    constexpr auto key_column = "boomstream_api_key_box";
+    constexpr auto secret_column = "stepik_client_secret_ciphertext";
+    constexpr auto key_column = "boomstream_api_key_ciphertext";
     if (const auto& secret = desired.stepik_client_secret;
-        secret && !decrypts_to(keys, secret_column, desired.id, before.secret_box, *secret))
-        out.secret_box = encrypt_key(keys, secret_column, desired.id, *secret);
+        secret && !decrypts_to(keys, secret_column, desired.id, before.secret_ciphertext, *secret))
+        out.secret_ciphertext = encrypt_key(keys, secret_column, desired.id, *secret);
     if (desired.boomstream_api_key) {
         const auto& key = *desired.boomstream_api_key;
         if (!key)
@@ -145,7 +145,7 @@ course_with_keys apply_settings(const base::keyring& keys, const course_with_key
         else if (!before.api_key_box || !decrypts_to(keys, key_column, desired.id, *before.api_key_box, *key))
             out.api_key_box = encrypt_key(keys, key_column, desired.id, *key);
     }
-    if (out.secret_box != before.secret_box)
+    if (out.secret_ciphertext != before.secret_ciphertext)
         c.stepik_keys_at = base::now();
     if (out.api_key_box != before.api_key_box)
         c.boomstream_key_at = out.api_key_box ? std::optional(base::now()) : std::nullopt;
@@ -160,7 +160,7 @@ db::param ciphertext_param(const std::optional<std::string>& box)
 pqxx::result write_course(db::transaction& tx, const db::statement& how, const course_with_keys& k)
 {
     const auto& c = k.course;
-    return tx.exec(how, c.id, c.title, c.state, c.source, c.stepik_client_id, db::bytea_param(k.secret_box),
+    return tx.exec(how, c.id, c.title, c.state, c.source, c.stepik_client_id, db::bytea_param(k.secret_ciphertext),
         ciphertext_param(k.api_key_box), c.default_subscription, c.access_until, c.sweep_seconds,
         c.stepik_keys_at, c.boomstream_key_at, c.contact);
 }
@@ -173,17 +173,17 @@ std::string course_audit_target(const course& c)
 // People whose unlocked videos would close earlier.
 int count_losing_access(db::transaction& tx, const course& before, const course& after)
 {
-    const bool is_earlier =
+    const bool is_past_graduate =
         after.access_until && (!before.access_until || *after.access_until < *before.access_until);
-    return is_earlier ? db::get<int>(tx.exec(count_open, before.id)[0], "people") : 0;
+    return is_past_graduate ? db::get<int>(tx.exec(count_open, before.id)[0], "people") : 0;
 }
 
 request_error unconfirmed_expiry_error(int people)
 {
     const auto n = std::to_string(people);
-    return invalid("closes_earlier_for",
+    return invalid("students_losing_access",
         "With this expiry date, " + n + (people == 1 ? " person loses" : " people lose") +
-            " access earlier than before. Nothing was changed. Send \"closes_earlier_for\": " + n +
+            " access earlier than before. Nothing was changed. Send \"students_losing_access\": " + n +
             " to confirm; \"dry_run\": true returns the count without making changes.");
 }
 
@@ -198,7 +198,7 @@ void publish_course_connected(db::transaction& tx, const actor& by, const course
 } // namespace
 
 const db::due_condition course_access_has_ended{std::chrono::seconds(1), R"(
-    exists (select from catalog.courses where access_until <= now() and end_told is distinct from access_until))"};
+    exists (select from catalog.courses where access_until <= now() and announced_expiry is distinct from access_until))"};
 
 put_course_result put_course(db::transaction& tx, const base::keyring& keys, const actor& by,
     const course_settings& desired, const std::string& source, bool dry_run)
@@ -246,7 +246,7 @@ put_course_result put_course(db::transaction& tx, const base::keyring& keys, con
             "A client secret is required when changing the Stepik application.", "stepik_client_secret");
 
     const auto after = apply_settings(keys, *before, desired, source);
-    const bool new_secret = after.secret_box != before->secret_box;
+    const bool new_secret = after.secret_ciphertext != before->secret_ciphertext;
     const bool new_key = after.api_key_box != before->api_key_box;
     auto before_view = audit_snapshot(*before);
     auto after_view = audit_snapshot(after);
@@ -260,13 +260,13 @@ put_course_result put_course(db::transaction& tx, const base::keyring& keys, con
     out.changed = before_view != after_view;
     if (!out.changed)
         return out;
-    out.closes_earlier_for = count_losing_access(tx, before->course, after.course);
+    out.students_losing_access = count_losing_access(tx, before->course, after.course);
     if (dry_run) {
         out.course = after.course;
         return out;
     }
-    if (out.closes_earlier_for > desired.closes_earlier_for)
-        throw unconfirmed_expiry_error(out.closes_earlier_for);
+    if (out.students_losing_access > desired.students_losing_access)
+        throw unconfirmed_expiry_error(out.students_losing_access);
     out.course = read_course(write_course(tx, update_course, after)[0]);
     if (out.course.default_subscription)
         register_subscriptions(tx, desired.id, {*out.course.default_subscription});
@@ -335,8 +335,8 @@ course_keys load_course_keys(db::transaction& tx, const base::keyring& keys, std
         const auto opened = keys.decrypt({courses_table, column, row}, db::get_bytes(rows[0], column));
         return opened.has_value() ? std::optional(*opened) : std::nullopt;
     };
-    out.stepik_client_secret = open("stepik_client_secret_box");
-    out.boomstream_api_key = open("boomstream_api_key_box");
+    out.stepik_client_secret = open("stepik_client_secret_ciphertext");
+    out.boomstream_api_key = open("boomstream_api_key_ciphertext");
     return out;
 }
 

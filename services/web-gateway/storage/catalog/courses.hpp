@@ -19,13 +19,13 @@ struct put_course_result
     web_gateway::course course;
     bool created = false;
     bool changed = false;
-    int closes_earlier_for = 0; // people whose unlocked videos close earlier than before
+    int students_losing_access = 0; // people whose unlocked videos close earlier than before
 };
 
 // Creates or changes a course. `source` is who gives its keys: "admin" or "environment". A changed key, subscription,
 // end, sweep interval or state emits course_connected; a title or a contact alone does not. Throws `request_error`:
 // missing_field for a new course without Stepik's keys, or for a new client id without its secret; invalid_value of
-// closes_earlier_for if an earlier end affects more people than the request confirms. With `dry_run` it returns the
+// students_losing_access if an earlier end affects more people than the request confirms. With `dry_run` it returns the
 // result and writes nothing.
 put_course_result put_course(db::transaction& tx, const base::keyring& keys, const actor& by,
     const course_settings& desired, const std::string& source, bool dry_run = false);

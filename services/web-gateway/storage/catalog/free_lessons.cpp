@@ -39,7 +39,7 @@ constexpr db::statement set_free_subscription{"catalog.set_free_subscription",
 constexpr db::statement replace_free{"catalog.replace_free", R"(
     with gone as (delete from catalog.free_lessons where course_id = $1 and lesson_id <> all ($2::bigint[]))
     insert into catalog.free_lessons (course_id, lesson_id) select $1, unnest($2::bigint[])
-    on conflict (course_id, lesson_id) do update set asked_at = now())"};
+    on conflict (course_id, lesson_id) do update set requested_at = now())"};
 
 // The catalog is asked, too, so that the page closes with the author's own commit.
 constexpr db::statement select_free_videos{"catalog.free_videos", R"(

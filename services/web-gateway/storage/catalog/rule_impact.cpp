@@ -35,7 +35,7 @@ constexpr db::statement select_people{"gains.people", R"(
         from access.v_entitlements
         where user_id = p.id and course_id = $1 and (until is null or until > now())) as entitlements,
       (select array_agg(d.lesson_id) from access.v_lesson_decision d where d.course_id = $1
-        and d.user_id = p.id and d.reason = 'closed_by_hand') as closed,
+        and d.user_id = p.id and d.reason = 'locked_manually') as closed,
       (select access_until from accounts.student_expiries where user_id = p.id and course_id = $1) as own_end
     from page p left join learning.v_enrolments e on e.course_id = $1 and e.stepik_user_id = p.stepik_user_id
     order by p.id)"};

@@ -16,7 +16,7 @@ namespace {
 
 constexpr db::statement select_steps{"catalog.first_steps", R"(
     select c.course_id, l.lessons, l.with_video, e.students, e.with_account,
-      exists (select from accounts.users u where u.id = $2 and u.telegram_proved_at is not null) as has_telegram
+      exists (select from accounts.users u where u.id = $2 and u.telegram_verified_at is not null) as has_telegram
     from catalog.courses c
     cross join lateral (select count(*)::int as lessons,
         (count(*) filter (where exists (select from catalog.lesson_media m where m.course_id = s.course_id
@@ -27,10 +27,10 @@ constexpr db::statement select_steps{"catalog.first_steps", R"(
           and not is_teacher limit $3) e
       left join accounts.users u on u.stepik_user_id = e.stepik_user_id
         and (u.stepik_courses is null or e.course_id = any (u.stepik_courses))) e
-    where c.steps_away_at is null and c.course_id = any ($1::bigint[]) order by c.connected_at desc)"};
+    where c.checklist_dismissed_at is null and c.course_id = any ($1::bigint[]) order by c.connected_at desc)"};
 
 constexpr db::statement mark_checklist_dismissed{"catalog.mark_checklist_dismissed",
-    "update catalog.courses set steps_away_at = now() where course_id = $1 and steps_away_at is null"};
+    "update catalog.courses set checklist_dismissed_at = now() where course_id = $1 and checklist_dismissed_at is null"};
 
 } // namespace
 

@@ -10,7 +10,7 @@
 namespace coursegate::web_gateway {
 
 BOOST_DESCRIBE_STRUCT(
-    subscription_status, (), (unknown_types, unassigned_videos, exposed_videos, former_buyers, move_stopped))
+    subscription_status, (), (unknown_types, unassigned_videos, exposed_videos, former_buyers, migration_stopped))
 
 namespace {
 
@@ -21,7 +21,7 @@ constexpr db::statement select_subscription_status{"catalog.subscription_status"
         and coalesce(subscription_code, c.default_subscription) is null) as unassigned_videos,
       (select coalesce(max(videos), 0) from catalog.used_subscriptions where course_id = $1 and kind = 'group'
         and lessons > 1) as exposed_videos,
-      coalesce(m.students, 0) as former_buyers, coalesce(m.is_stopped, false) as move_stopped
+      coalesce(m.students, 0) as former_buyers, coalesce(m.is_stopped, false) as migration_stopped
     from catalog.courses c left join access.v_group_migrations m using (course_id) where c.course_id = $1)"};
 
 constexpr db::statement assign_videos{"catalog.assign_videos", R"(
@@ -36,7 +36,7 @@ constexpr db::statement take_type_check{"catalog.take_type_check", R"(
     update catalog.subscriptions set check_at = now() + case when kind is not null then interval '1 hour'
         else least(greatest(now() - set_at, interval '2 seconds'), interval '5 minutes') end
     where course_id = (select c.course_id from catalog.subscriptions s join catalog.courses c using (course_id)
-      where s.check_at <= now() and c.state = 'connected' and c.boomstream_api_key_box is not null
+      where s.check_at <= now() and c.state = 'connected' and c.boomstream_api_key_ciphertext is not null
       order by s.set_at desc limit 1 for no key update of c skip locked)
     returning course_id)"};
 
@@ -44,7 +44,7 @@ constexpr db::statement take_type_check{"catalog.take_type_check", R"(
 
 const db::due_condition type_check_is_due{std::chrono::seconds(1), R"(
     exists (select from catalog.subscriptions s join catalog.courses c using (course_id)
-      where s.check_at <= now() and c.state = 'connected' and c.boomstream_api_key_box is not null))"};
+      where s.check_at <= now() and c.state = 'connected' and c.boomstream_api_key_ciphertext is not null))"};
 
 subscription_status subscription_status_of(db::transaction& tx, std::int64_t course_id)
 {

@@ -19,11 +19,11 @@ struct subscription_status
     int unassigned_videos = 0;                // videos without any subscription
     int exposed_videos = 0; // the most videos of several lessons that a new student's code would unlock
     int former_buyers = 0;  // students whose old code still opens a whole group
-    bool move_stopped = false;
+    bool migration_stopped = false;
 
     bool needs_attention() const
     {
-        return !unknown_types.empty() || unassigned_videos > 0 || exposed_videos > 0 || move_stopped;
+        return !unknown_types.empty() || unassigned_videos > 0 || exposed_videos > 0 || migration_stopped;
     }
 };
 

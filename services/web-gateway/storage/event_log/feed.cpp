@@ -116,7 +116,7 @@ feed_cursor feed_end_cursor(db::transaction& tx)
     }
     feed_cursor out;
     out.after = {numbers.at(0), 0}; // 0 comes before any row
-    out.began_at = numbers.at(1);
+    out.started_at = numbers.at(1);
     out.running.assign(numbers.begin() + 2, numbers.end());
     std::sort(out.running.begin(), out.running.end());
     out.advance_to(out.after); // drops the snapshot if no transaction is running

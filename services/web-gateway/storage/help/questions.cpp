@@ -32,8 +32,8 @@ constexpr int max_thread_messages = 40; // the staff may add ten more
 constexpr db::statement select_questions{"accounts.find_questions", R"(
     with found as (select * from accounts.questions
       where ($1::uuid is null or question_id = $1) and ($2::uuid is null or user_id = $2)
-        and ($3::bigint[] is null or course_id = any ($3)) and ($4::boolean is null or (waits_since is not null) = $4)
-      order by waits_since, last_at desc, question_id limit $5 offset $6)
+        and ($3::bigint[] is null or course_id = any ($3)) and ($4::boolean is null or (waiting_since is not null) = $4)
+      order by waiting_since, last_at desc, question_id limit $5 offset $6)
     select q.*, q.bot <> '' as in_bot, coalesce(nullif(c.title, ''), c.course_id::text, '') as course,
       coalesce((select s.lesson_title from learning.v_structure s
         where s.course_id = q.course_id and s.lesson_id = q.lesson_id), '') as lesson,
@@ -45,7 +45,7 @@ constexpr db::statement select_questions{"accounts.find_questions", R"(
     from found q join accounts.users u on u.id = q.user_id left join catalog.courses c using (course_id)
     left join accounts.v_user_enrolments e on e.user_id = u.id and e.course_id = q.course_id
     cross join accounts.course_progress(q.course_id, u.id, e.stepik_user_id) p
-    order by q.waits_since, q.last_at desc, q.question_id)"};
+    order by q.waiting_since, q.last_at desc, q.question_id)"};
 
 constexpr db::statement select_question_messages{"accounts.question_messages", R"(
     select m.*, coalesce(trim(u.first_name || ' ' || u.last_name), '') as writer
@@ -83,18 +83,18 @@ constexpr db::statement insert_question_message{"accounts.insert_question_messag
     values ($1, $2, $3, $4, $5, $6))"};
 
 constexpr db::statement update_question_asked{"accounts.update_question_asked", R"(
-    update accounts.questions set bot = $2, waits_since = coalesce(waits_since, now()), last_at = now()
+    update accounts.questions set bot = $2, waiting_since = coalesce(waiting_since, now()), last_at = now()
     where question_id = $1)"};
 
 constexpr db::statement update_question_answered{"accounts.update_question_answered", R"(
-    update accounts.questions set last_at = now(), waits_since = case when exists (
-        select from accounts.question_messages where question_id = $1 and nth > $2 and not is_answer) then waits_since end
+    update accounts.questions set last_at = now(), waiting_since = case when exists (
+        select from accounts.question_messages where question_id = $1 and nth > $2 and not is_answer) then waiting_since end
     where question_id = $1)"};
 
 // The school's admins answer for the school, and for a course that has nobody.
 constexpr db::statement select_answerers{"accounts.select_answerers", R"(
     with own as (select user_id from accounts.user_roles where role = 'author' and course_id = $1
-      union select user_id from accounts.v_team_members where course_id = $1 and 'students' = any (rights))
+      union select user_id from accounts.v_team_members where course_id = $1 and 'students' = any (permissions))
     select user_id from own
     union select user_id from accounts.user_roles where role = 'admin' and not exists (select from own))"};
 
@@ -241,7 +241,7 @@ base::uuid ask_question(db::transaction& tx, const new_question& params)
     const auto q = load_own_question(tx, params.user_id, id);
     const auto fact = add_question_message(tx, q, false, std::nullopt, params.text);
     tx.exec(update_question_asked, id, params.bot);
-    if (!q.waits_since)
+    if (!q.waiting_since)
         notify_staff_of_question(tx, q, fact);
     return id;
 }
@@ -259,7 +259,7 @@ void answer_question(db::transaction& tx, const actor& by, const staff_member& w
     if (!may_answer(who.rights, q))
         throw request_error(
             error_kind::forbidden, slug::forbidden, "You do not have permission to answer this question.");
-    if (!text && !q.waits_since)
+    if (!text && !q.waiting_since)
         return;
     if (text)
         notify_asker_of_answer(tx, q, add_question_message(tx, q, true, who.user_id, *text));

@@ -17,7 +17,7 @@ constexpr db::statement look_up_part{"access.lacks_devices", R"(
         and g.state = 'confirmed' and coalesce(d.boom_media = m.boom_media, true)) as lacks)"};
 
 constexpr db::statement select_external{"access.external_buyers", R"(
-    select f.foreign_id, f.email, f.subscription_code, f.ends_at, f.left_alone, u.id as user_id,
+    select f.external_buyer_id, f.email, f.subscription_code, f.ends_at, f.is_ignored, u.id as user_id,
       concat_ws(' ', nullif(u.first_name, ''), nullif(u.last_name, '')) as name,
       (select count(distinct m.lesson_id)::int from catalog.lesson_media m join catalog.courses c using (course_id)
         where m.course_id = f.course_id
@@ -29,11 +29,11 @@ constexpr db::statement select_external{"access.external_buyers", R"(
             and coalesce(m.subscription_code, c.default_subscription) = f.subscription_code
           order by s.lesson_position limit 3) t), '') as lesson_titles
     from access.v_external_buyers f left join accounts.students_in_scope($2, $3, $4) u on lower(u.email) = lower(f.email)
-    where f.course_id = $1 and ($7::uuid is null or f.foreign_id = $7)
+    where f.course_id = $1 and ($7::uuid is null or f.external_buyer_id = $7)
     order by u.id is null, lower(f.email), f.subscription_code offset $5 limit $6)"};
 
 constexpr db::statement count_external{"access.count_external_buyers", R"(
-    select count(*)::int as n, count(u.id)::int as of_students, (count(*) filter (where f.left_alone))::int as left_alone
+    select count(*)::int as n, count(u.id)::int as of_students, (count(*) filter (where f.is_ignored))::int as is_ignored
     from access.v_external_buyers f left join accounts.students_in_scope($2, $3, $4) u on lower(u.email) = lower(f.email)
     where f.course_id = $1)"};
 
@@ -53,8 +53,8 @@ std::vector<external_buyer> external_buyers_of(db::transaction& tx, const studen
         tx.exec(select_external, course_id, scope.everybody, scope.courses, scope.creator, skip, limit, id))
     {
         auto b = db::read<external_buyer>(r);
-        b.id = db::get<base::uuid>(r, "foreign_id");
-        b.is_ignored = db::get<bool>(r, "left_alone");
+        b.id = db::get<base::uuid>(r, "external_buyer_id");
+        b.is_ignored = db::get<bool>(r, "is_ignored");
         out.push_back(std::move(b));
     }
     return out;
@@ -64,7 +64,7 @@ external_buyer_counts count_external_buyers(
     db::transaction& tx, const student_scope& scope, std::int64_t course_id)
 {
     const auto r = tx.exec(count_external, course_id, scope.everybody, scope.courses, scope.creator);
-    return {db::get<int>(r[0], "n"), db::get<int>(r[0], "of_students"), db::get<int>(r[0], "left_alone")};
+    return {db::get<int>(r[0], "n"), db::get<int>(r[0], "of_students"), db::get<int>(r[0], "is_ignored")};
 }
 
 } // namespace coursegate::web_gateway

@@ -9,7 +9,7 @@
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr db::statement select_school{"catalog.school", "select name, accent, mark_id from catalog.school"};
+constexpr db::statement select_school{"catalog.school", "select name, accent, logo_id from catalog.school"};
 
 constexpr db::statement select_has_content{"catalog.slice_opens_anything", R"(
     select exists (select from access.v_entitlements where slice = $1)
@@ -23,19 +23,19 @@ constexpr db::statement select_may_brand{"catalog.may_brand_school", R"(
         where r.user_id = $1 and r.role = 'author' and r.course_id = c.course_id)) from catalog.courses c), false) as is_so)"};
 
 constexpr db::statement select_logo{
-    "catalog.mark_of_school", "select mark from catalog.school where mark_id = $1"};
+    "catalog.mark_of_school", "select logo from catalog.school where logo_id = $1"};
 
 constexpr db::statement upsert_school{"catalog.change_school", R"(
     insert into catalog.school as s (name, accent) values ($1, $2)
-    on conflict (is_it) do update set name = excluded.name, accent = excluded.accent, changed_at = now())"};
+    on conflict (is_singleton) do update set name = excluded.name, accent = excluded.accent, updated_at = now())"};
 
 constexpr db::statement update_logo{"catalog.change_mark",
-    "update catalog.school set mark = $1, mark_id = case when $1::bytea is not null then gen_random_uuid() end"};
+    "update catalog.school set logo = $1, logo_id = case when $1::bytea is not null then gen_random_uuid() end"};
 
 nlohmann::json audit_snapshot(const school_branding& s)
 {
     return {{"name", s.name}, {"accent", s.accent},
-        {"mark", s.mark_id ? nlohmann::json(base::to_string(*s.mark_id)) : nlohmann::json()}};
+        {"logo", s.logo_id ? nlohmann::json(base::to_string(*s.logo_id)) : nlohmann::json()}};
 }
 
 } // namespace
@@ -46,7 +46,7 @@ school_branding load_branding(db::transaction& tx)
     for (const auto& r : tx.exec(select_school)) {
         out.name = db::get<std::string>(r, "name");
         out.accent = db::get<std::string>(r, "accent");
-        out.mark_id = db::get_optional<base::uuid>(r, "mark_id");
+        out.logo_id = db::get_optional<base::uuid>(r, "logo_id");
     }
     return out;
 }
@@ -61,10 +61,10 @@ bool module_has_content(db::transaction& tx, const std::string& service)
     return db::get<bool>(tx.exec(select_has_content, service)[0], "is_so");
 }
 
-std::optional<std::string> find_school_logo(db::transaction& tx, const base::uuid& mark_id)
+std::optional<std::string> find_school_logo(db::transaction& tx, const base::uuid& logo_id)
 {
-    const auto rows = tx.exec(select_logo, mark_id);
-    return rows.empty() ? std::nullopt : std::optional(db::get_bytes(rows[0], "mark"));
+    const auto rows = tx.exec(select_logo, logo_id);
+    return rows.empty() ? std::nullopt : std::optional(db::get_bytes(rows[0], "logo"));
 }
 
 void save_branding(db::transaction& tx, const actor& by, const branding_input& params)

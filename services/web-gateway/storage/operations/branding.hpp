@@ -16,7 +16,7 @@ struct school_branding
 {
     std::string name;   // empty: none was set
     std::string accent; // "#1a56c4"; empty: the site's own
-    std::optional<base::uuid> mark_id{};
+    std::optional<base::uuid> logo_id{};
 };
 school_branding load_branding(db::transaction& tx);
 
@@ -28,7 +28,7 @@ bool may_brand_school(db::transaction& tx, const base::uuid& user_id);
 bool module_has_content(db::transaction& tx, const std::string& service);
 
 // The PNG; nothing if no logo has this id any more.
-std::optional<std::string> find_school_logo(db::transaction& tx, const base::uuid& mark_id);
+std::optional<std::string> find_school_logo(db::transaction& tx, const base::uuid& logo_id);
 
 struct branding_input
 {

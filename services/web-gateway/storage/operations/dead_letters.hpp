@@ -56,7 +56,7 @@ struct redrive
     std::string who; // as the audit log has it
     base::time_point at{};
     std::vector<std::string> sent;        // ids of messages
-    std::vector<std::string> done_before; // not sent, and no longer dead letters
+    std::vector<std::string> previously_processed; // not sent, and no longer dead letters
 };
 // Kept for 30 days; `at` is the database's now.
 void save_redrive(db::transaction& tx, const redrive& r);

@@ -4,26 +4,26 @@
 
 namespace coursegate::web_gateway {
 
-BOOST_DESCRIBE_STRUCT(failed_grant, (), (user_id, email, name, lesson_id, lesson_title, next_try_at))
+BOOST_DESCRIBE_STRUCT(failed_grant, (), (user_id, email, name, lesson_id, lesson_title, next_attempt_at))
 
 namespace {
 
 constexpr db::statement select_groups{"access.failures_by_cause", R"(
     select g.course_id, coalesce(c.title, '') as title, coalesce(g.provider_reason, '') as reason,
-      g.next_try_at is null as for_person, count(*)::int as grants, count(distinct g.user_id)::int as people,
-      min(g.changed_at) as since, min(g.next_try_at) as next_try_at
+      g.next_attempt_at is null as needs_manual_action, count(*)::int as grants, count(distinct g.user_id)::int as people,
+      min(g.updated_at) as since, min(g.next_attempt_at) as next_attempt_at
     from access.v_grants g left join catalog.courses c on c.course_id = g.course_id
     where g.state = 'failed' and ($1::bigint[] is null or g.course_id = any ($1))
-    group by g.course_id, c.title, 3, 4 order by grants desc, g.course_id, reason, for_person
+    group by g.course_id, c.title, 3, 4 order by grants desc, g.course_id, reason, needs_manual_action
       offset $2 limit $3)"};
 
 constexpr db::statement select_failed{"access.failures_of_cause", R"(
     select g.user_id, coalesce(u.email, '') as email, trim(concat_ws(' ', u.first_name, u.last_name)) as name,
-      g.lesson_id, coalesce(s.lesson_title, '') as lesson_title, g.attempts, g.changed_at, g.next_try_at
+      g.lesson_id, coalesce(s.lesson_title, '') as lesson_title, g.attempts, g.updated_at, g.next_attempt_at
     from access.v_grants g left join accounts.users u on u.id = g.user_id
     left join learning.v_structure s on s.course_id = g.course_id and s.lesson_id = g.lesson_id
     where g.state = 'failed' and g.course_id = $1 and coalesce(g.provider_reason, '') = $2
-      and (g.next_try_at is null) = $3 order by g.changed_at, g.grant_id limit $4)"};
+      and (g.next_attempt_at is null) = $3 order by g.updated_at, g.grant_id limit $4)"};
 
 } // namespace
 
@@ -35,12 +35,12 @@ std::vector<failure_group> failures_by_cause(
         failure_group g;
         g.cause.course_id = db::get<std::int64_t>(r, "course_id");
         g.cause.reason = db::get<std::string>(r, "reason");
-        g.cause.needs_action = db::get<bool>(r, "for_person");
+        g.cause.needs_action = db::get<bool>(r, "needs_manual_action");
         g.course_title = db::get<std::string>(r, "title");
         g.grants = db::get<int>(r, "grants");
         g.people = db::get<int>(r, "people");
         g.since = db::get<base::time_point>(r, "since");
-        g.next_try_at = db::get_optional<base::time_point>(r, "next_try_at");
+        g.next_attempt_at = db::get_optional<base::time_point>(r, "next_attempt_at");
         out.push_back(std::move(g));
     }
     return out;
@@ -52,7 +52,7 @@ std::vector<failed_grant> list_failed_grants(db::transaction& tx, const failure_
     for (const auto& r : tx.exec(select_failed, cause.course_id, cause.reason, cause.needs_action, limit)) {
         auto g = db::read<failed_grant>(r);
         g.attempts = db::get_optional<int>(r, "attempts").value_or(0);
-        g.since = db::get<base::time_point>(r, "changed_at");
+        g.since = db::get<base::time_point>(r, "updated_at");
         out.push_back(std::move(g));
     }
     return out;

@@ -27,7 +27,7 @@ struct failure_group
     int grants = 0;
     int people = 0;
     base::time_point since{};
-    std::optional<base::time_point> next_try_at{};
+    std::optional<base::time_point> next_attempt_at{};
 };
 
 // The largest groups first; skips `skip` and returns up to `limit`. No `courses`: all courses.
@@ -43,7 +43,7 @@ struct failed_grant
     std::string lesson_title;
     int attempts = 0;
     base::time_point since{};
-    std::optional<base::time_point> next_try_at{};
+    std::optional<base::time_point> next_attempt_at{};
 };
 
 // Up to `limit` grants, the longest waiting first.

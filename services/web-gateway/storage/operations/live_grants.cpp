@@ -8,7 +8,7 @@ namespace coursegate::web_gateway {
 
 BOOST_DESCRIBE_STRUCT(live_grant, (),
     (grant_id, user_id, email, name, course_id, course_title, lesson_id, lesson_title, state, provider_reason,
-        revoke_reason, passed_after, seen_at, wanted_at, asked_at, confirmed_at, told_at, changed_at))
+        revoke_reason, passed_after, seen_at, queued_at, requested_at, confirmed_at, notified_at, updated_at))
 BOOST_DESCRIBE_STRUCT(latency_percentiles, (), (bar, count, is_sample, p50, p95, p99))
 
 namespace {
@@ -19,8 +19,8 @@ namespace {
 constexpr db::statement select_grants{"access.watch_grants", R"(
     select g.*, coalesce(u.email, '') as email, concat_ws(' ', nullif(u.first_name, ''), nullif(u.last_name, '')) as name,
       coalesce(c.title, '') as course_title, coalesce(s.lesson_title, '') as lesson_title,
-      (select min(told_at) from telegram.v_notices n where n.user_id = g.user_id
-        and n.course_id = g.course_id and n.lesson_id = g.lesson_id) as told_at
+      (select min(notified_at) from telegram.v_notifications n where n.user_id = g.user_id
+        and n.course_id = g.course_id and n.lesson_id = g.lesson_id) as notified_at
     from access.v_grants g left join accounts.users u on u.id = g.user_id
     left join catalog.courses c on c.course_id = g.course_id
     left join learning.v_structure s on s.course_id = g.course_id and s.lesson_id = g.lesson_id
@@ -33,7 +33,7 @@ constexpr db::statement select_grants{"access.watch_grants", R"(
       and ($5::text is null or g.state = $5) and ($6::text is null or g.cause = $6)
       and ($7::timestamptz is null or g.confirmed_at >= $7) and ($8::timestamptz is null or g.confirmed_at < $8)
       and ($9::uuid is null or g.grant_id < $9) and ($11::uuid[] is null or g.grant_id = any ($11))
-    order by case when $11 is not null then g.changed_at end desc nulls last, g.grant_id desc limit $10)",
+    order by case when $11 is not null then g.updated_at end desc nulls last, g.grant_id desc limit $10)",
     db::keep_plan({1, 2, 3, 4, 5, 6, 7, 8, 10})};
 
 constexpr db::statement select_affected{"access.touched_grants", R"(
@@ -50,7 +50,7 @@ constexpr db::statement select_times{"access.unlock_times", R"(
       from catalog.courses c cross join generate_series(1, cardinality($1::timestamptz[]) - 1) nth
       cross join lateral (select extract(epoch from confirmed_at - passed_after)::double precision as seconds,
           row_number() over (order by confirmed_at desc rows unbounded preceding) as nth_latest
-        from access.v_grants where course_id = c.course_id and lane = 'fresh' and passed_after is not null
+        from access.v_grants where course_id = c.course_id and priority = 'fresh' and passed_after is not null
           and confirmed_at >= ($1::timestamptz[])[nth] and confirmed_at < ($1::timestamptz[])[nth + 1]
         order by confirmed_at desc limit $4) g
       where ($2::bigint[] is null or c.course_id = any ($2)) and ($3::bigint is null or c.course_id = $3))
@@ -69,7 +69,7 @@ std::vector<live_grant> read_grants(const pqxx::result& rows)
     for (const auto& r : rows) {
         auto g = db::read<live_grant>(r);
         g.cause = db::get_optional<std::string>(r, "cause").value_or("");
-        g.lane = db::get_optional<std::string>(r, "lane").value_or("");
+        g.priority = db::get_optional<std::string>(r, "priority").value_or("");
         out.push_back(std::move(g));
     }
     return out;

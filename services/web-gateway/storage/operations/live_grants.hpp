@@ -25,16 +25,16 @@ struct live_grant
     std::string lesson_title;
     std::string state;
     std::string cause;
-    std::string lane;
+    std::string priority;
     std::optional<std::string> provider_reason{};
     std::optional<std::string> revoke_reason{};
     std::optional<base::time_point> passed_after{}; // the pass happened after this time
     std::optional<base::time_point> seen_at{};
-    std::optional<base::time_point> wanted_at{};
-    std::optional<base::time_point> asked_at{};
+    std::optional<base::time_point> queued_at{};
+    std::optional<base::time_point> requested_at{};
     std::optional<base::time_point> confirmed_at{};
-    std::optional<base::time_point> told_at{}; // when the student was notified that the video is unlocked
-    std::optional<base::time_point> changed_at{};
+    std::optional<base::time_point> notified_at{}; // when the student was notified that the video is unlocked
+    std::optional<base::time_point> updated_at{};
 };
 
 struct live_filter

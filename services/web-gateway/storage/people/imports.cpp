@@ -27,7 +27,7 @@ BOOST_DESCRIBE_STRUCT(import_view, (),
         fills, filled, refused, people, linked))
 BOOST_DESCRIBE_STRUCT(new_user, (), (email, first_name, last_name, stepik_user_id, phone, locale))
 BOOST_DESCRIBE_STRUCT(import_row, (),
-    (line, email, first_name, last_name, outcome, fills, at_stepik, user_id, access, identities))
+    (line, email, first_name, last_name, outcome, fills, stepik_link_status, user_id, access, identities))
 
 namespace {
 
@@ -40,20 +40,20 @@ constexpr db::statement insert_import{"accounts.insert_import",
 // Arrays of equal length, one row per index; 0 and empty stand for NULL.
 constexpr db::statement insert_rows{"accounts.insert_rows", R"(
     insert into accounts.import_rows (import_id, line, email, first_name, last_name, stepik_user_id,
-        code_box, locale, outcome, fault_column, fault_reason, phone, fault_said, fills)
+        code_ciphertext, locale, outcome, error_column, error_reason, phone, error_message, fills)
     select $1, line, email, first_name, last_name, nullif(stepik_user_id, 0),
-      case when octet_length(code_box) > 0 then code_box end, locale, outcome, fault_column, fault_reason,
-      nullif(phone, ''), nullif(fault_said, '')::jsonb,
+      case when octet_length(code_ciphertext) > 0 then code_ciphertext end, locale, outcome, error_column, error_reason,
+      nullif(phone, ''), nullif(error_message, '')::jsonb,
       coalesce(string_to_array(nullif(fills, ''), ','), '{}')
     from unnest($2::bigint[], $3::text[], $4::text[], $5::text[], $6::bigint[], $7::bytea[], $8::text[],
         $9::text[], $10::text[], $11::text[], $12::text[], $13::text[], $14::text[]) as t (line, email, first_name, last_name,
-        stepik_user_id, code_box, locale, outcome, fault_column, fault_reason, phone, fault_said, fills))"};
+        stepik_user_id, code_ciphertext, locale, outcome, error_column, error_reason, phone, error_message, fills))"};
 
 // As insert_rows. An ID is kept only for a new account, and only if nobody has verified it here.
 constexpr db::statement update_legacy_rows{"accounts.update_legacy_import_rows", R"(
     update accounts.import_rows r set access_until = nullif(t.access_until, '')::timestamptz, access = t.access,
       telegram_id = case when r.outcome = 'new' and not exists (select from accounts.users u
-        where u.telegram_id = t.telegram_id and u.telegram_proved_at is not null) then nullif(t.telegram_id, 0) end,
+        where u.telegram_id = t.telegram_id and u.telegram_verified_at is not null) then nullif(t.telegram_id, 0) end,
       google_sub = case when r.outcome = 'new' and not exists (select from accounts.users u
         where u.google_sub = t.google_sub) then nullif(t.google_sub, '') end
     from unnest($2::bigint[], $3::text[], $4::text[], $5::bigint[], $6::text[])
@@ -61,7 +61,7 @@ constexpr db::statement update_legacy_rows{"accounts.update_legacy_import_rows",
     where r.import_id = $1 and r.line = t.line and r.outcome <> 'refused')"};
 
 constexpr db::statement select_stepik_owners{"accounts.verified_stepik_owners",
-    "select stepik_user_id, email from accounts.users where stepik_user_id = any ($1::bigint[]) and stepik_proved_at is not null"};
+    "select stepik_user_id, email from accounts.users where stepik_user_id = any ($1::bigint[]) and stepik_verified_at is not null"};
 
 // A person who corrects a table uploads it several times, so the older previews are deleted.
 // Started imports stay for a day. The others are bounded by delete_left.
@@ -69,11 +69,11 @@ constexpr std::int64_t max_started_rows = 100'000;
 
 constexpr db::statement count_started_rows{"accounts.count_started_import_rows", R"(
     select count(*) as started from accounts.imports i join accounts.import_rows using (import_id)
-    where i.user_id = $1 and i.state <> 'looked_at')"};
+    where i.user_id = $1 and i.state <> 'previewed')"};
 
 constexpr db::statement delete_left{"accounts.drop_left_imports", R"(
     delete from accounts.imports where import_id in (select import_id from accounts.imports
-      where user_id = $1 and state = 'looked_at' order by import_id desc offset $2))"};
+      where user_id = $1 and state = 'previewed' order by import_id desc offset $2))"};
 
 constexpr db::statement select_import{
     "accounts.find_import", "select * from accounts.import_summaries where user_id = $1 and import_id = $2"};
@@ -82,24 +82,24 @@ constexpr db::statement select_own{"accounts.imports_of", R"(
     select * from accounts.import_summaries where user_id = $1 and ($2::uuid is null or import_id < $2)
     order by import_id desc limit $3)"};
 
-// u: the account that the importer has made for the row. at_stepik: the status of the Stepik link; what was found out
+// u: the account that the importer has made for the row. stepik_link_status: the status of the Stepik link; what was found out
 // before the account changed last says nothing about it.
 constexpr db::statement select_rows{"accounts.rows_of_import", R"(
-    select r.*, u.id as user_id, s.at_stepik, array_remove(array[case when r.telegram_id is not null then 'telegram' end,
+    select r.*, u.id as user_id, s.stepik_link_status, array_remove(array[case when r.telegram_id is not null then 'telegram' end,
       case when r.google_sub is not null then 'google' end], null) as identities
     from accounts.imports i join accounts.import_rows r using (import_id)
     left join accounts.users u on lower(u.email) = lower(r.email) and u.created_by = 'user/' || i.user_id
-      and r.outcome in ('created', 'filled', 'known') and i.state <> 'looked_at'
+      and r.outcome in ('created', 'filled', 'known') and i.state <> 'previewed'
       and case when r.line is not null then accounts.creator_has_access(u) end
     cross join lateral (select case when u.id is null then '' when u.stepik_user_id is not null then 'linked'
       else coalesce((select f.outcome from accounts.stepik_matches f
-          where f.user_id = u.id and f.outcome <> 'linked' and f.found_at >= u.changed_at),
-        (select case when bool_or(l.outcome = 'several' and l.looked_up_at >= u.changed_at) then 'several'
-            when bool_or(l.outcome = 'unclear' and l.looked_up_at >= u.changed_at) then 'unclear'
-            when bool_and(coalesce(l.outcome = 'not_found' and l.looked_up_at >= u.changed_at, false)) then 'not_found' end
-          from learning.v_email_lookups l where l.user_id = u.id), 'awaited') end as at_stepik) s
+          where f.user_id = u.id and f.outcome <> 'linked' and f.found_at >= u.updated_at),
+        (select case when bool_or(l.outcome = 'several' and l.looked_up_at >= u.updated_at) then 'several'
+            when bool_or(l.outcome = 'unclear' and l.looked_up_at >= u.updated_at) then 'unclear'
+            when bool_and(coalesce(l.outcome = 'not_found' and l.looked_up_at >= u.updated_at, false)) then 'not_found' end
+          from learning.v_email_lookups l where l.user_id = u.id), 'awaited') end as stepik_link_status) s
     where i.import_id = $1 and r.line > $3
-      and ($2 = '' or r.outcome = $2 or ($2 = 'not_linked' and s.at_stepik not in ('', 'linked')))
+      and ($2 = '' or r.outcome = $2 or ($2 = 'not_linked' and s.stepik_link_status not in ('', 'linked')))
     order by r.line limit $4)"};
 
 constexpr db::statement select_staff_lines{"accounts.staff_of_import", R"(
@@ -110,21 +110,21 @@ constexpr db::statement select_staff_lines{"accounts.staff_of_import", R"(
 constexpr db::statement update_started{"accounts.start_import",
     "update accounts.imports set state = 'running', started_at = now(), request_id = $3, address = $4,"
     " is_started_by_operator = $5"
-    " where user_id = $1 and import_id = $2 and state = 'looked_at' returning file_name"};
+    " where user_id = $1 and import_id = $2 and state = 'previewed' returning file_name"};
 
 constexpr db::statement lock_running{"accounts.lock_running_import",
     "select import_id, user_id, file_name, request_id, address, course_id, is_started_by_operator from accounts.imports"
     " where state = 'running' order by started_at limit 1 for update skip locked"};
 
 constexpr db::statement select_waiting{"accounts.waiting_import_rows", R"(
-    select line, email, first_name, last_name, stepik_user_id, code_box, locale, phone, outcome, fault_column,
-      fault_reason, access_until, telegram_id, google_sub
+    select line, email, first_name, last_name, stepik_user_id, code_ciphertext, locale, phone, outcome, error_column,
+      error_reason, access_until, telegram_id, google_sub
     from accounts.import_rows
     where import_id = $1 and outcome in ('new', 'fills') order by line limit $2)"};
 
 constexpr db::statement update_row{"accounts.settle_import_row",
-    "update accounts.import_rows set outcome = $3, fault_column = $4, fault_reason = $5, code_box = $6,"
-    " fault_said = case when fault_column = $4 then fault_said end"
+    "update accounts.import_rows set outcome = $3, error_column = $4, error_reason = $5, code_ciphertext = $6,"
+    " error_message = case when error_column = $4 then error_message end"
     " where import_id = $1 and line = $2"};
 
 constexpr db::statement update_done{"accounts.finish_import",
@@ -138,14 +138,14 @@ std::string encrypt_access_code(
     const base::keyring& keys, const base::uuid& import_id, int line, const base::secret& code)
 {
     const auto row = base::to_string(import_id) + "/" + std::to_string(line);
-    return keys.encrypt({"accounts.import_rows", "code_box", row}, code);
+    return keys.encrypt({"accounts.import_rows", "code_ciphertext", row}, code);
 }
 
 base::secret decrypt_access_code(
     const base::keyring& keys, const base::uuid& import_id, int line, const std::string& box)
 {
     const auto row = base::to_string(import_id) + "/" + std::to_string(line);
-    auto code = keys.decrypt({"accounts.import_rows", "code_box", row}, box);
+    auto code = keys.decrypt({"accounts.import_rows", "code_ciphertext", row}, box);
     if (!code.has_value())
         throw std::runtime_error("the code of import row " + row + " could not be decrypted with SECRET_KEY");
     return std::move(*code);
@@ -312,9 +312,9 @@ void save_legacy_rows(db::transaction& tx, const existing_accounts& others, cons
 new_user new_user_from_row(const base::keyring& keys, const base::uuid& import_id, const pqxx::row& r)
 {
     auto out = db::read<new_user>(r);
-    if (!r["code_box"].is_null())
+    if (!r["code_ciphertext"].is_null())
         out.first_code =
-            decrypt_access_code(keys, import_id, db::get<int>(r, "line"), db::get_bytes(r, "code_box"));
+            decrypt_access_code(keys, import_id, db::get<int>(r, "line"), db::get_bytes(r, "code_ciphertext"));
     return out;
 }
 
@@ -368,7 +368,7 @@ void apply_import_row(db::transaction& tx, const base::keyring& keys, const acto
                 link_imported_identity(tx, by, made.user.id, who);
             if (made.generated_code)
                 kept_code = db::bytea_param(encrypt_access_code(keys, import_id, line, *made.generated_code));
-            v.error = {db::get<std::string>(r, "fault_column"), db::get<std::string>(r, "fault_reason")};
+            v.error = {db::get<std::string>(r, "error_column"), db::get<std::string>(r, "error_reason")};
         }
     }
     catch (const request_error& error) { // thrown before anything was written
@@ -466,12 +466,12 @@ std::vector<import_row> list_import_rows(db::transaction& tx, const base::keyrin
         auto one = db::read<import_row>(r);
         // The fields that an account gets, and the state of its Stepik link, matter more than a note on what
         // was left out.
-        if (auto column = db::get<std::string>(r, "fault_column");
+        if (auto column = db::get<std::string>(r, "error_column");
             !column.empty() && one.outcome != "fills" && outcome != "not_linked")
-            one.error = row_error{std::move(column), db::get<std::string>(r, "fault_reason"),
-                deserialize_row_error(db::get_optional<std::string>(r, "fault_said"))};
-        if (one.outcome == "created" && !r["code_box"].is_null())
-            one.generated_code = decrypt_access_code(keys, import_id, one.line, db::get_bytes(r, "code_box"));
+            one.error = row_error{std::move(column), db::get<std::string>(r, "error_reason"),
+                deserialize_row_error(db::get_optional<std::string>(r, "error_message"))};
+        if (one.outcome == "created" && !r["code_ciphertext"].is_null())
+            one.generated_code = decrypt_access_code(keys, import_id, one.line, db::get_bytes(r, "code_ciphertext"));
         out.push_back(std::move(one));
     }
     return out;

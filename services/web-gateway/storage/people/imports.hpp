@@ -1,6 +1,6 @@
 // accounts.imports: a table of students, from its upload until its last account is created.
 //
-// An import is first looked_at (a preview: each row has its expected outcome), then running, then done. A running
+// An import is first previewed (a preview: each row has its expected outcome), then running, then done. A running
 // import is processed in batches. Each batch is one transaction that locks the import's row and commits accounts,
 // their audit rows and events, and the rows' outcomes together. A crash between two batches loses nothing, and a crash
 // within a batch repeats that batch. Only one gateway works on an import at a time.
@@ -54,7 +54,7 @@ struct import_view
     std::vector<std::string> unused;
     std::string encoding;  // in which the table was read
     std::string separator; // "," ";" or a tab; empty: one column
-    std::string state;     // looked_at, running, done
+    std::string state;     // previewed, running, done
     base::time_point created_at{};
     int total = 0;   // rows; the sum of the next six
     int waiting = 0; // new and not created yet
@@ -84,7 +84,7 @@ struct import_row
     std::optional<row_error> error{};
     // The state of the Stepik link, for an account that the importer made. Empty for other accounts, and
     // before the start.
-    std::string at_stepik{};
+    std::string stepik_link_status{};
     std::optional<base::uuid> user_id{};          // set for the same accounts
     std::optional<base::secret> generated_code{}; // the generated code, if the table had none
     std::string access{};                  // the expected imported_access::effect; empty without a course

@@ -46,7 +46,7 @@ constexpr db::statement take_invitation_email{"accounts.take_invitation_email", 
         select invited_id from accounts.invitation_emails where sent_at is null and not senders && array(
           select sender from accounts.invitation_emails, unnest(senders) sender
           where sent_at > now() - interval '1 day' group by sender having count(*) >= $1::int)
-        order by import_id is not null, asked_at, invited_id limit 1)
+        order by import_id is not null, requested_at, invited_id limit 1)
       returning *)
     select l.token, l.import_id is null as is_guest, coalesce(c.title, '') as course,
       coalesce(trim(h.first_name || ' ' || h.last_name), '') as host, coalesce(u.locale, h.locale, 'en') as language,

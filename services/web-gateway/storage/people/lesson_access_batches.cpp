@@ -20,7 +20,7 @@ BOOST_DESCRIBE_STRUCT(undoable_batch, (), (batch_id, opens, course_id, lessons, 
 namespace {
 
 constexpr db::statement insert_batch{"accounts.insert_batch", R"(
-    insert into accounts.requests (request_id, kind, course_id, lesson_id, user_id, actor, batch_id, reason, for_student)
+    insert into accounts.requests (request_id, kind, course_id, lesson_id, user_id, actor, batch_id, reason, message_to_student)
     select t.request_id, $1, $2, t.lesson_id, t.user_id, $3, $4, $8, $9
     from unnest($5::uuid[], $6::uuid[], $7::bigint[]) as t (request_id, user_id, lesson_id))"};
 
@@ -54,8 +54,8 @@ void write_audit_rows(db::transaction& tx, const actor& by, const std::string& w
         nlohmann::json after;
         after["batch_id"] = base::to_string(batch_id);
         after["lessons"] = ids;
-        if (by.for_student)
-            after["for_student"] = *by.for_student;
+        if (by.message_to_student)
+            after["message_to_student"] = *by.message_to_student;
         write_audit(tx, by, what, target, nullptr, after);
     }
 }
@@ -71,7 +71,7 @@ events::envelope make_request_event(
     e.lesson_id = what.lesson_id;
     e.actor = by.name();
     e.reason = by.why.value_or("");
-    e.for_student = by.for_student;
+    e.message_to_student = by.message_to_student;
     return events::wrap(service_name, e, cause_of(by));
 }
 
@@ -95,7 +95,7 @@ created_batch create_access_batch(db::transaction& tx, const actor& by, bool ope
     }
     const std::string kind = opens ? "grant" : "revoke";
     tx.exec(insert_batch, kind, course_id, by.name(), out.batch_id, out.requests, people, lessons,
-        by.why.value_or(""), by.for_student);
+        by.why.value_or(""), by.message_to_student);
     write_audit_rows(tx, by, "grant." + kind, out.batch_id, course_id, what);
     outbox::add_envelopes(tx, envelopes);
     return out;

@@ -16,7 +16,7 @@ constexpr db::statement select_found{"accounts.found_on_stepik", R"(
       exists (select 1 from learning.v_email_lookups l
         where l.user_id = u.id and l.course_id = $4 and l.stepik_user_id = $2) as is_written_down
     from accounts.users u
-    where u.id = $1 and u.stepik_user_id is null and u.deleted_at is null and u.changed_at <= $3
+    where u.id = $1 and u.stepik_user_id is null and u.deleted_at is null and u.updated_at <= $3
       and not exists (select 1 from accounts.user_roles r where r.user_id = u.id)
     for update of u)"};
 
@@ -28,7 +28,7 @@ constexpr db::statement upsert_match{"accounts.upsert_match", R"(
 std::string match_outcome(const pqxx::row& account)
 {
     if (db::get<bool>(account, "is_taken"))
-        return "somebody_elses";
+        return "linked_to_other_user";
     return db::get<bool>(account, "is_part_of_another") ? "unclear" : "linked";
 }
 

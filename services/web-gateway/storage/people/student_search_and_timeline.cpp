@@ -19,7 +19,7 @@ namespace {
 // is_own: the student is in the scope by more than a grant that somebody gave or sold. maker: created_by, unless it
 // names the asking author and gives no permissions any more.
 constexpr db::statement select_matching{"accounts.search_students", R"(
-    select u.*, u.deleted_at is null as has_code, u.telegram_proved_at is not null as has_linked_telegram,
+    select u.*, u.deleted_at is null as has_code, u.telegram_verified_at is not null as has_linked_telegram,
       exists (select from accounts.user_roles r where r.user_id = u.id) as is_staff,
       accounts.has_signed_in(u.id) as has_signed_in, e.courses,
       $1 or u.maker is not distinct from $3 or e.courses <> '{}'

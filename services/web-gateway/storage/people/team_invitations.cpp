@@ -17,14 +17,14 @@ namespace coursegate::web_gateway {
 namespace {
 
 constexpr db::statement insert_team_invitation{"accounts.invite_to_team", R"(
-    insert into accounts.team_invitations (invitation_id, course_id, token_hash, rights, invited_by, expires_at)
+    insert into accounts.team_invitations (invitation_id, course_id, token_hash, permissions, invited_by, expires_at)
     values ($1, $2, $3, $4, $5, now() + interval '2 days'))"};
 
 constexpr db::statement select_team_invitations{"accounts.find_team_invitations", R"(
     select i.*, btrim(u.first_name || ' ' || u.last_name) as name, u.email,
-      case when u.email_proved_at is not null then u.email else u.google_email end as proved_email,
-      case when u.telegram_proved_at is not null then u.telegram_username else '' end as telegram_username,
-      case when u.stepik_proved_at is not null then u.stepik_user_id end as stepik_user_id
+      case when u.email_verified_at is not null then u.email else u.google_email end as verified_email,
+      case when u.telegram_verified_at is not null then u.telegram_username else '' end as telegram_username,
+      case when u.stepik_verified_at is not null then u.stepik_user_id end as stepik_user_id
     from accounts.team_invitations i left join accounts.users u on u.id = i.accepted_by
     where (i.token_hash = $1 or (i.course_id = $2 and not i.is_confirmed)) and i.expires_at > now()
     order by i.invitation_id)"};
@@ -40,7 +40,7 @@ constexpr db::statement update_team_accepted{"accounts.accept_team_invitation", 
 constexpr db::statement update_team_confirmed{"accounts.confirm_team_invitation", R"(
     update accounts.team_invitations set is_confirmed = true
     where course_id = $1 and invitation_id = $2 and accepted_by is not null and not is_confirmed and expires_at > now()
-    returning accepted_by, rights)"};
+    returning accepted_by, permissions)"};
 
 constexpr db::statement delete_team_invitation{"accounts.withdraw_team_invitation",
     "delete from accounts.team_invitations where course_id = $1 and invitation_id = $2 and not is_confirmed"};
@@ -57,13 +57,13 @@ std::vector<team_invitation> read_team_invitations(
         auto& one = out.emplace_back();
         one.id = db::get<base::uuid>(r, "invitation_id");
         one.course_id = db::get<std::int64_t>(r, "course_id");
-        one.permissions = permissions_from_names(db::get<std::vector<std::string>>(r, "rights"));
+        one.permissions = permissions_from_names(db::get<std::vector<std::string>>(r, "permissions"));
         one.expires_at = db::get<base::time_point>(r, "expires_at");
         one.is_confirmed = db::get<bool>(r, "is_confirmed");
         if (const auto user_id = db::get_optional<base::uuid>(r, "accepted_by"))
             one.accepted_by = team_applicant{*user_id,
                 name_or_email(db::get<std::string>(r, "name"), db::get<std::string>(r, "email")),
-                db::get<std::string>(r, "proved_email"), db::get<std::string>(r, "telegram_username"),
+                db::get<std::string>(r, "verified_email"), db::get<std::string>(r, "telegram_username"),
                 db::get_optional<std::int64_t>(r, "stepik_user_id")};
     }
     return out;
@@ -83,13 +83,13 @@ team_invitation invite_to_team(db::transaction& tx, const actor& by, const std::
 {
     lock_team(tx, course_id);
     if (std::ssize(list_pending_team_invitations(tx, course_id)) >= max_team_invitations)
-        throw limit_reached("rights",
+        throw limit_reached("permissions",
             {std::string(texts::say("A team can have up to {most} pending invitations. Revoke one first.")),
                 {{"most", std::to_string(max_team_invitations)}}});
     const auto id = base::new_uuid();
     tx.exec(insert_team_invitation, id, course_id, db::bytea_param(token_hash), permission_names(rights),
         manager);
-    audit_team_invitation(tx, by, "team.invite", course_id, id, {{"rights", permission_names(rights)}});
+    audit_team_invitation(tx, by, "team.invite", course_id, id, {{"permissions", permission_names(rights)}});
     return find_team_invitation(tx, token_hash).value();
 }
 
@@ -137,7 +137,7 @@ bool confirm_team_invitation(db::transaction& tx, const actor& by, const base::u
         return false;
     const auto user_id = db::get<base::uuid>(rows[0], "accepted_by");
     set_member_permissions(tx, by, manager, course_id, user_id,
-        permissions_from_names(db::get<std::vector<std::string>>(rows[0], "rights")), non_member_policy::add);
+        permissions_from_names(db::get<std::vector<std::string>>(rows[0], "permissions")), non_member_policy::add);
     events::notification_requested n(events::sender::school(), user_id, "team_joined/" + base::to_string(id),
         say("You have joined the team"), say("The author of “{course}” added you to the team."),
         {{"course", require_course(tx, course_id, "course").name()}});

@@ -27,12 +27,12 @@ constexpr db::statement select_next_of_link{
 
 // The row locks make concurrent guesses count one after the other.
 constexpr db::statement select_open_codes{"accounts.open_email_codes", R"(
-    select sign_in_id, email, next, code_hmac = $3 as fits, wrong_tries from accounts.email_sign_ins
-    where lower(email) = lower($1) and browser_hash = $2 and used_at is null and code_until > now() and wrong_tries < $4
+    select sign_in_id, email, next, code_hmac = $3 as fits, failed_attempts from accounts.email_sign_ins
+    where lower(email) = lower($1) and browser_hash = $2 and used_at is null and code_until > now() and failed_attempts < $4
     order by sign_in_id for update)"};
 
 constexpr db::statement count_wrong_code{"accounts.count_wrong_email_code",
-    "update accounts.email_sign_ins set wrong_tries = wrong_tries + 1 where sign_in_id = $1"};
+    "update accounts.email_sign_ins set failed_attempts = failed_attempts + 1 where sign_in_id = $1"};
 
 constexpr db::statement mark_email_used{
     "accounts.use_email_sign_in", "update accounts.email_sign_ins set used_at = now() where sign_in_id = $1"};
@@ -81,7 +81,7 @@ email_code_result verify_email_code(
         }
     for (const auto& r : open) {
         tx.exec(count_wrong_code, db::get<base::uuid>(r, "sign_in_id"));
-        out.may_try_again = out.may_try_again || db::get<int>(r, "wrong_tries") + 1 < max_email_code_attempts;
+        out.may_try_again = out.may_try_again || db::get<int>(r, "failed_attempts") + 1 < max_email_code_attempts;
     }
     return out;
 }

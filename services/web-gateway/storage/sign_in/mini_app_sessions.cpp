@@ -16,7 +16,7 @@ constexpr db::statement select_launch{"accounts.find_app_sign_in", R"(
     from accounts.mini_app_sign_ins a where a.proof_hash = $1)"};
 
 constexpr db::statement insert_launch{"accounts.add_app_sign_in",
-    "insert into accounts.mini_app_sign_ins (proof_hash, user_id, session_id, forget_at)"
+    "insert into accounts.mini_app_sign_ins (proof_hash, user_id, session_id, purge_at)"
     " values ($1, $2, $3, now() + make_interval(hours => $4))"};
 
 constexpr db::statement select_device{"accounts.device_of_app_session", R"(
@@ -25,7 +25,7 @@ constexpr db::statement select_device{"accounts.device_of_app_session", R"(
 
 constexpr db::statement purge_old{"accounts.purge_app_sign_ins",
     "delete from accounts.mini_app_sign_ins where proof_hash in"
-    " (select proof_hash from accounts.mini_app_sign_ins where forget_at < now() limit $1)"};
+    " (select proof_hash from accounts.mini_app_sign_ins where purge_at < now() limit $1)"};
 
 } // namespace
 

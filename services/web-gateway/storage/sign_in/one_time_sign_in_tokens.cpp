@@ -17,31 +17,31 @@ namespace {
 
 // Locks the session until the transaction ends, so a concurrent end of the session also deletes the attempt.
 constexpr db::statement insert_attempt{"accounts.insert_attempt", R"(
-    insert into accounts.sign_in_attempts (cookie_hash, way, session_id, next, expires_at, replaces)
+    insert into accounts.sign_in_attempts (cookie_hash, method, session_id, next, expires_at, replaces)
     select $1, $2, $3::uuid, $4, now() + make_interval(mins => $5), $6
     where $3::uuid is null or exists (select from accounts.sessions where session_id = $3 for key share))"};
 
 constexpr db::statement delete_attempt{"accounts.delete_attempt",
-    "delete from accounts.sign_in_attempts where cookie_hash = $1 and way = $2"
+    "delete from accounts.sign_in_attempts where cookie_hash = $1 and method = $2"
     " returning session_id, next, replaces, expires_at <= now() as is_late"};
 
 constexpr db::statement insert_link{"accounts.remember_link", R"(
-    insert into accounts.sign_in_links (token_hash, user_id, signed_in_by, expires_at, forget_at, handed_out_by)
+    insert into accounts.sign_in_links (token_hash, user_id, signed_in_by, expires_at, purge_at, issued_by)
     select $1::bytea, id, $3::text, now() + make_interval(mins => $4), now() + interval '2 days',
       case when $3 = 'staff_link' then $5 end
     from accounts.users where id = $2 and deleted_at is null returning expires_at)"};
 
 constexpr db::statement select_link{"accounts.is_link_good",
     "select 1 from accounts.sign_in_links where token_hash = $1 and used_at is null and expires_at > now()"
-    " and accounts.may_issue_sign_in(handed_out_by, user_id)"};
+    " and accounts.may_issue_sign_in(issued_by, user_id)"};
 
 constexpr db::statement use_link{"accounts.use_link",
     "update accounts.sign_in_links set used_at = now()"
-    " where token_hash = $1 and used_at is null and expires_at > now() and accounts.may_issue_sign_in(handed_out_by, user_id)"
-    " returning user_id, signed_in_by, handed_out_by"};
+    " where token_hash = $1 and used_at is null and expires_at > now() and accounts.may_issue_sign_in(issued_by, user_id)"
+    " returning user_id, signed_in_by, issued_by"};
 
 constexpr db::statement insert_consent{"accounts.insert_consent",
-    "insert into accounts.telegram_consents (proof_hash, forget_at)"
+    "insert into accounts.telegram_consents (proof_hash, purge_at)"
     " values ($1, now() + make_interval(hours => $2)) on conflict do nothing"};
 
 constexpr db::statement purge_attempts{"accounts.purge_sign_in_attempts",
@@ -50,11 +50,11 @@ constexpr db::statement purge_attempts{"accounts.purge_sign_in_attempts",
 
 constexpr db::statement purge_links{"accounts.purge_sign_in_links",
     "delete from accounts.sign_in_links where token_hash in"
-    " (select token_hash from accounts.sign_in_links where forget_at < now() limit $1)"};
+    " (select token_hash from accounts.sign_in_links where purge_at < now() limit $1)"};
 
 constexpr db::statement purge_old_consents{"accounts.purge_telegram_consents",
     "delete from accounts.telegram_consents where proof_hash in"
-    " (select proof_hash from accounts.telegram_consents where forget_at < now() limit $1)"};
+    " (select proof_hash from accounts.telegram_consents where purge_at < now() limit $1)"};
 
 } // namespace
 
@@ -115,7 +115,7 @@ std::optional<sign_in_link> consume_sign_in_link(db::transaction& tx, const std:
     out.token_hash = token_hash;
     out.user_id = db::get<base::uuid>(used[0], "user_id");
     out.signed_in_by = db::get<std::string>(used[0], "signed_in_by");
-    out.issued_by = db::get_optional<std::string>(used[0], "handed_out_by");
+    out.issued_by = db::get_optional<std::string>(used[0], "issued_by");
     return out;
 }
 

@@ -14,14 +14,14 @@ constexpr auto new_method_window = std::chrono::hours(24);
 
 // For passwords and external accounts, the times come from the audit log.
 constexpr db::statement select_times{"accounts.select_times", R"(
-    select w.way, statement_timestamp() as now,
-      (select max(at) from accounts.audit_log a where a.target = $1 and (a.after->>'way' = w.way
+    select w.method, statement_timestamp() as now,
+      (select max(at) from accounts.audit_log a where a.target = $1 and (a.after->>'method' = w.method
           and a.what in ('identity.link', 'identity.claim')
-          or w.way = 'password' and a.what in ('password.set', 'password.change'))) as since,
+          or w.method = 'password' and a.what in ('password.set', 'password.change'))) as since,
       (select max(at) from accounts.audit_log a where a.target = $1 and a.what = 'session.start'
-        and (a.after->>'signed_in_by' = w.way
-          or w.way = 'telegram' and a.after->>'signed_in_by' in ('bot_link', 'mini_app'))) as last_used
-    from unnest(array['password', 'google', 'telegram', 'stepik']) as w (way))"};
+        and (a.after->>'signed_in_by' = w.method
+          or w.method = 'telegram' and a.after->>'signed_in_by' in ('bot_link', 'mini_app'))) as last_used
+    from unnest(array['password', 'google', 'telegram', 'stepik']) as w (method))"};
 
 sign_in_method method_from_api_key(const listed_api_key& k, base::time_point now)
 {
@@ -45,7 +45,7 @@ std::vector<sign_in_method> list_sign_in_methods(db::transaction& tx, const base
     base::time_point now;
     for (const auto& r : tx.exec(select_times, audit_user_name(user_id))) {
         sign_in_method w;
-        w.name = db::get<std::string>(r, "way");
+        w.name = db::get<std::string>(r, "method");
         now = db::get<base::time_point>(r, "now");
         if (const auto provider = parse_provider(w.name)) {
             const auto at = linked.find(*provider);

@@ -9,7 +9,7 @@ namespace coursegate::web_gateway {
 namespace {
 
 constexpr db::statement select_codes{"access.codes_at_boomstream", R"(
-    select distinct on (p.part) p.part, h.buyer_id, h.hash_box
+    select distinct on (p.part) p.part, h.buyer_id, h.hash_ciphertext
     from unnest($2::bigint[], $3::text[], $4::text[]) as p(part, subscription_code, boom_media)
     join access.v_buyer_hashes h on h.user_id = $1 and h.subscription_code = p.subscription_code
       and coalesce(h.boom_media = p.boom_media, true)
@@ -35,7 +35,7 @@ std::map<int, base::secret> load_boomstream_codes(
     for (const auto& r : tx.exec(select_codes, user_id, parts, subscriptions, videos)) {
         const auto buyer = db::get<base::uuid>(r, "buyer_id");
         const auto row = base::to_string(buyer);
-        auto code = keys.decrypt({"access.buyers", "hash_box", row}, db::get_bytes(r, "hash_box"));
+        auto code = keys.decrypt({"access.buyers", "hash_ciphertext", row}, db::get_bytes(r, "hash_ciphertext"));
         if (code.has_value())
             out.emplace(db::get<int>(r, "part"), std::move(*code));
         else

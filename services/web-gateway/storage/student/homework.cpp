@@ -7,7 +7,7 @@ namespace {
 
 // One statement, because every lesson page runs it. A row without a number is a package.
 constexpr db::statement select_lesson_homework{"student.lesson_homework", R"(
-    (select number, sent as title, state, answer, changed_at, path, reply_path, false as is_used_today
+    (select number, sent as title, state, answer, updated_at, path, reply_path, false as is_used_today
       from accounts.v_homework_tasks where user_id = $1 and course_id = $2 and lesson_id = $3 order by number desc limit 10)
     union all select null, title, null, null, null, path, null, bool_and(is_used_today)
       from accounts.v_homework_packages where user_id = $1 and course_id = $2 group by title, path
@@ -26,7 +26,7 @@ lesson_homework homework_of(
         else
             out.tasks.push_back({db::get<std::int64_t>(r, "number"), db::get<std::string>(r, "title"),
                 db::get<std::string>(r, "state"), db::get<std::string>(r, "answer"),
-                db::get<base::time_point>(r, "changed_at"), db::get<std::string>(r, "path"),
+                db::get<base::time_point>(r, "updated_at"), db::get<std::string>(r, "path"),
                 db::get<std::string>(r, "reply_path")});
     return out;
 }

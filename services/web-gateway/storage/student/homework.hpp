@@ -25,7 +25,7 @@ struct lesson_homework
         std::string sent;   // the link, the file's name or the comment
         std::string state;  // waiting, leased, done, failed
         std::string answer; // empty: none yet
-        base::time_point changed_at{};
+        base::time_point updated_at{};
         std::string path;       // of the task's own page
         std::string reply_path; // of the form for a reply to the answer
     };

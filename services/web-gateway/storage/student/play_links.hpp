@@ -24,7 +24,7 @@ struct play_link
     int part = 1;
     bool is_used = false; // the frame has been sent on to the player
     // set if the player did not start: see request_more_devices in storage/work_requests.hpp
-    std::optional<base::uuid> look_request{};
+    std::optional<base::uuid> diagnosis_request_id{};
 };
 
 // Also writes the audit row, and deletes this session's unused links for the same lesson.

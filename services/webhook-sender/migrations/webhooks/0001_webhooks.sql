@@ -7,23 +7,23 @@ create table webhooks (
     types text[] not null,
     course_id bigint, -- nothing: every course that its owner may change
     state text not null default 'active',
-    off_because text,
+    disabled_reason text,
     failing_since timestamptz, -- no attempt has succeeded since
-    secret_box bytea not null, -- encrypted
-    old_secret_box bytea, -- signs beside the new one for a while
+    secret_ciphertext bytea not null, -- encrypted
+    old_secret_ciphertext bytea, -- signs beside the new one for a while
     old_secret_until timestamptz,
     created_at timestamptz not null default now(),
     with_contacts boolean not null default false,
     of_member boolean not null default false, -- its owner was in a team for it when it was last saved
     constraint webhooks_state_known check (state in ('active', 'paused', 'off')),
-    constraint webhooks_off_because_known check (off_because in ('gone', 'failing')),
-    constraint webhooks_off_for_a_reason check ((state = 'off') = (off_because is not null))
+    constraint webhooks_off_because_known check (disabled_reason in ('gone', 'failing')),
+    constraint webhooks_off_for_a_reason check ((state = 'off') = (disabled_reason is not null))
 );
 create index webhooks_by_user on webhooks (user_id);
 
 -- How far the event log has been turned into deliveries. Begins with what happens from now on.
 create table event_log_cursor (
-    is_the_one boolean primary key default true check (is_the_one),
+    is_singleton boolean primary key default true check (is_singleton),
     xid xid8 not null,
     seq bigint not null
 );
@@ -35,24 +35,24 @@ create table deliveries (
     event_id uuid not null,
     type text not null,
     course_id bigint, -- nothing: a test
-    about text not null, -- ordering key: events of one student are sent in order
+    ordering_key text not null, -- ordering key: events of one student are sent in order
     body text not null, -- as it is sent
     state text not null default 'waiting',
-    due_at timestamptz, -- the next attempt; nothing: an earlier one of `about` waits, too
-    taken_until timestamptz, -- leased by an instance
-    tries integer not null default 0,
-    first_tried_at timestamptz,
-    tried_at timestamptz,
+    due_at timestamptz, -- the next attempt; nothing: an earlier one of `ordering_key` waits, too
+    claimed_until timestamptz, -- leased by an instance
+    attempt_count integer not null default 0,
+    first_attempt_at timestamptz,
+    last_attempt_at timestamptz,
     status integer, -- the response to the last attempt
     answer text not null default '',
     problem text not null default '',
-    took_ms integer,
+    duration_ms integer,
     created_at timestamptz not null default now(),
     constraint webhook_deliveries_state_known check (state in ('waiting', 'delivered', 'given_up'))
 );
 create unique index webhook_deliveries_event_key on deliveries (webhook_id, event_id);
 create index webhook_deliveries_in_order on deliveries (webhook_id, delivery_id);
 create index webhook_deliveries_due on deliveries (webhook_id, due_at) where state = 'waiting';
-create index webhook_deliveries_of_student on deliveries (webhook_id, about, delivery_id) where state = 'waiting';
-create index webhook_deliveries_taken on deliveries (webhook_id) where taken_until is not null;
+create index webhook_deliveries_of_student on deliveries (webhook_id, ordering_key, delivery_id) where state = 'waiting';
+create index webhook_deliveries_taken on deliveries (webhook_id) where claimed_until is not null;
 create index webhook_deliveries_by_age on deliveries (created_at);

@@ -15,4 +15,4 @@ create or replace function rights_of(person uuid)
 returns table (roles text[], courses bigint[], teams text[]) language sql stable as $$
     select array(select distinct role from accounts.v_roles where user_id = person),
         array(select course_id from accounts.v_roles where user_id = person and role = 'author'),
-        array(select course_id || ':' || one from accounts.v_team_members, unnest(rights) one where user_id = person) $$;
+        array(select course_id || ':' || one from accounts.v_team_members, unnest(permissions) one where user_id = person) $$;

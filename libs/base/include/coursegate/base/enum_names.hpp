@@ -1,5 +1,5 @@
 // Enumerators and their names in the database, in events and in the API:
-//   static constexpr base::enum_names<lane, 2> lanes{{{{lane::fresh, "fresh"}, {lane::backfill, "backfill"}}}};
+//   static constexpr base::enum_names<lane, 2> lanes{{{{priority::fresh, "fresh"}, {priority::backfill, "backfill"}}}};
 #pragma once
 
 #include <array>

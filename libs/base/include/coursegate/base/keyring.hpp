@@ -19,7 +19,7 @@ namespace coursegate::base {
 struct encryption_context
 {
     std::string_view table;  // "accounts.users"
-    std::string_view column; // "boom_code_box"
+    std::string_view column; // "boom_code_ciphertext"
     std::string_view row;    // the row's id as text
 };
 

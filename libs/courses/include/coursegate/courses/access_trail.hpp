@@ -64,12 +64,12 @@ struct trail_grant
     std::string subscription_code;
     std::string state; // wanted, asked, confirmed, failed, revoked
     std::string cause;
-    std::string lane;
+    std::string priority;
     int attempts = 0;
     std::optional<std::string> provider_reason{};
-    std::optional<base::time_point> next_try_at{};
-    std::optional<base::time_point> wanted_at{};
-    std::optional<base::time_point> asked_at{};
+    std::optional<base::time_point> next_attempt_at{};
+    std::optional<base::time_point> queued_at{};
+    std::optional<base::time_point> requested_at{};
     std::optional<base::time_point> confirmed_at{};
     std::optional<base::time_point> revoked_at{};
     std::optional<std::string> revoked_by{};
@@ -77,7 +77,7 @@ struct trail_grant
     std::optional<base::time_point> end_date{};
     bool is_lent = false;        // the grant ends with the entitlement that unlocked it
     bool has_lapsed = false;     // closed because that entitlement has ended
-    std::string lent_by{};       // of a grant that has lapsed: the service whose entitlement had unlocked it
+    std::string delegated_by{};       // of a grant that has lapsed: the service whose entitlement had unlocked it
     bool has_no_devices = false; // unlocked, but plays only on devices that the student has used before
 
     std::vector<std::string> videos{}; // the lesson's videos that have a working code through this grant
@@ -99,7 +99,7 @@ struct trail_decision
     std::string reason;                       // courses::reason, as a word
     std::optional<std::string> by{};          // who granted or closed it manually, …
     std::optional<std::string> because{};     // … and why, for staff
-    std::optional<std::string> for_student{}; // what the student may read about it
+    std::optional<std::string> message_to_student{}; // what the student may read about it
     std::optional<base::time_point> decided_at{};
 };
 
@@ -159,7 +159,7 @@ enum class stage
     left_course,       // Stepik listed the student earlier, but no longer does
     teaches,           // Stepik lists the user as staff, and keeps no progress for staff
     stepik_unreadable, // progress decides, and it can't be read now
-    to_be_bought,      // the course is reserved: it unlocks only for buyers
+    purchase_required,      // the course is reserved: it unlocks only for buyers
     steps_missing,
     waits_for_days,
     waits_for_previous,

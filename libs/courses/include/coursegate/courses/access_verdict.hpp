@@ -105,18 +105,18 @@ enum class reason
     enrolled,        // unlocked: by rule, enrolled on Stepik
     with_previous,   // unlocked: with the lesson before it
     days_passed,     // unlocked: enough days since joining
-    granted_by_hand, // unlocked: a person granted it
+    granted_manually, // unlocked: a person granted it
     entitled,        // unlocked: bought, given or won, as another slice says
     stays_open,      // unlocked: was unlocked earlier, today's rule would not unlock it
 
-    to_be_bought,      // the course is reserved, and the student has nothing that lets them in
+    purchase_required,      // the course is reserved, and the student has nothing that lets them in
     not_passed,        // tasks are missing
     cannot_be_passed,  // the rule says on_pass, and the lesson has no task
     previous_not_open, // waits for the lesson before it
     not_enrolled,      // not enrolled in the course on Stepik, as far as we have read
     too_early,         // after_days: the day has not come
     waits_for_author,  // manual
-    closed_by_hand,    // a person closed it
+    locked_manually,    // a person closed it
     not_in_course,     // the lesson is not part of the course (any more)
     no_stepik_account, // the account is not linked to Stepik, so there is no progress to look at
     left_course,       // the student has left the course on Stepik: nothing new unlocks
@@ -144,7 +144,7 @@ struct verdict
     std::optional<std::size_t> entitlement{}; // index of the entitlement that unlocks the lesson and ends it
     // An entitlement had unlocked the lesson and has ended; `why` says what unlocks it now.
     bool has_lapsed = false;
-    bool once_bought = false; // to_be_bought, and the rule would unlock the lesson after a purchase
+    bool once_bought = false; // purchase_required, and the rule would unlock the lesson after a purchase
     std::optional<base::time_point> ends_at{}; // end_of_access() of the lesson
 };
 

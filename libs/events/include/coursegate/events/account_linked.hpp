@@ -13,7 +13,7 @@ struct account_linked
 
     base::uuid user_id{};                         // the account at Coursegate
     std::optional<std::int64_t> stepik_user_id{}; // Stepik's id of the student, where it is known
-    std::optional<base::uuid> joined_to{};        // the account was merged into this other account
+    std::optional<base::uuid> merged_into{};        // the account was merged into this other account
 
     // "user/<uuid>"
     std::string subject() const { return subject_of_user(user_id); }
@@ -21,7 +21,7 @@ struct account_linked
     {
         m.uuid("user_id", user_id);
         m.id("stepik_user_id", stepik_user_id);
-        m.uuid("joined_to", joined_to);
+        m.uuid("merged_into", merged_into);
     }
 };
 

@@ -20,7 +20,7 @@ struct grant_failed
     std::string reason; // what Boomstream said, or what was wrong with its response; never the raw response
     int attempts = 0;   // how many times Boomstream was asked so far
     // When the grant is retried. Left out: the grant waits for a person.
-    std::optional<base::time_point> next_try_at{};
+    std::optional<base::time_point> next_attempt_at{};
     base::time_point failed_at{}; // when it failed
 
     // "course/<id>/student/<stepik id>", or "user/<uuid>" without one
@@ -38,7 +38,7 @@ struct grant_failed
         m.text("subscription_code", subscription_code);
         m.text("reason", reason);
         m.count("attempts", attempts);
-        m.time("next_try_at", next_try_at);
+        m.time("next_attempt_at", next_attempt_at);
         m.time("failed_at", failed_at);
     }
 };

@@ -22,13 +22,13 @@ struct grant_issued
     std::string cause;
     // "fresh" | "backfill". fresh: a pass of today; backfill: found by a first sweep, or before account or
     // video existed.
-    std::string lane;
+    std::string priority;
     std::optional<base::time_point> passed_after{};  // the pass happened after this
     std::optional<base::time_point> passed_before{}; // the pass happened at this time or before
     std::optional<base::time_point> seen_at{};       // when stepik-sync read the pass
-    base::time_point wanted_at{};                    // when the grant was decided on
+    base::time_point queued_at{};                    // when the grant was decided on
     // When Boomstream was asked. Left out when the student was a buyer of the subscription already.
-    std::optional<base::time_point> asked_at{};
+    std::optional<base::time_point> requested_at{};
     base::time_point confirmed_at{}; // when Boomstream's response had been read and checked
 
     // "course/<id>/student/<stepik id>", or "user/<uuid>" without one
@@ -45,12 +45,12 @@ struct grant_issued
         m.id("lesson_id", lesson_id);
         m.text("subscription_code", subscription_code);
         m.slug("cause", cause);
-        m.one_of("lane", lane, {"fresh", "backfill"});
+        m.one_of("priority", priority, {"fresh", "backfill"});
         m.time("passed_after", passed_after);
         m.time("passed_before", passed_before);
         m.time("seen_at", seen_at);
-        m.time("wanted_at", wanted_at);
-        m.time("asked_at", asked_at);
+        m.time("queued_at", queued_at);
+        m.time("requested_at", requested_at);
         m.time("confirmed_at", confirmed_at);
     }
 };

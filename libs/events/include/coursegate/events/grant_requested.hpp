@@ -17,7 +17,7 @@ struct grant_requested
     std::int64_t lesson_id = 0; // Stepik's id of the lesson
     std::string actor;          // who asked: an account, a token or a tool, as the audit log names it
     std::string reason;         // why, in the requester's words; for staff, not for the student
-    std::optional<std::string> for_student{}; // what the student reads about it; left out: a neutral sentence
+    std::optional<std::string> message_to_student{}; // what the student reads about it; left out: a neutral sentence
 
     // "user/<uuid>"
     std::string subject() const { return subject_of_user(user_id); }
@@ -29,7 +29,7 @@ struct grant_requested
         m.id("lesson_id", lesson_id);
         m.text("actor", actor);
         m.text("reason", reason);
-        m.text("for_student", for_student);
+        m.text("message_to_student", message_to_student);
     }
 };
 

@@ -19,7 +19,7 @@ struct grant_revoked
     std::string subscription_code; // Boomstream's code of the subscription the video belongs to
     std::string actor;  // an account, token or tool as the audit log names it, or the entitling daemon
     std::string reason; // why, in the requester's words; for staff, not for the student
-    std::optional<std::string> for_student{}; // what the student reads about it; left out: a neutral sentence
+    std::optional<std::string> message_to_student{}; // what the student reads about it; left out: a neutral sentence
     base::time_point revoked_at{};            // when the revocation was confirmed
 
     // "course/<id>/student/<stepik id>", or "user/<uuid>" without one
@@ -37,7 +37,7 @@ struct grant_revoked
         m.text("subscription_code", subscription_code);
         m.text("actor", actor);
         m.text("reason", reason);
-        m.text("for_student", for_student);
+        m.text("message_to_student", message_to_student);
         m.time("revoked_at", revoked_at);
     }
 };

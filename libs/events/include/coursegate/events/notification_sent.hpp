@@ -11,23 +11,23 @@ struct notification_sent
     static constexpr std::string_view type = "notification_sent";
     static constexpr int version = 1;
 
-    base::uuid notice_id{};               // one message may cover several courses
+    base::uuid notification_id{};               // one message may cover several courses
     base::uuid user_id{};                 // the account at Coursegate
     std::string channel;                  // "telegram" | "email"
     std::int64_t course_id = 0;           // Stepik's id of the course
     std::vector<std::int64_t> lesson_ids; // the lessons whose videos the notification names, ascending
-    base::time_point told_at{};           // when Telegram or the mail server accepted the notification
+    base::time_point notified_at{};           // when Telegram or the mail server accepted the notification
 
     // "user/<id>"
     std::string subject() const { return subject_of_user(user_id); }
     void list(auto& m)
     {
-        m.uuid("notice_id", notice_id);
+        m.uuid("notification_id", notification_id);
         m.uuid("user_id", user_id);
         m.one_of("channel", channel, {"telegram", "email"});
         m.id("course_id", course_id);
         m.ids("lesson_ids", lesson_ids);
-        m.time("told_at", told_at);
+        m.time("notified_at", notified_at);
     }
 };
 

@@ -30,11 +30,11 @@ struct queued_email
     std::string language{};              // for queue_hooks::render, like the next two fields
     std::string subject{};
     std::string text{};
-    std::string secret_box{}; // data that must not be readable in the table, encrypted by the slice
+    std::string secret_ciphertext{}; // data that must not be readable in the table, encrypted by the slice
     std::optional<base::time_point> until{};      // the expiry: after this time the email is not sent
     std::optional<base::time_point> not_before{}; // the first attempt; nullopt: at once
     base::time_point written_at{};                // by the database's clock
-    int tries = 0;                                // including the current attempt
+    int attempt_count = 0;                                // including the current attempt
     std::string mailbox{}; // input::normalize_mailbox(to), for the budget; empty: `to` itself
     std::string source{};  // who requested it, such as a hash of a network; empty: nobody did
 };

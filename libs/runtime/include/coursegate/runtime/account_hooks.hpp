@@ -36,9 +36,9 @@ struct account_hooks
 // start for accounts that ended within 30 days, then each hour for those that ended since.
 void register_account_hooks(slice_daemon& daemon, account_hooks hooks);
 
-// Runs the hooks that one account needs now. `joined_to` comes from the event; the database takes precedence, because
+// Runs the hooks that one account needs now. `merged_into` comes from the event; the database takes precedence, because
 // events come in any order.
 void apply_hooks(db::transaction& tx, const account_hooks& hooks, const base::uuid& user_id,
-    std::optional<base::uuid> joined_to = {});
+    std::optional<base::uuid> merged_into = {});
 
 } // namespace coursegate::runtime

@@ -18,7 +18,7 @@ struct actor
     std::string traceparent; // W3C trace context, or empty
     std::optional<std::string>
         why{}; // the reason, where one was given; colleagues read it, students never do
-    std::optional<std::string> for_student{}; // the note for the student; empty: a neutral sentence
+    std::optional<std::string> message_to_student{}; // the note for the student; empty: a neutral sentence
     std::string address;                      // where the request came from, or empty
     std::optional<base::uuid> api_key_id{};   // the API key, if the person acted through a program
     std::optional<std::string> through{};     // our daemon that acts for the person: "telegram-bot"

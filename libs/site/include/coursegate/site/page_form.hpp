@@ -26,7 +26,7 @@ form submitted_form(const http::request& request, const form::limits& bounds = f
 // The visitor as an actor, with the reason from the required field "reason".
 actor actor_with_reason(const visitor& who, const http::request& request, form& f);
 
-// The note for the student: the field "for_student". Returns nullopt if it is empty; the student then sees a
+// The note for the student: the field "message_to_student". Returns nullopt if it is empty; the student then sees a
 // neutral sentence.
 std::optional<std::string> note_for_student(form& f);
 

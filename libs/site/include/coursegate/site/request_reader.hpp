@@ -52,7 +52,7 @@ public:
     // Why something is done, for the audit log: the field "reason".
     std::string reason();
     std::optional<std::string> optional_reason();
-    // The note for the student: the field "for_student".
+    // The note for the student: the field "message_to_student".
     std::optional<std::string> note_for_student();
 
     // "parts[1].boom_media"

@@ -25,7 +25,7 @@ namespace coursegate::slices {
 struct encrypted_column
 {
     std::string table;  // "access.buyers"
-    std::string column; // "hash_box"
+    std::string column; // "hash_ciphertext"
     // The columns whose values, with '/' between them, name the row: {"buyer_id"}.
     std::vector<std::string> row;
 };

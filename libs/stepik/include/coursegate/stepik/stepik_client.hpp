@@ -156,7 +156,7 @@ private:
 
     template <class T>
     async::task<base::result<T>> call_with_retries(const application& app, std::string path, const char* name,
-        call_priority l, std::function<base::result<T>(raw_response&)> parse, int tries,
+        call_priority l, std::function<base::result<T>(raw_response&)> parse, int attempt_count,
         const student_access* student = nullptr);
 
     template <class T>

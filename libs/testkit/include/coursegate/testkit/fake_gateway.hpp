@@ -100,7 +100,7 @@ private:
     http::client web_;
 };
 
-// Makes an account that is in the team of a course, and returns it as web-gateway would sign it. `rights`:
+// Makes an account that is in the team of a course, and returns it as web-gateway would sign it. `permissions`:
 // names of slices::right.
 template <class Database>
 site::visitor team_member(Database& db, std::int64_t course_id, const std::vector<std::string>& rights)
@@ -118,7 +118,7 @@ site::visitor team_member(Database& db, std::int64_t course_id, const std::vecto
     }
     db.sql("insert into accounts.users (id, email) values ('" + id + "', '" + id +
            "@example.org');"
-           "insert into accounts.team_members (course_id, user_id, rights) values (" +
+           "insert into accounts.team_members (course_id, user_id, permissions) values (" +
            std::to_string(course_id) + ", '" + id + "', '{" + names + "}')");
     return out;
 }

@@ -9,13 +9,13 @@ namespace coursegate::stepik_sync {
 namespace {
 
 constexpr db::statement select_course_for_sources{"learning.course_for_sources", R"(
-    select v.state, v.stepik_client_id, v.stepik_client_secret_box, v.sweep_seconds, v.changed_at
+    select v.state, v.stepik_client_id, v.stepik_client_secret_ciphertext, v.sweep_seconds, v.updated_at
     from (select) as one left join catalog.v_courses v on v.course_id = $1
     where not exists (select from step_readings where course_id = $1 and request_id >= $2))"};
 
 constexpr db::statement select_question_steps{"learning.question_steps", R"(
     select s.step_id from stepik_steps s join v_structure l using (course_id, lesson_id)
-    where course_id = $1 and s.block in ('choice', 'string', 'number') and s.vanished_at is null and not l.vanished
+    where course_id = $1 and s.block in ('choice', 'string', 'number') and s.removed_at is null and not l.vanished
     order by l.module_position, l.lesson_position, s.position limit 1000)"};
 
 constexpr db::statement upsert_step_reading{"learning.save_step_reading", R"(

@@ -40,7 +40,7 @@ message invoice_message(
     message out;
     out.html = (stars == 0 ? "✅ " : "⭐ ") + bold_title_html(bought.value("title", "")) + "\n";
     // The lesson's card may be weeks old. The order keeps its unlock mode, so this sentence holds.
-    if (const auto how = bought.value("how_it_opens", ""); !how.empty())
+    if (const auto how = bought.value("unlock_description", ""); !how.empty())
         out.html += escape_html(how) + "\n";
     if (stars == 0) {
         out.html += translate_html(t.tr, say("You are all set. No payment is required."));
@@ -92,7 +92,7 @@ std::vector<offered_product> list_star_products(db::transaction& tx, const updat
     for (const auto& p : read_star_products(tx)) {
         const auto price = p.stars == 0 ? t.tr.text(say("Free")) : std::to_string(p.stars) + " ⭐";
         out.push_back({.course_id = p.course_id,
-            .html = title_html(p.title) + " · " + price + format_seats_left(t, p.places_left),
+            .html = title_html(p.title) + " · " + price + format_seats_left(t, p.seats_left),
             .label = "🛒 " + truncate_text(p.title, 36) + " · " + price,
             .short_label = buy_label(t, p.stars),
             .path = "/shop/" + base::to_string(p.product_id)});
@@ -112,9 +112,9 @@ async::task<void> add_buy_with_stars_button(
     if (!offer)
         co_return;
     const auto stars = std::to_string(offer->stars);
-    const auto label = buy_label(t, offer->stars) + format_seats_left(t, offer->places_left);
+    const auto label = buy_label(t, offer->stars) + format_seats_left(t, offer->seats_left);
     const bool opens_page =
-        is_unlinked || (offer->places_left == 0 && ctx.has_mini_app); // has the waiting list
+        is_unlinked || (offer->seats_left == 0 && ctx.has_mini_app); // has the waiting list
     const auto buy_it =
         opens_page
             ? mini_app_button(ctx, "/shop/" + base::to_string(offer->product_id), label, t.update.is_group)
@@ -135,7 +135,7 @@ async::task<response> handle_buy_button(bot_context& ctx, const update_context& 
     gateway_call call;
     call.method = "POST";
     call.path = "/v1/me/purchases";
-    call.body = {{"product_id", base::to_string(*product_id)}, {"way", "stars"}, {"currency", "XTR"},
+    call.body = {{"product_id", base::to_string(*product_id)}, {"payment_method", "stars"}, {"currency", "XTR"},
         {"amount", std::to_string(stars)}};
     const bool renews = pressed.string_at(3) == "renews";
     if (renews)

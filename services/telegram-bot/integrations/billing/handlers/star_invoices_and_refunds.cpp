@@ -82,7 +82,7 @@ async::task<bool> reconcile_payments_page(bot_context& ctx, telegram_client& tel
     const auto from = co_await ctx.db.read_once(position);
     if (!from)
         co_return false;
-    const auto asked_at = base::now();
+    const auto requested_at = base::now();
     const auto page = co_await fetch_star_transactions(telegram, bot, *from);
     if (!page) {
         log::warning("could not fetch bot payments", {{"bot", bot}, {"error", page.error().reason}});
@@ -98,7 +98,7 @@ async::task<bool> reconcile_payments_page(bot_context& ctx, telegram_client& tel
         if (count > 0 && !advance_payments_cursor(tx, bot, *from, *from + count))
             return false;
         if (count < transactions_per_page)
-            record_payments_read(tx, bot, asked_at);
+            record_payments_read(tx, bot, requested_at);
         for (const auto& l : found)
             if (l.is_returned)
                 record_star_refund(tx, l.payment.charge_id);

@@ -4,7 +4,7 @@
 
 namespace coursegate::telegram_bot {
 
-BOOST_DESCRIBE_STRUCT(star_product, (), (course_id, product_id, title, stars, seller, contact, places_left))
+BOOST_DESCRIBE_STRUCT(star_product, (), (course_id, product_id, title, stars, seller, contact, seats_left))
 BOOST_DESCRIBE_STRUCT(
     support_order, (), (order_id, number, title, state, created_at, stars, seller, contact, is_own, language))
 
@@ -12,7 +12,7 @@ namespace {
 
 constexpr db::statement select_star_products{"telegram.star_products", R"(
     select course_id, product_id, title, stars, seller, contact,
-      (select places_left from billing.v_places_left l where l.product_id = p.product_id) from billing.v_star_products p
+      (select seats_left from billing.v_seats_left l where l.product_id = p.product_id) from billing.v_star_products p
     order by course_id, is_whole_course desc, stars, product_id)"};
 
 constexpr db::statement select_payers_orders{"telegram.orders_of_payer", R"(

@@ -20,7 +20,7 @@ struct star_product
     std::int64_t stars = 0;
     std::string seller;
     std::string contact;              // the seller's; may be empty
-    std::optional<int> places_left{}; // nullopt: unlimited
+    std::optional<int> seats_left{}; // nullopt: unlimited
 };
 
 // By course; whole courses first, then the cheapest.

@@ -17,9 +17,9 @@ constexpr db::statement select_payable{"telegram.find_payable", R"(
     left join accounts.v_students buyer on buyer.user_id = o.user_id)"};
 
 constexpr db::statement select_offer{"telegram.find_star_offer", R"(
-    select * from (select product_id, stars, (select places_left from billing.v_places_left l where l.product_id = o.product_id)
+    select * from (select product_id, stars, (select seats_left from billing.v_seats_left l where l.product_id = o.product_id)
       from billing.v_star_offers o where course_id = $1 and coalesce(module_id = $2, lesson_id = $3, true)) offers
-    order by places_left is not distinct from 0, stars limit 1)"};
+    order by seats_left is not distinct from 0, stars limit 1)"};
 
 constexpr db::statement select_invoice{
     "telegram.find_star_invoice", "select from star_invoices where payment_id = $1"};
@@ -29,11 +29,11 @@ constexpr db::statement insert_cursor{
     "telegram.begin_star_list", "update bots set stars_read = 0 where name = $1 and stars_read is null"};
 
 constexpr db::statement select_refundable{"telegram.find_refundable", R"(
-    select bot, telegram_id, asked_by, returned_at is not null as is_returned,
+    select bot, telegram_id, requested_by, returned_at is not null as is_returned,
       renewal_stopped_at is not null as is_renewal_stopped
     from star_payments where charge_id = $1)"};
 constexpr db::statement update_refused{"telegram.update_refused", R"(
-    update star_payments set asked_by = $2, refusal = $3 where charge_id = $1 and returned_at is null
+    update star_payments set requested_by = $2, refusal = $3 where charge_id = $1 and returned_at is null
     returning payment_id)"};
 constexpr db::statement update_renewal_stopped{
     "telegram.stop_star_renewal", "update star_payments set renewal_stopped_at = now() where charge_id = $1"};
@@ -59,7 +59,7 @@ std::optional<star_offer> find_star_offer(db::transaction& tx, const lesson_ref&
     if (rows.empty())
         return std::nullopt;
     return star_offer{db::get<base::uuid>(rows[0], "product_id"), db::get<std::int64_t>(rows[0], "stars"),
-        db::get_optional<int>(rows[0], "places_left")};
+        db::get_optional<int>(rows[0], "seats_left")};
 }
 
 bool has_invoice(db::transaction& tx, const base::uuid& payment_id)
@@ -81,7 +81,7 @@ std::optional<refundable_payment> find_refundable_payment(db::transaction& tx, c
     if (rows.empty())
         return std::nullopt;
     return refundable_payment{db::get<std::string>(rows[0], "bot"),
-        db::get<std::int64_t>(rows[0], "telegram_id"), db::get_optional<base::uuid>(rows[0], "asked_by"),
+        db::get<std::int64_t>(rows[0], "telegram_id"), db::get_optional<base::uuid>(rows[0], "requested_by"),
         db::get<bool>(rows[0], "is_returned"), db::get<bool>(rows[0], "is_renewal_stopped")};
 }
 

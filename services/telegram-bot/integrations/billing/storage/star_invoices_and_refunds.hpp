@@ -27,7 +27,7 @@ struct star_offer
 {
     base::uuid product_id{};
     std::int64_t stars = 0;
-    std::optional<int> places_left{}; // nullopt: unlimited
+    std::optional<int> seats_left{}; // nullopt: unlimited
 };
 struct lesson_ref
 {

@@ -30,11 +30,11 @@ struct post_preview
     {
         return fetched.is_ok() && (string_field("state") == "draft" || string_field("state") == "held");
     }
-    bool is_published() const { return fetched.body.value("is_out", false); }
+    bool is_published() const { return fetched.body.value("is_published", false); }
     std::string version_tag() const
     {
         const auto shown = fetched.body.at("revision").dump() + "/" + string_field("facts_digest") + "/" +
-                           string_field("held_because");
+                           string_field("hold_reason");
         return base::to_hex(base::sha256(shown)).substr(0, 16);
     }
     std::string button_data(const std::string& word) const
@@ -128,7 +128,7 @@ message approval_prompt(const bot_context& ctx, const update_context& t, const p
     }
     if (texts.empty())
         text = translate_html(v, say("The promoted item has ended or is no longer on sale."));
-    else if (preview.string_field("held_because") == "facts_changed")
+    else if (preview.string_field("hold_reason") == "facts_changed")
         text +=
             "\n" + translate_html(v, say("The price, time or venue has changed since the last approval."));
     auto out = post_status_message(ctx, t, preview, text + (findings.empty() ? "" : "\n" + findings));
@@ -268,7 +268,7 @@ async::task<response> handle_post_decision(
     auto body = nlohmann::json::object();
     if (approves)
         body = {{"revision", preview.fetched.body.at("revision")},
-            {"facts_digest", preview.string_field("facts_digest")}, {"confirms_marks", true}};
+            {"facts_digest", preview.string_field("facts_digest")}, {"confirms_warnings", true}};
     const auto id = base::to_string(preview.id);
     const auto path = approves ? "/v1/posts/" + id + "/approve" : "/v1/posts/" + id + "/cancel";
     const auto done = co_await call_post_api(ctx, t, path, body);

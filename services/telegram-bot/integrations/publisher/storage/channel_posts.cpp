@@ -34,17 +34,17 @@ constexpr db::statement select_post_settled{
     "telegram.post_is_settled", "select 1 from channel_posts where placement_id = $1 and due_at is null"};
 
 constexpr db::statement select_post_wait{"telegram.wait_for_post_calls", R"(
-    select (extract(epoch from min(free_at) - now()) * 1000000)::bigint as wait
+    select (extract(epoch from min(available_at) - now()) * 1000000)::bigint as wait
     from pending_post_calls($2, $3) where bot = any ($1::text[]))"};
 
 // One search and one other call for each channel.
 constexpr db::statement select_due_posts{"telegram.due_posts", R"(
     select placement_id from (
-      select distinct on (c.channel_id, c.is_search) c.placement_id, c.free_at
+      select distinct on (c.channel_id, c.is_search) c.placement_id, c.available_at
       from pending_post_calls($2, $3) c join channel_posts p using (placement_id)
-      where c.bot = $1 and c.free_at <= now()
+      where c.bot = $1 and c.available_at <= now()
       order by c.channel_id, c.is_search, p.state = 'waiting', p.created_at) due
-    order by free_at limit $4)",
+    order by available_at limit $4)",
     db::plan_each_call};
 
 constexpr db::statement select_post_call{"telegram.begin_post_call", R"(

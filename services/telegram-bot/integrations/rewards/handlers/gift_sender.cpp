@@ -101,7 +101,7 @@ async::task<std::variant<std::int64_t, gift_outcome>> check_gift_and_resolve_cha
         chat_id = *found;
     }
     if (!chat_id)
-        co_return rejected_outcome(reason::never_met);
+        co_return rejected_outcome(reason::no_chat_with_bot);
     const auto failure = co_await reconcile_gifts(ctx, g.bot);
     if (failure)
         co_return postponed_outcome(*failure);
@@ -128,7 +128,7 @@ async::task<bool> send_next_gift(const gift_context& ctx, std::vector<std::strin
     gift_outcome outcome;
     if (const auto* const chat_id = std::get_if<std::int64_t>(&prepared)) {
         const auto begin = [&](db::transaction& tx) {
-            return begin_gift_call(tx, *g, ctx.telegram.bot_id(g->bot), *chat_id, ctx.stars_a_day);
+            return begin_gift_call(tx, *g, ctx.telegram.bot_id(g->bot), *chat_id, ctx.max_stars_per_day);
         };
         const bool may_call = co_await pool.transact(begin);
         if (!may_call)

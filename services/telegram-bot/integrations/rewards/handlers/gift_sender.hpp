@@ -24,7 +24,7 @@ struct gift_context
 {
     bot_context& bot_ctx;
     telegram_client& telegram;
-    std::int64_t stars_a_day = 0; // a bot's daily ceiling, whatever rewards wants
+    std::int64_t max_stars_per_day = 0; // a bot's daily ceiling, whatever rewards wants
 };
 
 // Stores the request, and sends the bot's oldest waiting gift.

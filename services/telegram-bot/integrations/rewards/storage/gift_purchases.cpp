@@ -23,7 +23,7 @@ constexpr db::statement select_next_gift{"telegram.next_gift", R"(
         select bot from gift_calls where settled_at is null and (state = 'asked' or not_before > now()))
       and not exists (select from gift_calls o where o.state = 'unknown' and o.bot = c.bot and o.gift_id = c.gift_id
         and (o.chat_id = s.telegram_id or (o.chat_id < 0 and c.channel is not null)))
-    order by c.wanted_at limit 1)",
+    order by c.queued_at limit 1)",
     db::plan_each_call};
 
 constexpr db::statement lock_gift_cursor{
@@ -32,10 +32,10 @@ constexpr db::statement lock_gift_cursor{
 // An hour less than the day of rewards, which counts from the plan and not from the call.
 constexpr db::statement select_gift_stars{"telegram.gift_stars_of_a_day", R"(
     select coalesce(sum(stars), 0)::bigint as stars from gift_calls
-    where bot = $1 and asked_at > now() - interval '23 hours' and state in ('asked', 'unknown', 'done'))"};
+    where bot = $1 and requested_at > now() - interval '23 hours' and state in ('asked', 'unknown', 'done'))"};
 
 constexpr db::statement update_gift_asked{"telegram.begin_gift_call", R"(
-    update gift_calls c set state = 'asked', asked_at = clock_timestamp(), bot_id = $2, chat_id = $3, detail = ''
+    update gift_calls c set state = 'asked', requested_at = clock_timestamp(), bot_id = $2, chat_id = $3, detail = ''
     where purchase_id = $1 and state = 'waiting' and not exists (
       select from gift_calls o where o.bot = c.bot and o.settled_at is null and (o.state = 'asked'
         or o.not_before > clock_timestamp() or (o.state = 'unknown' and o.chat_id = $3 and o.gift_id = c.gift_id))))"};
@@ -43,7 +43,7 @@ constexpr db::statement update_gift_asked{"telegram.begin_gift_call", R"(
 // In the next three statements $2 lists the states that the outcome may follow.
 constexpr db::statement update_gift_paused{"telegram.pause_gift", R"(
     update gift_calls set state = 'waiting', detail = $3, not_before = now() + $4 * interval '1 second',
-      asked_at = null, chat_id = null
+      requested_at = null, chat_id = null
     where purchase_id = $1 and state = any ($2::text[]))"};
 
 constexpr db::statement update_gift_unknown{"telegram.update_gift_unknown", R"(
@@ -59,8 +59,8 @@ constexpr db::statement update_gifts_expired{"telegram.expire_gift_calls", R"(
     update gift_calls set message = '', settled_at = case state when 'waiting' then now() end,
       state = case state when 'asked' then 'unknown' else 'not_done' end,
       reason = case state when 'asked' then 'unknown' else 'not_sent' end
-    where settled_at is null and (state = 'asked' and asked_at < now() - $1 * interval '1 second'
-      or state = 'waiting' and wanted_at < now() - interval '1 day') returning purchase_id)"};
+    where settled_at is null and (state = 'asked' and requested_at < now() - $1 * interval '1 second'
+      or state = 'waiting' and queued_at < now() - interval '1 day') returning purchase_id)"};
 
 constexpr db::statement select_gifts_unknown{
     "telegram.count_unknown_gifts", "select count(*) as n from gift_calls where state = 'unknown'"};
@@ -79,7 +79,7 @@ constexpr db::statement update_gift_claimed{"telegram.claim_gift_transaction", R
     update gift_calls c set state = 'done', reason = '', detail = '', message = '', transaction_id = $2, stars = $5,
       chat_id = null, settled_at = case was.state when 'done' then c.settled_at else now() end
     from (select purchase_id, state, stars from gift_calls where bot_id = $1 and chat_id = $3 and gift_id = $4
-      order by state = 'not_done', asked_at limit 1 for update) was
+      order by state = 'not_done', requested_at limit 1 for update) was
     where c.purchase_id = was.purchase_id
       and not exists (select from gift_calls where bot_id = $1 and transaction_id = $2)
     returning c.purchase_id, (was.state, was.stars) <> (c.state, c.stars) as is_news)"};
@@ -94,7 +94,7 @@ constexpr db::statement update_gift_paid_before{"telegram.claim_stray_gift", R"(
         select min(s.transaction_id) from unmatched_gifts s join gift_calls c using (gift_id)
         where s.bot_id = $2 and s.chat_id = $3 and c.purchase_id = $1 and c.state = 'waiting')
       returning transaction_id, stars)
-    update gift_calls set state = 'done', detail = '', message = '', bot_id = $2, asked_at = now(), settled_at = now(),
+    update gift_calls set state = 'done', detail = '', message = '', bot_id = $2, requested_at = now(), settled_at = now(),
       transaction_id = stray.transaction_id, stars = stray.stars
     from stray where purchase_id = $1 returning purchase_id)"};
 
@@ -105,7 +105,7 @@ constexpr db::statement delete_unmatched_gifts{
 constexpr db::statement update_gifts_absent{"telegram.settle_absent_gifts", R"(
     update gift_calls set state = 'not_done', settled_at = now()
     where state = 'unknown' and bot_id = $1
-      and asked_at < now() - $2 * interval '1 second' - interval '15 minutes' returning purchase_id)"};
+      and requested_at < now() - $2 * interval '1 second' - interval '15 minutes' returning purchase_id)"};
 
 constexpr db::statement select_bots_awaiting{"telegram.bots_awaiting_gifts", R"(
     select distinct bot from gift_calls

@@ -18,11 +18,11 @@ struct guest_ticket_type
 {
     std::int64_t course_id = 0;
     std::string show_title;
-    base::uuid kind_id{};
+    base::uuid ticket_type_id{};
     std::string title;
-    std::optional<std::int64_t> places_left{}; // nullopt: no limit
+    std::optional<std::int64_t> seats_left{}; // nullopt: no limit
 
-    bool is_sold_out() const { return places_left && *places_left <= 0; }
+    bool is_sold_out() const { return seats_left && *seats_left <= 0; }
 };
 
 // At least one. Throws `request_error`: not_found if the show takes no guests now or `who` may not see it, and
@@ -33,7 +33,7 @@ std::vector<guest_ticket_type> list_guest_ticket_types(
 struct event_guest
 {
     base::uuid show_id{};
-    base::uuid kind_id{};
+    base::uuid ticket_type_id{};
     base::uuid order_id{}; // comes with the form, so that a form that is sent twice gives one order
     std::string name;
     std::string email;
@@ -41,7 +41,7 @@ struct event_guest
 
 // An address whose owner the course's author does not see gets an unclaimed account (unclaimed_accounts.hpp), so the
 // result does not tell who is registered. A crash before COMMIT leaves nothing; after COMMIT the outbox has the request
-// for billing. Throws `request_error` as above, or naming "kind_id" or "email".
+// for billing. Throws `request_error` as above, or naming "ticket_type_id" or "email".
 void add_event_guest(
     db::transaction& tx, const base::keyring& keys, const visitor& who, actor by, const event_guest& guest);
 

@@ -22,17 +22,17 @@ constexpr db::statement select_recording_to_upload{"catalog.recording_to_upload"
 constexpr db::statement upsert_upload{"catalog.upsert_upload", R"(
     insert into catalog.uploads as u (show_id, course_id, lesson_id, title, file_title, upload_url) values ($1, $2, $3, $4, $5, $6)
     on conflict (show_id) do update set upload_id = excluded.upload_id, lesson_id = $3, title = $4, file_title = $5,
-        upload_url = $6, state = 'waiting', boom_media = null, asked_at = now(), look_at = now()
+        upload_url = $6, state = 'waiting', boom_media = null, requested_at = now(), next_check_at = now()
     where u.state <> 'waiting')"};
 
 constexpr db::statement update_upload_taken{"catalog.update_upload_taken", R"(
     with due as (
-        select u.show_id, coalesce(s.ended_at, u.asked_at) as sent_at
+        select u.show_id, coalesce(s.ended_at, u.requested_at) as sent_at
         from catalog.uploads u left join stage.v_sent_uploads s using (upload_id)
-        where u.state = 'waiting' and u.look_at <= now()
-            and (s.ended_at is not null or u.upload_url is null or u.asked_at < now() - interval '1 day')
-        order by u.look_at limit 1 for update of u skip locked)
-    update catalog.uploads u set look_at = now() + interval '30 seconds' from due where u.show_id = due.show_id
+        where u.state = 'waiting' and u.next_check_at <= now()
+            and (s.ended_at is not null or u.upload_url is null or u.requested_at < now() - interval '1 day')
+        order by u.next_check_at limit 1 for update of u skip locked)
+    update catalog.uploads u set next_check_at = now() + interval '30 seconds' from due where u.show_id = due.show_id
     returning u.*, true as is_asked, sent_at < now() - interval '10 minutes' as is_overdue,
         sent_at < now() - interval '1 day' as is_given_up)"};
 
@@ -42,7 +42,7 @@ constexpr db::statement update_upload_settled{"catalog.settle_upload", R"(
 } // namespace
 
 const db::due_condition upload_check_is_due{
-    std::chrono::seconds(2), "(select min(look_at) from catalog.uploads where state = 'waiting') <= now()"};
+    std::chrono::seconds(2), "(select min(next_check_at) from catalog.uploads where state = 'waiting') <= now()"};
 
 std::optional<recording_upload> recording_to_upload(
     db::transaction& tx, std::int64_t course_id, const base::uuid& show_id, std::int64_t lesson_id)

@@ -1,4 +1,4 @@
-// rewards_certificate_design.mjs SITE PICTURES WHAT: the browser's part of rewards/test_certificate_design.py.
+// rewards_certificate_template.mjs SITE PICTURES WHAT: the browser's part of rewards/test_certificate_design.py.
 import assert from 'node:assert/strict';
 import { mkdir, readFile } from 'node:fs/promises';
 import { execFileSync } from 'node:child_process';
