@@ -124,9 +124,9 @@ def sell_show(api, control, buyer):
     show = api("GET", "/v1/shows", None)["shows"][0]
     kept = {
         name: show[name]
-        for name in ("course_id", "title", "description", "starts_at", "ends_at", "time_zone", "place", "state")
+        for name in ("course_id", "title", "description", "starts_at", "ends_at", "time_zone", "venue", "state")
     }
-    kind = show["kinds"][0]["ticket_type_id"]
+    kind = show["ticket_types"][0]["ticket_type_id"]
     api(
         "PUT",
         f"/v1/shows/{show['show_id']}",
@@ -134,7 +134,7 @@ def sell_show(api, control, buyer):
             **kept,
             "capacity": 5,
             "poster": base64.b64encode(_png(800, 450, _code_editor_pixel)).decode(),
-            "kinds": [{"ticket_type_id": kind, "title": "Вход", "currency": "RUB", "amount": "700"}],
+            "ticket_types": [{"ticket_type_id": kind, "title": "Вход", "currency": "RUB", "amount": "700"}],
         },
     )
     deadline = time.monotonic() + 120

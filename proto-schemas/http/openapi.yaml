@@ -55,23 +55,23 @@ security:
   - adminToken: []
   - apiKey: []
 tags:
-  - name: people
+  - name: users
   - name: courses
-  - name: orders
+  - name: requests
     description: Asynchronous operations. They return 202 with a request ID to poll.
   - name: problems
     description: Failures and retries.
-  - name: looking
+  - name: reports
   - name: own
     description: Your own profile, courses and settings.
   - name: help
     description: FAQ and support requests.
-  - name: open
+  - name: health
 
 paths:
   /healthz:
     get:
-      tags: [open]
+      tags: [health]
       operationId: health
       summary: Check that the HTTP server is up
       description: For readiness, use `/ready` on the admin port.
@@ -590,7 +590,7 @@ paths:
               schema:
                 type: object
                 additionalProperties: true
-                required: [made_at, user, notifications, roles, sessions, api_keys, enrolments, progress, grants, watched, requests, audit]
+                required: [made_at, user, notifications, roles, sessions, api_keys, enrollments, progress, grants, watched, requests, audit]
                 properties:
                   made_at: {type: string}
                   user: {type: object}
@@ -601,7 +601,7 @@ paths:
                 roles: []
                 sessions: []
                 api_keys: []
-                enrolments: []
+                enrollments: []
                 progress: []
                 grants: []
                 watched: []
@@ -647,7 +647,7 @@ paths:
 
   /v1/telegram-links:
     post:
-      tags: [people]
+      tags: [users]
       operationId: linkTelegram
       x-scope: none
       summary: Link a Telegram account to a verified user
@@ -743,7 +743,7 @@ paths:
 
   /v1/telegram-links/emails:
     post:
-      tags: [people]
+      tags: [users]
       operationId: emailTelegramCode
       x-scope: none
       summary: Email a verification code to a Telegram user
@@ -794,7 +794,7 @@ paths:
 
   /v1/telegram-links/pages:
     post:
-      tags: [people]
+      tags: [users]
       operationId: createTelegramLinkPage
       x-scope: none
       summary: Create a URL where a signed-in user can link a Telegram account
@@ -845,7 +845,7 @@ paths:
 
   /v1/users:
     post:
-      tags: [people]
+      tags: [users]
       operationId: createUser
       x-scope: people
       summary: Create a user
@@ -915,7 +915,7 @@ paths:
               example: {error: duplicate, message: Another user has this email address., field: email}
         '503': {$ref: '#/components/responses/Unavailable'}
     get:
-      tags: [people]
+      tags: [users]
       operationId: listUsers
       x-scope: read
       summary: Search users
@@ -967,7 +967,7 @@ paths:
     parameters:
       - $ref: '#/components/parameters/UserId'
     get:
-      tags: [people]
+      tags: [users]
       operationId: getUser
       x-scope: read
       summary: Get a user
@@ -986,7 +986,7 @@ paths:
         '404': {$ref: '#/components/responses/UserNotFound'}
         '503': {$ref: '#/components/responses/Unavailable'}
     patch:
-      tags: [people]
+      tags: [users]
       operationId: updateUser
       x-scope: people
       summary: Update a user, or link a Stepik account
@@ -1050,7 +1050,7 @@ paths:
         '503': {$ref: '#/components/responses/Unavailable'}
 
     delete:
-      tags: [people]
+      tags: [users]
       operationId: deleteUser
       x-scope: none
       summary: Delete a user
@@ -1116,7 +1116,7 @@ paths:
     parameters:
       - $ref: '#/components/parameters/UserId'
     get:
-      tags: [people]
+      tags: [users]
       operationId: listUserLessons
       x-scope: read
       summary: List a user's lessons and their status
@@ -1169,7 +1169,7 @@ paths:
         '429': {$ref: '#/components/responses/TooManyRequests'}
         '503': {$ref: '#/components/responses/Unavailable'}
     post:
-      tags: [people]
+      tags: [users]
       operationId: updateLessonAccess
       x-scope: grants
       summary: Unlock or lock lessons for a user in bulk
@@ -1234,7 +1234,7 @@ paths:
 
   /v1/undo/{id}:
     post:
-      tags: [people]
+      tags: [users]
       operationId: undo
       x-scope: grants
       summary: Undo a bulk unlock or lock
@@ -1276,7 +1276,7 @@ paths:
     parameters:
       - $ref: '#/components/parameters/UserId'
     get:
-      tags: [people]
+      tags: [users]
       operationId: getUserTimeline
       x-scope: read
       summary: Get a user's timeline
@@ -1327,7 +1327,7 @@ paths:
     parameters:
       - $ref: '#/components/parameters/UserId'
     post:
-      tags: [people]
+      tags: [users]
       operationId: rotateCode
       x-scope: people
       summary: Rotate a user's codes
@@ -1383,7 +1383,7 @@ paths:
 
   /v1/sign-in-links:
     post:
-      tags: [people]
+      tags: [users]
       operationId: createSignInLink
       x-scope: none
       summary: Create a one-time sign-in link for a user
@@ -1429,7 +1429,7 @@ paths:
 
   /v1/students/csv:
     get:
-      tags: [people]
+      tags: [users]
       operationId: downloadStudents
       x-scope: read
       summary: Export students and their progress as CSV
@@ -1463,7 +1463,7 @@ paths:
       - $ref: '#/components/parameters/UserId'
       - $ref: '#/components/parameters/CourseId'
     get:
-      tags: [people]
+      tags: [users]
       operationId: getStudentExpiry
       x-scope: read
       summary: Get a student's access expiry
@@ -1477,7 +1477,7 @@ paths:
         '429': {$ref: '#/components/responses/TooManyRequests'}
         '503': {$ref: '#/components/responses/Unavailable'}
     put:
-      tags: [people]
+      tags: [users]
       operationId: putStudentExpiry
       x-scope: grants
       summary: Set a student's access expiry
@@ -1509,7 +1509,7 @@ paths:
         '429': {$ref: '#/components/responses/TooManyRequests'}
         '503': {$ref: '#/components/responses/Unavailable'}
     delete:
-      tags: [people]
+      tags: [users]
       operationId: removeStudentExpiry
       x-scope: grants
       summary: Remove a student's access expiry
@@ -1542,7 +1542,7 @@ paths:
     parameters:
       - $ref: '#/components/parameters/UserId'
     post:
-      tags: [people]
+      tags: [users]
       operationId: mergeUsers
       x-scope: none
       summary: Merge another account into this one
@@ -1617,7 +1617,7 @@ paths:
     parameters:
       - $ref: '#/components/parameters/UserId'
     delete:
-      tags: [people]
+      tags: [users]
       operationId: resetSecondFactor
       x-scope: none
       summary: Reset a user's two-factor authentication
@@ -1648,7 +1648,7 @@ paths:
         '503': {$ref: '#/components/responses/Unavailable'}
   /v1/roles:
     get:
-      tags: [people]
+      tags: [users]
       operationId: listRoles
       x-scope: none
       summary: List role assignments
@@ -1690,7 +1690,7 @@ paths:
     parameters:
       - $ref: '#/components/parameters/UserId'
     get:
-      tags: [people]
+      tags: [users]
       operationId: listUserRoles
       x-scope: read
       summary: List a user's roles
@@ -1712,7 +1712,7 @@ paths:
         '429': {$ref: '#/components/responses/TooManyRequests'}
         '503': {$ref: '#/components/responses/Unavailable'}
     put:
-      tags: [people]
+      tags: [users]
       operationId: assignRole
       x-scope: none
       summary: Assign a role
@@ -1755,7 +1755,7 @@ paths:
         '409': {$ref: '#/components/responses/KeyReused'}
         '503': {$ref: '#/components/responses/Unavailable'}
     delete:
-      tags: [people]
+      tags: [users]
       operationId: removeRole
       x-scope: none
       summary: Remove a role
@@ -1792,7 +1792,7 @@ paths:
 
   /v1/imports:
     get:
-      tags: [people]
+      tags: [users]
       operationId: listImports
       x-scope: read
       summary: List your student imports
@@ -1840,7 +1840,7 @@ paths:
         '429': {$ref: '#/components/responses/TooManyRequests'}
         '503': {$ref: '#/components/responses/Unavailable'}
     post:
-      tags: [people]
+      tags: [users]
       operationId: uploadImport
       x-scope: people
       summary: Preview a student import
@@ -1899,7 +1899,7 @@ paths:
 
   /v1/imports/{id}:
     get:
-      tags: [people]
+      tags: [users]
       operationId: getImport
       x-scope: read
       summary: Get import progress
@@ -1922,7 +1922,7 @@ paths:
 
   /v1/imports/{id}/rows:
     get:
-      tags: [people]
+      tags: [users]
       operationId: listImportRows
       x-scope: read
       summary: List import rows and their outcomes
@@ -1989,7 +1989,7 @@ paths:
 
   /v1/imports/{id}/start:
     post:
-      tags: [people]
+      tags: [users]
       operationId: startImport
       x-scope: people
       summary: Start an import
@@ -2013,7 +2013,7 @@ paths:
 
   /v1/imports/{id}/codes:
     post:
-      tags: [people]
+      tags: [users]
       operationId: retrieveImportCodes
       x-scope: people
       summary: Get the generated access codes
@@ -2301,7 +2301,7 @@ paths:
     parameters:
       - $ref: '#/components/parameters/CourseId'
     post:
-      tags: [orders]
+      tags: [requests]
       operationId: requestSweep
       x-scope: grants
       summary: Sync a course now
@@ -2339,7 +2339,7 @@ paths:
         '429': {$ref: '#/components/responses/TooManyRequests'}
         '503': {$ref: '#/components/responses/Unavailable'}
     get:
-      tags: [looking]
+      tags: [reports]
       operationId: getSweep
       x-scope: read
       summary: Get the course sync status
@@ -3783,7 +3783,7 @@ paths:
 
   /v1/grants:
     post:
-      tags: [orders]
+      tags: [requests]
       operationId: requestGrant
       x-scope: grants
       summary: Manually unlock a lesson for a user
@@ -3827,7 +3827,7 @@ paths:
                 field: Idempotency-Key
         '503': {$ref: '#/components/responses/Unavailable'}
     get:
-      tags: [looking]
+      tags: [reports]
       operationId: listGrants
       x-scope: read
       summary: List grants
@@ -3839,7 +3839,7 @@ paths:
         - {name: provider_reason, in: query, schema: {type: string}, description: "Exactly as it appears in a grant, or in `/v1/failures`."}
         - {name: from, in: query, schema: {type: string, format: date-time}, description: Confirmed at or after this time.}
         - {name: to, in: query, schema: {type: string, format: date-time}, description: Confirmed before this time.}
-        - {name: cause, in: query, schema: {type: string}, description: "The cause: on_pass, always, on_enrolment, with_previous, after_days, manual, entitled (bought, given or won), backfill."}
+        - {name: cause, in: query, schema: {type: string}, description: "The cause: on_pass, always, on_enrollment, with_previous, after_days, manual, entitled (bought, given or won), backfill."}
         - $ref: '#/components/parameters/Limit'
         - $ref: '#/components/parameters/Cursor'
       responses:
@@ -3895,7 +3895,7 @@ paths:
 
   /v1/revocations:
     post:
-      tags: [orders]
+      tags: [requests]
       operationId: requestRevoke
       x-scope: grants
       summary: Manually lock a lesson for a user
@@ -3908,7 +3908,7 @@ paths:
 
   /v1/device-resets:
     post:
-      tags: [orders]
+      tags: [requests]
       operationId: resetDeviceLimit
       x-scope: grants
       summary: Reset a student's device limit
@@ -3955,7 +3955,7 @@ paths:
 
   /v1/syncs:
     post:
-      tags: [orders]
+      tags: [requests]
       operationId: requestSync
       x-scope: grants
       summary: Sync one student now
@@ -4064,7 +4064,7 @@ paths:
         '429': {$ref: '#/components/responses/TooManyRequests'}
         '503': {$ref: '#/components/responses/Unavailable'}
     post:
-      tags: [orders]
+      tags: [requests]
       operationId: requestAudit
       x-scope: grants
       summary: Reconcile grants with Boomstream buyers
@@ -4118,7 +4118,7 @@ paths:
         required: true
         schema: {type: string, format: uuid}
     get:
-      tags: [orders]
+      tags: [requests]
       operationId: getRequest
       x-scope: read
       summary: Get the status of a request
@@ -4157,7 +4157,7 @@ paths:
 
   /v1/today:
     get:
-      tags: [looking]
+      tags: [reports]
       operationId: getToday
       x-scope: read
       summary: Get the Today page
@@ -4478,7 +4478,7 @@ paths:
         '404': {$ref: '#/components/responses/CourseNotFound'}
         '503': {$ref: '#/components/responses/Unavailable'}
     post:
-      tags: [orders]
+      tags: [requests]
       operationId: resolveExternalBuyers
       x-scope: grants
       summary: Import or ignore external buyers
@@ -4497,12 +4497,12 @@ paths:
             schema:
               type: object
               additionalProperties: false
-              required: [wish, reason]
+              required: [resolution, reason]
               properties:
-                wish: {type: string, enum: [keep, rules, leave]}
+                resolution: {type: string, enum: [keep, rules, leave]}
                 buyer: {type: string, format: uuid, description: "Only this one; default: all that belong to students."}
                 reason: {$ref: '#/components/schemas/Reason'}
-            example: {wish: keep, reason: They bought the course before we came here.}
+            example: {resolution: keep, reason: They bought the course before we came here.}
       responses:
         '202':
           description: Accepted. Poll the requests for results.
@@ -4865,7 +4865,7 @@ paths:
 
   /v1/grants/latency:
     get:
-      tags: [looking]
+      tags: [reports]
       operationId: getGrantLatency
       x-scope: read
       summary: Get today's latency from passed lesson to unlocked video
@@ -4911,7 +4911,7 @@ paths:
 
   /v1/grants/stream:
     get:
-      tags: [looking]
+      tags: [reports]
       operationId: streamEvents
       x-scope: read
       summary: Stream events
@@ -4948,7 +4948,7 @@ paths:
     parameters:
       - $ref: '#/components/parameters/CourseId'
     get:
-      tags: [looking]
+      tags: [reports]
       operationId: getCourseAnalytics
       x-scope: read
       summary: Get course analytics
@@ -5019,7 +5019,7 @@ paths:
     parameters:
       - $ref: '#/components/parameters/CourseId'
     get:
-      tags: [looking]
+      tags: [reports]
       operationId: listCourseStudents
       x-scope: read
       summary: List the students behind a course metric
@@ -5071,7 +5071,7 @@ paths:
 
   /v1/audit-log:
     get:
-      tags: [looking]
+      tags: [reports]
       operationId: listAuditLog
       x-scope: read
       summary: List audit log entries
@@ -5154,7 +5154,7 @@ paths:
 
   /v1/why:
     get:
-      tags: [looking]
+      tags: [reports]
       operationId: why
       x-scope: read
       summary: Explain why a lesson is locked or unlocked for a student
@@ -5579,8 +5579,8 @@ components:
     Part: {type: integer, minimum: 1, maximum: 99, description: The order of the lesson's videos.}
     MediaCode: {type: string, pattern: '^[A-Za-z0-9]{8}$', example: HOP3CJoH}
     SubscriptionCode: {type: string, pattern: '^[A-Za-z0-9_-]{1,64}$', description: "Default: the course's default."}
-    RuleName: {type: string, enum: [on_pass, always, on_enrolment, with_previous, after_days, manual]}
-    GrantState: {type: string, enum: [wanted, asked, confirmed, failed, revoked]}
+    RuleName: {type: string, enum: [on_pass, always, on_enrollment, with_previous, after_days, manual]}
+    GrantState: {type: string, enum: [pending, requested, confirmed, failed, revoked]}
     NextCursor: {type: string, nullable: true}
     UserName: {type: string, description: A user's ID or email address.}
     Time: {type: string, format: date-time}
@@ -6119,8 +6119,8 @@ components:
         - waits_for_author
         - cannot_be_passed
         - not_in_course
-        - wanted
-        - asked
+        - pending
+        - requested
         - retrying
         - needs_author
         - being_decided

@@ -808,7 +808,7 @@ components:
         payment_id: {type: string, format: uuid}
         provider: {type: string}
         amount: {$ref: '#/components/schemas/Money'}
-        state: {type: string, enum: [wanted, asked, open, succeeded, cancelled, failed]}
+        state: {type: string, enum: [pending, requested, open, succeeded, cancelled, failed]}
         created_at: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/Time'}
         succeeded_at: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/NullableTime'}
     Refund:

@@ -2,7 +2,7 @@
 tags:
   - {name: wallet, description: Your tickets and calendar feed.}
   - {name: shows, description: Events and webinars (`shows` in the API) and their ticket types (`ticket_types`).}
-  - {name: ticket-deeds, description: 'Ticket transfers, returns and signing keys.'}
+  - {name: ticket-actions, description: 'Ticket transfers, returns and signing keys.'}
   - {name: attendance, description: Event analytics and attendees.}
   - {name: entrances, description: Check-in and scanner links.}
 
@@ -70,7 +70,7 @@ paths:
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
   /v1/me/tickets/{id}/offer:
     post:
-      tags: [ticket-deeds]
+      tags: [ticket-actions]
       operationId: createTicketTransfer
       x-scope: me
       summary: Create a ticket transfer link
@@ -97,7 +97,7 @@ paths:
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
     delete:
-      tags: [ticket-deeds]
+      tags: [ticket-actions]
       operationId: cancelTicketTransfer
       x-scope: me
       summary: Cancel a ticket transfer
@@ -113,7 +113,7 @@ paths:
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
   /v1/me/accepted-tickets:
     post:
-      tags: [ticket-deeds]
+      tags: [ticket-actions]
       operationId: acceptTicket
       x-scope: me
       summary: Accept a ticket transfer
@@ -151,7 +151,7 @@ paths:
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
   /v1/me/tickets/{id}/name:
     put:
-      tags: [ticket-deeds]
+      tags: [ticket-actions]
       operationId: setAttendeeName
       x-scope: me
       summary: Set the attendee name on a ticket
@@ -188,7 +188,7 @@ paths:
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
   /v1/me/tickets/{id}/return:
     get:
-      tags: [ticket-deeds]
+      tags: [ticket-actions]
       operationId: getTicketReturnTerms
       x-scope: me
       summary: Preview a ticket refund
@@ -208,7 +208,7 @@ paths:
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
     post:
-      tags: [ticket-deeds]
+      tags: [ticket-actions]
       operationId: returnTicket
       x-scope: me
       summary: Return a ticket or request a refund
@@ -249,7 +249,7 @@ paths:
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
   /v1/shows/{id}/requests:
     get:
-      tags: [ticket-deeds]
+      tags: [ticket-actions]
       operationId: listTicketRefundRequests
       x-scope: sales
       summary: List pending ticket refund requests
@@ -270,7 +270,7 @@ paths:
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
   /v1/shows/{id}/requests/{ticket_id}:
     post:
-      tags: [ticket-deeds]
+      tags: [ticket-actions]
       operationId: resolveTicketRefundRequest
       x-scope: sales
       summary: Approve a full refund or decline the request
@@ -304,7 +304,7 @@ paths:
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
   /v1/ticket-keys:
     post:
-      tags: [ticket-deeds]
+      tags: [ticket-actions]
       operationId: rotateTicketKey
       x-scope: sales
       summary: Rotate the ticket signing key
@@ -494,9 +494,9 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [holders, next_cursor, tickets, absent, absent_free, without_ticket]
+                required: [attendees, next_cursor, tickets, absent, absent_free, without_ticket]
                 properties:
-                  holders:
+                  attendees:
                     type: array
                     items:
                       type: object
@@ -526,7 +526,7 @@ paths:
                         order_id: {type: string, format: uuid}
                         email: {type: string}
                         paid_at: {type: string, format: date-time}
-              example: {holders: [], next_cursor: null, tickets: 0, absent: 0, absent_free: 0, without_ticket: []}
+              example: {attendees: [], next_cursor: null, tickets: 0, absent: 0, absent_free: 0, without_ticket: []}
         '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
@@ -1044,7 +1044,7 @@ components:
         name: {type: string, description: The attendee name; may be empty.}
         state: {type: string, enum: [valid, returned]}
         has_pending_transfer: {type: boolean, description: A transfer is pending.}
-        request: {type: string, enum: ['', asked, declined], description: The refund request.}
+        request: {type: string, enum: ['', requested, declined], description: The refund request.}
       example:
         {ticket_id: 018f3c6e-7b1a-7c3d-9e2f-0a1b2c3d4e5f, show_id: 018f3c6e-7b1a-7c3d-9e2f-0a1b2c3d4e60, number: 17,
          name: '', state: valid, has_pending_transfer: false, request: ''}

@@ -387,7 +387,7 @@ paths:
                 properties:
                   results: {type: array, items: {$ref: '#/components/schemas/PostResult'}}
                   next_cursor: {type: string, nullable: true}
-              example: {results: [{post_id: 01900000-0000-7000-8000-000000000037, clicks: 40, orders: 2, registrations: 0, money: [{currency: RUB, amount: '3000.00'}], comparison: null, links: [{code: c3f2a8c7e6b10, variant: 1, place: vk, channel_id: null, clicks: 40, orders: 2, registrations: 0, money: [{currency: RUB, amount: '3000.00'}]}]}], next_cursor: null}
+              example: {results: [{post_id: 01900000-0000-7000-8000-000000000037, clicks: 40, orders: 2, registrations: 0, money: [{currency: RUB, amount: '3000.00'}], comparison: null, links: [{code: c3f2a8c7e6b10, variant: 1, platform: vk, channel_id: null, clicks: 40, orders: 2, registrations: 0, money: [{currency: RUB, amount: '3000.00'}]}]}], next_cursor: null}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
@@ -407,7 +407,7 @@ paths:
           content:
             application/json:
               schema: {$ref: '#/components/schemas/PostResult'}
-              example: {post_id: 01900000-0000-7000-8000-000000000037, clicks: 40, orders: 2, registrations: 0, money: [{currency: RUB, amount: '3000.00'}], comparison: null, links: [{code: c3f2a8c7e6b10, variant: 1, place: vk, channel_id: null, clicks: 40, orders: 2, registrations: 0, money: [{currency: RUB, amount: '3000.00'}]}], hours: [{hour: '2030-01-10T10:00:00.000000Z', clicks: 40}]}
+              example: {post_id: 01900000-0000-7000-8000-000000000037, clicks: 40, orders: 2, registrations: 0, money: [{currency: RUB, amount: '3000.00'}], comparison: null, links: [{code: c3f2a8c7e6b10, variant: 1, platform: vk, channel_id: null, clicks: 40, orders: 2, registrations: 0, money: [{currency: RUB, amount: '3000.00'}]}], hours: [{hour: '2030-01-10T10:00:00.000000Z', clicks: 40}]}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
@@ -431,12 +431,12 @@ paths:
           application/json:
             schema:
               type: object
-              required: [place]
+              required: [platform]
               additionalProperties: false
               properties:
-                place: {type: string, enum: [max, vk, other]}
+                platform: {type: string, enum: [max, vk, other]}
                 variant: {type: integer, minimum: 1, maximum: 2, default: 1, description: The text variant.}
-            example: {place: vk}
+            example: {platform: vk}
       responses:
         '200':
           description: The text to paste.
@@ -444,14 +444,14 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [place, variant, code, link, text]
+                required: [platform, variant, code, link, text]
                 properties:
-                  place: {type: string}
+                  platform: {type: string}
                   variant: {type: integer}
                   code: {type: string}
                   link: {type: string}
                   text: {type: string}
-              example: {place: vk, variant: 1, code: c3f2a8c7e6b10, link: 'https://school.example/p/c3f2a8c7e6b10', text: 'Algebra: https://school.example/p/c3f2a8c7e6b10'}
+              example: {platform: vk, variant: 1, code: c3f2a8c7e6b10, link: 'https://school.example/p/c3f2a8c7e6b10', text: 'Algebra: https://school.example/p/c3f2a8c7e6b10'}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
@@ -655,7 +655,7 @@ components:
   schemas:
     PostStatus:
       type: string
-      enum: [draft, held, approved, sent, partly_sent, unsent, unsure, cancelled]
+      enum: [draft, held, approved, sent, partly_sent, unsent, unconfirmed, cancelled]
       description: The state of the post or, once it is due, its overall delivery status.
     PostEntry:
       type: object
@@ -728,8 +728,8 @@ components:
         channel: {type: string, nullable: true, description: The title; null once the channel is disconnected.}
         state:
           type: string
-          enum: [waiting, asked, sent, refused, missed, unsure, withdrawn]
-          description: '`asked`: being sent. `unsure`: Telegram did not respond, and delivery could not be verified.'
+          enum: [waiting, requested, sent, refused, missed, unconfirmed, withdrawn]
+          description: '`requested`: being sent. `unconfirmed`: Telegram did not respond, and delivery could not be verified.'
         reason:
           type: string
           description: >-
@@ -742,7 +742,7 @@ components:
           type: array
           items: {type: string, enum: [retry, is_there, dismiss]}
           description: >-
-            The available actions. `retry` sends the post again, or repeats a failed edit; for an `unsure` post it
+            The available actions. `retry` sends the post again, or repeats a failed edit; for an `unconfirmed` post it
             means "it is not there". `dismiss` removes the problem from Today; where a held post is published in other channels, it
             skips the `waiting` channel.
     PostRevenue:
@@ -763,11 +763,11 @@ components:
           description: One for each channel that the post has reached, and one for each copied text.
           items:
             type: object
-            required: [code, variant, place, channel_id, clicks, orders, registrations, money]
+            required: [code, variant, platform, channel_id, clicks, orders, registrations, money]
             properties:
               code: {type: string}
               variant: {type: integer}
-              place: {type: string, enum: [telegram, max, vk, other]}
+              platform: {type: string, enum: [telegram, max, vk, other]}
               channel_id: {type: string, format: uuid, nullable: true}
               clicks: {type: integer}
               orders: {type: integer}

@@ -1603,7 +1603,7 @@ components:
       properties:
         code:
           type: string
-          enum: [refused_by_telegram, rule_stopped, before_rule, tried_recently, catalogue_unknown, gone,
+          enum: [refused_by_telegram, rule_stopped, before_rule, tried_recently, catalog_unknown, gone,
             no_gift_fits, price_changed, limited_for_channel, sold_out, earlier_unsettled, over_person_limit,
             over_total_limit, over_day_limit, over_limit, balance_unknown, not_enough_stars, kept_for_refunds,
             no_chat_with_bot, bot_limit_reached, receiver_declines, not_in_their_country, not_in_channel, text_refused,
@@ -1689,7 +1689,7 @@ components:
         gift_id: {type: string}
         emoji: {type: string}
         stars: {type: integer}
-        state: {type: string, enum: [asked, unknown, done, refused, not_done, skipped]}
+        state: {type: string, enum: [requested, unknown, done, refused, not_completed, skipped]}
         reason: {$ref: '#/components/schemas/GiftReason'}
         detail: {type: string, description: The error message from Telegram.}
         requested_at: {type: string, format: date-time}

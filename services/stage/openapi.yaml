@@ -9,7 +9,7 @@ tags:
     description: Tokens with which a player loads a live stream, its chat and its recording.
   - name: stream-sales
     description: Product offers and tips during a live stream.
-  - name: stream-numbers
+  - name: stream-analytics
     description: The viewers and ratings of a live stream.
 
 paths:
@@ -710,7 +710,7 @@ paths:
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
   /v1/streams/{show_id}/analytics:
     get:
-      tags: [stream-numbers]
+      tags: [stream-analytics]
       operationId: getStreamAnalytics
       x-scope: sales
       summary: Get stream analytics
@@ -775,7 +775,7 @@ paths:
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
   /v1/streams/{show_id}/people:
     get:
-      tags: [stream-numbers]
+      tags: [stream-analytics]
       operationId: listStreamViewers
       x-scope: sales
       summary: List viewers and their watch time
@@ -818,7 +818,7 @@ paths:
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
   /v1/me/streams/{show_id}/rating:
     put:
-      tags: [stream-numbers]
+      tags: [stream-analytics]
       operationId: rateStream
       x-scope: me
       summary: Rate a stream, or update your rating
@@ -895,7 +895,7 @@ components:
             type: object
             required: [state, problem, seconds, bytes, delete_at, hours_left, is_paused, upload]
             properties:
-              state: {type: string, enum: [none, wanted, joining, ready, failed, deleted]}
+              state: {type: string, enum: [none, pending, joining, ready, failed, deleted]}
               problem: {type: string, nullable: true, description: 'Why it has failed: `nothing`, `storage_full` or `broken`.'}
               version: {type: string, format: uuid, nullable: true, description: Changes when the recording is reprocessed.}
               seconds: {type: integer}

@@ -34,7 +34,7 @@ paths:
                         title: {type: string}
                         course_id: {type: integer, format: int64}
                         course_title: {type: string}
-                        status: {type: string, enum: [inside, asked, banned, outside]}
+                        status: {type: string, enum: [inside, requested, banned, outside]}
                         link: {type: string, nullable: true, description: Creates a join request. Null if the bot cannot add members now.}
                         until: {type: string, format: date-time, nullable: true}
               example: {has_telegram: true, channels: []}
@@ -81,7 +81,7 @@ paths:
                         telegram_id: {type: integer, format: int64}
                         name: {type: string}
                         username: {type: string}
-                        status: {type: string, enum: [inside, manager, asked, banned]}
+                        status: {type: string, enum: [inside, manager, requested, banned]}
                         has_access: {type: boolean}
                         is_managed: {type: boolean, description: The member is removed when access ends.}
                         is_held: {type: boolean}

@@ -29,7 +29,7 @@ void add_gauge_timers(runtime::slice_daemon& daemon)
 {
     auto& db = daemon.database();
     // Crash before COMMIT: the next run writes the notifications. After COMMIT: the outbox has them.
-    daemon.run_periodically(std::chrono::minutes(10), "ending keys", [&db]() -> async::task<void> {
+    daemon.run_periodically(std::chrono::minutes(10), "expiring-keys", [&db]() -> async::task<void> {
         static auto& ending = metrics::get_gauge(
             "coursegate_api_keys_expiring", "Personal API keys in daily use that expire within three days");
         ending.set(co_await db.transact(notify_expiring_api_keys));
@@ -52,11 +52,11 @@ void schedule_jobs(runtime::slice_daemon& daemon, gateway& g)
     daemon.run_periodically(
         std::chrono::minutes(1), "people in need", [&g] { return refresh_student_segments(g); });
     add_gauge_timers(daemon);
-    daemon.run_when(security_alert_is_due, "methods in", [&g] { return send_security_alerts(g); });
+    daemon.run_when(security_alert_is_due, "security-alerts", [&g] { return send_security_alerts(g); });
     daemon.run_periodically(
         std::chrono::seconds(15), "invitations", [&g] { return queue_invitation_emails(g); });
     // Crash before COMMIT: the next run writes the event. After COMMIT: the outbox has it.
-    daemon.run_when(course_access_has_ended, "ended access", [&db]() -> async::task<void> {
+    daemon.run_when(course_access_has_ended, "expired-access", [&db]() -> async::task<void> {
         auto body = [](db::transaction& tx) { publish_access_ended(tx); };
         co_await db.transact(body);
     });

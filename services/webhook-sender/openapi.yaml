@@ -418,7 +418,7 @@ components:
           - certificate_issued
           - certificate_revoked
           - exam_finished
-    DeliveryState: {type: string, enum: [waiting, delivered, given_up]}
+    DeliveryState: {type: string, enum: [waiting, delivered, abandoned]}
     Webhook:
       type: object
       required: [webhook_id, url, types, course_id, with_contacts, owner, state, disabled_reason, failing_since, old_secret_until, created_at]

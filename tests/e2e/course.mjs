@@ -174,7 +174,7 @@ await onEachScreen(site, async (page, screen) => {
   // who would gain, then the rule; the first lesson has no tasks and is open to everybody anyway
   await page.getByRole('link', { name: 'Access rules' }).click();
   await page.getByLabel('Applies to', { exact: true }).selectOption(`lesson:${wanted[isFirst ? 1 : 2][0]}`);
-  await page.getByLabel('Unlocks', { exact: true }).selectOption('on_enrolment');
+  await page.getByLabel('Unlocks', { exact: true }).selectOption('on_enrollment');
   for (let looks = 0; ; looks += 1) { // the first sweep may be under way
     await page.getByRole('button', { name: 'Preview who gets access' }).click();
     await page.getByRole('heading', { name: 'Who gets access' }).waitFor();

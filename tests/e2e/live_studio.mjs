@@ -12,7 +12,7 @@ async function assertFitsLaptop(page, name, buttons) {
   await page.setViewportSize({ width: 1280, height: 800 });
   await page.evaluate(() => window.scrollTo(0, 0));
   await page.screenshot({ path: `${images}/live-studio-${name}-laptop.png`, scale: 'css' });
-  const boxes = ['.live-player', '#studio-encoder_statistics', '.chat-log', '.chat-composer', '#sales .card'].map((selector) => page.locator(selector));
+  const boxes = ['.live-player', '#studio-statistics', '.chat-log', '.chat-composer', '#sales .card'].map((selector) => page.locator(selector));
   for (const box of [...boxes, ...buttons.map((text) => page.locator('main').getByText(text, { exact: true }))]) {
     assert.ok(await box.evaluate((element) => {
       const { top, bottom, left, right } = element.getBoundingClientRect();

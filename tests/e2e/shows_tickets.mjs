@@ -28,7 +28,7 @@ await inBrowser('tickets', async ({ signedIn, checkPage }) => {
   await tap(friend.getByRole('link', { name: 'Вернуть билет' }));
   await friend.getByText(/К возврату: 250\s₽.*50\s% цены/).waitFor();
   await friend.getByText('Деньги получите не вы').waitFor();
-  await checkPage(friend, 'give-back');
+  await checkPage(friend, 'return');
   await press(friend, 'Вернуть билет');
   await friend.getByText('Билет возвращён').waitFor();
   assertTaps(2);

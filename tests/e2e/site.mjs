@@ -32,7 +32,7 @@ async function signIn(page, student, checkPage) {
   await page.getByLabel('Access code (9 digits)').fill(student.code.match(/.{3}/g).join('-')); // as Boomstream writes it
   await page.getByRole('button', { name: 'Sign in' }).click();
   await page.getByRole('heading', { name: 'How will you sign in from now on?' }).waitFor();
-  await checkPage('way-in');
+  await checkPage('sign-in-methods');
   await page.getByRole('link', { name: 'Not now' }).click();
   await page.getByRole('heading', { name: 'Home', exact: true }).waitFor();
 }

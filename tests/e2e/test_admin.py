@@ -23,7 +23,7 @@ def test_support_watches_grants_live_across_a_gateway_crash(world):
         60,
         "the first sweep has found the students",
         lambda: world.sql(
-            "select count(*) from learning.v_enrolments where stepik_user_id = any (%s)", [s["user"] for s in students]
+            "select count(*) from learning.v_enrollments where stepik_user_id = any (%s)", [s["user"] for s in students]
         )[0][0]
         == len(students),
     )

@@ -65,8 +65,8 @@ def test_the_video_is_offered_within_3_s_during_a_sweep_and_a_backlog(world):
 
     facts = {"course": COURSE, "lessons": lessons[:2], "students": students}
     seconds = json.loads(run_node("lesson_link_latency.mjs", world.gateway_url, world.sandbox_url, facts))
-    ((swept,),) = world.sql("select count(*) from learning.v_enrolments")
-    backlog = world.grants("wanted")
+    ((swept,),) = world.sql("select count(*) from learning.v_enrollments")
+    backlog = world.grants("pending")
     print(f"median {statistics.median(seconds):.2f} s of {seconds}; {swept} students swept, {backlog} grants queued")
     assert 100 < swept < 10_000 and backlog > 100, "the load ended before the last click"
     assert max(seconds) <= 3

@@ -145,7 +145,7 @@ def test_renewal_follows_what_has_changed_since_the_last_one(shop):
     shop.decline(late, "expired_card")
     shop.run_until(shop.state(late).renews_at - HOUR)
     shop.jump_to(shop.now() + 4 * HOUR)
-    eventually(60, "the charge is rejected", lambda: charges_of(shop, rejected) == ["asked"])
+    eventually(60, "the charge is rejected", lambda: charges_of(shop, rejected) == ["requested"])
     eventually(60, "the card is declined", lambda: shop.state(late).state == "past_due")
     assert shop.state(rejected).state == "active"
     shop.jump_to(shop.now() + 25 * HOUR)

@@ -95,7 +95,7 @@ def test_strangers_sign_up_and_buy_by_email_telegram_and_stepik(world, mail):
     school, day = School.from_world(world), in_hours(72)[:10]
     school.seller = world.visitor("author@example.org")
     times = {"starts_at": f"{day}T16:00:00Z", "ends_at": f"{day}T18:00:00Z"}
-    event = add_show(school, [("Entry", "700", None)], title="Live coding", place="Tverskaya 7", **times)["path"]
+    event = add_show(school, [("Entry", "700", None)], title="Live coding", venue="Tverskaya 7", **times)["path"]
     ((student, _),) = world.enrol(1, accounts=False)
     earlier = [user for user, in world.sql("select id::text from accounts.users")]
     print(run_node("guest_checkout.mjs", world.gateway_url, world.sandbox_url, SCREENSHOTS, shop, mail, student, event))

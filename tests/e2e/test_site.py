@@ -36,7 +36,7 @@ def course(world):
         60,
         "the first sweep has found the students",
         lambda: world.sql(
-            "select count(*) from learning.v_enrolments where stepik_user_id = any (%s)", [s["user"] for s in students]
+            "select count(*) from learning.v_enrollments where stepik_user_id = any (%s)", [s["user"] for s in students]
         )[0][0]
         == len(students),
     )

@@ -61,14 +61,14 @@ def add_students(world, students, lessons):
     )
     stuck, away = ids[-STUCK:], ids[-STUCK - AWAY : -STUCK]
     world.sql(
-        """update learning.enrolments set date_joined = now() - interval '40 days', last_viewed = now() - case
+        """update learning.enrollments set date_joined = now() - interval '40 days', last_viewed = now() - case
         when stepik_user_id = any (%s) then interval '2 days' when stepik_user_id = any (%s) then interval '20 days' else '0' end""",
         stuck,
         away,
     )
     # The others are newcomers, or they would be stuck, too.
     world.sql(
-        "update learning.enrolments set date_joined = now() - interval '3 days' where stepik_user_id <> all (%s)",
+        "update learning.enrollments set date_joined = now() - interval '3 days' where stepik_user_id <> all (%s)",
         stuck + away,
     )
     world.sql(

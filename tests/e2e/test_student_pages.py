@@ -20,7 +20,7 @@ TABS = ["/dashboard", "/library", "/shop", "/help", "/profile"]
 # The student who owns everything must see every other route.
 NOT_STUDENT_PAGES = re.compile(
     r"^/(admin|entrance|team-invitations)\b|/bot$"  # for staff
-    r"|^/(login|connect)\b|/(confirm|payment_method-in)$|^/block-sender"  # need a token or a provider: test_every_page.py
+    r"|^/(login|connect)\b|/(confirm|sign-in-methods)$|^/block-sender"  # need a token or a provider: test_every_page.py
     r"|^/(app|play)\b|^/dashboard/"  # parts of pages
     r"|^/(me$|go/|p/|t/)|/order$"  # redirects and aliases
     r"|^/(assets|school|covers|healthz)\b|/(posters?|pictures|data|receipt|light)\b|\.\w+$"  # files
@@ -65,7 +65,7 @@ def school():
         go_live(school, webinar)
         school.tonight = box_office.add_show(school, title="Вечер живого кода с разбором ваших проектов", hours=5)
         box_office.buy(school, owner, school.tonight)
-        school.unlinked_paths += [f"/shop/{webinar['kinds'][0]['ticket_type_id']}/waitlist", f"/live/{webinar['show_id']}/chat"]
+        school.unlinked_paths += [f"/shop/{webinar['ticket_types'][0]['ticket_type_id']}/waitlist", f"/live/{webinar['show_id']}/chat"]
         yield school
         world.assert_no_crashes()
 

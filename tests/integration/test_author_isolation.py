@@ -132,7 +132,7 @@ def student(world):
     eventually(
         60,
         "Ann is a student of the course",
-        lambda: world.sql("select 1 from learning.v_enrolments where stepik_user_id = %s", ann),
+        lambda: world.sql("select 1 from learning.v_enrollments where stepik_user_id = %s", ann),
     )
     world.gateway("PATCH", f"/v1/users/{anns_id}", {"email": "ann@example.org", "phone": "+380501234567"})
     return ann, anns_id

@@ -28,7 +28,7 @@ class GiftCrashRun(CrashRun):
         passed."""
         if daemon == "telegram-bot":
             self.world.sql(
-                "update telegram.gift_calls set requested_at = requested_at - interval '16 min' where state in ('asked',"
+                "update telegram.gift_calls set requested_at = requested_at - interval '16 min' where state in ('requested',"
                 " 'unknown')"
             )
         return super().start(daemon, at)
@@ -38,7 +38,7 @@ class GiftCrashRun(CrashRun):
 
     def settled(self):
         """The author retries until a purchase is in progress; rewards may be down."""
-        if self.gift_scenario.count("rewards.gift_purchases", "state in ('asked', 'unknown', 'done')") < self.passed:
+        if self.gift_scenario.count("rewards.gift_purchases", "state in ('requested', 'unknown', 'done')") < self.passed:
             with contextlib.suppress(Failed, OSError, http.client.HTTPException):
                 self.gift_scenario.give()
         return self.gift_scenario.is_settled()

@@ -16,7 +16,7 @@ def connected_students(world, count):
     students = [student for student, _ in world.enrol(count, accounts=False)]
     for student in students:
         connect_stepik(world, student)
-    eventually(60, "all were read", lambda: len(world.sql("select 1 from learning.v_enrolments")) == count)
+    eventually(60, "all were read", lambda: len(world.sql("select 1 from learning.v_enrollments")) == count)
     return students
 
 

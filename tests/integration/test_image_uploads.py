@@ -46,8 +46,8 @@ SHOW = {
     "starts_at": in_hours(72),
     "ends_at": in_hours(74),
     "time_zone": "Europe/Moscow",
-    "place": "Main Street 1",
-    "kinds": [{"title": "Entry", "currency": "RUB", "amount": "0"}],
+    "venue": "Main Street 1",
+    "ticket_types": [{"title": "Entry", "currency": "RUB", "amount": "0"}],
 }
 
 

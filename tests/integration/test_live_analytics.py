@@ -31,7 +31,7 @@ def test_analytics_are_exact_and_fast():
     with World("live_numbers") as world:
         school = live_school(world)
         world.stop("stepik-sync")  # Stepik does not know the students that are made here
-        show = add_live_show(school, kinds=(), audience="course")
+        show = add_live_show(school, ticket_types=(), audience="course")
         show_id = show["show_id"]
         go_live(school, show)
         go_live(school, show, "over")
@@ -41,7 +41,7 @@ def test_analytics_are_exact_and_fast():
             insert into accounts.users (id, email, first_name, stepik_user_id)
                 select gen_random_uuid(), 'viewer' || n || '@example.org', 'Viewer', 900000000 + n
                     from generate_series(1, %s) n;
-            insert into learning.enrolments (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep,
+            insert into learning.enrollments (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep,
                 found_by)
                 select %s, stepik_user_id, now(), now(), true, gen_random_uuid()
                     from accounts.users where first_name = 'Viewer';

@@ -98,7 +98,7 @@ def access_loss_scenarios(school, show, for_course):
     def leave():
         """Counts from the moment at which stepik-sync knows."""
         world.control("PUT", f"/students/{students[0]['user']}", {"course": COURSE, "enrolled": False})
-        world.sql("update learning.enrolments set left_at = now() where stepik_user_id = %s", students[0]["user"])
+        world.sql("update learning.enrollments set left_at = now() where stepik_user_id = %s", students[0]["user"])
         has_left.set()
 
     def cancel():

@@ -172,7 +172,7 @@ def load_generator():
 def test_every_viewer_gets_every_message_in_time(load_generator):
     with World("live_chat") as world:
         school = live_school(world)
-        show = add_live_show(school, kinds=(("Эфир", "0", None),))
+        show = add_live_show(school, ticket_types=(("Эфир", "0", None),))
         go_live(school, show)
         writers = [chat.add_viewer(school, show) for _ in range(WRITERS)]
         viewers = [

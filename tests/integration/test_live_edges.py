@@ -287,7 +287,7 @@ def test_viewers_are_cheap_and_edges_scale():
         school = live_school(world)
         world.stop("edge")
         school.media.edge_url = start_edge(school, "edge")
-        show = add_live_show(school, kinds=(("Эфир", "0", None),))
+        show = add_live_show(school, ticket_types=(("Эфир", "0", None),))
         buy(school, add_person(school), show)
         # With sound and the segments' own overhead, this makes 0.5 Mbit/s.
         steady_rate = ("-b:v", "420k", "-minrate", "420k", "-maxrate", "420k", "-bufsize", "420k", "-nal-hrd", "cbr")

@@ -60,7 +60,7 @@ class PollingCrashRun(CrashRun):
     def points(self, daemon, first, stride):
         def has_read_all():
             self.world.sql("update learning.courses set sweep_due_at = now() where students = 0")
-            return self.world.sql("select from learning.enrolments having count(*) = 40")
+            return self.world.sql("select from learning.enrollments having count(*) = 40")
 
         eventually(120, "a sweep finds the students", has_read_all, every=1)
         return super().points(daemon, first, stride)
@@ -69,7 +69,7 @@ class PollingCrashRun(CrashRun):
         student, lesson = next(self.work)
         self.world.pass_lesson(student, lesson)
         self.world.sql(
-            "update learning.enrolments set results_changed_at = case when stepik_user_id = %s then now() end", student
+            "update learning.enrollments set results_changed_at = case when stepik_user_id = %s then now() end", student
         )
 
 

@@ -40,7 +40,7 @@ def send_burst(school, chats, channel_ids):
     limit = time.monotonic() + EACH * 60 / PER_MINUTE + 600
     while count_unsent(world):
         assert time.monotonic() <= limit and not world.sql(
-            "select 1 from posts.placements where state not in ('waiting', 'asked', 'sent')"
+            "select 1 from posts.placements where state not in ('waiting', 'requested', 'sent')"
         ), f"not all posts go out: {world.sql('select state, reason, count(*) from posts.placements group by 1, 2')}"
         if world.sql("select 1 from posts.posts where state = 'approved'") or chance.random() < 0.3:
             world.kill_and_restart(chance.choice(PUBLISHERS))

@@ -11,7 +11,7 @@ from support.phone import Phone, link_account, enable_staff_commands
 from support.slices import declarations
 from support.world import ROOT, World, call, eventually
 
-KINDS = {kind["kind"]: kind for declared in declarations().values() for kind in declared.get("fault_kinds", [])}
+KINDS = {kind["kind"]: kind for declared in declarations().values() for kind in declared.get("problem_kinds", [])}
 RUSSIAN = {
     text: said
     for path in ROOT.glob("*/*/po/ru.po")
@@ -104,9 +104,9 @@ INJECTIONS = {  # kind: (SQL that causes it, SQL that fixes it). A course has on
         "insert into access.provider_health (course_id, ok) values (5, false)",
         "delete from access.provider_health",
     ),
-    "grants_failing": overdue_call_sql("wanted", 3),
+    "grants_failing": overdue_call_sql("pending", 3),
     "revocations_failing": overdue_call_sql("closing", 3),
-    "calls_late": overdue_call_sql("wanted", 0),
+    "calls_late": overdue_call_sql("pending", 0),
     "refused": (grant_sql(1, "failed"), "delete from access.grants"),
     "devices": (
         grant_sql(2, "confirmed")
@@ -150,7 +150,7 @@ INJECTIONS = {  # kind: (SQL that causes it, SQL that fixes it). A course has on
         " select gen_random_uuid(), seller_id, 'yookassa', '{}', '{}', '1 hour', 't', '401' from s",
         "delete from billing.provider_accounts",
     ),
-    "letters": (
+    "emails": (
         "insert into telegram.mail_queue (email_id, due_at, problem) values (gen_random_uuid(), now() + interval '1 hour', '451')",
         "delete from telegram.mail_queue",
     ),

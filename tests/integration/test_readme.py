@@ -67,8 +67,8 @@ def in_terminal(*commands):
 def assert_video_plays(output, proxy, sandbox):
     """`output` is what the commands printed, and `proxy` is the HOST:PORT that serves HTTPS."""
     wait_for_page(f"https://{DOMAIN}/login", "--connect-to", f"::{proxy}")
-    enrolment = {"course": COURSE, "list": [{"user": 4242, "passed_lessons": 3}]}
-    call(sandbox, "POST", "/control/students", enrolment)
+    enrollment = {"course": COURSE, "list": [{"user": 4242, "passed_lessons": 3}]}
+    call(sandbox, "POST", "/control/students", enrollment)
     facts = {
         "link": re.search(rf"https://{DOMAIN}/login/link\S+", output)[0],
         "email": "you@example.org",

@@ -29,7 +29,7 @@ def enable_for_past_graduates(world):
             select {course}, l, 1, l, '', 1, 1, now() from generate_series(1, 50) l;
         insert into accounts.users (id, email, first_name, stepik_user_id)
             select gen_random_uuid(), n || '@example.org', 'Old', n from generate_series(1, {count}) n;
-        insert into learning.enrolments (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep,
+        insert into learning.enrollments (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep,
             found_by)
             select {course}, n, now(), now(), true, gen_random_uuid() from generate_series(1, {count}) n;
         insert into learning.lesson_progress (course_id, stepik_user_id, lesson_id, passed, steps_passed,

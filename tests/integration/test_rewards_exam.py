@@ -19,7 +19,7 @@ import urllib.parse
 import pytest
 
 from support.exam_rows import add_exam
-from support.phone import insert_enrolments
+from support.phone import insert_enrollments
 from support.programs import is_sanitized
 from support.world import COURSE, World, eventually, control_servers, wait
 
@@ -105,7 +105,7 @@ def start_attempts(world):
     for daemon in ("stepik-sync", "boomstream-grant"):  # Stepik does not know these students
         world.stop(daemon)
     people = list(range(7_000_000, 7_000_000 + TAKERS))
-    insert_enrolments(world, people)
+    insert_enrollments(world, people)
     world.sql(
         "insert into learning.lesson_progress (course_id, stepik_user_id, lesson_id, passed, steps_passed,"
         " steps_total, missing_steps, "

@@ -6,7 +6,7 @@ import time
 import pytest
 
 from support.box_office import add_show, move_start_to_next_hour
-from support.phone import insert_enrolments
+from support.phone import insert_enrollments
 from support.school import School
 from support.world import World, eventually
 
@@ -22,7 +22,7 @@ def test_each_student_is_reminded_once_despite_kills():
         world.start("box-office", INSTANCES[1])
         world.stop("stepik-sync")  # it would find that Stepik does not know these students
         show = add_show(school, ticket_types=(), audience="course")
-        insert_enrolments(world, list(range(70_000_000, 70_000_000 + STUDENTS)))
+        insert_enrollments(world, list(range(70_000_000, 70_000_000 + STUDENTS)))
         # telegram-bot drops a repeated fact, so what box-office has committed is counted here.
         world.sql(
             """

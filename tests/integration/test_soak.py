@@ -111,14 +111,14 @@ def run_mixed_load(world, minutes, activities):
 
 
 def buy_tickets(school):
-    show = add_show(school, kinds=(("Партер", "0", None),))
+    show = add_show(school, ticket_types=(("Партер", "0", None),))
     while True:
         yield buy_ticket(school, add_person(school), show)
 
 
 def watch_live(school):
     """Twenty viewers, ten seconds a step."""
-    show = add_live_show(school, kinds=(("Эфир", "0", None),))
+    show = add_live_show(school, ticket_types=(("Эфир", "0", None),))
     buy_ticket(school, add_person(school), show)
     go_live(school, show)
     with Encoder(ingest_url(school, show)):

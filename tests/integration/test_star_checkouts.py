@@ -5,7 +5,7 @@ import uuid
 
 import pytest
 
-from support.phone import OFFSET, insert_enrolments
+from support.phone import OFFSET, insert_enrollments
 from support.world import BOT_TOKEN, World, call, eventually, wait
 
 pytestmark = [pytest.mark.long("telegram"), pytest.mark.optimised, pytest.mark.timeout(10 * 60)]
@@ -82,7 +82,7 @@ def test_checkouts_are_confirmed_while_the_bot_is_busy():
         world.start("web-gateway")
         world.start("telegram-bot")
         students = world.control("POST", "/students", {"count": PEOPLE})["students"]
-        insert_enrolments(world, [s["user"] for s in students])
+        insert_enrollments(world, [s["user"] for s in students])
         people = [s["user"] + OFFSET for s in students]
         links = create_invoices(world, people[:BUYERS])
 
@@ -116,4 +116,4 @@ def test_checkouts_are_confirmed_while_the_bot_is_busy():
 
 def answered(world, checkout):
     now = world.control("GET", f"/telegram/checkouts/{checkout}")
-    return now if now["state"] != "asked" else None
+    return now if now["state"] != "requested" else None

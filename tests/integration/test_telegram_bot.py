@@ -199,7 +199,7 @@ def learn_in_chat(world):
     eventually(
         30,
         "he is a student of the course",
-        lambda: world.sql("select 1 from learning.v_enrolments where stepik_user_id = %s", stepik_id),
+        lambda: world.sql("select 1 from learning.v_enrollments where stepik_user_id = %s", stepik_id),
     )
 
     phone = Phone(world, stepik_id + OFFSET)

@@ -4,7 +4,7 @@ import time
 from collections import Counter
 
 import pytest
-from support.phone import OFFSET, Phone, start_broadcast, insert_enrolments, link_account
+from support.phone import OFFSET, Phone, start_broadcast, insert_enrollments, link_account
 from support.world import COURSE, eventually, wait
 
 IN_FLIGHT = 96  # the most messages that one daemon has in flight; their outcome is unknown after a kill
@@ -31,7 +31,7 @@ def test_a_broadcast_reaches_everybody_once_within_the_rate_limits(world, count)
     )["id"]
     link_account(world, students[0]["user"], created)
     world.gateway("PUT", f"/v1/users/{created}/roles", {"role": "author", "course_id": COURSE})
-    insert_enrolments(world, [s["user"] for s in students[1:]])
+    insert_enrollments(world, [s["user"] for s in students[1:]])
 
     world.control("POST", "/telegram/send-many", {"users": readers, "text": "/stopped"})
     eventually(
@@ -60,10 +60,10 @@ def test_a_broadcast_reaches_everybody_once_within_the_rate_limits(world, count)
         lambda: world.sql("select 1 from telegram.broadcasts where state = 'done'"),
     )
     elapsed = time.monotonic() - started_at
-    unsure = check_deliveries(world, readers, blocked)
+    unconfirmed = check_deliveries(world, readers, blocked)
     world.assert_no_crashes()
     print(
-        f"{count - len(blocked)} of {count} people in {elapsed:.0f} s, nobody twice, {world.kills} kills; of {unsure} nobody could know"
+        f"{count - len(blocked)} of {count} people in {elapsed:.0f} s, nobody twice, {world.kills} kills; of {unconfirmed} nobody could know"
     )
 
 
@@ -73,16 +73,16 @@ def check_deliveries(world, readers, blocked):
     got = Counter(
         e["chat"] for e in ledger["entries"] if e["deed"] == "sent" and MESSAGE in e["text"] and e["chat"] in readers
     )
-    unsure = {
+    unconfirmed = {
         chat for chat, in world.sql("select chat_id from telegram.messages where priority = 2 and unconfirmed_at is not null")
     }
     twice = [chat for chat, n in got.items() if n > 1]
-    lost = readers - set(blocked) - set(got) - unsure
+    lost = readers - set(blocked) - set(got) - unconfirmed
     assert (
         not twice and not lost
     ), f"twice for {len(twice)} people, e.g. {twice[:3]}; not at all for {len(lost)}, e.g. {sorted(lost)[:3]}"
     assert (
-        len(unsure) <= world.kills * IN_FLIGHT
-    ), f"of {len(unsure)} messages nobody knows whether they arrived: more than the kills explain"
+        len(unconfirmed) <= world.kills * IN_FLIGHT
+    ), f"of {len(unconfirmed)} messages nobody knows whether they arrived: more than the kills explain"
     assert not ledger["refused"], f"Telegram refused {ledger['refused']} messages: the limits were not kept"
-    return len(unsure)
+    return len(unconfirmed)

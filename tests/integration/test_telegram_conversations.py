@@ -262,7 +262,7 @@ def support_conversation(world, language, author, account):
 
 
 def attendee_conversation(school, language):
-    show = add_show(school, kinds=(("Stalls", "0", None),), title="Open evening", place="Main Street 1")
+    show = add_show(school, ticket_types=(("Stalls", "0", None),), title="Open evening", place="Main Street 1")
     school.world.sql(
         "update tickets.shows set starts_at = '2090-01-15 16:00Z', ends_at = '2090-01-15 18:00Z' where show_id = %s",
         show["show_id"],
@@ -378,7 +378,7 @@ def record_conversations(world, mailbox, mail_port):
     eventually(
         30,
         "they are students of the course",
-        lambda: world.sql("select 1 from learning.v_enrolments having count(*) >= %s", 2 * len(LANGUAGES)),
+        lambda: world.sql("select 1 from learning.v_enrollments having count(*) >= %s", 2 * len(LANGUAGES)),
     )
 
     def students(language):

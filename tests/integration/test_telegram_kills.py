@@ -33,7 +33,7 @@ def test_each_message_is_delivered_once_despite_kills():
         eventually(
             60,
             "everybody is a student of the course",
-            lambda: world.sql("select count(*) from learning.v_enrolments")[0][0] >= STUDENTS,
+            lambda: world.sql("select count(*) from learning.v_enrollments")[0][0] >= STUDENTS,
         )
 
         world.start("telegram-bot")

@@ -51,7 +51,7 @@ def add_hidden_students(world):
     eventually(
         120,
         "Stepik lists the students",
-        lambda: world.sql("select count(*) from learning.v_enrolments where course_id = %s", COURSE)[0][0] >= PEOPLE,
+        lambda: world.sql("select count(*) from learning.v_enrollments where course_id = %s", COURSE)[0][0] >= PEOPLE,
     )
     hidden = [make_identity("here", n, number) for n, (number, _) in enumerate(students)]
     for who, (_, user_id) in zip(hidden, students):

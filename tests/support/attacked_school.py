@@ -23,7 +23,7 @@ class AttackedSchool:
         for daemon in ("rewards", "guest-list", "publisher"):
             world.start(daemon, APP_URL=world.gateway_url)
         world.attach_videos(self.school.lessons[:1])
-        self.show = add_live_show(self.school, kinds=(("Free", "0", None),), is_online=False, place="Main Street 1")
+        self.show = add_live_show(self.school, ticket_types=(("Free", "0", None),), is_online=False, place="Main Street 1")
         self.scanner_path = add_entrance(world, self.show, "Main entrance")
         invitation = world.gateway("POST", "/v1/guest-links", {"course_id": COURSE, "uses": 1})
         self.invitation_path = invitation["url"].removeprefix(world.gateway_url)
@@ -48,7 +48,7 @@ class AttackedSchool:
         visitor = world.visitor(student["email"])
         buy(school, visitor, self.show)
         world.gateway("POST", "/v1/syncs", {"course": COURSE, "user": student["email"]})
-        enrolled = "select 1 from learning.enrolments where stepik_user_id = %s"
+        enrolled = "select 1 from learning.enrollments where stepik_user_id = %s"
         eventually(120, "the student is in the course", lambda: world.sql(enrolled, student["user"]))
         return Target(
             port=int(world.gateway_url.rsplit(":", 1)[1]),

@@ -26,7 +26,7 @@ def add_recipients(world, lesson):
         )["id"]
         days = {"tom": 20, "ulla": 730}.get(name, 1)
         world.sql(
-            """insert into learning.enrolments (course_id, stepik_user_id, date_joined, last_viewed, last_read_at, first_seen_at,
+            """insert into learning.enrollments (course_id, stepik_user_id, date_joined, last_viewed, last_read_at, first_seen_at,
                 in_first_sweep, found_by)
             values (%(course)s, %(who)s, now() - interval '3 years', now() - %(days)s * interval '1 day', now(), now(), true, gen_random_uuid());
             insert into learning.lesson_progress (course_id, stepik_user_id, lesson_id, passed, steps_passed, steps_total, missing_steps, backfill)
@@ -100,7 +100,7 @@ def check_api(world, ids):
     world.gateway("PUT", rules, {"occasion": "finishing", "is_enabled": False, "text": "Nearly!"})
     expect(
         "the automated messages",
-        [(a["is_enabled"], a["text"]) for a in world.gateway("GET", rules)["letters"]],
+        [(a["is_enabled"], a["text"]) for a in world.gateway("GET", rules)["messages"]],
         [(False, None), (True, None), (False, "Nearly!")],
     )
     expect(

@@ -71,7 +71,7 @@ class ConcurrentBuyers:
 
     def add_show(self, capacity):
         """A show with one ticket type for 500 roubles. Returns the product's id."""
-        return box_office.add_show(self, capacity=capacity)["kinds"][0]["ticket_type_id"]
+        return box_office.add_show(self, capacity=capacity)["ticket_types"][0]["ticket_type_id"]
 
     async def _request(self, port, buyer, path, fields=None):
         body = urllib.parse.urlencode(fields or {})

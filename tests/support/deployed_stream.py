@@ -104,7 +104,7 @@ show = api(
         "is_online": True,
         "is_live": True,
         "audience": "course",
-        "kinds": [],
+        "ticket_types": [],
     },
 )["show_id"]
 ann = Visitor(SITE, api("POST", "/v1/sign-in-links", {"user": "ann@example.org"})["path"])

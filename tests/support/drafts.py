@@ -158,7 +158,7 @@ def requests_with(world, instructions):
 
 def request_draft(world, post, instructions, kind="text", expect=(202,)):
     return world.gateway(
-        "POST", f"/v1/posts/{post['post_id']}/drafts", {"kind": kind, "wish": instructions}, expect=expect
+        "POST", f"/v1/posts/{post['post_id']}/drafts", {"kind": kind, "prompt": instructions}, expect=expect
     )
 
 
@@ -215,7 +215,7 @@ def check_published_posts(school, show, chat, channel_id, outcomes):
         "each approved post has an outcome",
         lambda: len(
             rows := world.sql(
-                "select state, reason from posts.placements where channel_id = %s and state not in ('waiting', 'asked')",
+                "select state, reason from posts.placements where channel_id = %s and state not in ('waiting', 'requested')",
                 channel_id,
             )
         )

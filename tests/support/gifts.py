@@ -6,7 +6,7 @@ from support.world import Failed, eventually
 
 GIFT, PRICE, BALANCE = "5170145012310081615", 15, 1_000_000
 SETTINGS = {daemon: {"GIFTS_MAX_STARS_PER_DAY": str(BALANCE)} for daemon in ("rewards", "telegram-bot")}
-OPEN = "('waiting', 'asked', 'unknown')"
+OPEN = "('waiting', 'requested', 'unknown')"
 
 
 class GiftScenario:

@@ -31,9 +31,9 @@ def show_body(*kinds, **changes):
         "starts_at": in_hours(72),
         "ends_at": in_hours(74),
         "time_zone": "UTC",
-        "place": "Hall",
+        "venue": "Hall",
         "state": "announced",
-        "kinds": kinds,
+        "ticket_types": kinds,
         **changes,
     }
 

@@ -71,11 +71,11 @@ class NamedStudents:
             *map(list, columns),
         )
         self.world.sql(
-            "insert into learning.enrolments (course_id, stepik_user_id, date_joined, last_viewed, last_read_at,"
+            "insert into learning.enrollments (course_id, stepik_user_id, date_joined, last_viewed, last_read_at,"
             " first_seen_at, in_first_sweep, found_by)"
             " select %s, stepik_user_id, now(), now(), now(), now(), false, id from accounts.users"
             " where stepik_user_id >= %s",
             COURSE,
             FIRST,
         )
-        self.world.sql("analyze accounts.users, learning.enrolments")
+        self.world.sql("analyze accounts.users, learning.enrollments")

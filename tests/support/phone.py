@@ -20,8 +20,8 @@ def enable_staff_commands(world):
     world.sql("update accounts.user_roles set bot_unlocked_until = now() + interval '12 hours'")
 
 
-def insert_enrolments(world, stepik_ids):
-    """Accounts and enrolments as the other daemons would have written them."""
+def insert_enrollments(world, stepik_ids):
+    """Accounts and enrollments as the other daemons would have written them."""
     world.sql(
         "insert into accounts.users (id, email, stepik_user_id, telegram_id, telegram_verified_at) "
         "select gen_random_uuid(), id || '@example.org', id, id + %s, now() from unnest(%s::bigint[]) id",
@@ -29,7 +29,7 @@ def insert_enrolments(world, stepik_ids):
         stepik_ids,
     )
     world.sql(
-        "insert into learning.enrolments (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep, found_by) "
+        "insert into learning.enrollments (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep, found_by) "
         "select %s, id, now(), now(), false, gen_random_uuid() from unnest(%s::bigint[]) id",
         COURSE,
         stepik_ids,

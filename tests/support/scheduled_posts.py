@@ -49,7 +49,7 @@ def schedule_posts(school, subject, channel_ids, text=TEXT, in_seconds=0, if_lat
 
 
 def wait_for_outcome(school, post_id, **wanted):
-    """The outcome in the post's one channel, once it has the `wanted` members."""
+    """The outcome in the post's one channel, once it has the `pending` members."""
 
     def look():
         (found,) = school.world.gateway("GET", f"/v1/posts/{post_id}/placements")["placements"]

@@ -74,6 +74,6 @@ class School:
         return self.world.gateway("POST", "/v1/sign-in-links", {"user": email})["path"]
 
     def browse(self, script, **asked):
-        """Runs tests/e2e/SCRIPT with the site's address, the folder for screenshots, and `asked` as JSON. Returns
+        """Runs tests/e2e/SCRIPT with the site's address, the folder for screenshots, and `requested` as JSON. Returns
         what it printed."""
         return run_node(script, self.world.gateway_url, self.SCREENSHOTS, asked)

@@ -8,7 +8,7 @@ create temp table new_students on commit drop as
 create temp table new_progress on commit drop as
   select s.*, l.lesson_id, l.steps, l.nth < s.passed as is_passed,
          case when l.nth < s.passed then cardinality(l.steps) when l.nth = s.passed then cardinality(l.steps) / 2 else 0 end as done,
-         case when l.nth + 1 = s.passed and s.n %% 20 = 1 then 'asked' when l.nth + 1 = s.passed and s.n %% 20 = 2 then 'failed'
+         case when l.nth + 1 = s.passed and s.n %% 20 = 1 then 'requested' when l.nth + 1 = s.passed and s.n %% 20 = 2 then 'failed'
               when l.nth < s.passed then 'confirmed' end as grant_state
     from new_students s
    cross join (select lesson_id, row_number() over (order by module_position, lesson_position) - 1 as nth,
@@ -23,7 +23,7 @@ insert into accounts.users (id, email, first_name, boom_code_ciphertext, boom_co
 insert into accounts.sessions (session_id, token_hash, user_id, signed_in_by, expires_at)
   select md5('session' || n)::uuid, sha256(encode(sha256(('token' || n)::bytea), 'hex')::bytea), user_id, 'code', now() + interval '30 days'
     from new_students;
-insert into learning.enrolments (course_id, stepik_user_id, date_joined, last_viewed, last_read_at, first_seen_at, in_first_sweep, found_by)
+insert into learning.enrollments (course_id, stepik_user_id, date_joined, last_viewed, last_read_at, first_seen_at, in_first_sweep, found_by)
   select %(course)s, stepik_user_id, now() - interval '40 days', now() - interval '1 day', now(), now() - interval '40 days', false,
          user_id from new_students;
 insert into learning.lesson_progress (course_id, stepik_user_id, lesson_id, passed, steps_passed, steps_total, missing_steps,

@@ -45,7 +45,7 @@ class SmallSchool(School):
         if grant:
             self.world.gateway("PUT", f"/v1/users/{person['id']}/roles", {**grant, "reason": "works here"})
         self.world.gateway("POST", "/v1/syncs", {"course": COURSE, "user": person["email"]})
-        enrolled = "select 1 from learning.v_enrolments where stepik_user_id = %s"
+        enrolled = "select 1 from learning.v_enrollments where stepik_user_id = %s"
         eventually(60, "the student is enrolled", lambda: self.world.sql(enrolled, person["user"]))
         phone = Phone(self.world, person["telegram"])
         phone.send("/start")

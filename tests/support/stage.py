@@ -17,7 +17,7 @@ def live_school(world, **settings):
     return school
 
 
-def add_live_show(school, kinds=(("Эфир", "500", None),), minutes=10, **changes):
+def add_live_show(school, ticket_types=(("Эфир", "500", None),), minutes=10, **changes):
     """Announces an online show that is streamed here and begins in `minutes`. The rest is as for box_office.add_show."""
     return box_office.add_show(
         school,

@@ -117,7 +117,7 @@ private:
                 done = true;
                 continue;
             }
-            const bool is_new = b.state == boomstream_grant::buyer_state::wanted;
+            const bool is_new = b.state == boomstream_grant::buyer_state::pending;
             if (is_new ? may_open : buyers.at(b.subscription) != b.ends_at) {
                 buyers[b.subscription] = b.ends_at;
                 b.state = boomstream_grant::buyer_state::live;

@@ -103,7 +103,7 @@ TEST_CASE("videos unlock after a lost response even if the list of buyers can ne
     single_course c("replaced");
     bool has_lost_one = false;
     c.inject = [&](const std::string& method) {
-        const bool is_for_student = method == "addbuyer" && c.grant_states_of(c.anna, 11) == "asked";
+        const bool is_for_student = method == "addbuyer" && c.grant_states_of(c.anna, 11) == "requested";
         return method == "listbuyers" || (is_for_student && !std::exchange(has_lost_one, true))
                    ? injected_fault::lost_response
                    : injected_fault::nothing;

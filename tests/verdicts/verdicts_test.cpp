@@ -79,7 +79,7 @@ public:
         case 2:
         case 3:
             if (!done_.enrolled)
-                done_.enrolled = boomstream_grant::enrolment{now_, now_, false};
+                done_.enrolled = boomstream_grant::enrollment{now_, now_, false};
             break;
         case 4:
         case 5:
@@ -296,7 +296,7 @@ private:
         r.scope = pick_random<std::string>({"course", "module", "lesson"});
         r.scope_id = r.scope == "course" ? 7 : r.scope == "module" ? 10 * (1 + id % 2) : id;
         r.rule = pick_random<std::string>(
-            {"on_pass", "always", "on_enrolment", "with_previous", "after_days", "manual"});
+            {"on_pass", "always", "on_enrollment", "with_previous", "after_days", "manual"});
         if (r.rule == "after_days")
             r.days = *rc::gen::inRange(0, 4);
         const auto params = *rc::gen::inRange(0, 4) == 0 ? std::nullopt : std::optional(r);
@@ -334,7 +334,7 @@ private:
         courses::student_course out;
         out.course = course_;
         if (done_.enrolled) {
-            auto& e = out.enrolment.emplace();
+            auto& e = out.enrollment.emplace();
             e.joined_at = done_.enrolled->joined_at;
             e.is_teacher = done_.enrolled->teaches;
             if (done_.enrolled->has_left)

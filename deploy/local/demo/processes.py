@@ -63,7 +63,7 @@ names = []
 
 
 def reserve_port(wanted):
-    """Reserves the first free port from `wanted` on. Two demos may search at once, and a restarting daemon briefly
+    """Reserves the first free port from `pending` on. Two demos may search at once, and a restarting daemon briefly
     frees its port. So each port also has a named socket, which one process holds until it exits."""
     for port in range(wanted, wanted + 200):
         name, listener = socket.socket(socket.AF_UNIX), socket.socket()

@@ -14,7 +14,7 @@ GRANTS = """select u.stepik_user_id as user, g.lesson_id as lesson, bool_or(g.st
           where u.stepik_user_id is not null group by 1, 2"""
 STUDENTS = """select e.stepik_user_id as user, coalesce(u.first_name, '') as first_name, coalesce(u.last_name, '') as last_name,
                 coalesce(u.email, '') as email
-              from learning.v_enrolments e left join accounts.v_users u using (stepik_user_id)
+              from learning.v_enrollments e left join accounts.v_users u using (stepik_user_id)
               where e.course_id = {course} and e.left_at is null"""
 PASSES = """select stepik_user_id as user, lesson_id as lesson from learning.v_lesson_state
             where passed and steps_total > 0 and course_id = {course}"""
@@ -49,7 +49,7 @@ def count_lost_grants(system):
 
 
 def restore_sandbox(system):
-    """Unlike the real services, the sandbox loses its state on a restart. Restores enrolments, passed lessons,
+    """Unlike the real services, the sandbox loses its state on a restart. Restores enrollments, passed lessons,
     Boomstream buyers (through a reconciliation) and payment webhook URLs from our database."""
     its_course = system.control("GET", f"courses/{COURSE}")  # as at its start: lessons that people added since are gone
     its_lessons = {lesson["lesson"] for module in its_course["modules"] for lesson in module["lessons"]}

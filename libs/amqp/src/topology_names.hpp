@@ -93,7 +93,7 @@ inline std::string retry_queue(const std::string& full_queue, const retry_delay&
 {
     return full_queue + ".retry." + d.name;
 }
-// The retry queue with the shortest delay of at least `wanted`, or with the longest delay if none is enough.
+// The retry queue with the shortest delay of at least `pending`, or with the longest delay if none is enough.
 std::string retry_queue(const std::string& full_queue, std::chrono::milliseconds wanted);
 
 } // namespace coursegate::amqp

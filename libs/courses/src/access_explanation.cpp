@@ -65,7 +65,7 @@ explanation_texts texts_for_stage(stage s, const access_trail& t)
             say("Enroll in the course on Stepik with your linked account.")};
     case stage::not_connected:
         return {
-            t.enrolment
+            t.enrollment
                 ? say("We cannot sync your progress until you connect Stepik. Your unlocked videos remain "
                       "available.")
                 : say("Connect Stepik once so we can see which lessons you have passed."),
@@ -100,7 +100,7 @@ explanation_texts texts_for_stage(stage s, const access_trail& t)
     case stage::not_in_course:
         return {say("“{lesson}” is no longer part of “{course}” on Stepik."),
             say("Continue with the next lesson.")};
-    case stage::wanted:
+    case stage::pending:
         if (t.is_entitlement_only())
             return {say("The video for “{lesson}” is queued and will unlock soon."),
                 say("Your videos unlock one at a time, in course order. Open a lesson to unlock its video "
@@ -114,7 +114,7 @@ explanation_texts texts_for_stage(stage s, const access_trail& t)
                 say("The video will unlock automatically when the connection is restored.")};
         return {say("You passed “{lesson}”. Its video is queued and will unlock soon."),
             say("Check back in a few minutes.")};
-    case stage::asked:
+    case stage::requested:
         return {say("The video for “{lesson}” is unlocking now."), say("Reload the page in a minute.")};
     case stage::retrying:
         return {say("The video for “{lesson}” failed to unlock. The next attempt is in {minutes} min."),

@@ -33,10 +33,10 @@ std::optional<stage> stage_of_grants(const access_trail& t)
         return stage::needs_author;
     if (any([](const trail_grant& g) { return g.state == "failed"; }))
         return stage::retrying;
-    if (any([](const trail_grant& g) { return g.state == "asked"; }))
-        return stage::asked;
-    if (any([](const trail_grant& g) { return g.state == "wanted"; }))
-        return stage::wanted;
+    if (any([](const trail_grant& g) { return g.state == "requested"; }))
+        return stage::requested;
+    if (any([](const trail_grant& g) { return g.state == "pending"; }))
+        return stage::pending;
     if (t.current_verdict.open && !t.current_verdict.missing &&
         std::ranges::any_of(t.media, [&](const media_part& part) { return awaits_code(t, part); }))
         return stage::being_decided;
@@ -55,7 +55,7 @@ stage stage_of_reason(reason why, const access_trail& t)
     if (waits_for_stepik(why) && t.student.must_connect_for(t.course.id))
         return stage::not_connected;
     const bool can_read = t.reading && t.reading->ok;
-    if (!t.enrolment && (why == reason::not_passed || why == reason::cannot_be_passed))
+    if (!t.enrollment && (why == reason::not_passed || why == reason::cannot_be_passed))
         why = reason::not_enrolled; // the student must enrol first
     switch (why) {
     case reason::locked_manually:
@@ -127,7 +127,7 @@ std::string_view to_string(stage s)
             {stage::purchase_required, "purchase_required"}, {stage::steps_missing, "steps_missing"},
             {stage::waits_for_days, "waits_for_days"}, {stage::waits_for_previous, "waits_for_previous"},
             {stage::waits_for_author, "waits_for_author"}, {stage::cannot_be_passed, "cannot_be_passed"},
-            {stage::not_in_course, "not_in_course"}, {stage::wanted, "wanted"}, {stage::asked, "asked"},
+            {stage::not_in_course, "not_in_course"}, {stage::pending, "pending"}, {stage::requested, "requested"},
             {stage::retrying, "retrying"}, {stage::needs_author, "needs_author"},
             {stage::being_decided, "being_decided"}}}};
     return all.name_of(s);
@@ -156,9 +156,9 @@ std::optional<std::string> subscription_of(const access_trail& t, const media_pa
 
 std::optional<base::time_point> unlock_date(const access_trail& t)
 {
-    if (t.rule.rule != "after_days" || !t.rule.days || !t.enrolment || !t.enrolment->joined_at)
+    if (t.rule.rule != "after_days" || !t.rule.days || !t.enrollment || !t.enrollment->joined_at)
         return std::nullopt;
-    return add_days(*t.enrolment->joined_at, *t.rule.days);
+    return add_days(*t.enrollment->joined_at, *t.rule.days);
 }
 
 std::string describe_decision(const access_trail& t, const trail_decision& d)
@@ -193,7 +193,7 @@ stage stage_of(const access_trail& t)
     // otherwise it is withdrawn. The same holds for a lent grant, however far Boomstream is with closing it.
     const bool is_asked = !t.current_verdict.has_lapsed &&
                           std::any_of(t.grants.begin(), t.grants.end(), [](const trail_grant& g) {
-                              return g.state == "asked" || g.state == "confirmed";
+                              return g.state == "requested" || g.state == "confirmed";
                           });
     if (t.current_verdict.open || is_asked)
         if (const auto settled = stage_of_grants(t))

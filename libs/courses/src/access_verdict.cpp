@@ -27,7 +27,7 @@ rule_kind parse_rule_kind(std::string_view rule)
 {
     static constexpr base::enum_names<rule_kind, 6> kinds{
         {{{rule_kind::on_pass, "on_pass"}, {rule_kind::always, "always"},
-            {rule_kind::on_enrolment, "on_enrolment"}, {rule_kind::with_previous, "with_previous"},
+            {rule_kind::on_enrollment, "on_enrollment"}, {rule_kind::with_previous, "with_previous"},
             {rule_kind::after_days, "after_days"}, {rule_kind::manual, "manual"}}}};
     if (const auto kind = kinds.find(rule))
         return *kind;
@@ -50,7 +50,7 @@ verdict deny_verdict(reason why, std::optional<base::time_point> opens_at = {})
     return out;
 }
 
-verdict evaluate_enrolment(const student_status& who)
+verdict evaluate_enrollment(const student_status& who)
 {
     return who.joined_at ? allow_verdict(reason::enrolled) : deny_verdict(reason::not_enrolled);
 }
@@ -76,7 +76,7 @@ verdict entitled_verdict(std::size_t by)
 verdict evaluate_previous_lesson_rule(const student_status& who, const verdict* before)
 {
     if (before == nullptr)
-        return evaluate_enrolment(who); // the first lesson needs only the enrolment
+        return evaluate_enrollment(who); // the first lesson needs only the enrollment
     if (!unlocks_next_lesson(*before))
         return deny_verdict(reason::previous_not_open, before->opens_at);
     return allow_verdict(reason::with_previous);
@@ -141,8 +141,8 @@ verdict evaluate_rule(const unlock_conditions& l, const student_status& who, con
         if (there.passed)
             return allow_verdict(reason::passed);
         return deny_verdict(l.has_tasks ? reason::not_passed : reason::cannot_be_passed);
-    case rule_kind::on_enrolment:
-        return evaluate_enrolment(who);
+    case rule_kind::on_enrollment:
+        return evaluate_enrollment(who);
     case rule_kind::with_previous:
         return l.passes_too && there.passed ? allow_verdict(reason::passed)
                                             : evaluate_previous_lesson_rule(who, before);

@@ -143,8 +143,8 @@ private:
     static bool is_opening(const visible_lesson& l)
     {
         const auto& p = l.t.provider;
-        return l.at == stage::asked || l.at == stage::being_decided ||
-               (l.at == stage::wanted && (!p || (p->ok && !p->is_paused)));
+        return l.at == stage::requested || l.at == stage::being_decided ||
+               (l.at == stage::pending && (!p || (p->ok && !p->is_paused)));
     }
 
     bool can_connect() const { return !link_stepik_.empty() && !view_.student.courses_to_connect.empty(); }
@@ -184,9 +184,9 @@ private:
         out.cover = c.syllabus->cover;
         out.certificate = make_certificate_view(tr_, c.certificate);
         out.last_synced_text = last_sync_text(c);
-        out.last_read_at = c.enrolment ? c.enrolment->last_read_at : std::nullopt;
+        out.last_read_at = c.enrollment ? c.enrollment->last_read_at : std::nullopt;
         const auto waits = view_.estimates.find(c.course.id);
-        const bool teaches = c.enrolment && c.enrolment->is_teacher; // there are no results to read
+        const bool teaches = c.enrollment && c.enrollment->is_teacher; // there are no results to read
         out.may_check = view_.student.stepik_user_id.has_value() && !teaches && !must_connect(c) &&
                         waits == view_.estimates.end();
         if (waits != view_.estimates.end())
@@ -231,7 +231,7 @@ private:
     void add_stepik_benefit(const student_course& c, course_view& out) const
     {
         // The card of a locked lesson already says what to do.
-        if (c.enrolment || (out.card && out.card->lesson.state == display_state::locked))
+        if (c.enrollment || (out.card && out.card->lesson.state == display_state::locked))
             return;
         const bool is_linked = view_.student.stepik_user_id && !must_connect(c);
         if (!is_linked && link_stepik_.empty())
@@ -329,16 +329,16 @@ private:
 
     std::string last_sync_text(const student_course& c) const
     {
-        if (!view_.student.stepik_user_id || (!c.enrolment && must_connect(c)))
+        if (!view_.student.stepik_user_id || (!c.enrollment && must_connect(c)))
             return {};
-        if (c.enrolment && c.enrolment->is_teacher)
+        if (c.enrollment && c.enrollment->is_teacher)
             return {};
-        if (!c.enrolment || c.enrolment->left_at)
+        if (!c.enrollment || c.enrollment->left_at)
             return !c.entitlements.empty() ? std::string()
                                            : text(say("You are not enrolled in this course on Stepik."));
-        if (!c.enrolment->last_read_at)
+        if (!c.enrollment->last_read_at)
             return text(say("Your progress has not synced from Stepik yet."));
-        const auto when = tr_.time_ago(*c.enrolment->last_read_at);
+        const auto when = tr_.time_ago(*c.enrollment->last_read_at);
         return c.reading && c.reading->ok
                    ? text(say("Progress synced {when}."), {{"when", when}})
                    : text(say("Stepik is currently unavailable. Your progress was last synced {when}."),

@@ -11,7 +11,7 @@ using texts::say;
 void progress_count::add(const visible_lesson& l)
 {
     const auto& t = l.t;
-    counts_videos = !t.enrolment;
+    counts_videos = !t.enrollment;
     open += l.seen == display_state::open ? 1 : 0;
     const bool counts = counts_videos ? !t.media.empty() && !t.lesson.vanished
                                       : counts_for_finishing(t.lesson.gradable_steps, t.lesson.vanished);
@@ -40,7 +40,7 @@ std::string stepik_benefit_text(const texts::localizer& tr, const student_course
     const auto has_tasks = [](const auto& l) {
         return counts_for_finishing(l.lesson.gradable_steps, l.lesson.vanished);
     };
-    if (c.enrolment || c.entitlements.empty() || std::ranges::none_of(c.syllabus->lessons, has_tasks))
+    if (c.enrollment || c.entitlements.empty() || std::ranges::none_of(c.syllabus->lessons, has_tasks))
         return {};
     return tr.text(
         c.certificate

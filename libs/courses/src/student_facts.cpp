@@ -52,7 +52,7 @@ constexpr db::statement select_students{"student.courses", R"(
           where user_id = u.user_id and c.course_id = any (courses)
           order by state = 'withdrawn', state = 'earned', earned_at desc, path limit 1) as certificate,
         done.*, given.*, had.*, seen.*
-      from heads c left join learning.v_enrolments e on e.course_id = c.course_id
+      from heads c left join learning.v_enrollments e on e.course_id = c.course_id
         and e.stepik_user_id = u.stepik_user_id and coalesce(c.course_id = any (note.courses), true)
       left join accounts.v_student_expiries own on own.user_id = u.user_id and own.course_id = c.course_id
       cross join lateral (
@@ -142,7 +142,7 @@ student_course read_course(const pqxx::row& r)
     out.course.reserved = read_reservation(r);
     out.own_end = db::get_optional<base::time_point>(r, "own_end");
     if (db::get<bool>(r, "enrolled")) {
-        auto& e = out.enrolment.emplace();
+        auto& e = out.enrollment.emplace();
         e.date_joined = db::get_optional<base::time_point>(r, "date_joined");
         e.joined_at = db::get_optional<base::time_point>(r, "joined_at");
         e.last_read_at = db::get_optional<base::time_point>(r, "last_read_at");
@@ -155,7 +155,7 @@ student_course read_course(const pqxx::row& r)
         out.reading.emplace().ok = *ok;
     if (const auto c = db::get_optional<std::vector<std::string>>(r, "certificate"))
         out.certificate = course_certificate{c->at(0), c->at(1), c->at(2)};
-    else if (!r["award_path"].is_null() && out.enrolment && !out.enrolment->is_teacher)
+    else if (!r["award_path"].is_null() && out.enrollment && !out.enrollment->is_teacher)
         out.certificate = course_certificate{"offered", db::get<std::string>(r, "award_path")};
     return out;
 }
@@ -292,7 +292,7 @@ private:
 bool waits_for_provider(const student_lesson& l)
 {
     return std::any_of(
-        l.grants.begin(), l.grants.end(), [](const trail_grant& g) { return g.state == "wanted"; });
+        l.grants.begin(), l.grants.end(), [](const trail_grant& g) { return g.state == "pending"; });
 }
 
 void read_home_items(const pqxx::row& r, student_facts& out)
@@ -325,7 +325,7 @@ bool add_row(
         db::get<bool>(r, "has_words"); // a lesson was closed manually, or has a note
     const bool waits = std::any_of(c.lessons.begin(), c.lessons.end(), waits_for_provider);
     const bool lacks_devices = db::get<bool>(r, "lacks_devices");
-    const bool teaches = c.enrolment && c.enrolment->is_teacher;
+    const bool teaches = c.enrollment && c.enrollment->is_teacher;
     if ((last_check || has_manual_decisions || waits || lacks_devices || teaches) && at_once)
         return false;
     if (teaches)

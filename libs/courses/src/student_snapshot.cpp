@@ -18,8 +18,8 @@ display_state display_state_of(stage s)
     switch (s) {
     case stage::open:
         return display_state::open;
-    case stage::wanted:
-    case stage::asked:
+    case stage::pending:
+    case stage::requested:
     case stage::retrying:
     case stage::being_decided:
         return display_state::moving;
@@ -48,7 +48,7 @@ access_trail make_base_trail(const student_snapshot& v, const student_course& c)
     out.now = v.now;
     out.student = v.student;
     out.course = c.course;
-    out.enrolment = c.enrolment;
+    out.enrollment = c.enrollment;
     out.may_open_own = c.may_open_own;
     out.reading = c.reading;
     out.provider = c.provider;
@@ -172,11 +172,11 @@ student_status student_status_of(const trail_student& who, const student_course&
     out.has_account = who.user_id.has_value();
     out.has_stepik = who.stepik_user_id.has_value();
     out.has_code = who.has_code;
-    if (c.enrolment) {
-        out.has_left = c.enrolment->left_at.has_value();
-        out.teaches = c.enrolment->is_teacher;
+    if (c.enrollment) {
+        out.has_left = c.enrollment->left_at.has_value();
+        out.teaches = c.enrollment->is_teacher;
         if (!out.teaches)
-            out.joined_at = c.enrolment->joined_at;
+            out.joined_at = c.enrollment->joined_at;
     }
     out.lessons.reserve(c.lessons.size());
     for (const auto& l : c.lessons) {
@@ -190,8 +190,8 @@ student_status student_status_of(const trail_student& who, const student_course&
             if (g.has_lapsed)
                 continue;
             revoked = revoked || g.state == "revoked";
-            waits = waits || g.state == "wanted" || g.state == "failed";
-            if (g.state == "asked" || g.state == "confirmed") {
+            waits = waits || g.state == "pending" || g.state == "failed";
+            if (g.state == "requested" || g.state == "confirmed") {
                 is_asked = true;
                 (g.is_lent ? there.lent : there.granted) = true;
             }
@@ -245,7 +245,7 @@ void evaluate_lesson_access(db::transaction& tx, access_trail& t)
     }
     if (!there.syllabus) { // as far as we know, the student is not in this course
         there.course = c;
-        there.enrolment = t.enrolment;
+        there.enrollment = t.enrollment;
         there.syllabus = read_syllabus(tx, c, "");
         there.lessons.resize(there.syllabus->lessons.size());
         if (who.user_id)

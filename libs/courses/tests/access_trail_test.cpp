@@ -41,8 +41,8 @@ access_trail make_trail()
     part.boom_media = "AAAAAAAA";
     part.subscription_code = "SUB1";
     t.media.push_back(part);
-    t.enrolment.emplace();
-    t.enrolment->joined_at = noon - 24h * 3;
+    t.enrollment.emplace();
+    t.enrollment->joined_at = noon - 24h * 3;
     t.progress.emplace();
     t.progress->steps_passed = 1;
     t.progress->steps_total = 3;
@@ -77,15 +77,15 @@ void evaluate_trail(access_trail& t)
     who.has_account = t.student.user_id.has_value();
     who.has_stepik = t.student.stepik_user_id.has_value();
     who.has_code = t.student.has_code;
-    if (t.enrolment) {
-        who.joined_at = t.enrolment->joined_at;
-        who.has_left = t.enrolment->left_at.has_value();
-        who.teaches = t.enrolment->is_teacher;
+    if (t.enrollment) {
+        who.joined_at = t.enrollment->joined_at;
+        who.has_left = t.enrollment->left_at.has_value();
+        who.teaches = t.enrollment->is_teacher;
     }
     auto& there = who.lessons.emplace_back();
     there.passed = t.progress && t.progress->passed;
     for (const auto& g : t.grants) {
-        there.granted = there.granted || g.state == "asked" || g.state == "confirmed";
+        there.granted = there.granted || g.state == "requested" || g.state == "confirmed";
         there.confirmed = there.confirmed || g.state == "confirmed";
     }
     if (t.decision && t.decision->reason.ends_with("_by_hand"))
@@ -144,11 +144,11 @@ TEST_CASE("a lesson is at exactly one stage")
         {"the account is not linked", [](access_trail& t) { t.student.stepik_user_id.reset(); },
             stage::no_stepik_account},
         {"the course is paused", [](access_trail& t) { t.course.state = "paused"; }, stage::course_paused},
-        {"the student is not in the course", [](access_trail& t) { t.enrolment.reset(); },
+        {"the student is not in the course", [](access_trail& t) { t.enrollment.reset(); },
             stage::not_enrolled},
         {"nobody knows whether the student is in the course",
             [](access_trail& t) {
-                t.enrolment.reset();
+                t.enrollment.reset();
                 t.reading->ok = false;
             },
             stage::stepik_unreadable},
@@ -156,7 +156,7 @@ TEST_CASE("a lesson is at exactly one stage")
             stage::waits_for_author},
         {"the rule is always", [](access_trail& t) { t.rule = {"always", "lesson", 7, {}}; },
             stage::being_decided},
-        {"the rule is on_enrolment", [](access_trail& t) { t.rule = {"on_enrolment", "lesson", 7, {}}; },
+        {"the rule is on_enrollment", [](access_trail& t) { t.rule = {"on_enrollment", "lesson", 7, {}}; },
             stage::being_decided},
         {"some days have to go by",
             [](access_trail& t) {
@@ -202,7 +202,7 @@ TEST_CASE("a lesson is at exactly one stage")
             [](access_trail& t) {
                 t.rule = {"always", "lesson", 7, {}};
                 t.student.stepik_user_id.reset();
-                t.enrolment.reset();
+                t.enrollment.reset();
             },
             stage::being_decided},
         {"nobody can pass it, and the author wants it passed",
@@ -242,19 +242,19 @@ TEST_CASE("a lesson is at exactly one stage")
         {"the grant is wanted",
             [](access_trail& t) {
                 t.progress->passed = true;
-                add_grant(t, "wanted");
+                add_grant(t, "pending");
             },
-            stage::wanted},
+            stage::pending},
         {"the grant is wanted, and today's rule would not open it",
-            [](access_trail& t) { add_grant(t, "wanted"); }, stage::steps_missing},
+            [](access_trail& t) { add_grant(t, "pending"); }, stage::steps_missing},
         {"the grant is wanted, and the course was paused",
             [](access_trail& t) {
                 t.progress->passed = true;
                 t.course.state = "paused";
-                add_grant(t, "wanted");
+                add_grant(t, "pending");
             },
             stage::course_paused},
-        {"the grant is asked", [](access_trail& t) { add_grant(t, "asked"); }, stage::asked},
+        {"the grant is asked", [](access_trail& t) { add_grant(t, "requested"); }, stage::requested},
         {"the grant failed and is tried again",
             [](access_trail& t) {
                 t.progress->passed = true;
@@ -273,7 +273,7 @@ TEST_CASE("a lesson is at exactly one stage")
                 add_grant(t, "confirmed");
                 t.course.state = "paused";
                 t.reading->ok = false;
-                t.enrolment.reset();
+                t.enrollment.reset();
                 t.rule = {"manual", "lesson", 7, {}};
             },
             stage::open},
@@ -292,13 +292,13 @@ TEST_CASE("a lesson is at exactly one stage")
         {"the student has left the course",
             [](access_trail& t) {
                 t.progress->passed = true;
-                t.enrolment->left_at = noon;
+                t.enrollment->left_at = noon;
             },
             stage::left_course},
         {"what is open stays open for who has left",
             [](access_trail& t) {
                 add_grant(t, "confirmed");
-                t.enrolment->left_at = noon;
+                t.enrollment->left_at = noon;
             },
             stage::open},
         {"the student has to buy it first, passed or not",
@@ -310,11 +310,11 @@ TEST_CASE("a lesson is at exactly one stage")
             stage::purchase_required},
         {"the student joined before it was sold",
             [](access_trail& t) { t.course.reserved = reservation{noon, "/shop"}; }, stage::steps_missing},
-        {"the student teaches the course", [](access_trail& t) { t.enrolment->is_teacher = true; },
+        {"the student teaches the course", [](access_trail& t) { t.enrollment->is_teacher = true; },
             stage::teaches},
         {"the teacher has no code yet",
             [](access_trail& t) {
-                t.enrolment->is_teacher = true;
+                t.enrollment->is_teacher = true;
                 t.student.has_code = false;
             },
             stage::teaches},
@@ -323,9 +323,9 @@ TEST_CASE("a lesson is at exactly one stage")
                 t.media.push_back(t.media[0]);
                 t.media[1].subscription_code = "SUB2";
                 add_grant(t, "confirmed");
-                add_grant(t, "asked", "SUB2");
+                add_grant(t, "requested", "SUB2");
             },
-            stage::asked},
+            stage::requested},
         {"the second part was never asked for",
             [](access_trail& t) {
                 t.media.push_back(t.media[0]);
@@ -350,9 +350,9 @@ TEST_CASE("a lesson is at exactly one stage")
         {"the former group never had the video",
             [](access_trail& t) {
                 add_grant(t, "confirmed", "FORMER").videos = {"REPLACED"};
-                add_grant(t, "wanted");
+                add_grant(t, "pending");
             },
-            stage::wanted},
+            stage::pending},
         {"a person closed it",
             [](access_trail& t) {
                 add_grant(t, "revoked");
@@ -385,7 +385,7 @@ TEST_CASE("a lesson is at exactly one stage")
 TEST_CASE("a teacher with permission gets a link to unlock lessons for themselves")
 {
     auto t = make_trail();
-    t.enrolment->is_teacher = true;
+    t.enrollment->is_teacher = true;
     const auto asks = explain("en", t, stage::teaches);
     CHECK(asks.sentence == "You teach this course, so Stepik does not track your progress.");
     CHECK(asks.action == "Ask the course author to unlock lessons for you.");
@@ -533,9 +533,9 @@ TEST_CASE("the student sees the unlock date and the prerequisite lesson")
 TEST_CASE("a pending grant explains that Boomstream is not responding")
 {
     auto t = make_trail();
-    add_grant(t, "wanted");
+    add_grant(t, "pending");
     t.provider->ok = false;
-    CHECK(explain("en", t, stage::wanted).sentence.find("Boomstream is not responding") != std::string::npos);
+    CHECK(explain("en", t, stage::pending).sentence.find("Boomstream is not responding") != std::string::npos);
 }
 
 TEST_CASE("a title with braces is shown as it is")

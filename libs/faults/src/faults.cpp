@@ -117,7 +117,7 @@ const std::vector<slices::fault_kind>& kinds()
     static const auto all = [] {
         std::vector<slices::fault_kind> out;
         for (const auto& s : slices::all())
-            out.insert(out.end(), s.fault_kinds.begin(), s.fault_kinds.end());
+            out.insert(out.end(), s.problem_kinds.begin(), s.problem_kinds.end());
         // Faults that block a whole course come before those that affect some of its students.
         std::stable_partition(
             out.begin(), out.end(), [](const auto& k) { return is_visible_to(k, "operator"); });

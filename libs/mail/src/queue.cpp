@@ -43,7 +43,7 @@ constexpr db::statement mark_sent{"mail.mark_sent",
 constexpr db::statement mark_failed{"mail.mark_failed", R"(
     update mail_queue set problem = $3,
       state = case when $2 = 'refused' or until <= now() or created_at < now() - interval '12 hours' then 'failed'
-        when $2 = 'unknown' and unconfirmed_at is not null then 'unsure' else 'waiting' end,
+        when $2 = 'unknown' and unconfirmed_at is not null then 'unconfirmed' else 'waiting' end,
       unconfirmed_at = case when $2 = 'unknown' then coalesce(unconfirmed_at, now()) else unconfirmed_at end,
       due_at = now() + make_interval(secs => least(1800, 5 * power(2, least(attempt_count, 12))))
     where email_id = $1 and state = 'sending' returning state)"};
@@ -147,7 +147,7 @@ email_message to_email_message(const queued_email& l)
 
 queue::queue(async::executor ex, db::pool& db, std::optional<settings> server, queue_hooks hooks)
     : db_(db), server_(std::move(server)), hooks_(std::move(hooks)), smtp_thread_({"post", 1, 4}),
-      loop_(ex, "letters", [this] { return send_next(); })
+      loop_(ex, "emails", [this] { return send_next(); })
 {
     db.on_commit(topic, loop_.waker());
     if (server_)
@@ -220,7 +220,7 @@ async::task<result> queue::deliver(const queued_email& l)
         done.why = e.what();
     }
     catch (const std::exception& e) { // this email must not block the others
-        log::error("could not render email", {{"letter", base::to_string(l.id)}, {"error", e.what()}});
+        log::error("could not render email", {{"email_id", base::to_string(l.id)}, {"error", e.what()}});
         done.outcome = outcome::later;
         done.why = "the email could not be rendered";
     }
@@ -244,7 +244,7 @@ async::task<void> queue::record_result(const queued_email& l, const result& done
         if (hooks_.on_finished)
             then = hooks_.on_finished(tx, l,
                 state == "sent"     ? final_status::sent
-                : state == "unsure" ? final_status::unsure
+                : state == "unconfirmed" ? final_status::unconfirmed
                                     : final_status::failed);
         return state;
     };
@@ -253,7 +253,7 @@ async::task<void> queue::record_result(const queued_email& l, const result& done
         then();
     if (done.outcome != outcome::accepted)
         log::warning("could not send email to the SMTP server",
-            {{"letter", base::to_string(l.id)}, {"kind", l.kind}, {"detail", problem}, {"state", state}});
+            {{"email_id", base::to_string(l.id)}, {"kind", l.kind}, {"detail", problem}, {"state", state}});
 }
 
 } // namespace coursegate::mail

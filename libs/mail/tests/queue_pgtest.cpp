@@ -118,13 +118,13 @@ TEST_CASE_METHOD(queue_fixture,
     hooks.on_finished = [&](db::transaction&, const mail::queued_email&, mail::final_status how) {
         return [&ends, how] { ends.push_back(how); };
     };
-    for (const auto* seen : {"waiting true", "waiting false", "unsure false", "unsure false"}) {
+    for (const auto* seen : {"waiting true", "waiting false", "unconfirmed false", "unconfirmed false"}) {
         poll_queue_once(settings_for(server), hooks);
         CHECK(column_of_all("state || ' ' || (unconfirmed_at is null)") == seen);
         make_all_due();
     }
     CHECK(server.emails().size() == 2);
-    CHECK(ends == std::vector{mail::final_status::unsure});
+    CHECK(ends == std::vector{mail::final_status::unconfirmed});
 }
 
 TEST_CASE_METHOD(queue_fixture, "an email whose sender died is sent by another, and marked")

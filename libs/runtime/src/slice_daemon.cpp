@@ -193,7 +193,7 @@ int slice_daemon::run(const components& work, const components& listeners)
             p.publisher, note, slices::validate_sender));
     all.insert(all.end(), listeners.begin(), listeners.end());
     if (p.keys.has_older_keys())
-        run_periodically(reencrypt_interval, "sealing", [&p] {
+        run_periodically(reencrypt_interval, "re-encrypt", [&p] {
             return slices::reencrypt_columns(p.database, slices::find(p.configuration.service), p.keys);
         });
     start_in_order(all);

@@ -5,7 +5,7 @@
 namespace coursegate::site {
 namespace {
 
-// The first of `wanted` at or after `at` that is not between double quotes; the size of `text` if there is none.
+// The first of `pending` at or after `at` that is not between double quotes; the size of `text` if there is none.
 std::size_t find_unquoted(std::string_view text, std::size_t at, std::string_view wanted)
 {
     for (bool is_quoted = false; at < text.size(); ++at)

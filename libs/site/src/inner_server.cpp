@@ -194,7 +194,7 @@ inner_server::inner_server(
     : inner_server(d.executor(), slices::find(d.configuration().service),
           with_host(std::move(s), d.configuration().admin_host), p, std::move(table))
 {
-    d.run_periodically(std::chrono::hours(1), "kept answers", [&db = d.database()]() -> async::task<void> {
+    d.run_periodically(std::chrono::hours(1), "purge-idempotency-keys", [&db = d.database()]() -> async::task<void> {
         auto forget = [](db::transaction& tx) { return purge_idempotency_keys(tx, purge_batch_size); };
         int forgotten = purge_batch_size;
         while (forgotten == purge_batch_size)

@@ -20,7 +20,7 @@ constexpr auto labels = std::to_array<std::pair<std::string_view, std::string_vi
     {"last_name", say("Last name")},
     {"stepik_user_id", say("Stepik ID")},
     {"telegram_id", say("Telegram ID (numeric)")},
-    {"mark", say("Logo")},
+    {"logo", say("Logo")},
     {"phone", say("Phone")},
     {"boom_code", say("Access code (9 digits)")},
     {"locale", say("Language")},

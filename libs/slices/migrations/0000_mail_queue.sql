@@ -22,7 +22,7 @@ create table mail_queue (
     held_at    timestamptz,                              -- when it first found the budget used up
     charged_at timestamptz,                              -- when the budget admitted it
     -- unsure: the repeated try ended like the first
-    constraint mail_queue_state_known check (state in ('waiting', 'sending', 'sent', 'failed', 'unsure'))
+    constraint mail_queue_state_known check (state in ('waiting', 'sending', 'sent', 'failed', 'unconfirmed'))
 );
 create index mail_queue_open on mail_queue (due_at) where state in ('waiting', 'sending');
 create index mail_queue_by_mailbox on mail_queue (mailbox_id, kind);

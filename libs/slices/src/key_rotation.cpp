@@ -21,12 +21,12 @@ constexpr db::statement save_lookup_key{"slices.save_lookup_key", R"(
 constexpr db::statement count_pages{"slices.count_pages",
     "select pg_relation_size($1::regclass) / current_setting('block_size')::bigint as pages"};
 
-// Builds "select … union all select …" over every column whose name ends in _box.
+// Builds "select … union all select …" over every column whose name ends in _ciphertext.
 constexpr db::statement select_box_columns{"slices.box_columns", R"(
     select coalesce(string_agg(format('select %I as box from %s', attname, attrelid::regclass), ' union all '),
       'select null::bytea as box') as boxes
     from pg_attribute join pg_class c on c.oid = attrelid
-    where relkind = 'r' and relpersistence = 'p' and atttypid = 'bytea'::regtype and attname like '%\_box'
+    where relkind = 'r' and relpersistence = 'p' and atttypid = 'bytea'::regtype and attname like '%\_ciphertext'
       and not attisdropped)"};
 
 struct tally

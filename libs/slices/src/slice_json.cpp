@@ -383,7 +383,7 @@ void read_connections(const object_reader& m, slice& out)
     m.for_each_object("navigation", [&](const object_reader& n) { read_navigation(n, out); });
     m.for_each_object("calls", [&](const object_reader& c) { out.calls.push_back(read_api_call(c, out)); });
     m.for_each_object(
-        "fault_kinds", [&](const object_reader& k) { out.fault_kinds.push_back(read_fault_kind(k)); });
+        "problem_kinds", [&](const object_reader& k) { out.problem_kinds.push_back(read_fault_kind(k)); });
     m.for_each_key("extends", view_form, [&](const object_reader& views, const char* point) {
         out.extensions.push_back({out.service, read_own_view(views, point, out), point});
     });
@@ -396,7 +396,7 @@ void read_integrations(const object_reader& m, const module_set* modules, slice&
     m.for_each_key("integrations", service_form, [&](const object_reader& integrations, const char* with) {
         const auto one = integrations.object(with);
         one.reject_unknown({"reads", "publishes", "queues", "works", "routes", "navigation", "calls",
-            "fault_kinds", "extends"});
+            "problem_kinds", "extends"});
         if (modules == nullptr || modules->contains(with))
             read_connections(one, out);
     });
@@ -457,7 +457,7 @@ slice read_slice(
     m.reject_unknown({"service", "kind", "summary", "requires", "schemas", "reads", "append_only",
         "disposable", "in_use", "boxes", "extension_points", "extends", "integrations", "publishes", "works",
         "queues", "redrives", "extra_connections", "routes", "navigation", "scopes", "speaks_for", "calls",
-        "audits", "audit_labels", "fault_kinds", "today_lines", "row_kinds", "notification_topics"});
+        "audits", "audit_labels", "problem_kinds", "today_lines", "row_kinds", "notification_topics"});
     slice out;
     out.service = m.text("service", service_form);
     if (out.service != folder)
@@ -510,7 +510,7 @@ void link_slices(std::vector<slice>& all)
             known.claim_unique_name(s, "scope", scope.name);
         for (const auto& subject : s.audits)
             known.claim_unique_name(s, "audit log subject", subject);
-        for (const auto& kind : s.fault_kinds)
+        for (const auto& kind : s.problem_kinds)
             known.claim_unique_name(s, "problem type", kind.name);
         for (const auto& line : s.today_lines)
             known.claim_unique_name(s, "Today item", line.kind);

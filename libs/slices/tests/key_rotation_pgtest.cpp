@@ -77,13 +77,13 @@ std::string add_row(db::transaction& tx, const encrypted_column& c)
 
 } // namespace
 
-TEST_CASE("every _box column is declared in its owner's slice.json")
+TEST_CASE("every _ciphertext column is declared in its owner's slice.json")
 {
     testkit::database data;
     constexpr db::statement columns{"test.box_columns", R"(
         select table_schema || '.' || table_name || '.' || column_name as box from information_schema.columns
         join information_schema.tables using (table_schema, table_name)
-        where column_name ~ '_box$' and data_type = 'bytea' and table_type = 'BASE TABLE' order by 1)"};
+        where column_name ~ '_ciphertext$' and data_type = 'bytea' and table_type = 'BASE TABLE' order by 1)"};
     std::set<std::string> declared, there;
     for (const auto& c : all_encrypted_columns())
         declared.insert(c.table + "." + c.column);

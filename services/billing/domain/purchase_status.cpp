@@ -5,7 +5,7 @@ namespace {
 
 purchase_status unpaid_status(const purchase_state& f)
 {
-    if (f.last == payment_state::wanted || f.last == payment_state::asked)
+    if (f.last == payment_state::pending || f.last == payment_state::requested)
         return purchase_status::preparing;
     if (f.last == payment_state::open)
         return purchase_status::awaiting_payment;

@@ -81,7 +81,7 @@ void start_timers(runtime::slice_daemon& daemon, int years)
         return run_in_batches(
             db, [](db::transaction& tx) { return expire_orders(tx, rows_per_transaction); });
     });
-    daemon.run_periodically(1min, "free-capacity", [&db] {
+    daemon.run_periodically(1min, "release-seats", [&db] {
         return run_in_batches(
             db, [](db::transaction& tx) { return release_expired_seats(tx, rows_per_transaction); });
     });
@@ -102,10 +102,10 @@ void start_timers(runtime::slice_daemon& daemon, int years)
         return run_in_batches(
             db, [](db::transaction& tx) { return send_renewal_reminders(tx, rows_per_transaction); });
     });
-    daemon.run_periodically(10min, "tell-sellers",
+    daemon.run_periodically(10min, "notify-sellers",
         [&db]() -> async::task<void> { co_await db.transact(send_daily_sales_digests); });
     daemon.run_periodically(
-        1h, "purge-attempt_count", [&db]() -> async::task<void> { co_await db.autocommit(purge_promo_attempts); });
+        1h, "purge-code-attempts", [&db]() -> async::task<void> { co_await db.autocommit(purge_promo_attempts); });
     daemon.run_periodically(
         1h, "purge-lookups", [&db]() -> async::task<void> { co_await db.autocommit(purge_gift_lookups); });
     daemon.run_periodically(1h, "purge-networks", [&db] {

@@ -19,7 +19,7 @@ constexpr db::statement select_seen{"billing.is_address_of_own", R"(
     select from accounts.v_emails p where lower(p.email) = lower($1) and (p.written_by is null or p.written_by = $2)
       and ($2 in (p.made_by, 'user/' || p.user_id)
       or exists (select from billing.orders o where o.user_id = p.user_id and o.seller_id = $3)
-      or exists (select from accounts.v_user_enrolments e where e.user_id = p.user_id and e.course_id = any ($4::bigint[]))))"};
+      or exists (select from accounts.v_user_enrollments e where e.user_id = p.user_id and e.course_id = any ($4::bigint[]))))"};
 
 constexpr db::statement lock_giver{
     "billing.lock_giver", "select pg_advisory_xact_lock(hashtextextended('billing.giver/' || $1::text, 0))"};

@@ -39,7 +39,7 @@ constexpr db::statement select_method{"billing.select_method",
 
 constexpr db::statement select_waiting{"billing.payment_that_waits", R"(
     select p.*, a.provider from billing.payments p join billing.provider_accounts a using (account_id)
-    where p.order_id = $1 and p.account_id = $2 and p.amount = $3 and p.state in ('wanted', 'asked', 'open')
+    where p.order_id = $1 and p.account_id = $2 and p.amount = $3 and p.state in ('pending', 'requested', 'open')
       and p.is_test = a.is_test and p.charged_method is null
     order by p.created_at desc limit 1)"};
 
@@ -72,7 +72,7 @@ constexpr db::statement insert_first_payment{"billing.insert_first_payment", R"(
 constexpr db::statement select_unsettled{"billing.select_unsettled", R"(
     select (select coalesce(extract(epoch from now() - min(coalesce(p.requested_at, p.created_at))), 0)::int from billing.payments p
         join billing.provider_accounts a using (account_id)
-        where next_check_at is not null and (state in ('wanted', 'asked') or (state = 'open' and a.last_error <> ''))) as payments,
+        where next_check_at is not null and (state in ('pending', 'requested') or (state = 'open' and a.last_error <> ''))) as payments,
       (select coalesce(extract(epoch from now() - min(decided_at)), 0)::int from billing.refunds
         where next_check_at is not null and state in ('decided', 'sent')) as refunds)"};
 

@@ -1,7 +1,7 @@
-// billing.payments: the life of a payment, from "wanted" until it pays its order.
+// billing.payments: the life of a payment, from "pending" until it pays its order.
 //
-// The row is committed before the provider is called, so work resumes after a crash at any point: a `wanted`
-// payment is requested, an `asked` payment is retried with the same key, an `open` payment is read again.
+// The row is committed before the provider is called, so work resumes after a crash at any point: a `pending`
+// payment is requested, an `requested` payment is retried with the same key, an `open` payment is read again.
 #pragma once
 
 #include "clients/payment_provider.hpp"
@@ -26,7 +26,7 @@ struct payment
     base::uuid order_id{};
     std::string provider;
     money amount;
-    payment_state state = payment_state::wanted;
+    payment_state state = payment_state::pending;
     std::string pay_url;  // where the buyer pays, or
     std::string pay_text; // multi-line payment instructions instead
     std::string detail;

@@ -20,7 +20,7 @@ constexpr db::statement lock_due_prepayments{"billing.lock_due_prepayments", R"(
 
 constexpr db::statement set_final_receipt_amounts{"billing.set_final_receipt_amounts", R"(
     update billing.final_receipts s set amount = greatest(x.amount, 0), earlier_refunds = x.refunds, due_at = now(),
-      state = case when x.amount > 0 then 'due' else 'needless' end, next_check_at = case when x.amount > 0 then now() end
+      state = case when x.amount > 0 then 'due' else 'not_needed' end, next_check_at = case when x.amount > 0 then now() end
     from (select p.payment_id, array(select refund_id from billing.refunds r where r.payment_id = p.payment_id) as refunds,
         p.amount - (select coalesce(sum(amount), 0) from billing.refunds r where r.payment_id = p.payment_id)
           - (select coalesce(sum(amount), 0) from billing.disputes d where d.payment_id = p.payment_id and d.state = 'lost') as amount
@@ -46,7 +46,7 @@ constexpr db::statement select_final_receipts{"billing.select_final_receipts", R
     select s.state, a.issues_receipts as is_automatic, coalesce(s.amount, m.amount) as amount, m.currency, p.happens_at
     from billing.payments m join billing.final_receipts s using (payment_id)
     join billing.provider_accounts a using (account_id) join billing.products p using (product_id)
-    where m.order_id = $1 and s.state <> 'needless' and (s.state <> 'waiting'
+    where m.order_id = $1 and s.state <> 'not_needed' and (s.state <> 'waiting'
       or m.amount > (select coalesce(sum(amount), 0) from billing.refunds r where r.payment_id = m.payment_id))
     order by m.created_at)"};
 

@@ -62,7 +62,7 @@ constexpr db::statement select_request_recipients{"billing.select_request_recipi
 
 constexpr db::statement select_waiting_requests{"billing.waiting_requests", R"(
     select order_id, o.number, r.reason from billing.refund_requests r join billing.orders o using (order_id)
-    where o.seller_id = $1 and r.state = 'asked' and o.state = 'paid' order by r.requested_at)"};
+    where o.seller_id = $1 and r.state = 'requested' and o.state = 'paid' order by r.requested_at)"};
 
 constexpr db::statement blank_requests{"billing.blank_requests",
     "update billing.refund_requests set reason = '', answer = '' where order_id = any ($1)"};
@@ -100,10 +100,10 @@ refund_request_status load_refund_request(db::transaction& tx, const order& o)
             prorate_amount(o.total, o.quantity - o.returned, o.quantity).parts * (100 - *percent) / 100;
         out.due = money{std::max<std::int64_t>(0, out.left.parts - kept), o.total.currency};
         // A refund by any means settles the request once it covers what is due.
-        if (out.state == "asked" && has_refund_since && *percent > 0 && out.due->parts == 0)
+        if (out.state == "requested" && has_refund_since && *percent > 0 && out.due->parts == 0)
             out.state = "granted";
     }
-    out.is_pending = out.state == "asked";
+    out.is_pending = out.state == "requested";
     return out;
 }
 

@@ -8,16 +8,16 @@
 
 namespace coursegate::billing {
 
-BOOST_DESCRIBE_STRUCT(missing_enrolment, (), (course_id, has_stepik))
+BOOST_DESCRIBE_STRUCT(missing_enrollment, (), (course_id, has_stepik))
 BOOST_DESCRIBE_STRUCT(product_of_course, (), (product_id, title, on_progress, buyers))
 
 namespace {
 
-constexpr db::statement select_missing_enrolment{"billing.missing_enrolment", R"(
+constexpr db::statement select_missing_enrollment{"billing.missing_enrollment", R"(
     select c.course_id, s.stepik_user_id is not null as has_stepik
     from billing.orders o join accounts.v_students s using (user_id), unnest(o.on_progress_courses) as c(course_id)
     where o.order_id = $1 and o.state = 'paid' and coalesce(o.ends_at > now(), true)
-      and not exists (select from accounts.v_user_enrolments e where e.course_id = c.course_id
+      and not exists (select from accounts.v_user_enrollments e where e.course_id = c.course_id
         and e.user_id = s.user_id and e.left_at is null)
     order by 1 limit 1)"};
 
@@ -43,9 +43,9 @@ constexpr db::statement update_unlock_modes{"billing.update_unlock_modes", R"(
 
 } // namespace
 
-std::optional<missing_enrolment> find_missing_enrolment(db::transaction& tx, const base::uuid& order_id)
+std::optional<missing_enrollment> find_missing_enrollment(db::transaction& tx, const base::uuid& order_id)
 {
-    return db::read_first<missing_enrolment>(tx.exec(select_missing_enrolment, order_id));
+    return db::read_first<missing_enrollment>(tx.exec(select_missing_enrollment, order_id));
 }
 
 std::vector<product_of_course> products_of_course(db::transaction& tx, std::int64_t course_id)

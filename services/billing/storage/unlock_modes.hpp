@@ -13,13 +13,13 @@
 
 namespace coursegate::billing {
 
-struct missing_enrolment
+struct missing_enrollment
 {
     std::int64_t course_id = 0;
     bool has_stepik = false; // the buyer's account is linked to Stepik
 };
 // The first course that a paid, running order unlocks by passing, and where Stepik does not list the buyer.
-std::optional<missing_enrolment> find_missing_enrolment(db::transaction& tx, const base::uuid& order_id);
+std::optional<missing_enrollment> find_missing_enrollment(db::transaction& tx, const base::uuid& order_id);
 
 struct product_of_course
 {

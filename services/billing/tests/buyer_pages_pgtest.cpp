@@ -341,7 +341,7 @@ TEST_CASE("a refund request uses the schedule in force at the order, and is refu
     const auto order_id = base::parse_uuid(purchase.substr(purchase.rfind('/') + 1)).value();
     for (int times = 0; times < 2; ++times)
         s.transact([&](db::transaction& tx) {
-            approve_refund(tx, s.clara, order_id, {75000, currency::rub}, "asked");
+            approve_refund(tx, s.clara, order_id, {75000, currency::rub}, "requested");
         });
     CHECK(s.query_value("select sum(amount) from billing.refunds") == "75000");
     CHECK(s.query_value("select state from billing.orders") == "refunded");

@@ -147,7 +147,7 @@ TEST_CASE("each item is refunded once, and the prorated shares add up", "[unit_c
     s.pay_in_full(both);
     s.return_seats(both, 1);
     CHECK(s.sales_summary(both) == "paid 0 0");
-    CHECK(s.query_value("select state || ' ' || reason from billing.refund_requests") == "asked Seat");
+    CHECK(s.query_value("select state || ' ' || reason from billing.refund_requests") == "requested Seat");
     CHECK(s.transact(orders_with_due_returns).empty());
     CHECK(s.transact(check_ledger_balances) == 0);
 }

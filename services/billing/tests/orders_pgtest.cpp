@@ -216,7 +216,7 @@ TEST_CASE("an order keeps its unlock mode, whatever changes afterwards")
     };
     const auto has_to_enrol = [&](const order& o) {
         return s.transact(
-            [&](db::transaction& tx) { return find_missing_enrolment(tx, o.order_id).has_value(); });
+            [&](db::transaction& tx) { return find_missing_enrollment(tx, o.order_id).has_value(); });
     };
     CHECK(s.reload_order(early).opens == unlock_mode::at_once);
     CHECK(by_rule(early) == "false");

@@ -165,7 +165,7 @@ TEST_CASE("a lost response creates no second payment", "[payments]")
     t.fake_api.silent_calls = 1;
     const auto late = t.add_order();
     t.begin_payment(late, "yookassa");
-    t.sql("update billing.payments set requested_at = now() - interval '25 hours' where state = 'asked'");
+    t.sql("update billing.payments set requested_at = now() - interval '25 hours' where state = 'requested'");
     CHECK(t.transact(oldest_unsettled_ages).payments >= std::chrono::hours(25));
     t.poll_payments();
     CHECK(t.transact(oldest_unsettled_ages).payments.count() == 0); // what is open waits for its buyer

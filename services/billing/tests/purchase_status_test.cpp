@@ -11,8 +11,8 @@ TEST_CASE("the purchase status is correct whichever update arrives first")
         return purchase_status_of({o, last, has_part, false});
     };
     CHECK(at(order_state::open) == needs_payment_method);
-    CHECK(at(order_state::open, payment_state::wanted) == preparing);
-    CHECK(at(order_state::open, payment_state::asked) == preparing);
+    CHECK(at(order_state::open, payment_state::pending) == preparing);
+    CHECK(at(order_state::open, payment_state::requested) == preparing);
     CHECK(at(order_state::open, payment_state::open) == awaiting_payment);
     CHECK(at(order_state::open, payment_state::cancelled) == payment_failed);
     CHECK(at(order_state::open, payment_state::failed) == payment_failed);

@@ -242,7 +242,7 @@ TEST_CASE("an author sets up a shop, and each setup step is checked off automati
 
     const seller_fixture::fields keys{
         {"seller", seller}, {"details", "Card 2200 0000 0000 0000"}, {"receipts", "nobody"}};
-    CHECK(o.post_sales_form(o.egor, "/money/transfer", keys) == 303);
+    CHECK(o.post_sales_form(o.egor, "/payment-methods/transfer", keys) == 303);
     CHECK(page_has(o.get_page(o.egor, ""), "No sales yet today"));
     CHECK(o.get_page(o.egor, "").find("first sale") == std::string::npos);
 
@@ -378,15 +378,15 @@ TEST_CASE("a seller must choose each tax setting, and enables Crypto Pay below i
     const auto seller = base::to_string(o.seller);
     o.sql("delete from billing.provider_accounts");
     for (const auto& p : o.money.all_providers()) {
-        const auto page = o.get_page(o.author, "/money/" + std::string(p->name()));
+        const auto page = o.get_page(o.author, "/payment-methods/" + std::string(p->name()));
         CHECK(page_has(page, "><option value=\"\">Not selected</option>"));
         CHECK(page.find(" selected>") == page.npos);
     }
-    CHECK(o.post_sales_form(o.author, "/money/transfer",
+    CHECK(o.post_sales_form(o.author, "/payment-methods/transfer",
               {{"seller", seller}, {"details", "Card"}, {"receipts", ""}}) == 422);
-    CHECK(o.post_sales_form(o.author, "/money/stripe",
+    CHECK(o.post_sales_form(o.author, "/payment-methods/stripe",
               {{"seller", seller}, {"secret", "pk_test_key"}, {"receipts", "nobody"}}) == 422);
-    CHECK(o.post_sales_form(o.author, "/money/stripe",
+    CHECK(o.post_sales_form(o.author, "/payment-methods/stripe",
               {{"seller", seller}, {"secret", "sk_live_key "}, {"receipts", "nobody"}}) == 303);
 
     const seller_fixture::fields token{
@@ -396,12 +396,12 @@ TEST_CASE("a seller must choose each tax setting, and enables Crypto Pay below i
             "select is_enabled::text from billing.provider_accounts where provider = 'crypto_pay'");
     };
     for (int saves = 0; saves < 2; ++saves)
-        CHECK(o.post_sales_form(o.author, "/money/crypto_pay", token) == 303);
+        CHECK(o.post_sales_form(o.author, "/payment-methods/crypto_pay", token) == 303);
     CHECK(is_enabled() == "false");
-    CHECK(page_has(o.get_page(o.author, "/money/crypto_pay"), "Russian law prohibits"));
+    CHECK(page_has(o.get_page(o.author, "/payment-methods/crypto_pay"), "Russian law prohibits"));
     CHECK(
-        o.post_sales_form(o.author, "/money/crypto_pay/state", {{"seller", seller}, {"state", "on"}}) == 303);
-    CHECK(o.post_sales_form(o.author, "/money/crypto_pay", token) == 303);
+        o.post_sales_form(o.author, "/payment-methods/crypto_pay/state", {{"seller", seller}, {"state", "on"}}) == 303);
+    CHECK(o.post_sales_form(o.author, "/payment-methods/crypto_pay", token) == 303);
     CHECK(is_enabled() == "true");
 }
 
@@ -579,14 +579,14 @@ TEST_CASE("a team member sells in the owner's shop, and gives away only what the
 
     CHECK(page_has(o.get_page(member, ""), "team member of the shop “School”"));
     CHECK(page_has(o.get_page(member, "/new-product"), "team member of the shop “School”"));
-    lacks("", {"/money", "/terms", "/csv", "/admin/sales/shop", "seller=new"});
+    lacks("", {"/payment-methods", "/terms", "/csv", "/admin/sales/shop", "seller=new"});
     CHECK(o.post_sales_form(member, "",
               {{"once", o.new_id()}, {"name", "Mine"}, {"contact", "me"}, {"course-5", "on"}}) == 404);
 
     // Egor is let in to the owners' routes as an author, and is a member here.
     auto egor = o.egor;
     egor.teams[5] = {slices::grantable_rights.begin(), slices::grantable_rights.end()};
-    for (const auto* page : {"/money", "/money/yookassa", "/terms"})
+    for (const auto* page : {"/payment-methods", "/payment-methods/yookassa", "/terms"})
         CHECK(o.gateway.get(egor, "/admin/sales" + std::string(page) + "?seller=" + shop).status == 403);
     CHECK(o.post_sales_form(egor, "/shop", {{"seller", shop}, {"name", "Mine"}, {"contact", "me"}}) == 403);
     CHECK(page_has(o.get_page(egor, ""), "seller=new"));
@@ -642,9 +642,9 @@ TEST_CASE("a team member sells in the owner's shop, and gives away only what the
     o.sql("update billing.orders set full_price = 10 * total, code_id = '" + code_id + "'");
     lacks(order, {"/refund", "/dispute", "SECRET"});
     CHECK(page_has(o.get_page(with("large_codes"), order), "SECRET"));
-    const seller_fixture::fields refund{{"once", o.new_id()}, {"amount", "100"}, {"reason", "asked"}};
+    const seller_fixture::fields refund{{"once", o.new_id()}, {"amount", "100"}, {"reason", "requested"}};
     CHECK(o.post_sales_form(member, order + "/refund", refund) == 403);
-    CHECK(api(member, "POST", "/v1" + order + "/refund", R"({"amount": "100", "reason": "asked"})") == 403);
+    CHECK(api(member, "POST", "/v1" + order + "/refund", R"({"amount": "100", "reason": "requested"})") == 403);
     CHECK(o.post_sales_form(testkit::team_member(o, 5, {"refunds"}), order + "/refund", refund) == 404);
     CHECK(o.post_sales_form(with("refunds"), order + "/refund", refund) == 303);
 

@@ -164,7 +164,7 @@ private:
         case reason::always:
             return {cause::always, who_ != nullptr ? who_->since : now_, false, {}};
         case reason::enrolled:
-            return {cause::on_enrolment, done_.enrolled->seen_at, done_.enrolled->first_sweep, {}};
+            return {cause::on_enrollment, done_.enrolled->seen_at, done_.enrolled->first_sweep, {}};
         case reason::with_previous: {
             auto out = *previous; // with its timestamps and age: one pass unlocked both lessons
             out.grant_cause = cause::with_previous;

@@ -63,7 +63,7 @@ struct pass
     bool backfill = false;                  // found by the course's first sweep
 };
 
-struct enrolment
+struct enrollment
 {
     base::time_point joined_at{}; // as Stepik says, or when we first saw the student
     base::time_point seen_at{};
@@ -72,10 +72,10 @@ struct enrolment
     bool teaches = false;  // staff of the course on Stepik
 };
 
-// A student's enrolment, passes and entitlements in one course.
+// A student's enrollment, passes and entitlements in one course.
 struct progress
 {
-    std::optional<enrolment> enrolled;
+    std::optional<enrollment> enrolled;
     std::map<std::int64_t, pass> passed; // by lesson
     std::vector<courses::entitlement> entitlements;
     std::optional<base::time_point> own_end{}; // as in courses::student_facts

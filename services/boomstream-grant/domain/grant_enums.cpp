@@ -9,19 +9,19 @@ namespace coursegate::boomstream_grant {
 namespace {
 
 constexpr base::enum_names<grant_state, 5> grant_states{
-    {{{grant_state::wanted, "wanted"}, {grant_state::asked, "asked"}, {grant_state::confirmed, "confirmed"},
+    {{{grant_state::pending, "pending"}, {grant_state::requested, "requested"}, {grant_state::confirmed, "confirmed"},
         {grant_state::failed, "failed"}, {grant_state::revoked, "revoked"}}}};
 
 constexpr base::enum_names<call_priority, 2> priority_names{
     {{{call_priority::fresh, "fresh"}, {call_priority::backfill, "backfill"}}}};
 
 constexpr base::enum_names<cause, 8> causes{
-    {{{cause::on_pass, "on_pass"}, {cause::always, "always"}, {cause::on_enrolment, "on_enrolment"},
+    {{{cause::on_pass, "on_pass"}, {cause::always, "always"}, {cause::on_enrollment, "on_enrollment"},
         {cause::with_previous, "with_previous"}, {cause::after_days, "after_days"}, {cause::manual, "manual"},
         {cause::entitled, "entitled"}, {cause::backfill, "backfill"}}}};
 
 constexpr base::enum_names<buyer_state, 5> buyer_states{
-    {{{buyer_state::wanted, "wanted"}, {buyer_state::asked, "asked"}, {buyer_state::live, "live"},
+    {{{buyer_state::pending, "pending"}, {buyer_state::requested, "requested"}, {buyer_state::live, "live"},
         {buyer_state::closing, "closing"}, {buyer_state::gone, "gone"}}}};
 
 template <class E, std::size_t N>

@@ -15,7 +15,7 @@ struct planned_grant
     std::string subscription;
     std::string boom_media;
     coverage covers;
-    grant_state state = grant_state::wanted;
+    grant_state state = grant_state::pending;
     bool closing = false;
     call_priority priority = call_priority::fresh;
     bool gone = false;    // withdrawn
@@ -33,7 +33,7 @@ struct planned_grant
     bool active() const { return !gone && !closing && !to_close && state != grant_state::revoked; }
     bool needs_buyer() const
     {
-        return active() && (state == grant_state::wanted || state == grant_state::failed);
+        return active() && (state == grant_state::pending || state == grant_state::failed);
     }
 };
 
@@ -57,7 +57,7 @@ struct buyer_slot
     }
     bool awaits_call() const
     {
-        return pending && pending->state == buyer_state::wanted && !pending->in_flight;
+        return pending && pending->state == buyer_state::pending && !pending->in_flight;
     }
 };
 

@@ -118,9 +118,9 @@ void planner::plan_course(const course_settings& course)
         auto [it, first] = held.try_emplace(g.lesson_id, existing_access{false, g.queued_at, false});
         it->second.confirmed = it->second.confirmed || g.state == grant_state::confirmed;
         // A grant whose revoke was undone counts as unlocked: it is unlocked, or is being reopened.
-        if ((undone && !undone->grant) || g.state == grant_state::confirmed || g.state == grant_state::asked)
+        if ((undone && !undone->grant) || g.state == grant_state::confirmed || g.state == grant_state::requested)
             (g.entitled_by.empty() ? it->second.is_asked : it->second.is_entitlement_only) = true;
-        if (g.state == grant_state::confirmed || g.state == grant_state::asked)
+        if (g.state == grant_state::confirmed || g.state == grant_state::requested)
             it->second.grants.emplace(g.subscription, g.covers);
         it->second.since = std::min(it->second.since, g.queued_at);
     }
@@ -168,7 +168,7 @@ void planner::restore_grant(planned_grant& g)
         g.wants_reopen = true;
         return;
     }
-    g.state = grant_state::wanted;
+    g.state = grant_state::pending;
     g.priority = call_priority::fresh;
     g.retried = true;
     plan_.restored.push_back(g.id);
@@ -190,7 +190,7 @@ void planner::undo_manual_unlock(std::int64_t course_id, const grant_request& r,
             [&](const desired_grant& one) { return one.subscription == g.subscription; });
         if (w != d.desired.end())
             plan_.adopted.push_back({g.id, w->grant_cause, w->entitled_by});
-        else if (d.lacks || g.state == grant_state::asked || g.closing)
+        else if (d.lacks || g.state == grant_state::requested || g.closing)
             continue; // a rule will unlock it once nothing is missing, or a call must end first
         else if (g.state == grant_state::confirmed) {
             g.to_close = true;
@@ -226,7 +226,7 @@ void planner::lock_lesson(std::int64_t course_id, const manual_decision& h, cons
         auto& g = grants_[i];
         if (g.state == grant_state::revoked || g.closing)
             continue;
-        if (g.state == grant_state::asked)
+        if (g.state == grant_state::requested)
             continue; // wait for the call in flight; its outcome marks the student dirty again
         g.actor = h.actor;
         g.why = h.reason;
@@ -243,7 +243,7 @@ void planner::revoke_lapsed_grants(std::int64_t course_id, const lesson_decision
 {
     for (const auto i : grants_of(course_id, d.lesson_id)) {
         auto& g = grants_[i];
-        if (!g.gone && (g.state == grant_state::wanted || g.state == grant_state::failed))
+        if (!g.gone && (g.state == grant_state::pending || g.state == grant_state::failed))
             withdraw_grant(g);
         else if (g.state == grant_state::confirmed && !g.closing) { // an asked grant waits for its call
             g.to_close = true;
@@ -282,7 +282,7 @@ void planner::unlock_lesson(std::int64_t course_id, const manual_decision* h, co
         auto& g = grants_[i];
         const bool desired = std::any_of(d.desired.begin(), d.desired.end(),
             [&](const desired_grant& w) { return w.subscription == g.subscription; });
-        if (!desired && !g.gone && (g.state == grant_state::wanted || g.state == grant_state::failed))
+        if (!desired && !g.gone && (g.state == grant_state::pending || g.state == grant_state::failed))
             withdraw_grant(g);
     }
 }
@@ -347,7 +347,7 @@ void planner::add_grant(std::int64_t course_id, const lesson_decision& d, const 
 void planner::update_cause(
     planned_grant& g, cause because, const std::string& entitled_by, const grant& before)
 {
-    const bool is_settled = g.state == grant_state::confirmed || g.state == grant_state::asked;
+    const bool is_settled = g.state == grant_state::confirmed || g.state == grant_state::requested;
     if (g.state != grant_state::revoked && before.entitled_by != entitled_by &&
         (before.is_entitled || !before.entitled_by.empty() || !is_settled))
         g.adopted = {g.id, because, entitled_by};
@@ -361,11 +361,11 @@ void planner::update_grant(
     case grant_state::confirmed:
         g.wants_reopen = g.closing;
         return;
-    case grant_state::asked:
+    case grant_state::requested:
         return;
     case grant_state::revoked:
         // Reached only if a person's last request unlocks the lesson; otherwise the verdict is locked_manually.
-        g.state = grant_state::wanted;
+        g.state = grant_state::pending;
         g.priority = call_priority::fresh;
         g.boom_media = w.boom_media;
         g.retried = true;
@@ -373,7 +373,7 @@ void planner::update_grant(
         if (before.boom_media != w.boom_media)
             plan_.media_changes.push_back({g.id, w.boom_media});
         return;
-    case grant_state::wanted:
+    case grant_state::pending:
     case grant_state::failed:
         break;
     }
@@ -393,7 +393,7 @@ void planner::update_grant(
 
 void planner::retry_grant(planned_grant& g)
 {
-    g.state = grant_state::wanted;
+    g.state = grant_state::pending;
     g.retried = true;
     g.needs_manual_retry = false;
     plan_.retried.push_back(g.id);
@@ -426,7 +426,7 @@ void planner::sync_grant_videos(planned_grant& g)
             (next.videos.empty() && has_left_subscription(course, g.subscription)))
             next.scopes = next.videos;
     }
-    if (g.state == grant_state::asked && next.scopes != g.covers.scopes)
+    if (g.state == grant_state::requested && next.scopes != g.covers.scopes)
         recheck_soon(); // the call in flight finds its grant by these scopes
     else
         g.covers = std::move(next);
@@ -487,7 +487,7 @@ void planner::respond_to_revoke(const grant_request& r, const lesson_key& key)
 {
     for (const auto i : grants_of(key.first, key.second)) {
         const auto& g = grants_[i];
-        if (g.state == grant_state::asked)
+        if (g.state == grant_state::requested)
             return add_response(r, "pending", "Waiting for a Boomstream request in progress.");
         if (g.closing || g.awaits_deletion)
             return add_response(r, "pending", "Revoked in Coursegate; updating Boomstream.");
@@ -500,8 +500,8 @@ void planner::respond_to_undone(const grant_request& r, const lesson_key& key)
     bool moves = false;
     for (const auto i : grants_of(key.first, key.second)) {
         const auto& g = grants_[i];
-        moves = moves || (!g.gone && (g.closing || g.to_close || g.state == grant_state::wanted ||
-                                         g.state == grant_state::asked));
+        moves = moves || (!g.gone && (g.closing || g.to_close || g.state == grant_state::pending ||
+                                         g.state == grant_state::requested));
     }
     add_response(r, moves ? "pending" : "refused", "The request was undone.");
 }

@@ -25,7 +25,7 @@ struct grant
     std::string subscription;
     std::string boom_media;
     coverage covers;
-    grant_state state = grant_state::wanted;
+    grant_state state = grant_state::pending;
     bool closing = false;     // confirmed, closed manually, Boomstream still has to delete the buyer
     bool is_manual = false;   // unlocked manually, not by a rule
     bool is_entitled = false; // unlocked by a slice's entitlement
@@ -50,7 +50,7 @@ struct buyer
     std::string subscription;
     std::string boom_media;
     std::string scope = whole_group;
-    buyer_state state = buyer_state::wanted;
+    buyer_state state = buyer_state::pending;
     call_priority priority = call_priority::fresh;
     int code_version = 0;            // the student's code version at creation; 0: an external buyer
     bool is_shared = false;          // other projects know its code: deleted once a replacement works

@@ -52,13 +52,13 @@ struct on_lesson_passed
     }
 };
 
-// Accounts and enrolments come in bursts too: an import links thousands.
+// Accounts and enrollments come in bursts too: an import links thousands.
 // Without batches, 2 cores take 2,800 such events a second instead of 8,000.
 using dirty_students = async::batcher<dirty_student>;
 
 // A student joined, rejoined or left a course.
 template <class E>
-struct on_enrolment
+struct on_enrollment
 {
     std::shared_ptr<dirty_students> students;
 
@@ -189,9 +189,9 @@ void subscribe(events::subscriptions& subs, async::executor ex, db::pool& db, co
     subs.on<events::lesson_passed>(
         passes_queue, "boomstream_grant.on_lesson_passed", on_lesson_passed{passed});
     subs.on<events::student_enrolled>(changes_queue, "boomstream_grant.on_student_enrolled",
-        on_enrolment<events::student_enrolled>{students});
+        on_enrollment<events::student_enrolled>{students});
     subs.on<events::student_left>(
-        changes_queue, "boomstream_grant.on_student_left", on_enrolment<events::student_left>{students});
+        changes_queue, "boomstream_grant.on_student_left", on_enrollment<events::student_left>{students});
     subs.on<events::account_linked>(
         changes_queue, "boomstream_grant.on_account_linked", on_account_linked{students});
     subs.on<events::boom_code_rotated>(changes_queue, "boomstream_grant.on_boom_code_rotated",

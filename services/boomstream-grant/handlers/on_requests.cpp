@@ -184,12 +184,12 @@ struct on_buyer_import_requested
     {
         buyer_request r;
         r.request_id = e.request_id;
-        r.kind = e.wish == "leave" ? "leave" : "take_over";
+        r.kind = e.resolution == "leave" ? "leave" : "take_over";
         r.course_id = e.course_id;
         r.actor = e.actor;
         const auto buyer = base::parse_uuid(e.buyer_id.value_or(""));
         const auto user = base::parse_uuid(e.user_id.value_or(""));
-        if (e.wish != "leave" && (!buyer.has_value() || !user.has_value()))
+        if (e.resolution != "leave" && (!buyer.has_value() || !user.has_value()))
             co_return events::verdict::dead_letter("takeover request lacks a buyer or a student");
         if (user.has_value())
             r.user_id = *user;
@@ -200,7 +200,7 @@ struct on_buyer_import_requested
                 return false;
             if (!add_buyer_request(tx, r))
                 return true;
-            if (e.wish == "leave") {
+            if (e.resolution == "leave") {
                 const auto n = ignore_external_buyers(tx, e.course_id);
                 finish_buyer_request(tx, e.request_id, true, std::to_string(n) + " buyers were ignored.");
                 return true;
@@ -208,7 +208,7 @@ struct on_buyer_import_requested
             buyer_import t;
             t.external_buyer_id = *buyer;
             t.user_id = *user;
-            t.keep = e.wish == "keep";
+            t.keep = e.resolution == "keep";
             t.actor = e.actor;
             t.reason = e.reason;
             skip_reason = "This course is not connected to this site.";
@@ -223,7 +223,7 @@ struct on_buyer_import_requested
         if (!is_known)
             co_return reject_unrecorded_request();
         context.log.info("external buyer resolved", {{"request_id", e.request_id}, {"course_id", e.course_id},
-                                                        {"wish", e.wish}, {"refused", skip_reason}});
+                                                        {"resolution", e.resolution}, {"refused", skip_reason}});
         co_return events::verdict::ack();
     }
 };

@@ -17,7 +17,7 @@ call first_call_of(const batch& b, const student& s, const new_buyer& n, const c
 {
     call c;
     c.buyer_id = n.id;
-    c.flight = 1;
+    c.call_number = 1;
     c.kind = call_kind::grant;
     c.user_id = s.who.user_id;
     c.course_id = course.course_id;
@@ -37,7 +37,7 @@ call first_call_of(const batch& b, const student& s, const new_buyer& n, const c
 void prioritise_waiting_students(db::transaction& tx, const batch& b, write_result& w)
 {
     const auto has_queued_call = [](const student& s) {
-        return std::ranges::count(s.buyers, buyer_state::wanted, &buyer::state) > 0;
+        return std::ranges::count(s.buyers, buyer_state::pending, &buyer::state) > 0;
     };
     if ((w.has_due_calls || std::ranges::any_of(b.students, has_queued_call)) &&
         prioritize_awaited_lessons(tx, b.dirty_ids))

@@ -56,9 +56,9 @@ constexpr db::statement count_unfinished{"access.count_unfinished", R"(
       (select count(*) from provider_health where not ok) as bad,
       (select coalesce(extract(epoch from now() - min(o.queued_at)), 0)::int from grants o
         join catalog.v_courses c using (course_id) left join provider_health h using (course_id)
-        where o.state in ('wanted', 'asked') and o.priority = 'fresh' and c.state = 'connected' and coalesce(h.ok, true)
+        where o.state in ('pending', 'requested') and o.priority = 'fresh' and c.state = 'connected' and coalesce(h.ok, true)
           and not exists (select from accounts.v_boomstream_pause)) as oldest
-    from grants where state in ('wanted', 'asked', 'failed'))"};
+    from grants where state in ('pending', 'requested', 'failed'))"};
 
 constexpr db::statement select_pause{
     "access.are_writes_paused", "select exists (select from accounts.v_boomstream_pause) as paused"};

@@ -17,7 +17,7 @@ constexpr db::statement prioritize_awaited{"access.prioritize_awaited", R"(
       where r.kind = 'devices' and r.user_id = any (array(select unnest($1::uuid[])))
         and r.requested_at > now() - interval '1 minute'
         and b.scope <> all (g.open_scopes) and (not g.is_migration or g.state = 'confirmed')
-        and b.state = 'wanted' and b.due_at <= clock_timestamp()
+        and b.state = 'pending' and b.due_at <= clock_timestamp()
       for update of b skip locked))"};
 
 constexpr db::statement select_wait_request{

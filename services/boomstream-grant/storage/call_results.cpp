@@ -17,24 +17,24 @@ namespace {
 // The claim stays until request_deadline. Only a move that Boomstream has accepted ($4) is looked for in the list.
 constexpr db::statement mark_unknown{"access.mark_unknown", R"(
     update buyers b set read_from = case when t.reason = $4 then clock_timestamp() end, reason = t.reason
-    from unnest($1::uuid[], $2::bigint[], $3::text[]) as t (buyer_id, flight, reason)
-    where b.buyer_id = t.buyer_id and b.flight = t.flight and b.request_deadline is not null)"};
+    from unnest($1::uuid[], $2::bigint[], $3::text[]) as t (buyer_id, call_number, reason)
+    where b.buyer_id = t.buyer_id and b.call_number = t.call_number and b.request_deadline is not null)"};
 
 constexpr db::statement select_attempts{"access.select_attempts",
     "select buyer_id, failures, misses, now() as at from buyers where buyer_id = any($1::uuid[])"};
 
 constexpr db::statement requeue_grants{"access.requeue_grants", R"(
-    update grants g set state = 'wanted', next_attempt_at = t.due_at, provider_reason = nullif(t.reason, ''),
+    update grants g set state = 'pending', next_attempt_at = t.due_at, provider_reason = nullif(t.reason, ''),
       request_deadline = null,
       updated_at = now() from unnest($1::uuid[], $2::text[], $3::timestamptz[]) as t (buyer_id, reason,
         due_at)
     join buyers b on b.buyer_id = t.buyer_id
-    where g.user_id = b.user_id and g.subscription_code = b.subscription_code and b.scope = any (g.scopes) and g.state = 'asked')"};
+    where g.user_id = b.user_id and g.subscription_code = b.subscription_code and b.scope = any (g.scopes) and g.state = 'requested')"};
 
 // The author may have made the buyer with this email manually. Leave that buyer alone, and add the student under a
 // generated address.
 constexpr db::statement use_alias{"access.use_alias",
-    "update buyers set alias = true where buyer_id = any($1::uuid[]) and state = 'wanted'"};
+    "update buyers set alias = true where buyer_id = any($1::uuid[]) and state = 'pending'"};
 
 double random_jitter()
 {
@@ -88,7 +88,7 @@ void record_failed_calls(db::transaction& tx, settlement& s, const std::vector<c
     for (const auto* r : calls) {
         const auto t = before.find(r->made.buyer_id);
         positions[r->made.buyer_id] = due.size();
-        ended.add(r->made.buyer_id, r->made.flight);
+        ended.add(r->made.buyer_id, r->made.call_number);
         due.push_back(next_retry_time(*r, t == before.end() ? attempt_counts() : t->second));
         rejected.push_back(r->refused->code == outcome::rejected);
         reasons.push_back(r->refused->message);
@@ -115,7 +115,7 @@ void record_failed_calls(db::transaction& tx, settlement& s, const std::vector<c
 
 void add_granted_call(added_buyers& all, const call_outcome& r)
 {
-    all.made.add(r.made.buyer_id, r.made.flight);
+    all.made.add(r.made.buyer_id, r.made.call_number);
     all.ends.push_back(r.ends_at);
     all.devices.push_back(r.activations_left.value_or(-1));
     all.replaces = all.replaces || r.made.replaces;
@@ -155,36 +155,36 @@ settlement_result save_call_results(db::transaction& tx, const std::vector<call_
     for (const auto& r : results) {
         const auto& made = r.made;
         if (!r.refused && made.kind == call_kind::extend) {
-            renewed.add(made.buyer_id, made.flight);
+            renewed.add(made.buyer_id, made.call_number);
             renewed_devices.push_back(made.what.activations.value_or(-1));
         }
         if (!r.refused || r.refused->code == outcome::rejected)
             good.insert(made.course_id); // even a rejection proves that the key works
         if (!r.refused && (made.moves || made.is_first_move)) {
-            unknown.add(made.buyer_id, made.flight);
+            unknown.add(made.buyer_id, made.call_number);
             unknown_reasons.emplace_back(awaiting_verification);
         }
         else if (made.moves && r.refused && r.refused->code == outcome::other_code)
-            stopped.add(made.buyer_id, made.flight);
+            stopped.add(made.buyer_id, made.call_number);
         else if (made.leaves_group && r.refused && r.refused->code == outcome::other_code)
-            not_moved.add(made.buyer_id, made.flight);
+            not_moved.add(made.buyer_id, made.call_number);
         else if (made.moves && r.refused && made.kind == call_kind::grant && r.refused->needs_person)
-            put_off.add(made.buyer_id, made.flight);
+            put_off.add(made.buyer_id, made.call_number);
         else if (!r.refused && made.kind == call_kind::grant)
             add_granted_call(granted, r);
         else if (!r.refused && made.kind == call_kind::revoke)
-            buried.add(made.buyer_id, made.flight);
+            buried.add(made.buyer_id, made.call_number);
         else if (!r.refused) {
-            extended.add(made.buyer_id, made.flight);
+            extended.add(made.buyer_id, made.call_number);
             extended_to.emplace_back(made.what.ends_at);
             extended_ends.push_back(r.ends_at);
         }
         else if (made.kind == call_kind::extend && r.refused->needs_person) { // "… not found"
-            lost.add(made.buyer_id, made.flight);
+            lost.add(made.buyer_id, made.call_number);
             lost_reasons.push_back(r.refused->message);
         }
         else if (r.refused->code == outcome::unknown) {
-            unknown.add(made.buyer_id, made.flight);
+            unknown.add(made.buyer_id, made.call_number);
             unknown_reasons.push_back(r.refused->message);
         }
         else {

@@ -21,17 +21,17 @@ constexpr db::statement lock_students{"access.lock_students_of_answers", R"(
       -- The code was rotated while the old one was in flight, or the last lesson has left the subscription.
       or exists (select from buyers b join accounts.v_users u using (user_id)
       where b.buyer_id = any (array(select unnest($2::uuid[])))
-        and b.user_id = s.user_id and (b.state = 'asked') is true and (b.code_version <> u.code_version
+        and b.user_id = s.user_id and (b.state = 'requested') is true and (b.code_version <> u.code_version
           or not exists (select from grants g where g.user_id = b.user_id
             and g.subscription_code = b.subscription_code and b.scope = any (g.scopes) and g.state <> 'revoked')))
       -- An entitlement may have changed meanwhile.
       or exists (select from grants g where g.user_id = s.user_id and g.entitled_by is not null
-        and (g.state = 'asked' or g.closing))
+        and (g.state = 'requested' or g.closing))
       -- A lesson that has moved to another subscription leaves the former one once it is open there.
       or exists (select from grants g join grants o on o.user_id = g.user_id and o.course_id = g.course_id
           and o.lesson_id = g.lesson_id and o.grant_id <> g.grant_id
         where g.user_id = s.user_id and g.state <> 'revoked' and g.open_scopes <> g.scopes
-          and o.state in ('asked', 'confirmed')) as look_again
+          and o.state in ('requested', 'confirmed')) as look_again
     from students s where s.user_id = any (array(select unnest($1::uuid[]))) order by s.user_id for update of s)"};
 
 // A rotation: closes the buyer with the old code as soon as the buyer with the new code is live. In a move, the old
@@ -40,8 +40,8 @@ constexpr db::statement retire_replaced{"access.retire_replaced_buyers", R"(
     update buyers o set state = 'closing', priority = case when b.moved_from is null then 'fresh' else 'backfill' end,
       due_at = now() + case when b.moved_from = o.buyer_id then interval '30 days' else interval '0' end,
       extend = false, failures = 0, misses = 0, settled_at = now()
-    from unnest($1::uuid[], $2::bigint[]) as t (buyer_id, flight) join buyers b on b.buyer_id = t.buyer_id
-    where b.flight = t.flight and (b.state = 'asked') is true and o.user_id = b.user_id
+    from unnest($1::uuid[], $2::bigint[]) as t (buyer_id, call_number) join buyers b on b.buyer_id = t.buyer_id
+    where b.call_number = t.call_number and (b.state = 'requested') is true and o.user_id = b.user_id
       and o.subscription_code = b.subscription_code and o.scope = b.scope
       and (o.state = 'live' or (o.state = 'closing' and o.due_at > now() and o.code_version < b.code_version)))"};
 
@@ -49,31 +49,31 @@ constexpr db::statement confirm_buyers{"access.confirm_buyers", R"(
     update buyers b set state = 'live', end_date = coalesce(t.ends_at, b.ends_at), request_deadline = null,
       due_at = case when b.extend then now() end, failures = 0, misses = 0, reason = null, is_uncertain = false,
       settled_at = now(), activations_left = nullif(t.devices, -1), max_activations = nullif(t.devices, -1)
-    from unnest($1::uuid[], $2::bigint[], $3::timestamptz[], $4::bigint[]) as t (buyer_id, flight, ends_at, devices)
-    where b.buyer_id = t.buyer_id and b.flight = t.flight and (b.state = 'asked') is true)"};
+    from unnest($1::uuid[], $2::bigint[], $3::timestamptz[], $4::bigint[]) as t (buyer_id, call_number, ends_at, devices)
+    where b.buyer_id = t.buyer_id and b.call_number = t.call_number and (b.state = 'requested') is true)"};
 
 constexpr db::statement confirm_complete{"access.confirm_complete_grants", R"(
     update grants g set state = 'confirmed', confirmed_at = clock_timestamp(), buyer_id = b.buyer_id, end_date = b.end_date,
-      open_scopes = g.scopes, attempts = g.attempts + case when g.state = 'asked' then 1 else 0 end, next_attempt_at = null,
+      open_scopes = g.scopes, attempts = g.attempts + case when g.state = 'requested' then 1 else 0 end, next_attempt_at = null,
       provider_reason = null, request_deadline = null, updated_at = now()
     from unnest($1::uuid[]) as t (buyer_id) join buyers b using (buyer_id)
     where g.user_id = b.user_id and g.subscription_code = b.subscription_code and b.scope = any (g.scopes)
-      and (b.state = 'live' and g.state in ('wanted', 'asked', 'failed')) is true
+      and (b.state = 'live' and g.state in ('pending', 'requested', 'failed')) is true
       and (cardinality(g.scopes) = 1 or g.scopes <@ array(select o.scope from buyers o
         where o.user_id = g.user_id and o.subscription_code = g.subscription_code and o.state = 'live'))
     returning g.*)"};
 
 // A grant that still lacks buyers, and has no call in flight, takes the state of the buyer that waits longest.
 constexpr db::statement release_incomplete{"access.release_incomplete_grants", R"(
-    update grants x set state = case when w.failures > 0 then 'failed' else 'wanted' end, provider_reason = w.reason,
+    update grants x set state = case when w.failures > 0 then 'failed' else 'pending' end, provider_reason = w.reason,
       next_attempt_at = case when w.failures > 0 then w.due_at end, request_deadline = null, updated_at = now(),
       failed_at = case when w.failures > 0 then w.settled_at else x.failed_at end
     from unnest($1::uuid[]) as t (buyer_id) join buyers b using (buyer_id)
     join grants g on g.user_id = b.user_id and g.subscription_code = b.subscription_code and b.scope = any (g.scopes)
     left join lateral (select o.state, o.failures, o.reason, o.due_at, o.settled_at from buyers o
       where o.user_id = g.user_id and o.subscription_code = g.subscription_code and o.scope = any (g.scopes)
-        and o.state in ('wanted', 'asked') order by o.state = 'asked' desc, o.due_at desc nulls first limit 1) w on true
-    where x.grant_id = g.grant_id and (g.state = 'asked') is true and w.state is distinct from 'asked')"};
+        and o.state in ('pending', 'requested') order by o.state = 'requested' desc, o.due_at desc nulls first limit 1) w on true
+    where x.grant_id = g.grant_id and (g.state = 'requested') is true and w.state is distinct from 'requested')"};
 
 // Grants confirmed earlier (a rotation, a repair, an added video) get the new buyer.
 constexpr db::statement reassign_grants{"access.reassign_grants", R"(
@@ -90,8 +90,8 @@ constexpr db::statement end_extensions{"access.end_extensions", R"(
       request_deadline = null, due_at = case when b.state = 'closing' then b.due_at when b.ends_at <> t.asked then now() end,
       failures = 0, misses = 0, reason = null, settled_at = now()
     from unnest($1::uuid[], $2::bigint[], $3::timestamptz[], $4::timestamptz[])
-      as t (buyer_id, flight, asked, ends_at)
-    where b.buyer_id = t.buyer_id and b.flight = t.flight and b.state in ('live', 'closing') and b.request_deadline is not null)"};
+      as t (buyer_id, call_number, asked, ends_at)
+    where b.buyer_id = t.buyer_id and b.call_number = t.call_number and b.state in ('live', 'closing') and b.request_deadline is not null)"};
 
 // If new devices were requested while another call was in flight, the next call adds them.
 constexpr db::statement record_devices{"access.record_devices", R"(
@@ -101,21 +101,21 @@ constexpr db::statement record_devices{"access.record_devices", R"(
       used_up_at = case when t.devices > 0 then null else b.used_up_at end,
       due_at = case when b.renew and t.devices < 0 then now() else b.due_at end,
       extend = b.extend or (b.renew and t.devices < 0)
-    from unnest($1::uuid[], $2::bigint[], $3::bigint[]) as t (buyer_id, flight, devices)
-    where b.buyer_id = t.buyer_id and b.flight = t.flight and b.state = 'live' and b.renew)"};
+    from unnest($1::uuid[], $2::bigint[], $3::bigint[]) as t (buyer_id, call_number, devices)
+    where b.buyer_id = t.buyer_id and b.call_number = t.call_number and b.state = 'live' and b.renew)"};
 
 constexpr db::statement mark_buyers_missing{"access.lose_buyers", R"(
     update buyers b set state = 'gone', extend = false, request_deadline = null, due_at = null, reason = t.reason,
       settled_at = now()
-    from unnest($1::uuid[], $2::bigint[], $3::text[]) as t (buyer_id, flight, reason)
-    where b.buyer_id = t.buyer_id and b.flight = t.flight and b.state = 'live' and b.request_deadline is not null
+    from unnest($1::uuid[], $2::bigint[], $3::text[]) as t (buyer_id, call_number, reason)
+    where b.buyer_id = t.buyer_id and b.call_number = t.call_number and b.state = 'live' and b.request_deadline is not null
     returning b.user_id)"};
 
 constexpr db::statement mark_buyers_deleted{"access.mark_buyers_deleted", R"(
     with b as (update buyers x set state = 'gone', extend = false, request_deadline = null, due_at = null,
         reason = null, is_uncertain = false, settled_at = now()
-      from unnest($1::uuid[], $2::bigint[]) as t (buyer_id, flight)
-      where x.buyer_id = t.buyer_id and x.flight = t.flight and x.state = 'closing'
+      from unnest($1::uuid[], $2::bigint[]) as t (buyer_id, call_number)
+      where x.buyer_id = t.buyer_id and x.call_number = t.call_number and x.state = 'closing'
         and x.request_deadline is not null
       returning x.buyer_id, x.user_id, x.subscription_code, x.scope)
     update grants g set state = 'revoked', closing = false, revoked_at = clock_timestamp(), buyer_id = null,
@@ -124,7 +124,7 @@ constexpr db::statement mark_buyers_deleted{"access.mark_buyers_deleted", R"(
       -- Another video or a rotation has another buyer, and the student may be about to lose that one too.
       and not exists (select from buyers o where o.user_id = b.user_id
         and o.subscription_code = b.subscription_code and o.scope = any (g.scopes)
-        and o.state in ('live', 'asked', 'closing') and o.buyer_id not in (select buyer_id from b))
+        and o.state in ('live', 'requested', 'closing') and o.buyer_id not in (select buyer_id from b))
     returning g.*, (select message_to_student from requests r where r.user_id = g.user_id and r.course_id = g.course_id
       and r.lesson_id = g.lesson_id and r.kind = 'revoke' order by r.requested_at desc, r.request_id desc limit 1))"};
 
@@ -136,14 +136,14 @@ constexpr db::statement delete_former{"access.delete_former", R"(
 
 // The call is over and had no effect. A null due_at means that the call waits for manual action.
 constexpr db::statement release_calls{"access.release_calls", R"(
-    update buyers b set state = case when b.state = 'asked' then 'wanted' else b.state end,
-      extend = b.extend and (b.state <> 'asked' or b.is_uncertain), request_deadline = null, due_at = t.due_at,
+    update buyers b set state = case when b.state = 'requested' then 'pending' else b.state end,
+      extend = b.extend and (b.state <> 'requested' or b.is_uncertain), request_deadline = null, due_at = t.due_at,
       failures = b.failures + t.failed::int, misses = case when t.failed then 0
       else b.misses + t.missed::int end,
       reason = nullif(t.reason, ''), settled_at = now()
     from unnest($1::uuid[], $2::bigint[], $3::timestamptz[], $4::boolean[], $5::boolean[], $6::text[])
-      as t (buyer_id, flight, due_at, failed, missed, reason)
-    where b.buyer_id = t.buyer_id and b.flight = t.flight and b.request_deadline is not null
+      as t (buyer_id, call_number, due_at, failed, missed, reason)
+    where b.buyer_id = t.buyer_id and b.call_number = t.call_number and b.request_deadline is not null
     returning b.buyer_id, b.state)"};
 
 constexpr db::statement fail_grants{"access.fail_grants", R"(
@@ -154,7 +154,7 @@ constexpr db::statement fail_grants{"access.fail_grants", R"(
     join buyers b on b.buyer_id = t.buyer_id
     where g.user_id = b.user_id and g.subscription_code = b.subscription_code and b.scope = any (g.scopes)
       -- No automatic retry: all grants that waited for this call need manual action.
-      and (g.state = 'asked' or (g.state = 'wanted' and t.due_at is null))
+      and (g.state = 'requested' or (g.state = 'pending' and t.due_at is null))
     returning g.*)"};
 
 } // namespace
@@ -237,7 +237,7 @@ std::vector<base::uuid> settlement::reschedule_calls(const call_attempts& f, con
     missed.flip();
     for (const auto& row :
         tx_.exec(release_calls, f.ids, f.numbers, db::timestamp_array(due), rejected, missed, reasons))
-        if (parse_buyer_state(get<std::string>(row, "state")) == buyer_state::wanted)
+        if (parse_buyer_state(get<std::string>(row, "state")) == buyer_state::pending)
             to_be_added.push_back(get<base::uuid>(row, "buyer_id"));
     return to_be_added;
 }

@@ -11,17 +11,17 @@
 
 namespace coursegate::boomstream_grant {
 
-// Calls with their flight numbers. The number keeps the outcome of an earlier call from being applied to a
+// Calls with their call_number numbers. The number keeps the outcome of an earlier call from being applied to a
 // later call for the same buyer.
 struct call_attempts
 {
     std::vector<base::uuid> ids; // of buyers
     std::vector<std::int64_t> numbers;
 
-    void add(const base::uuid& id, int flight)
+    void add(const base::uuid& id, int call_number)
     {
         ids.push_back(id);
-        numbers.push_back(flight);
+        numbers.push_back(call_number);
     }
     bool empty() const { return ids.empty(); }
 };
@@ -51,7 +51,7 @@ public:
     // Stores how many new devices each successful updatebuyer call allowed; -1: the call was not about
     // devices.
     void record_device_renewals(const call_attempts& f, const std::vector<std::int64_t>& devices);
-    // updatebuyer succeeded. `asked`: the expiry dates that we sent; `ends`: those that Boomstream returned, if any.
+    // updatebuyer succeeded. `requested`: the expiry dates that we sent; `ends`: those that Boomstream returned, if any.
     void record_extensions(const call_attempts& f, const times& asked, const times& ends);
     // Boomstream does not know these live buyers: their students are reconciled and become buyers again.
     void record_missing_buyers(const call_attempts& f, const std::vector<std::string>& reasons);

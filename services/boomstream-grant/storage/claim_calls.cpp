@@ -22,7 +22,7 @@ namespace {
 constexpr db::statement select_due{"access.select_due_calls", R"(
     select d.* from unnest($1::bigint[], $2::boolean[]) as c (course_id, connected) cross join lateral (
       select b.buyer_id, b.user_id, b.course_id, b.subscription_code, b.boom_media, b.scope, b.state,
-        b.flight, b.due_at, b.follows
+        b.call_number, b.due_at, b.follows
       from buyers b where b.course_id = c.course_id and b.priority = $3 and b.due_at <= now()
         and (c.connected or b.state in ('closing', 'live')) and b.request_deadline is null
         -- The refusal of the key that made this call due may be newer than the list of courses.
@@ -32,10 +32,10 @@ constexpr db::statement select_due{"access.select_due_calls", R"(
           and o.request_deadline is not null)
         -- A buyer about to be deleted may have the code that this one is to be added with: first the one, then
         -- the other.
-        and not (b.state = 'wanted' and exists (select from buyers o where o.user_id = b.user_id
+        and not (b.state = 'pending' and exists (select from buyers o where o.user_id = b.user_id
             and o.subscription_code = b.subscription_code and o.scope = b.scope and o.state = 'closing'
             and coalesce(o.hash_hmac = b.hash_hmac, true)))
-        and (b.scope = '*' or b.state <> 'wanted' or b.subscription_code = any (array(
+        and (b.scope = '*' or b.state <> 'pending' or b.subscription_code = any (array(
           select subscription_code from duplicate_email_probes a where a.course_id = c.course_id and a.admits_buyers)))
         -- Moves from a group wait for the course's first move, and for a person once one has failed.
         and (b.priority = 'fresh' or not exists (select from moving_buyers m where m.buyer_id = b.buyer_id
@@ -54,7 +54,7 @@ constexpr db::statement select_pending_work{"access.select_pending_work", R"(
 
 constexpr db::statement retry_waiting_calls{"access.retry_waiting_calls",
     "update buyers set due_at = now(), failures = 0"
-    " where course_id = $1 and state = 'wanted' and due_at is null and request_deadline is null"};
+    " where course_id = $1 and state = 'pending' and due_at is null and request_deadline is null"};
 
 constexpr db::statement lock_free_students{"access.lock_free_students",
     "select user_id from students where user_id = any($1::uuid[]) order by user_id for update skip locked"};
@@ -75,26 +75,26 @@ constexpr db::statement select_call_parts{"access.select_call_parts", R"(
 // Checks again for a call in flight for the same student and subscription: the first check ran before the student's
 // row was locked. The first call decides the buyer's address permanently.
 constexpr db::statement mark_in_flight{"access.mark_in_flight", R"(
-    update buyers b set state = case when b.state = 'wanted' then 'asked' else b.state end,
-      due_at = null, follows = false, flight = b.flight + 1, requested_at = clock_timestamp(),
+    update buyers b set state = case when b.state = 'pending' then 'requested' else b.state end,
+      due_at = null, follows = false, call_number = b.call_number + 1, requested_at = clock_timestamp(),
       request_deadline = now() + $3::bigint * interval '1 millisecond', read_from = null,
       failing_since = case when b.failures + b.misses > 0 then coalesce(b.failing_since, b.requested_at) end,
-      alias = b.alias or (b.scope <> '*' and b.flight = 0 and b.state = 'wanted' and not exists (select from duplicate_email_probes a
+      alias = b.alias or (b.scope <> '*' and b.call_number = 0 and b.state = 'pending' and not exists (select from duplicate_email_probes a
         where a.course_id = b.course_id and a.subscription_code = b.subscription_code and a.shares_address))
-    from unnest($1::uuid[], $2::bigint[]) as t (buyer_id, flight)
-    where b.buyer_id = t.buyer_id and b.flight = t.flight and b.request_deadline is null
+    from unnest($1::uuid[], $2::bigint[]) as t (buyer_id, call_number)
+    where b.buyer_id = t.buyer_id and b.call_number = t.call_number and b.request_deadline is null
       and not exists (select from buyers o where o.user_id = b.user_id
         and o.subscription_code = b.subscription_code and o.scope = b.scope
         and o.request_deadline is not null)
-      and not (b.state = 'wanted' and exists (select from buyers o where o.user_id = b.user_id
+      and not (b.state = 'pending' and exists (select from buyers o where o.user_id = b.user_id
           and o.subscription_code = b.subscription_code and o.scope = b.scope and o.state = 'closing'
           and coalesce(o.hash_hmac = b.hash_hmac, true)))
-    returning b.buyer_id, b.flight, b.alias)"};
+    returning b.buyer_id, b.call_number, b.alias)"};
 
 // Drops buyers whose code can't be decrypted, or that never had one (rows from before this daemon made
 // codes). Boomstream does not know them, so the student is reconciled again and gets a new buyer.
 constexpr db::statement drop_codeless{"access.drop_buyers_without_code",
-    "delete from buyers where buyer_id = any($1::uuid[]) and state = 'wanted' and request_deadline is null"
+    "delete from buyers where buyer_id = any($1::uuid[]) and state = 'pending' and request_deadline is null"
     " returning user_id"};
 
 // Postpones calls that can't be made with the stored data.
@@ -105,11 +105,11 @@ constexpr db::statement postpone_calls{"access.postpone_calls", R"(
 } // namespace
 
 constexpr db::statement mark_grants_asked{"access.mark_grants_asked", R"(
-    update grants g set state = 'asked', requested_at = clock_timestamp(), request_deadline = b.request_deadline, next_attempt_at = null,
+    update grants g set state = 'requested', requested_at = clock_timestamp(), request_deadline = b.request_deadline, next_attempt_at = null,
       updated_at = now()
     from unnest($1::uuid[]) as t (buyer_id) join buyers b using (buyer_id)
     where g.user_id = b.user_id and g.subscription_code = b.subscription_code and b.scope = any (g.scopes)
-      and g.state in ('wanted', 'failed'))"};
+      and g.state in ('pending', 'failed'))"};
 
 std::string_view to_string(call_kind k)
 {
@@ -136,7 +136,7 @@ due_order read_due_calls(const pqxx::result& rows, call_priority priority)
         c.buyer_id = get<base::uuid>(row, "buyer_id");
         c.user_id = get<base::uuid>(row, "user_id");
         c.course_id = get<std::int64_t>(row, "course_id");
-        c.flight = get<int>(row, "flight");
+        c.call_number = get<int>(row, "call_number");
         c.priority = priority;
         c.what.subscription = get<std::string>(row, "subscription_code");
         c.scope = get<std::string>(row, "scope");
@@ -186,7 +186,7 @@ std::vector<call> mark_calls_claimed(db::transaction& tx, const call_attempts& f
     std::vector<call> out;
     for (const auto& row : tx.exec(mark_in_flight, f.ids, f.numbers, claim_ms)) {
         auto& c = chosen.at(get<base::uuid>(row, "buyer_id"));
-        c.flight = get<int>(row, "flight");
+        c.call_number = get<int>(row, "call_number");
         c.what.has_alias = get<bool>(row, "alias");
         if (c.what.has_alias)
             c.what.email = alias_email(c.buyer_id);
@@ -265,7 +265,7 @@ claimed_calls claim_calls(db::transaction& tx, const base::keyring& keys,
             continue;
         }
         c.what.hash = std::move(*hash);
-        f.add(c.buyer_id, c.flight);
+        f.add(c.buyer_id, c.call_number);
     }
     if (!codeless.empty()) {
         std::vector<base::uuid> without;

@@ -66,7 +66,7 @@ struct loaded_settings
 class settings_cache
 {
 public:
-    // The settings of each course in `wanted`. Writes media_first_seen for videos seen for the first time.
+    // The settings of each course in `pending`. Writes media_first_seen for videos seen for the first time.
     loaded_settings get(
         db::transaction& tx, const std::vector<course_row>& courses, const std::set<std::int64_t>& wanted);
 

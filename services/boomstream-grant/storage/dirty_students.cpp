@@ -31,21 +31,21 @@ constexpr db::statement insert_dirty_users{"access.name_users", R"(
     insert into reconcile_queue as d (user_id, priority) select distinct id, $2::text from unnest($1::uuid[]) as id order by 1
     on conflict (user_id) do update set priority = 'fresh' where d.priority = 'backfill' and excluded.priority = 'fresh')"};
 
-// One statement for accounts and enrolments, so that all rows are locked in id order.
+// One statement for accounts and enrollments, so that all rows are locked in id order.
 constexpr db::statement insert_dirty_students{"access.name_students", R"(
     insert into reconcile_queue as d (user_id, priority) select user_id, max(priority) from (
       select user_id, priority from unnest($1::uuid[], $2::text[]) as t (user_id, priority)
       union all select u.user_id, case when e.in_first_sweep then 'backfill' else 'fresh' end
       from unnest($3::bigint[], $4::bigint[]) as t (course_id, stepik_user_id)
       join accounts.v_users u on u.stepik_user_id = t.stepik_user_id
-      join learning.v_enrolments e on e.course_id = t.course_id and e.stepik_user_id = t.stepik_user_id
+      join learning.v_enrollments e on e.course_id = t.course_id and e.stepik_user_id = t.stepik_user_id
     ) named group by user_id order by 1
     on conflict (user_id) do update set priority = 'fresh' where d.priority = 'backfill' and excluded.priority = 'fresh')"};
 
 constexpr db::statement insert_dirty_course{"access.name_course", R"(
     insert into reconcile_queue as d (user_id, priority)
     select user_id, 'backfill' from (
-      select u.user_id from accounts.v_users u join learning.v_enrolments e using (stepik_user_id)
+      select u.user_id from accounts.v_users u join learning.v_enrollments e using (stepik_user_id)
       where e.course_id = $1
       union select g.user_id from grants g where g.course_id = $1
       union select e.user_id from v_entitlements e where e.course_id = $1

@@ -34,15 +34,15 @@ void flush_dirty_marks(db::transaction& tx, const std::string& written_by);
 int mark_user_dirty(db::transaction& tx, const base::uuid& user_id, call_priority priority);
 int mark_users_dirty(db::transaction& tx, const std::vector<base::uuid>& user_ids, call_priority priority);
 
-struct dirty_student // an account, or somebody's enrolment in a course
+struct dirty_student // an account, or somebody's enrollment in a course
 {
-    base::uuid user_id{}; // nil: an enrolment
+    base::uuid user_id{}; // nil: an enrollment
     call_priority priority = call_priority::fresh;
     std::int64_t course_id = 0;
     std::int64_t stepik_user_id = 0;
 };
 
-// An enrolment is fresh unless the course's first sweep found it.
+// An enrollment is fresh unless the course's first sweep found it.
 int mark_students_dirty(db::transaction& tx, const std::vector<dirty_student>& students);
 
 // Marks all students affected by a course change, with backfill priority, and increments the course's version.

@@ -50,7 +50,7 @@ constexpr db::statement select_one{"access.select_foreign_buyer", R"(
       exists (select from buyers b where b.user_id = $3 and b.subscription_code = f.subscription_code
         and b.state = 'live') as has_own,
       exists (select from buyers b where b.user_id = $3 and b.subscription_code = f.subscription_code
-        and b.state in ('wanted', 'asked')) as has_coming,
+        and b.state in ('pending', 'requested')) as has_coming,
       array(select m.boom_media from catalog.v_lesson_media m join catalog.v_courses c using (course_id)
         join catalog.v_subscriptions s using (course_id) where course_id = $2 and s.kind = 'single'
           and s.subscription_code = f.subscription_code

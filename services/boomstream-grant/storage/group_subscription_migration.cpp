@@ -27,7 +27,7 @@ constexpr db::statement allow_migration{"access.allow_migration", R"(
       from catalog.v_courses c where not exists (select from accounts.v_boomstream_pause)
         and not exists (select from group_migrations m where m.course_id = c.course_id and m.is_stopped)
         and not exists (select from grants g where g.course_id = c.course_id and g.is_migration
-          and g.state in ('wanted', 'asked', 'failed'))),
+          and g.state in ('pending', 'requested', 'failed'))),
     waiting as (
       select b.buyer_id, (select coalesce(sum(cardinality(g.videos)), 0) from grants g where g.user_id = b.user_id
           and g.subscription_code = b.subscription_code) as videos
@@ -51,14 +51,14 @@ constexpr db::statement record_verified{"access.record_verified", R"(
 
 // The calls are due again, but select_due_calls holds them back. A list with pages may hide a buyer that exists.
 constexpr db::statement fail_group_migrations{"access.stop_group_migrations", R"(
-    with ended as (update buyers b set state = 'wanted', request_deadline = null, due_at = now(), reason = null,
+    with ended as (update buyers b set state = 'pending', request_deadline = null, due_at = now(), reason = null,
           is_uncertain = true, settled_at = now()
-        from unnest($1::uuid[], $2::bigint[]) as t (buyer_id, flight)
-        where b.buyer_id = t.buyer_id and b.flight = t.flight and b.state = 'asked'
+        from unnest($1::uuid[], $2::bigint[]) as t (buyer_id, call_number)
+        where b.buyer_id = t.buyer_id and b.call_number = t.call_number and b.state = 'requested'
         returning b.user_id, b.course_id, b.subscription_code, b.scope),
-      waiting as (update grants g set state = 'wanted', request_deadline = null, updated_at = now() from ended e
+      waiting as (update grants g set state = 'pending', request_deadline = null, updated_at = now() from ended e
         where g.user_id = e.user_id and g.subscription_code = e.subscription_code and e.scope = any (g.scopes)
-          and g.state = 'asked')
+          and g.state = 'requested')
     insert into group_migrations (course_id, subscription_code, is_stopped) select distinct course_id, subscription_code, true from ended
     on conflict (course_id, subscription_code) do update set is_stopped = true)"};
 

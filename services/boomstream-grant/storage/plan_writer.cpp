@@ -37,8 +37,8 @@ constexpr db::statement insert_grants{"access.insert_grants", R"(
       select t.grant_id, t.user_id, t.course_id, t.lesson_id, t.code, t.media, nullif(t.stepik_user_id, 0),
         t.state, t.cause,
         t.priority, t.passed_after, t.passed_before, t.seen_at, clock_timestamp(),
-        case when t.state = 'asked' then clock_timestamp() end,
-        case when t.state = 'asked' then now() + $15::bigint * interval '1 millisecond' end,
+        case when t.state = 'requested' then clock_timestamp() end,
+        case when t.state = 'requested' then now() + $15::bigint * interval '1 millisecond' end,
         case when t.state = 'confirmed' then clock_timestamp() end, b.buyer_id, b.end_date, nullif(t.entitled_by, ''),
         t.is_migration, string_to_array(t.videos, ','), string_to_array(t.scopes, ','), string_to_array(t.open_scopes, ',')
       from unnest((select $1::uuid[]), $2::uuid[], $3::bigint[], $4::bigint[], $5::text[], $6::text[], $7::bigint[],
@@ -55,20 +55,20 @@ constexpr db::statement confirm_grants{"access.confirm_grants_without_call", R"(
       end_date = b.end_date,
       next_attempt_at = null, provider_reason = null, request_deadline = null, updated_at = now()
     from unnest($1::uuid[], $2::uuid[]) as t (grant_id, buyer_id) join buyers b on b.buyer_id = t.buyer_id
-    where g.grant_id = t.grant_id and g.state in ('wanted', 'failed') returning g.*)"};
+    where g.grant_id = t.grant_id and g.state in ('pending', 'failed') returning g.*)"};
 
 constexpr db::statement retry_grants{"access.try_grants_again",
-    "update grants set state = 'wanted', next_attempt_at = null, updated_at = now()"
+    "update grants set state = 'pending', next_attempt_at = null, updated_at = now()"
     " where grant_id = any($1::uuid[]) and state = 'failed'"};
 
 constexpr db::statement prioritize_grants{"access.raise_grants",
     "update grants set priority = 'fresh', updated_at = now()"
-    " where grant_id = any($1::uuid[]) and priority = 'backfill' and state in ('wanted', 'failed')"};
+    " where grant_id = any($1::uuid[]) and priority = 'backfill' and state in ('pending', 'failed')"};
 
 // This statement and the next clear the pass's timestamps: the latency was reported when the pass first unlocked the
 // lesson.
 constexpr db::statement grant_again{"access.grant_again", R"(
-    update grants set state = 'wanted', cause = 'manual', entitled_by = null, priority = 'fresh', queued_at = clock_timestamp(),
+    update grants set state = 'pending', cause = 'manual', entitled_by = null, priority = 'fresh', queued_at = clock_timestamp(),
       is_migration = false, attempts = 0, passed_after = null, passed_before = null, seen_at = null,
       provider_reason = null, next_attempt_at = null, requested_at = null, request_deadline = null, confirmed_at = null,
       failed_at = null,
@@ -78,7 +78,7 @@ constexpr db::statement grant_again{"access.grant_again", R"(
 
 // Restores grants whose revoke request was undone.
 constexpr db::statement restore_grants{"access.restore_grants", R"(
-    update grants set state = 'wanted', priority = 'fresh', queued_at = clock_timestamp(), attempts = 0, is_migration = false,
+    update grants set state = 'pending', priority = 'fresh', queued_at = clock_timestamp(), attempts = 0, is_migration = false,
       passed_after = null, passed_before = null, seen_at = null,
       provider_reason = null, next_attempt_at = null, requested_at = null, request_deadline = null, confirmed_at = null,
       failed_at = null, revoked_at = null, revoked_by = null, revoke_reason = null, buyer_id = null,
@@ -101,14 +101,14 @@ constexpr db::statement change_coverage{"access.change_grant_coverage", R"(
     where g.grant_id = t.grant_id)"};
 
 constexpr db::statement delete_grants{
-    "access.withdraw_grants", "delete from grants where grant_id = any($1::uuid[]) and state <> 'asked'"};
+    "access.withdraw_grants", "delete from grants where grant_id = any($1::uuid[]) and state <> 'requested'"};
 
 constexpr db::statement revoke_grants{"access.revoke_grants", R"(
     update grants g set state = 'revoked', closing = false, revoked_at = clock_timestamp(),
       revoked_by = t.actor,
       revoke_reason = t.reason, next_attempt_at = null, buyer_id = null, updated_at = now()
     from unnest($1::uuid[], $2::text[], $3::text[]) as t (grant_id, actor, reason)
-    where g.grant_id = t.grant_id and g.state in ('wanted', 'failed', 'confirmed')
+    where g.grant_id = t.grant_id and g.state in ('pending', 'failed', 'confirmed')
     returning g.*, (select message_to_student from requests r where r.user_id = g.user_id and r.course_id = g.course_id
       and r.lesson_id = g.lesson_id and r.kind = 'revoke' order by r.requested_at desc, r.request_id desc limit 1))"};
 
@@ -125,9 +125,9 @@ constexpr db::statement reopen_grants{"access.reopen_grants",
 constexpr db::statement insert_buyers{"access.insert_buyers", R"(
     insert into buyers (buyer_id, user_id, course_id, subscription_code, boom_media, state, priority,
         code_version, hash_ciphertext, hash_hmac, ends_at,
-        due_at, flight, requested_at, request_deadline, follows, scope)
-    select t.buyer_id, t.user_id, t.course_id, t.code, t.media, case when t.asked then 'asked'
-      else 'wanted' end, t.priority,
+        due_at, call_number, requested_at, request_deadline, follows, scope)
+    select t.buyer_id, t.user_id, t.course_id, t.code, t.media, case when t.asked then 'requested'
+      else 'pending' end, t.priority,
       t.code_version, t.hash_ciphertext, t.hash_hmac, t.ends_at,
       case when not t.asked then now() - (cardinality($1::uuid[]) - t.nth) * interval '1 microsecond' end,
       case when t.asked then 1 else 0 end, case when t.asked then clock_timestamp() end,
@@ -147,7 +147,7 @@ constexpr db::statement close_buyers{"access.close_buyers", R"(
     update buyers set state = 'closing', priority = $2, failures = 0, misses = 0,
       due_at = now() + case when may_move and $2 = 'backfill' then interval '30 days' else interval '0' end,
       settled_at = now()
-    where buyer_id = any($1::uuid[]) and (state in ('live', 'wanted') or (state = 'closing' and due_at > now())))"};
+    where buyer_id = any($1::uuid[]) and (state in ('live', 'pending') or (state = 'closing' and due_at > now())))"};
 
 // Such a buyer unlocks every video of its group, so it goes as soon as one lesson closes.
 constexpr db::statement close_former_buyers{"access.close_former_buyers", R"(
@@ -163,24 +163,24 @@ constexpr db::statement reopen_buyers{"access.reopen_buyers",
 
 // Drops buyers that were never asked for, or whose calls are known to have had no effect.
 constexpr db::statement drop_buyers{"access.drop_buyers",
-    "delete from buyers where buyer_id = any($1::uuid[]) and state = 'wanted' and request_deadline is null"};
+    "delete from buyers where buyer_id = any($1::uuid[]) and state = 'pending' and request_deadline is null"};
 
 constexpr db::statement reschedule_buyers{"access.reschedule_buyers", R"(
     update buyers b set priority = t.priority, boom_media = t.media, due_at = case when t.now then now()
       else b.due_at end,
       failures = case when t.now then 0 else b.failures end, misses = case when t.now then 0 else b.misses end
     from unnest($1::uuid[], $2::text[], $3::text[], $4::boolean[]) as t (buyer_id, priority, media, now)
-    where b.buyer_id = t.buyer_id and b.state = 'wanted')"};
+    where b.buyer_id = t.buyer_id and b.state = 'pending')"};
 
 // Buyers with the nearest end go first: the update is due 30 days before the end, so from that date it goes
 // before passes queued later. Earlier it is not urgent. If a call is in flight, another call follows it.
 constexpr db::statement update_expiries{"access.move_ends", R"(
-    update buyers b set ends_at = t.ends_at, extend = b.state <> 'wanted' or b.is_uncertain,
+    update buyers b set ends_at = t.ends_at, extend = b.state <> 'pending' or b.is_uncertain,
       priority = case when b.state = 'live' and not b.extend then 'backfill' else b.priority end,
       due_at = case when b.state = 'live' and b.request_deadline is null
         then least(now(), least(b.ends_at, t.ends_at) - interval '30 days') else b.due_at end
     from unnest($1::uuid[], $2::timestamptz[]) as t (buyer_id, ends_at)
-    where b.buyer_id = t.buyer_id and b.state in ('wanted', 'asked', 'live'))"};
+    where b.buyer_id = t.buyer_id and b.state in ('pending', 'requested', 'live'))"};
 
 constexpr db::statement update_requests{"access.answer_orders", R"(
     update requests r set state = t.state, detail = t.detail, at = case when t.state = 'pending' then r.at
@@ -399,8 +399,8 @@ private:
                 return b->subscription == n.subscription && n.covers.needs_scope(b->scope);
             });
             const auto state = c != confirmed.end() ? grant_state::confirmed
-                               : is_asked           ? grant_state::asked
-                                                    : grant_state::wanted;
+                               : is_asked           ? grant_state::requested
+                                                    : grant_state::pending;
             fresh_.ids.push_back(n.id);
             fresh_.users.push_back(s.who.user_id);
             fresh_.courses.push_back(n.course_id);

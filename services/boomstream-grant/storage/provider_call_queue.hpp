@@ -6,7 +6,7 @@
 //   unknown  a crash, a lost response: see unconfirmed_calls.hpp.
 //
 // Crash before the claim's commit: nothing happened. Crash after that commit, or between the call and the settling
-// commit: request_deadline passes, and the call is retried. Settling is idempotent, because it matches the call's flight
+// commit: request_deadline passes, and the call is retried. Settling is idempotent, because it matches the call's call_number
 // number.
 #pragma once
 
@@ -37,7 +37,7 @@ std::string_view to_string(call_kind k);
 struct call
 {
     base::uuid buyer_id{};
-    int flight = 0;
+    int call_number = 0;
     call_kind kind = call_kind::grant;
     base::uuid user_id{};
     std::int64_t course_id = 0;

@@ -25,7 +25,7 @@ constexpr db::statement lock_students{"access.lock_students_of_moves",
 
 constexpr db::statement mark_shared{"access.mark_shared_codes", R"(
     update buyers b set move_at = now() from unnest($1::uuid[], $2::bytea[]) as t (user_id, hmac)
-    where b.user_id = t.user_id and b.hash_hmac = t.hmac and b.state in ('wanted', 'asked', 'live')
+    where b.user_id = t.user_id and b.hash_hmac = t.hmac and b.state in ('pending', 'requested', 'live')
       and b.user_id = any($3::uuid[]))"};
 
 // `watched` is per lesson: if a lesson's videos are in several subscriptions, watching one counts for all.
@@ -47,14 +47,14 @@ constexpr db::statement restart_migration{"access.begin_code_migrations_again",
     "update code_migrations set state = 'trying', course_id = null, detail = '', since = now() where state = 'stopped'"};
 
 constexpr db::statement count_moving{"access.count_moving_codes",
-    "select count(*)::int as n from buyers where moved_from is not null and state in ('wanted', 'asked')"};
+    "select count(*)::int as n from buyers where moved_from is not null and state in ('pending', 'requested')"};
 
 // Ordered by subscription, so that one list verifies many buyers.
 constexpr db::statement select_to_move{"access.select_codes_to_move", R"(
     select b.buyer_id, b.user_id from buyers b
     where b.move_at <= now() and b.state = 'live' and b.course_id = any($1::bigint[]) and b.request_deadline is null
       and not exists (select from buyers o where o.user_id = b.user_id
-        and o.subscription_code = b.subscription_code and o.state in ('wanted', 'asked'))
+        and o.subscription_code = b.subscription_code and o.state in ('pending', 'requested'))
     order by b.subscription_code, b.user_id limit $2)"};
 
 constexpr db::statement select_codes{"access.select_codes_of_students", R"(
@@ -64,7 +64,7 @@ constexpr db::statement select_codes{"access.select_codes_of_students", R"(
 constexpr db::statement insert_moves{"access.insert_moved_buyers", R"(
     insert into buyers (buyer_id, user_id, course_id, subscription_code, boom_media, state, priority, code_version,
         hash_ciphertext, hash_hmac, ends_at, due_at, alias, moved_from)
-    select t.buyer_id, o.user_id, o.course_id, o.subscription_code, o.boom_media, 'wanted', 'backfill', o.code_version,
+    select t.buyer_id, o.user_id, o.course_id, o.subscription_code, o.boom_media, 'pending', 'backfill', o.code_version,
       t.box, t.hmac, o.ends_at, now(), o.alias, o.buyer_id
     from unnest($1::uuid[], $2::uuid[], $3::bytea[], $4::bytea[]) as t (buyer_id, old_id, box, hmac)
     join buyers o on o.buyer_id = t.old_id where o.state = 'live')"};
@@ -77,11 +77,11 @@ constexpr db::statement record_stopped{"access.record_stopped", R"(
       course_id = (select course_id from buyers where buyer_id = $1) where state <> 'stopped')"};
 
 constexpr db::statement delete_waiting{"access.delete_waiting",
-    "delete from buyers where moved_from is not null and state = 'wanted' and not is_uncertain"};
+    "delete from buyers where moved_from is not null and state = 'pending' and not is_uncertain"};
 
 constexpr db::statement delete_moves{"access.delete_moves", R"(
-    with gone as (delete from buyers b using unnest($1::uuid[], $2::bigint[]) as t (buyer_id, flight)
-      where b.buyer_id = t.buyer_id and b.flight = t.flight and b.state = 'asked' returning b.moved_from)
+    with gone as (delete from buyers b using unnest($1::uuid[], $2::bigint[]) as t (buyer_id, call_number)
+      where b.buyer_id = t.buyer_id and b.call_number = t.call_number and b.state = 'requested' returning b.moved_from)
     update buyers o set move_at = now() + $3::bigint * interval '1 hour' from gone
     where o.buyer_id = gone.moved_from and o.state = 'live')"};
 

@@ -41,12 +41,12 @@ constexpr db::statement lock_students{"access.lock_students", R"(
 constexpr db::statement select_known{
     "access.select_known_students", "select user_id from students where user_id = any($1::uuid[])"};
 
-// One row per passed lesson. An enrolment without passes has one row with a NULL lesson.
+// One row per passed lesson. An enrollment without passes has one row with a NULL lesson.
 constexpr db::statement select_progress{"access.select_progress", R"(
     select e.course_id, e.stepik_user_id, coalesce(e.date_joined, e.first_seen_at) as joined_at,
       e.first_seen_at, e.in_first_sweep, e.left_at is not null as has_left, e.is_teacher, p.lesson_id, p.passed_after, p.passed_before,
       coalesce(p.seen_at, p.passed_before, now()) as seen_at, p.backfill
-    from learning.v_enrolments e left join learning.v_lesson_state p
+    from learning.v_enrollments e left join learning.v_lesson_state p
       on p.course_id = e.course_id and p.stepik_user_id = e.stepik_user_id and p.passed
     where e.course_id = any (array(select course_id from catalog.v_courses))
       and e.stepik_user_id = any (array(select stepik_user_id from accounts.v_users
@@ -76,7 +76,7 @@ constexpr db::statement select_grants{"access.select_grants", R"(
 
 constexpr db::statement select_buyers{"access.select_buyers", R"(
     select buyer_id, user_id, course_id, subscription_code, boom_media, state, priority, code_version, hash_ciphertext,
-      request_deadline is not null as in_flight, state = 'wanted' and due_at is null as waits, ends_at,
+      request_deadline is not null as in_flight, state = 'pending' and due_at is null as waits, ends_at,
       move_at is not null as is_shared, may_move and state = 'live' as may_move, must_move, scope, is_uncertain,
       state = 'closing' and move_at is not null and due_at > now() + interval '1 day' as is_spare
     from buyers where user_id = any (array(table named_students))
@@ -242,7 +242,7 @@ private:
             const auto course_id = get<std::int64_t>(row, "course_id");
             const auto lesson = get_optional<std::int64_t>(row, "lesson_id");
             wanted_.insert(course_id);
-            enrolment e;
+            enrollment e;
             e.joined_at = get<base::time_point>(row, "joined_at");
             e.seen_at = get<base::time_point>(row, "first_seen_at");
             e.first_sweep = get<bool>(row, "in_first_sweep");

@@ -11,7 +11,7 @@
 
 namespace coursegate::boomstream_grant {
 
-BOOST_DESCRIBE_STRUCT(unverified_move, (), (buyer_id, flight, user_id, certain, leaves_group))
+BOOST_DESCRIBE_STRUCT(unverified_move, (), (buyer_id, call_number, user_id, certain, leaves_group))
 
 using db::get;
 
@@ -41,31 +41,31 @@ constexpr db::statement take_slot{"access.take_list_slot", R"(
     on conflict (subscription_code) do update set next_at = excluded.next_at where l.next_at <= now())"};
 
 constexpr db::statement select_unverified_moves{"access.select_unverified_moves", R"(
-    select buyer_id, flight, user_id, hash_ciphertext, request_deadline <= now() as certain, moved_from is null as leaves_group
+    select buyer_id, call_number, user_id, hash_ciphertext, request_deadline <= now() as certain, moved_from is null as leaves_group
     from buyers where subscription_code = $1 and course_id = $2 and reason = $3
       and request_deadline is not null and least(request_deadline, read_from) <= now())"};
 
 // Absence from an early list proves nothing, so read the list again when request_deadline has passed.
 constexpr db::statement read_later{"access.read_later",
-    "update buyers b set read_from = null from unnest($1::uuid[], $2::bigint[]) as t (buyer_id, flight)"
-    " where b.buyer_id = t.buyer_id and b.flight = t.flight and b.state = 'asked'"};
+    "update buyers b set read_from = null from unnest($1::uuid[], $2::bigint[]) as t (buyer_id, call_number)"
+    " where b.buyer_id = t.buyer_id and b.call_number = t.call_number and b.state = 'requested'"};
 
 constexpr db::statement select_expired{"access.select_expired_calls", R"(
-    select buyer_id, flight, user_id, hash_ciphertext from buyers
+    select buyer_id, call_number, user_id, hash_ciphertext from buyers
     where request_deadline <= now() and reason is distinct from $1 and buyer_id <> all($2::uuid[]))"};
 
 // After two minutes of failures the pauses grow, so that unreadable responses do not use up the budget.
 constexpr db::statement repeat_calls{"access.repeat_calls", R"(
-    with b as (update buyers x set state = case when x.state = 'asked' then 'wanted' else x.state end,
+    with b as (update buyers x set state = case when x.state = 'requested' then 'pending' else x.state end,
         is_uncertain = x.state <> 'live', request_deadline = null, misses = x.misses + 1, settled_at = now(),
         due_at = now() + least(interval '30 minutes', greatest(interval '0', now() - x.failing_since - interval '2 minutes') / 2)
-      from unnest($1::uuid[], $2::bigint[]) as t (buyer_id, flight)
-      where x.buyer_id = t.buyer_id and x.flight = t.flight and x.request_deadline is not null and x.reason is distinct from $3
+      from unnest($1::uuid[], $2::bigint[]) as t (buyer_id, call_number)
+      where x.buyer_id = t.buyer_id and x.call_number = t.call_number and x.request_deadline is not null and x.reason is distinct from $3
       returning x.user_id, x.subscription_code, x.scope, x.state, x.reason)
-    update grants g set state = 'wanted', attempts = g.attempts + 1, provider_reason = b.reason, request_deadline = null,
+    update grants g set state = 'pending', attempts = g.attempts + 1, provider_reason = b.reason, request_deadline = null,
       updated_at = now()
     from b where g.user_id = b.user_id and g.subscription_code = b.subscription_code and b.scope = any (g.scopes)
-      and b.state = 'wanted' and g.state = 'asked')"};
+      and b.state = 'pending' and g.state = 'requested')"};
 
 // Empty if the code cannot be decrypted.
 base::secret decrypt_row_code(const pqxx::row& row, const base::keyring& keys)
@@ -117,7 +117,7 @@ requeued_calls requeue_unknown_outcome_calls(
     for (const auto& row : tx.exec(select_expired, awaiting_verification, awaited)) {
         users.push_back(get<base::uuid>(row, "user_id"));
         auto& calls = decrypt_row_code(row, keys).empty() ? unreadable : repeated;
-        calls.add(get<base::uuid>(row, "buyer_id"), get<int>(row, "flight"));
+        calls.add(get<base::uuid>(row, "buyer_id"), get<int>(row, "call_number"));
     }
     if (users.empty())
         return {};
@@ -184,20 +184,20 @@ settlement_result save_verifications(db::transaction& tx, const std::vector<veri
     for (const auto& r : all) {
         const auto& c = r.call;
         if (!c.certain && !r.listed)
-            early.add(c.buyer_id, c.flight);
+            early.add(c.buyer_id, c.call_number);
         else if (c.hash.empty())
-            unreadable.add(c.buyer_id, c.flight);
+            unreadable.add(c.buyer_id, c.call_number);
         else if (r.listed) {
-            granted.made.add(c.buyer_id, c.flight);
+            granted.made.add(c.buyer_id, c.call_number);
             granted.ends.push_back(r.listed->ends_at);
             granted.devices.push_back(r.listed->activations_left.value_or(-1));
             if (c.leaves_group)
-                moved.add(c.buyer_id, c.flight);
+                moved.add(c.buyer_id, c.call_number);
             else
                 some_moved = true;
         }
         else
-            (c.leaves_group ? not_moved : stopped).add(c.buyer_id, c.flight);
+            (c.leaves_group ? not_moved : stopped).add(c.buyer_id, c.call_number);
     }
     granted.per_video = !moved.empty();
     settlement s(tx, users, called, granted);

@@ -21,7 +21,7 @@ namespace coursegate::boomstream_grant {
 struct unverified_move
 {
     base::uuid buyer_id{};
-    int flight = 0;
+    int call_number = 0;
     base::uuid user_id{};
     base::secret hash;         // empty: it cannot be decrypted
     bool certain = false;      // request_deadline has passed

@@ -107,7 +107,7 @@ struct two_authors : world
     int count_unverified()
     {
         return query_number(
-            "select count(*) from access.buyers where state = 'asked' and reason is not null and read_from is null");
+            "select count(*) from access.buyers where state = 'requested' and reason is not null and read_from is null");
     }
     std::string migration_state() { return query_value("select state from access.code_migrations"); }
     std::string finding_summary()

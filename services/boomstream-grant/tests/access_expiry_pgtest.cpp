@@ -1,4 +1,4 @@
-// Access expiry and enrolment keep changing, and Boomstream must stay consistent with our pages.
+// Access expiry and enrollment keep changing, and Boomstream must stay consistent with our pages.
 #include "domain/grant_enums.hpp"
 #include "fixture.hpp"
 
@@ -122,7 +122,7 @@ TEST_CASE("an expiry that changes during an update call is sent after that call"
     w.run_scenario([&]() -> async::task<void> {
         w.stub.latency = 300ms;
         co_await w.record_and_deliver_pass(101, 11);
-        co_await w.until("asked", [&] { return w.stub.calls["addbuyer"] == 1; });
+        co_await w.until("requested", [&] { return w.stub.calls["addbuyer"] == 1; });
         co_await set_access_expiry(w, "'2090-06-30 20:59:59+00'"); // the buyer is not there yet
         co_await w.until("told", [&] { return w.stub.calls["updatebuyer"] == 1; });
         co_await set_access_expiry(w, "'2091-06-30 20:59:59+00'");
@@ -178,7 +178,7 @@ TEST_CASE("a lesson revoked and granted again before the call is sent still gets
     w.run_scenario([&]() -> async::task<void> {
         co_await w.record_and_deliver_pass(101, 11);
         co_await w.wait_for_grant_state(anna, 11, "confirmed");
-        w.sql("insert into accounts.boomstream_pause (paused_by, reason) values ('ops', 'their wish')");
+        w.sql("insert into accounts.boomstream_pause (paused_by, reason) values ('ops', 'their resolution')");
         co_await set_access_expiry(w, "'2090-06-30 20:59:59+00'");
         co_await w.until("planned",
             [&] { return w.query_number("select count(*) from access.buyers where extend") == 1; });
@@ -270,13 +270,13 @@ TEST_CASE("an unsent grant is withdrawn when nothing unlocks its lesson any more
     const auto anna = w.add_user(101);
     w.run_scenario([&]() -> async::task<void> {
         co_await w.record_and_deliver_pass(101, 11);
-        co_await w.wait_for_grant_state(anna, 11, "wanted");
-        w.sql("update learning.enrolments set left_at = now();"
+        co_await w.wait_for_grant_state(anna, 11, "pending");
+        w.sql("update learning.enrollments set left_at = now();"
               "insert into access.reconcile_queue (user_id, priority) select id, 'fresh' from accounts.users");
         co_await w.until(
             "taken back", [&] { return w.grant_states_of(anna, 11) == "(none)" && w.is_idle(); });
         CHECK(w.decision_reason(anna, 11) == "left_course");
-        w.sql("update learning.enrolments set left_at = null"); // returning resumes access
+        w.sql("update learning.enrollments set left_at = null"); // returning resumes access
         w.set_api_key("stub-key");
         events::course_connected e;
         e.course_id = course_id;
@@ -314,13 +314,13 @@ public:
         case 3:
         case 4: // leaves, or comes back
             w_.sql(
-                "update learning.enrolments set left_at = case when left_at is null then now() end where stepik_user_id = " +
+                "update learning.enrollments set left_at = case when left_at is null then now() end where stepik_user_id = " +
                 stepik);
             co_await reconcile_student(i);
             break;
         case 5: {
             static const std::vector<std::string> rules{
-                "on_pass", "always", "on_enrolment", "manual", "with_previous"};
+                "on_pass", "always", "on_enrollment", "manual", "with_previous"};
             w_.set_rule("lesson", lesson, rules[static_cast<std::size_t>(random_below(5))]);
             events::access_rule_changed e;
             e.course_id = course_id;
@@ -419,7 +419,7 @@ TEST_CASE("after any course changes, Boomstream converges to what the pages show
             co_await w.until("Boomstream has caught up", [&] {
                 return w.is_idle() &&
                        w.query_number(
-                           "select count(*) from access.grants where state in ('wanted', 'asked')") == 0;
+                           "select count(*) from access.grants where state in ('pending', 'requested')") == 0;
             });
             CAPTURE(step);
             school.check_access_matches();

@@ -37,7 +37,7 @@ const std::vector<table_row> table{
         21, true, reason::with_previous},
 
     // with_previous, the default for theory
-    {"theory at the start of the course opens on enrolment", [](world&) {}, 11, true, reason::enrolled},
+    {"theory at the start of the course opens on enrollment", [](world&) {}, 11, true, reason::enrolled},
     {"theory at the start is closed to who is not enrolled", [](world& w) { w.done = {}; }, 11, false,
         reason::not_enrolled},
     {"theory opens with the lesson before it, across modules", [](world& w) { pass_lesson(w, 13); }, 21, true,
@@ -74,7 +74,7 @@ const std::vector<table_row> table{
     {"theory follows a lesson that stays open", [](world& w) { w.held[13] = {true, t0 - 10h}; }, 21, true,
         reason::with_previous},
 
-    // always, on_enrolment
+    // always, on_enrollment
     {"always opens to every account",
         [](world& w) {
             w.course.add_rule("lesson", 12, "always");
@@ -88,11 +88,11 @@ const std::vector<table_row> table{
             w.who->stepik_user_id.reset();
         },
         12, true, reason::always},
-    {"on_enrolment opens to who is enrolled",
-        [](world& w) { w.course.add_rule("module", 2, "on_enrolment"); }, 23, true, reason::enrolled},
-    {"on_enrolment is closed to others",
+    {"on_enrollment opens to who is enrolled",
+        [](world& w) { w.course.add_rule("module", 2, "on_enrollment"); }, 23, true, reason::enrolled},
+    {"on_enrollment is closed to others",
         [](world& w) {
-            w.course.add_rule("module", 2, "on_enrolment");
+            w.course.add_rule("module", 2, "on_enrollment");
             w.done = {};
         },
         23, false, reason::not_enrolled},
@@ -201,7 +201,7 @@ const std::vector<table_row> table{
         reason::not_passed},
     {"a course that was bought is open from its first lesson to its last",
         [](world& w) { w.done.entitlements = {gift_entitlement(0)}; }, 23, true, reason::entitled},
-    {"it needs no enrolment, and no Stepik account",
+    {"it needs no enrollment, and no Stepik account",
         [](world& w) {
             w.done = {};
             w.who->stepik_user_id.reset();

@@ -255,7 +255,7 @@ TEST_CASE("a deleted buyer that is to be added again is not deleted by the audit
         w.sql(R"(
     insert into access.buyers (buyer_id, user_id, course_id, subscription_code, boom_media, state, priority,
         ends_at, due_at) select gen_random_uuid(), user_id, course_id, subscription_code, boom_media,
-      'wanted', 'fresh', ends_at, now() + interval '1 hour' from access.buyers where state
+      'pending', 'fresh', ends_at, now() + interval '1 hour' from access.buyers where state
       = 'gone')");
         const auto id = co_await w.request_audit(false, 10);
         co_await w.until("done", [&] { return audit_column_value(w, id, "state") == "done"; });

@@ -60,7 +60,7 @@ TEST_CASE("a buyer missing at Boomstream is reported")
 TEST_CASE("a change in flight is not a difference")
 {
     CHECK(compare_buyers({make_local_buyer("111111111", buyer_state::live, false),
-                             make_local_buyer("222222222", buyer_state::asked),
+                             make_local_buyer("222222222", buyer_state::requested),
                              make_local_buyer("333333333", buyer_state::closing)},
         {make_listed_buyer("222222222"), make_listed_buyer("333333333")})
             .empty());

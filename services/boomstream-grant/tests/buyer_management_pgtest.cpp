@@ -63,8 +63,8 @@ struct school : world
         events::buyer_import_requested e;
         e.request_id = base::new_uuid();
         e.course_id = course_id;
-        e.wish = std::move(action);
-        if (e.wish != "leave") {
+        e.resolution = std::move(action);
+        if (e.resolution != "leave") {
             e.buyer_id = query_value("select external_buyer_id from access.v_external_buyers order by email limit 1");
             e.user_id = base::to_string(ann);
         }
@@ -88,7 +88,7 @@ struct school : world
 
     void pause_writes()
     {
-        sql("insert into accounts.boomstream_pause (paused_by, reason) values ('ops', 'their wish')");
+        sql("insert into accounts.boomstream_pause (paused_by, reason) values ('ops', 'their resolution')");
     }
     void resume_writes() { sql("delete from accounts.boomstream_pause"); }
 };
@@ -156,7 +156,7 @@ TEST_CASE("a subscription without a device limit never reports it as reached")
     s.stub.activation = 0;
     s.run_scenario([&]() -> async::task<void> {
         co_await s.unlock_lesson();
-        co_await s.until("asked", [&] { return s.stub.calls["info"] == 1; });
+        co_await s.until("requested", [&] { return s.stub.calls["info"] == 1; });
         co_await s.run_audit();
         CHECK(s.count_at_device_limit() == 0);
     });
@@ -177,7 +177,7 @@ TEST_CASE("pausing writes loses and fails nothing, and queued calls resume in or
         for (int i = 1; i <= 4; ++i) {
             co_await s.record_and_deliver_pass(100 + i, 11);
             const std::function<bool()> waits = [&s, i] {
-                return s.query_number("select count(*) from access.v_grants where state = 'wanted'") == i;
+                return s.query_number("select count(*) from access.v_grants where state = 'pending'") == i;
             };
             co_await s.until("waits", waits);
         }

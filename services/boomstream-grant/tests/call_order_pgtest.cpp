@@ -61,7 +61,7 @@ TEST_CASE("a course gets every second call while another course has an older bac
         w.add_user(student, std::to_string(100'000'000 + student));
         w.write_pass(student, 71, is_backfill);
     }
-    w.sql("with e as (update learning.enrolments set course_id = 7 where stepik_user_id > 200)"
+    w.sql("with e as (update learning.enrollments set course_id = 7 where stepik_user_id > 200)"
           " update learning.lesson_progress set course_id = 7 where stepik_user_id > 200");
     w.mark_all_dirty();
     REQUIRE(w.query_value("select string_agg(distinct priority, ' ') from access.buyers") ==

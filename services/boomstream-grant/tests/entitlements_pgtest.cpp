@@ -215,7 +215,7 @@ TEST_CASE("a purchase that ends during a Boomstream call has its grant revoked")
     w.stub.latency = 300ms;
     w.run_scenario([&]() -> async::task<void> {
         co_await w.buy("11");
-        co_await w.until("asked", [&] { return w.stub.calls["addbuyer"] >= 1; });
+        co_await w.until("requested", [&] { return w.stub.calls["addbuyer"] >= 1; });
         co_await w.revoke_purchase();
         co_await w.wait_for_grant_state(w.anna, 11, "revoked");
     });

@@ -15,7 +15,7 @@ struct failing_world : world
         anna = add_user(101);
     }
 
-    std::string fault_kinds()
+    std::string problem_kinds()
     {
         return query_value("select coalesce(string_agg(kind, ' '), '') from access.v_problems");
     }
@@ -33,14 +33,14 @@ struct failing_world : world
     async::task<void> expect_fault_until_recovery(std::string kind, std::string when_recovered)
     {
         co_await retry_until("failures + misses >= 2 and failing_since is not null");
-        CHECK(fault_kinds().empty());
+        CHECK(problem_kinds().empty());
         sql("update access.buyers set failing_since = failing_since - interval '2 minutes'");
         co_await retry_until("failures + misses >= 4");
-        CHECK(fault_kinds() == kind);
+        CHECK(problem_kinds() == kind);
         CHECK(query_number("select count(*) from access.v_problems where detail <> '' and people = 1") == 1);
         stub.next.clear();
         co_await retry_until(when_recovered);
-        CHECK(fault_kinds().empty());
+        CHECK(problem_kinds().empty());
     }
 
     base::uuid anna{};
@@ -69,11 +69,11 @@ TEST_CASE_METHOD(failing_world, "which four-minute-old calls are reported as a p
     delete from access.buyers;
     insert into access.buyers (buyer_id, user_id, course_id, subscription_code, boom_media, state, priority, hash_ciphertext,
         ends_at, created_at, due_at)
-      select id, id, 247644, 'SUB11', 'MEDIA011', 'wanted', 'backfill', 'x', '2100-01-01', t, t
+      select id, id, 247644, 'SUB11', 'MEDIA011', 'pending', 'backfill', 'x', '2100-01-01', t, t
       from accounts.users, (values (now() - interval '4 minutes')) as since (t);
     update access.buyers set )" +
             columns);
-        return fault_kinds();
+        return problem_kinds();
     };
     sql("insert into access.provider_health (course_id, ok, last_ok_at) values (247644, true, now())");
     CHECK(fault_with("priority = 'backfill'").empty());
@@ -84,7 +84,7 @@ TEST_CASE_METHOD(failing_world, "which four-minute-old calls are reported as a p
     CHECK(fault_with("misses = 3") == "grants_failing");
     CHECK(
         fault_with("priority = 'fresh', misses = 1, due_at = now() + interval '6 minutes'") == "grants_failing");
-    CHECK(fault_with("state = 'asked', due_at = null, request_deadline = created_at") == "grants_failing");
+    CHECK(fault_with("state = 'requested', due_at = null, request_deadline = created_at") == "grants_failing");
     CHECK(fault_with("failures = 1, due_at = null") == "grants_failing");
     CHECK(fault_with("state = 'live', extend = true, failures = 3") == "revocations_failing");
 

@@ -231,7 +231,7 @@ public:
     void enrol(std::int64_t stepik_id, const std::string& joined = "now() - interval '2 days'")
     {
         sql(R"(
-    insert into learning.enrolments (course_id, stepik_user_id, date_joined, last_read_at, first_seen_at,
+    insert into learning.enrollments (course_id, stepik_user_id, date_joined, last_read_at, first_seen_at,
         in_first_sweep,
         found_by) values ()" +
             std::to_string(course_id) + ", " + std::to_string(stepik_id) + ", " + joined +

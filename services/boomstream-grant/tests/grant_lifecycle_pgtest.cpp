@@ -238,7 +238,7 @@ TEST_CASE("after_days unlocks on its day")
         CHECK(w.query_number(
                   "select count(*) from access.students where recheck_at > now() + interval '20 hours'") ==
               1);
-        w.sql("update learning.enrolments set date_joined = now() - interval '3 days';"
+        w.sql("update learning.enrollments set date_joined = now() - interval '3 days';"
               "update access.students set recheck_at = now()");
         co_await w.daemons[0]->grants.enqueue_due_students();
         co_await w.wait_for_grant_state(anna, 11, "confirmed");
@@ -256,7 +256,7 @@ TEST_CASE("what is unlocked stays unlocked when the rule changes, and a changed 
         co_await w.record_and_deliver_pass(101, 11);
         co_await w.wait_for_grant_state(anna, 11, "confirmed");
         w.set_rule("course", course_id, "manual");
-        w.set_rule("lesson", 12, "on_enrolment");
+        w.set_rule("lesson", 12, "on_enrollment");
         events::access_rule_changed e;
         e.course_id = course_id;
         e.scope = "course";

@@ -165,9 +165,9 @@ TEST_CASE("unlock order after a purchase: its first lesson, the lesson being vie
         co_await c.change_to_single();
         c.stub.next = {failure_mode::late};
         co_await c.set_purchase(c.ann, true);
-        co_await c.wait_for_grant_state(c.ann, 11, "asked");
+        co_await c.wait_for_grant_state(c.ann, 11, "requested");
         co_await c.record_and_deliver_pass(102, 11);
-        co_await c.wait_for_grant_state(c.bob, 11, "wanted");
+        co_await c.wait_for_grant_state(c.bob, 11, "pending");
         events::device_reset_requested e;
         e.request_id = base::new_uuid();
         e.user_id = c.ann;

@@ -43,7 +43,7 @@ TEST_CASE("a rotation requested while the old code is in flight happens after th
     w.stub.latency = 200ms;
     w.run_scenario([&]() -> async::task<void> {
         co_await w.record_and_deliver_pass(101, 11);
-        co_await w.until("asked", [&] { return w.stub.calls["addbuyer"] >= 1; });
+        co_await w.until("requested", [&] { return w.stub.calls["addbuyer"] >= 1; });
         w.set_code(anna, "222222222");
         events::boom_code_rotated e;
         e.user_id = anna;

@@ -198,7 +198,7 @@ private:
             return publish(e);
         case 3: // enrols
             if (!one.done.enrolled)
-                one.done.enrolled = enrolment{now_, now_, random_below(4) == 0};
+                one.done.enrolled = enrollment{now_, now_, random_below(4) == 0};
             return publish(e);
         case 4:
         case 5: { // passes a lesson
@@ -438,7 +438,7 @@ private:
         for (const auto& id : p.withdrawn)
             std::erase_if(one.grants, [&](const auto& g) { return g.id == id; });
         for (const auto& id : p.retried)
-            transition_grant(grant_of(one, id), grant_state::wanted);
+            transition_grant(grant_of(one, id), grant_state::pending);
         for (const auto& a : p.adopted) {
             auto& g = grant_of(one, a.grant_id);
             g.is_entitled = a.grant_cause == cause::entitled;
@@ -446,7 +446,7 @@ private:
         }
         for (const auto& id : p.regranted) {
             auto& g = grant_of(one, id);
-            transition_grant(g, grant_state::wanted);
+            transition_grant(g, grant_state::pending);
             g.is_entitled = false;
             g.entitled_by.clear();
             g.revoked_by.clear();
@@ -479,7 +479,7 @@ private:
         for (const auto& c : p.confirmed) {
             CHECK(buyer_of(one, c.buyer_id).state == buyer_state::live);
             auto& g = grant_of(one, c.grant_id);
-            CHECK((g.state == grant_state::wanted || g.state == grant_state::failed));
+            CHECK((g.state == grant_state::pending || g.state == grant_state::failed));
             transition_grant(g, grant_state::confirmed);
         }
         for (const auto& c : p.closings) {
@@ -509,7 +509,7 @@ private:
             for (const auto& b : one.buyers)
                 if (b.subscription == code) {
                     live += b.state == buyer_state::live;
-                    coming += b.state == buyer_state::wanted || b.state == buyer_state::asked;
+                    coming += b.state == buyer_state::pending || b.state == buyer_state::requested;
                 }
             CHECK(live <= 1);
             CHECK(coming <= 1);
@@ -530,16 +530,16 @@ private:
                         return o.subscription == b.subscription && o.state == buyer_state::closing &&
                                o.code_version == b.code_version;
                     });
-                if (busy || (b.state == buyer_state::wanted && would_be_deleted))
+                if (busy || (b.state == buyer_state::pending && would_be_deleted))
                     continue;
                 b.due.reset();
                 b.in_flight = true;
-                if (b.state == buyer_state::wanted) {
-                    b.state = buyer_state::asked;
+                if (b.state == buyer_state::pending) {
+                    b.state = buyer_state::requested;
                     for (auto& g : people_[p].grants)
                         if (g.subscription == b.subscription &&
-                            (g.state == grant_state::wanted || g.state == grant_state::failed))
-                            transition_grant(g, grant_state::asked);
+                            (g.state == grant_state::pending || g.state == grant_state::failed))
+                            transition_grant(g, grant_state::requested);
                 }
                 flights_.emplace_back(p, b.id);
                 int now_in_flight = 0;
@@ -577,9 +577,9 @@ private:
             b.in_flight = false;
             b.due = now_ + backoff_after_rejection(++b.failures, 0.5);
             if (!closing) {
-                b.state = buyer_state::wanted;
+                b.state = buyer_state::pending;
                 for (auto& g : one.grants)
-                    if (g.subscription == b.subscription && g.state == grant_state::asked) {
+                    if (g.subscription == b.subscription && g.state == grant_state::requested) {
                         transition_grant(g, grant_state::failed);
                         g.next_attempt_at = b.due;
                         g.failed_at = now_;
@@ -611,7 +611,7 @@ private:
             std::erase_if(one.buyers, [&](const auto& o) { return o.id == id; });
             const bool another = std::any_of(one.buyers.begin(), one.buyers.end(), [&](const auto& o) {
                 return o.subscription == code &&
-                       (o.state == buyer_state::live || o.state == buyer_state::asked);
+                       (o.state == buyer_state::live || o.state == buyer_state::requested);
             });
             if (!another)
                 for (auto& g : one.grants)
@@ -630,7 +630,7 @@ private:
             b.failures = 0;
             for (auto& g : one.grants)
                 if (g.subscription == b.subscription &&
-                    (g.state == grant_state::wanted || g.state == grant_state::asked ||
+                    (g.state == grant_state::pending || g.state == grant_state::requested ||
                         g.state == grant_state::failed))
                     transition_grant(g, grant_state::confirmed);
         }
@@ -641,13 +641,13 @@ private:
     void mark_dirty_for_grants(std::size_t p)
     {
         for (const auto& g : people_[p].grants) {
-            if (!g.entitled_by.empty() && (g.state == grant_state::asked || g.closing))
+            if (!g.entitled_by.empty() && (g.state == grant_state::requested || g.closing))
                 dirty_.insert(p);
             if (g.state == grant_state::confirmed || g.state == grant_state::revoked)
                 continue;
             for (const auto& o : people_[p].grants)
                 if (o.id != g.id && o.lesson_id == g.lesson_id &&
-                    (o.state == grant_state::asked || o.state == grant_state::confirmed))
+                    (o.state == grant_state::requested || o.state == grant_state::confirmed))
                     dirty_.insert(p);
         }
     }
@@ -663,7 +663,7 @@ private:
             });
             if (b.state != buyer_state::closing &&
                 (!needed ||
-                    (b.state != buyer_state::wanted && b.code_version != people_[p].who.code_version)))
+                    (b.state != buyer_state::pending && b.code_version != people_[p].who.code_version)))
                 dirty_.insert(p);
         }
         for (const auto& o : people_[p].requests)
@@ -704,10 +704,10 @@ private:
                 b.in_flight = b.unknown = false;
                 b.due = now_;
                 if (!closing) {
-                    b.state = buyer_state::wanted; // with the same code
+                    b.state = buyer_state::pending; // with the same code
                     for (auto& g : people_[p].grants)
-                        if (g.subscription == b.subscription && g.state == grant_state::asked)
-                            transition_grant(g, grant_state::wanted);
+                        if (g.subscription == b.subscription && g.state == grant_state::requested)
+                            transition_grant(g, grant_state::pending);
                     mark_dirty_after_call(p);
                 }
             }

@@ -31,7 +31,7 @@ struct one_lesson
         anna.who.code_version = 1;
         anna.who.since = now - std::chrono::hours(24 * 20);
         anna.priority = named;
-        enrolment e;
+        enrollment e;
         e.joined_at = e.seen_at = now - std::chrono::hours(24 * 7);
         anna.done[7].enrolled = e;
     }
@@ -94,7 +94,7 @@ TEST_CASE("a newly due after_days lesson has fresh priority, however the student
 
 TEST_CASE("bulk unlocks by a rule are queued behind new passes")
 {
-    const one_lesson w("on_enrolment", call_priority::backfill);
+    const one_lesson w("on_enrollment", call_priority::backfill);
     const auto p = w.run_reconcile();
     REQUIRE(p.grants.size() == 1);
     CHECK(p.grants[0].priority == call_priority::backfill);
@@ -102,7 +102,7 @@ TEST_CASE("bulk unlocks by a rule are queued behind new passes")
 
 TEST_CASE("a backfill grant gets fresh priority when a new pass needs it")
 {
-    for (const auto state : {grant_state::wanted, grant_state::failed}) {
+    for (const auto state : {grant_state::pending, grant_state::failed}) {
         one_lesson w("on_pass", call_priority::fresh);
         w.given_grant(state, call_priority::backfill);
         w.pass_lesson();
@@ -113,7 +113,7 @@ TEST_CASE("a backfill grant gets fresh priority when a new pass needs it")
         CHECK(p.rescheduled[0].priority == call_priority::fresh);
     }
     one_lesson w("on_pass", call_priority::fresh);
-    w.given_grant(grant_state::wanted, call_priority::fresh);
+    w.given_grant(grant_state::pending, call_priority::fresh);
     w.pass_lesson();
     CHECK(w.run_reconcile().prioritized.empty());
 }

@@ -110,11 +110,11 @@ TEST_CASE("a student whose code cannot be decrypted gets a new one")
 {
     world w;
     add_small_course(w);
-    w.sql("insert into accounts.boomstream_pause (paused_by, reason) values ('ops', 'their wish')");
+    w.sql("insert into accounts.boomstream_pause (paused_by, reason) values ('ops', 'their resolution')");
     const auto anna = w.add_user(101);
     w.run_scenario([&]() -> async::task<void> {
         co_await w.record_and_deliver_pass(101, 11);
-        co_await w.wait_for_grant_state(anna, 11, "wanted");
+        co_await w.wait_for_grant_state(anna, 11, "pending");
         w.sql("update access.buyers set hash_ciphertext = '\\x00'; delete from accounts.boomstream_pause");
         co_await w.wait_for_grant_state(anna, 11, "confirmed");
     });
@@ -159,11 +159,11 @@ TEST_CASE("an invalid key pauses the course and is reported, and the course reco
               std::string::npos);
         CHECK(w.query_value("select problem from access.v_provider_health").find("wrong-key") ==
               std::string::npos);
-        CHECK(w.grant_states_of(anna, 11) == "wanted");
+        CHECK(w.grant_states_of(anna, 11) == "pending");
         CHECK(w.count_events("grant_failed") == 0);
         const int asked = w.stub.count_changes();
         co_await w.record_and_deliver_pass(102, 11); // no more calls are made for this course
-        co_await w.wait_for_grant_state(boris, 11, "wanted");
+        co_await w.wait_for_grant_state(boris, 11, "pending");
         co_await w.until("probed", [&] { return w.stub.calls["list"] >= 1; });
         CHECK(w.stub.count_changes() == asked);
         CHECK(w.query_value("select ok from access.v_provider_health") == "f");
@@ -201,7 +201,7 @@ TEST_CASE("a course without a key waits, with an explanation")
         CHECK(w.query_value("select problem from access.v_provider_health") ==
               "No Boomstream API key is set for this course.");
         co_await w.record_and_deliver_pass(101, 11);
-        co_await w.wait_for_grant_state(anna, 11, "wanted");
+        co_await w.wait_for_grant_state(anna, 11, "pending");
         CHECK(w.query_value("select waiting_fresh from access.v_provider_health") == "1");
         w.set_api_key("stub-key");
         events::course_connected e;
@@ -261,7 +261,7 @@ TEST_CASE("a Boomstream that fails call after call shows an open circuit")
         });
         co_await w.daemons[0]->grants.report_health();
         CHECK(w.query_value("select circuit from access.v_provider_health") == "open");
-        CHECK(w.grant_states_of(anna, 11) == "asked");
+        CHECK(w.grant_states_of(anna, 11) == "requested");
     });
 }
 

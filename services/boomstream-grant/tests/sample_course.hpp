@@ -47,7 +47,7 @@ inline account linked_student()
 inline progress enrolled_progress(base::time_point joined = t0 - 100h)
 {
     progress p;
-    p.enrolled = enrolment{joined, t0 - 100h, false};
+    p.enrolled = enrollment{joined, t0 - 100h, false};
     return p;
 }
 

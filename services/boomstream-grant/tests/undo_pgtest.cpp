@@ -125,7 +125,7 @@ TEST_CASE("undoing a revoke restores a lesson that no rule would unlock now")
         co_await w.record_and_deliver_pass(101, 12);
         co_await w.wait_for_grant_state(w.anna, 12, "confirmed");
         w.set_rule("lesson", 12, "manual");
-        w.sql("update learning.enrolments set left_at = now()");
+        w.sql("update learning.enrollments set left_at = now()");
         events::access_rule_changed e;
         e.course_id = course_id;
         e.scope = "lesson";

@@ -41,7 +41,7 @@ TEST_CASE("an addbuyer that Boomstream carries out after our deadline is not ret
     w.run_scenario([&]() -> async::task<void> {
         co_await w.record_and_deliver_pass(101, 11);
         co_await w.wait_for_unknown_outcome();
-        CHECK(w.grant_states_of(anna, 11) == "asked");
+        CHECK(w.grant_states_of(anna, 11) == "requested");
         CHECK(w.stub.calls["addbuyer"] == 1);
         w.stub.release.set();
         co_await w.until("there", [&] { return w.stub.count_buyers("SUB11") == 1; });
@@ -62,13 +62,13 @@ TEST_CASE("a revoke behind an addbuyer that lands late leaves no buyer at Boomst
     w.stub.next = {failure_mode::late};
     w.run_scenario([&]() -> async::task<void> {
         co_await w.record_and_deliver_pass(101, 11);
-        co_await w.wait_for_grant_state(anna, 11, "asked");
+        co_await w.wait_for_grant_state(anna, 11, "requested");
         const auto request = co_await w.request_manual_change(anna, 11, false);
         co_await w.wait_for_unknown_outcome();
         co_await w.daemons[0]->grants.enqueue_stale_students();
         co_await w.until(
             "looked at", [&] { return w.query_number("select count(*) from access.reconcile_queue") == 0; });
-        CHECK(w.grant_states_of(anna, 11) == "asked");
+        CHECK(w.grant_states_of(anna, 11) == "requested");
         CHECK(w.request_state(request) == "pending");
         w.stub.release.set();
         co_await w.until("there", [&] { return w.stub.count_buyers("SUB11") == 1; });
@@ -109,7 +109,7 @@ TEST_CASE("a call whose outcome has been unknown for long is retried less and le
         co_await w.wait_for_unknown_outcome();
         w.sql("update access.buyers set failing_since = now() - interval '22 minutes'");
         w.expire_call_claims();
-        co_await w.wait_for_grant_state(anna, 11, "wanted");
+        co_await w.wait_for_grant_state(anna, 11, "pending");
     });
     CHECK(w.query_number("select round(extract(epoch from due_at - settled_at) / 60) from access.buyers") ==
           10);
@@ -149,8 +149,8 @@ TEST_CASE("a call interrupted by a crash is retried when its claim expires")
         // Put the rows back to what they are between the claim and the response, as a process that was killed leaves
         // them.
         w.sql(R"(
-    update access.buyers set state = 'asked', request_deadline = now() + interval '1 hour', end_date = null;
-    update access.grants set state = 'asked', confirmed_at = null, buyer_id = null,
+    update access.buyers set state = 'requested', request_deadline = now() + interval '1 hour', end_date = null;
+    update access.grants set state = 'requested', confirmed_at = null, buyer_id = null,
       request_deadline = now() + interval '1 hour';
     delete from access.outbox)");
         if (!had_effect)
@@ -162,7 +162,7 @@ TEST_CASE("a call interrupted by a crash is retried when its claim expires")
             co_await w.until(
                 "looked at", [&] { return w.query_number("select count(*) from access.reconcile_queue") == 0; });
             CHECK(w.grant_states_of(anna, 11) ==
-                  "asked"); // nobody touches it while it may still be in progress
+                  "requested"); // nobody touches it while it may still be in progress
             CHECK(w.stub.calls["addbuyer"] == before);
             w.sql("update access.buyers set request_deadline = now() - interval '1 second'");
             co_await w.wait_for_grant_state(anna, 11, "confirmed");
@@ -186,7 +186,7 @@ TEST_CASE("a revoke waits for a grant whose outcome is unknown")
         const auto request = co_await w.request_manual_change(anna, 11, false);
         co_await w.until(
             "looked at", [&] { return w.query_number("select count(*) from access.reconcile_queue") == 0; });
-        CHECK(w.grant_states_of(anna, 11) == "asked");
+        CHECK(w.grant_states_of(anna, 11) == "requested");
         CHECK(w.request_state(request) == "pending");
         CHECK(w.decision_reason(anna, 11) == "locked_manually"); // our own pages are closed at once
         w.expire_call_claims();

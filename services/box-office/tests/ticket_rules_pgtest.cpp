@@ -48,7 +48,7 @@ TEST_CASE("reconcile_order makes an order's tickets match what billing has sold"
             {"a check-in outranks a transfer",
                 one_refunded + change(1, "holder_id = gen_random_uuid()") + second_checked_in, reconcile,
                 "(returned)", second_stays},
-            {"a ticket with a refund request goes first", one_refunded + change(1, "request = 'asked'"),
+            {"a ticket with a refund request goes first", one_refunded + change(1, "request = 'requested'"),
                 reconcile, "(returned)", second_stays},
             {"an offered ticket stays", one_refunded + change(2, "transfer_token_hash = 'x', offered_at = now()"),
                 reconcile, "(returned)", second_stays},

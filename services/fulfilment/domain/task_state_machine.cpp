@@ -37,7 +37,7 @@ std::optional<task_state> next_state(task_state s, task_trigger n)
         if (s == leased)
             return waiting;
         break;
-    case task_trigger::given_up:
+    case task_trigger::abandoned:
         if (s == leased)
             return failed;
         break;

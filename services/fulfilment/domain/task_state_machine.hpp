@@ -4,7 +4,7 @@
 //   leased          waiting                  leased
 //   done            leased                   done
 //   attempt_failed  leased                   waiting
-//   given_up        leased                   failed
+//   abandoned        leased                   failed
 //   requeued        failed                   waiting
 //   resumed         waiting, failed          leased
 //   cancelled       waiting, leased, failed  cancelled
@@ -31,7 +31,7 @@ enum class task_trigger
     extended,
     done,
     attempt_failed, // the lease ended without a result, and the task may be retried
-    given_up,       // the lease ended without a result, and there is no retry
+    abandoned,       // the lease ended without a result, and there is no retry
     cancelled,
     requeued, // by staff; resets the count of attempts
     resumed,  // a result has come for the last lease, which had run out

@@ -110,7 +110,7 @@ std::optional<locked_task> lock_task(db::transaction& tx, const base::uuid& task
 
 task_trigger trigger_on_failure(const locked_task& t)
 {
-    return t.attempt_count + 1 < t.max_attempts ? task_trigger::attempt_failed : task_trigger::given_up;
+    return t.attempt_count + 1 < t.max_attempts ? task_trigger::attempt_failed : task_trigger::abandoned;
 }
 
 task_trigger trigger_on_expiry(const locked_task& t)

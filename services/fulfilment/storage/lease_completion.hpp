@@ -46,7 +46,7 @@ std::optional<locked_task> lock_task(db::transaction& tx, const base::uuid& task
 struct lease_end
 {
     task_trigger trigger =
-        task_trigger::done; // done, attempt_failed, given_up or cancelled; next_state() must allow it
+        task_trigger::done; // done, attempt_failed, abandoned or cancelled; next_state() must allow it
     std::string outcome;    // "done", "failed", "expired", "cancelled"
     std::string message;
     site::actor by{};
@@ -54,7 +54,7 @@ struct lease_end
 // Updates the task, records the lease's outcome, and publishes the event and the buyer's notification.
 void end_lease(db::transaction& tx, const locked_task& t, const lease_end& e);
 
-// Both return attempt_failed, or given_up if that was the last attempt. An expired lease does not count if the worker
+// Both return attempt_failed, or abandoned if that was the last attempt. An expired lease does not count if the worker
 // had not begun the task.
 task_trigger trigger_on_failure(const locked_task& t);
 task_trigger trigger_on_expiry(const locked_task& t);

@@ -9,7 +9,7 @@
 
 namespace coursegate::fulfilment {
 
-// Of a row with the columns of fulfilment.packages, and `fields` once more as `asked`.
+// Of a row with the columns of fulfilment.packages, and `fields` once more as `requested`.
 package read_package(const pqxx::row& r);
 
 } // namespace coursegate::fulfilment

@@ -82,7 +82,7 @@ task_trigger trigger_for_report(const lease_report& r, const locked_task& t)
     case report_kind::failed_permanently:
         break;
     }
-    return task_trigger::given_up;
+    return task_trigger::abandoned;
 }
 
 bool can_access_task(const lease_report& r, const locked_task& t)

@@ -17,7 +17,7 @@ TEST_CASE("a task changes state only as the table in task_state_machine.hpp says
         {{leased, task_trigger::extended}, leased},
         {{leased, task_trigger::done}, done},
         {{leased, task_trigger::attempt_failed}, waiting},
-        {{leased, task_trigger::given_up}, failed},
+        {{leased, task_trigger::abandoned}, failed},
         {{leased, task_trigger::cancelled}, cancelled},
         {{failed, task_trigger::cancelled}, cancelled},
         {{failed, task_trigger::requeued}, waiting},
@@ -26,7 +26,7 @@ TEST_CASE("a task changes state only as the table in task_state_machine.hpp says
     };
     for (const auto s : {waiting, leased, done, failed, cancelled})
         for (const auto n : {task_trigger::leased, task_trigger::extended, task_trigger::done,
-                 task_trigger::attempt_failed, task_trigger::given_up, task_trigger::cancelled,
+                 task_trigger::attempt_failed, task_trigger::abandoned, task_trigger::cancelled,
                  task_trigger::requeued, task_trigger::resumed})
         {
             INFO(to_string(s) << ", news " << static_cast<int>(n));

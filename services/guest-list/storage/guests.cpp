@@ -48,7 +48,7 @@ constexpr db::statement match_guests{"guests.recognise", R"(
         or exists (select from (select user_id, role, course_id from accounts.v_roles union all
             select user_id, 'author', course_id from accounts.v_team_members where 'students' = any (permissions)) r
           where 'user/' || r.user_id = w.invited_by and (r.role <> 'author'
-          or exists (select from accounts.v_user_enrolments e
+          or exists (select from accounts.v_user_enrollments e
             where e.user_id = p.user_id and e.course_id = r.course_id)))) is true as opens) o
       where w.user_id is null and (o.opens or not p.shares_email) and ($2::uuid is null or w.guest_id = $2)
         and ($1::uuid is null or lower(w.email) = (select lower(email) from accounts.v_emails where user_id = $1))

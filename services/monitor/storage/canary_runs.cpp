@@ -28,7 +28,7 @@ constexpr db::statement insert_round{"monitor.begin_round", R"(
               or (g.course_id, g.lesson_id) = (m.course_id, m.lesson_id)))
         order by l.module_position, l.lesson_position, m.part limit 1)
     from accounts.v_emails e join accounts.v_students s using (user_id)
-    join learning.v_enrolments n on n.stepik_user_id = s.stepik_user_id and n.left_at is null
+    join learning.v_enrollments n on n.stepik_user_id = s.stepik_user_id and n.left_at is null
     join catalog.v_course_titles c on c.course_id = n.course_id and c.state = 'connected'
     where lower(e.email) = lower($2) and not e.shares_email
       and not exists (select from monitor.canary_runs r where r.ended_at is null and r.started_at > now() - interval '3 minutes')
@@ -38,7 +38,7 @@ constexpr db::statement insert_round{"monitor.begin_round", R"(
 // Until a course has been swept, no student is enrolled, so the canary does not count as missing.
 constexpr db::statement select_canary_missing{"monitor.select_canary_missing", R"(
     select not exists (select from accounts.v_emails e join accounts.v_students s using (user_id)
-      join learning.v_enrolments n on n.stepik_user_id = s.stepik_user_id and n.left_at is null
+      join learning.v_enrollments n on n.stepik_user_id = s.stepik_user_id and n.left_at is null
       where lower(e.email) = lower($1) and not e.shares_email)
     and exists (select from learning.v_course_health where last_good_sweep_at is not null) as is_nobody)"};
 

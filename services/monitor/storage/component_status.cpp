@@ -28,7 +28,7 @@ constexpr db::statement select_broken{"monitor.find_broken", R"(
       ('videos', exists (select from canary where component <> 'web-gateway')
         or coalesce((select max(last_ok_at) < now() - interval '2 minutes' from asked), false)
         or (select count(distinct user_id) >= 3 from access.v_grants join asked using (course_id) where asked.ok and priority = 'fresh'
-          and state in ('wanted', 'asked') and queued_at < now() - $1::bigint * interval '1 second')))
+          and state in ('pending', 'requested') and queued_at < now() - $1::bigint * interval '1 second')))
     select part from found where is_broken)"};
 
 constexpr db::statement end_outages{"monitor.end_outages",

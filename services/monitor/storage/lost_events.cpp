@@ -46,9 +46,9 @@ constexpr db::statement delete_dropped{"monitor.delete_dropped", R"(
     on conflict (queue, hour) do update set dropped = a.dropped + excluded.dropped)"};
 
 constexpr db::statement select_counts{"monitor.count_queues", R"(
-    select queue, coalesce(c.came, 0) as came, coalesce(c.dropped, 0) as dropped, coalesce(w.unsettled, 0) as unsettled,
+    select queue, coalesce(c.received, 0) as received, coalesce(c.dropped, 0) as dropped, coalesce(w.unsettled, 0) as unsettled,
       coalesce(w.dead_letter_count, 0) as dead_letter_count
-    from (select queue, sum(came) as came, sum(dropped) as dropped from monitor.queue_counts
+    from (select queue, sum(received) as received, sum(dropped) as dropped from monitor.queue_counts
       where hour > now() - interval '24 hours' group by queue) c
     full join (select queue, count(*) filter (where dead_lettered_at is null) as unsettled,
         count(*) filter (where dead_lettered_at is not null and came_at > now() - interval '24 hours') as dead_letter_count
@@ -88,7 +88,7 @@ std::map<std::string, queue_count> count_queue_events(db::transaction& tx)
 {
     std::map<std::string, queue_count> out;
     for (const auto& r : tx.exec(select_counts))
-        out[db::get<std::string>(r, "queue")] = {db::get<std::int64_t>(r, "came"),
+        out[db::get<std::string>(r, "queue")] = {db::get<std::int64_t>(r, "received"),
             db::get<std::int64_t>(r, "dropped"), db::get<std::int64_t>(r, "unsettled"),
             db::get<std::int64_t>(r, "dead_letter_count")};
     return out;

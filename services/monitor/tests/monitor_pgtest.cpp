@@ -236,7 +236,7 @@ TEST_CASE("a canary run syncs from Stepik, unlocks a lesson by entitlement, and 
     s.sql("insert into learning.courses (course_id, good_sweep_ended_at) values (5, now())");
     CHECK(s.in_transaction(is_lost));
     s.sql(
-        "insert into learning.enrolments (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep, found_by)"
+        "insert into learning.enrollments (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep, found_by)"
         " values (5, 900, now(), now(), false, gen_random_uuid());"
         "insert into catalog.lesson_media (course_id, lesson_id, part, boom_media) values (5, 51, 1, 'HOP3CJoH')");
     CHECK(!s.in_transaction(is_lost));

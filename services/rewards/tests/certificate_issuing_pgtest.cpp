@@ -102,7 +102,7 @@ TEST_CASE("enabling a design issues certificates to past graduates, as forecast"
     s.pass_lesson(halfway, 51);
     s.pass_lesson(halfway, 52);
     s.sql("update accounts.users set stepik_user_id = null where id = " + s.sql_quoted(unlinked.user_id) +
-          ";update learning.enrolments set is_teacher = true where stepik_user_id = " +
+          ";update learning.enrollments set is_teacher = true where stepik_user_id = " +
           std::to_string(teacher.stepik_user_id) +
           ";insert into accounts.user_roles (user_id, role) values (" + s.sql_quoted(admin.user_id) +
           ", 'admin')" + ";insert into accounts.team_members (course_id, user_id, permissions) values (5, " +
@@ -151,7 +151,7 @@ TEST_CASE("enabling a design issues certificates to past graduates, as forecast"
     s.sql(
         "insert into accounts.users (id, email, first_name, stepik_user_id) select gen_random_uuid(), n || '@example.org', 'Old', n"
         " from generate_series(1, 150) n;"
-        "insert into learning.enrolments (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep, found_by)"
+        "insert into learning.enrollments (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep, found_by)"
         " select 6, n, now(), now(), true, gen_random_uuid() from generate_series(1, 150) n;"
         "insert into learning.lesson_progress (course_id, stepik_user_id, lesson_id, passed, steps_passed, steps_total,"
         " missing_steps, passed_before, backfill) select 6, n, l, true, 1, 1, '{}', now(), true"
@@ -222,7 +222,7 @@ TEST_CASE("a certificate waits for all courses, the exam and the purchase; only 
     CHECK(s.count_events("certificate_issued") == 2);
 
     s.sql(
-        "update billing.test_goods set until = now() - interval '1 day'; update learning.enrolments set left_at = now()");
+        "update billing.test_goods set until = now() - interval '1 day'; update learning.enrollments set left_at = now()");
     s.refund_order(anna, course_order);
     CHECK(s.verification_result(c.jws) == "genuine");
     s.refund_order(anna, order);

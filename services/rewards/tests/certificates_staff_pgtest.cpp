@@ -149,7 +149,7 @@ TEST_CASE("the staff find, correct and revoke the certificates of their own cour
     auto rival = testkit::team_member(s, 5, {"course", "exports"});
     rival.roles = {"author"};
     rival.authors_of = {6};
-    s.sql("delete from learning.enrolments where course_id = 6");
+    s.sql("delete from learning.enrollments where course_id = 6");
     for (const auto& path : {std::string("/admin/rewards"), std::string("/admin/rewards/csv"), page, s.page,
              std::string("/v1/certificates"), api})
         CHECK_THAT(s.gateway.get(rival, path).text, !Contains("Geheim"));

@@ -53,7 +53,7 @@ TEST_CASE("the planner names each reason with the values that it compared, at th
         {[](planner_fixture& g) { g.o.at = g.r.since - 1us; }, {"before_rule"}},
         {[](planner_fixture& g) { g.r.requires_approval = false; g.o.failed_at = noon - 24h; }, {}},
         {[](planner_fixture& g) { g.r.requires_approval = false; g.o.failed_at = noon - 24h + 1us; }, {"tried_recently"}},
-        {[](planner_fixture& g) { g.w.catalog.clear(); }, {"catalogue_unknown"}},
+        {[](planner_fixture& g) { g.w.catalog.clear(); }, {"catalog_unknown"}},
         {[](planner_fixture& g) { g.r.gift_id = "bear"; }, {"gone"}},
         {[](planner_fixture& g) { g.r.stars_from = g.r.stars_to = 15; }, {}},
         {[](planner_fixture& g) { g.r.stars_to = 14; }, {"no_gift_fits"}},

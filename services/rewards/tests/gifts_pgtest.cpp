@@ -61,7 +61,7 @@ struct gift_fixture : tests::school
     {
         sql("insert into telegram.gift_calls (purchase_id, bot, gift_id, stars, message, state, reason) select purchase_id,"
             " bot, gift_id, stars, '', '" +
-            state + "', '" + code + "' from rewards.gift_purchases where state = 'asked'");
+            state + "', '" + code + "' from rewards.gift_purchases where state = 'requested'");
         run_gift_worker();
     }
     std::int64_t count_rows(const std::string& what)
@@ -250,10 +250,10 @@ TEST_CASE("an automatic rule gives one gift at a time, keeps the reserve, and st
     CHECK(s.count_rows("gift_rules where stopped_by = 'not_your_stars'") == 1);
 
     // A request that never reaches the bot does not stay in progress, and is not made again.
-    s.sql("delete from telegram.gift_calls; update rewards.gift_purchases set state = 'asked',"
+    s.sql("delete from telegram.gift_calls; update rewards.gift_purchases set state = 'requested',"
           " requested_at = now() - interval '49 hours' where state = 'unknown'");
     s.run_gift_worker();
-    CHECK(s.count_rows("gift_purchases where state = 'not_done' and holds_occasion") == 1);
+    CHECK(s.count_rows("gift_purchases where state = 'not_completed' and holds_occasion") == 1);
 }
 
 TEST_CASE("a gift counts as new only once: not in the first catalog, after a failed fetch, or when it is "

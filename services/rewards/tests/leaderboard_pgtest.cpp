@@ -115,7 +115,7 @@ TEST_CASE("a student sees points, rank and anonymous neighbours, and can opt out
     const auto me = all[6];
     s.finish_course(s.clara);
     s.finish_course(all[12]);
-    s.sql(fmt::format("update learning.enrolments set is_teacher = true where stepik_user_id = {}",
+    s.sql(fmt::format("update learning.enrollments set is_teacher = true where stepik_user_id = {}",
         all[12].stepik_user_id));
     s.refresh_scores();
     CHECK(s.ranks_of(me).empty());

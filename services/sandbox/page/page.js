@@ -84,7 +84,7 @@ const presets = {
 
 const kinds = ['latency', 'status_401', 'status_403', 'status_404', 'status_429', 'status_500', 'bad_gateway_html',
   'timeout_before', 'timeout_after', 'drop', 'drop_after', 'truncated', 'failed_200', 'empty_body',
-  'webhook_doubled', 'notification_delayed', 'webhook_lost', 'notification_forged', 'notification_truncated', 'webhook_reordered'];
+  'webhook_doubled', 'webhook_delayed', 'webhook_lost', 'webhook_forged', 'webhook_truncated', 'webhook_reordered'];
 
 const state = {
   language: initialLanguage,

@@ -159,7 +159,7 @@ TEST_CASE("with a staleness delay the grades follow later, or when the row is re
     CHECK(row["score"] == 0.0);
     CHECK(row["last_viewed"] == "2026-01-02T03:04:05.678Z"); // the visit shows at once
     CHECK(s.served.empty());
-    CHECK(s.grades.lesson_progress(*s.grades.find_enrolment(900001001), *s.c.find_lesson(twelve_steps))
+    CHECK(s.grades.lesson_progress(*s.grades.find_enrollment(900001001), *s.c.find_lesson(twelve_steps))
               .passed == 12);
     s.grades.reveal_due_passes(s.now + 5s);
     CHECK(s.row_json()["score"] == 12.0);
@@ -255,15 +255,15 @@ TEST_CASE("rows are selected by user, class, teacher, search and order, in pages
     q = {};
     q.order = "-score,-id";
     page = s.grades.select_page(q);
-    CHECK(s.grades.enrolments()[page.rows[0]].person->id == 900001007);
-    CHECK(s.grades.enrolments()[page.rows[1]].person->id == 900001045);
+    CHECK(s.grades.enrollments()[page.rows[0]].person->id == 900001007);
+    CHECK(s.grades.enrollments()[page.rows[1]].person->id == 900001045);
     // A change makes the next page rerun the query.
     REQUIRE(s.grades.pass_lesson(900001009, twelve_steps, s.now, 0s).has_value());
     REQUIRE(s.grades.pass_lesson(900001009, 1855928, s.now, 0s).has_value());
     REQUIRE(s.grades.pass_lesson(900001009, 1855603, s.now, 0s).has_value());
-    CHECK(s.grades.enrolments()[s.grades.select_page(q).rows[0]].person->id == 900001009);
+    CHECK(s.grades.enrollments()[s.grades.select_page(q).rows[0]].person->id == 900001009);
     q.order = "-last_viewed";
-    CHECK(s.grades.enrolments()[s.grades.select_page(q).rows[0]].person->id == 900001007 + 0);
+    CHECK(s.grades.enrollments()[s.grades.select_page(q).rows[0]].person->id == 900001007 + 0);
 }
 
 TEST_CASE("one student in five has last_viewed in whole seconds")
@@ -306,7 +306,7 @@ TEST_CASE("a student passes in every course that shares the step")
     same.user = user;
     w.add_student(**second, same);
     REQUIRE(w.pass_lesson(first, user, twelve_steps, 1).has_value());
-    CHECK(first.grades.find_enrolment(user)->score == 12);
-    CHECK((*second)->grades.find_enrolment(user)->score == 12);
+    CHECK(first.grades.find_enrollment(user)->score == 12);
+    CHECK((*second)->grades.find_enrollment(user)->score == 12);
     CHECK(w.add_course(asked).error().code == world_errc::taken);
 }

@@ -39,7 +39,7 @@ struct shop_fixture : sandbox_fixture
         const auto address = "http://127.0.0.1:" + std::to_string(hook.port()) + "/";
         call_control("PUT", "payments/yookassa", {{"webhook_url", address + "yookassa"}});
         call_control("PUT", "payments/crypto-pay", {{"webhook_url", address + "crypto-pay"}});
-        call_control("PUT", "settings", {{"notification_retry_ms", 1}});
+        call_control("PUT", "settings", {{"webhook_retry_ms", 1}});
     }
     ~shop_fixture()
     {

@@ -31,8 +31,8 @@ void record_tick_metrics(const schedule_report& report)
 struct reading_guard
 {
     ~reading_guard() { being_read.erase(key); }
-    std::set<enrolment_key>& being_read;
-    enrolment_key key;
+    std::set<enrollment_key>& being_read;
+    enrollment_key key;
 };
 
 } // namespace

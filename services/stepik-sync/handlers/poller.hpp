@@ -31,7 +31,7 @@ private:
     sweep_store& sweeps_;
     student_reader& reader_;
     db::pool& pool_;
-    std::set<enrolment_key> being_read_;
+    std::set<enrollment_key> being_read_;
 };
 
 } // namespace coursegate::stepik_sync

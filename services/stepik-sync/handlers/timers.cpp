@@ -36,11 +36,11 @@ void start_timers(runtime::slice_daemon& daemon, const timer_targets& t, std::ch
     daemon.run_periodically(10s, "course-health", [&watch = t.watch] { return watch.evaluate_all(); });
     daemon.run_periodically(
         5 * beat, "new-accounts", [&emails = t.emails] { return emails.enqueue_new_accounts(); });
-    daemon.run_periodically(1h, "clear-up", [&sweeps = t.sweeps] { return sweeps.purge_old_records(); });
+    daemon.run_periodically(1h, "purge", [&sweeps = t.sweeps] { return sweeps.purge_old_records(); });
     daemon.run_periodically(
-        1h, "clear-up-lookups", [&students = t.students] { return students.purge_obsolete_lookups(); });
+        1h, "purge-lookups", [&students = t.students] { return students.purge_obsolete_lookups(); });
     daemon.run_periodically(
-        1h, "clear-up-emails", [&emails = t.emails] { return emails.purge_obsolete_lookups(); });
+        1h, "purge-emails", [&emails = t.emails] { return emails.purge_obsolete_lookups(); });
 }
 
 } // namespace coursegate::stepik_sync

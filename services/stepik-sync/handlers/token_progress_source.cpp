@@ -57,11 +57,11 @@ async::task<token_source::failure> token_source::read_with_token(
     const auto& known = out.context;
     if (known.is_enrolled)
         out.row = stored_row_of(known);
-    const bool trusts_enrolment = known.is_enrolled && !known.is_teacher &&
-                                  known.enrolment_checked_at > known.loaded_at - max_enrolment_age_;
+    const bool trusts_enrollment = known.is_enrolled && !known.is_teacher &&
+                                  known.enrollment_checked_at > known.loaded_at - max_enrollment_age_;
     failure error;
-    if (!trusts_enrolment)
-        error = co_await read_enrolment(student, out, l);
+    if (!trusts_enrollment)
+        error = co_await read_enrollment(student, out, l);
     if (error || !out.row || out.row->is_teacher)
         co_return error;
     if (!out.row->date_joined)
@@ -69,13 +69,13 @@ async::task<token_source::failure> token_source::read_with_token(
     if (!error)
         error = co_await read_tasks(student, out, l);
     // A student who asks for a check and has no new results is notified if the reason is that they have left.
-    if (!error && trusts_enrolment && l == call_priority::urgent && !has_solved_more(out))
-        error = co_await read_enrolment(student, out, l);
+    if (!error && trusts_enrollment && l == call_priority::urgent && !has_solved_more(out))
+        error = co_await read_enrollment(student, out, l);
     co_return error;
 }
 
 // Only `enrollment: null` means "not enrolled". A hidden course or a missing field leaves what is known.
-async::task<token_source::failure> token_source::read_enrolment(
+async::task<token_source::failure> token_source::read_enrollment(
     const student_access& student, progress_snapshot& out, call_priority l)
 {
     const auto course = co_await stepik_.course_of_student(student, l);
@@ -85,7 +85,7 @@ async::task<token_source::failure> token_source::read_enrolment(
             co_return std::nullopt;
         co_return course.error();
     }
-    out.has_checked_enrolment = course->is_enrolled.has_value();
+    out.has_checked_enrollment = course->is_enrolled.has_value();
     if (course->is_enrolled == true) {
         out.row = out.row.value_or(stored_row_of(out.context));
         out.row->is_teacher = course->is_assistant;

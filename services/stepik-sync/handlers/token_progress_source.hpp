@@ -1,4 +1,4 @@
-// Reads one student's enrolment and progress with the student's own token, usually in one call.
+// Reads one student's enrollment and progress with the student's own token, usually in one call.
 #pragma once
 
 #include "clients/stepik_client.hpp"
@@ -10,10 +10,10 @@ namespace coursegate::stepik_sync {
 class token_source final : public progress_source
 {
 public:
-    // A known enrolment is checked again after twelve times `sweep_every`: an hour by default.
+    // A known enrollment is checked again after twelve times `sweep_every`: an hour by default.
     token_source(stepik_client& stepik, token_refresh tokens, const base::keyring& keys,
         std::chrono::seconds sweep_every)
-        : stepik_(stepik), tokens_(std::move(tokens)), keys_(keys), max_enrolment_age_(12 * sweep_every)
+        : stepik_(stepik), tokens_(std::move(tokens)), keys_(keys), max_enrollment_age_(12 * sweep_every)
     {}
 
     async::task<base::result<progress_snapshot>> read(
@@ -24,7 +24,7 @@ private:
     using failure = std::optional<base::error>;
     async::task<failure> read_with_token(
         const student_access& student, progress_snapshot& out, call_priority l);
-    async::task<failure> read_enrolment(
+    async::task<failure> read_enrollment(
         const student_access& student, progress_snapshot& out, call_priority l);
     async::task<failure> read_joining_date(progress_snapshot& out, call_priority l);
     async::task<failure> read_tasks(const student_access& student, progress_snapshot& out, call_priority l);
@@ -32,7 +32,7 @@ private:
     stepik_client& stepik_;
     token_refresh tokens_;
     const base::keyring& keys_;
-    std::chrono::seconds max_enrolment_age_;
+    std::chrono::seconds max_enrollment_age_;
 };
 
 } // namespace coursegate::stepik_sync

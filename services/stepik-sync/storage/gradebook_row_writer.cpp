@@ -22,16 +22,16 @@ namespace {
 constexpr db::statement lock_rows{"learning.lock_rows", R"(
     select stepik_user_id, results_digest, layout, last_viewed, last_read_at, left_at is not null as has_left,
       is_teacher
-    from enrolments
+    from enrollments
     where course_id = $1::bigint and stepik_user_id = any (array(select unnest($2::bigint[])))
     order by stepik_user_id for update)"};
 
 // One statement for all unchanged rows, which are most of every sweep.
 constexpr db::statement touch_rows{"learning.touch_rows",
-    "update enrolments set last_read_at = $3::timestamptz "
+    "update enrollments set last_read_at = $3::timestamptz "
     "where course_id = $1::bigint and stepik_user_id = any ($2::bigint[])"};
 constexpr db::statement view_rows{"learning.view_rows", R"(
-    update enrolments e set last_read_at = $3::timestamptz, last_viewed = t.viewed
+    update enrollments e set last_read_at = $3::timestamptz, last_viewed = t.viewed
     from unnest($2::bigint[], $4::timestamptz[]) as t (student, viewed)
     where e.course_id = $1::bigint and e.stepik_user_id = t.student)"};
 
@@ -47,7 +47,7 @@ constexpr db::statement read_lesson_states{"learning.read_lesson_states", R"(
 // between two syncs has a new date_joined and counts as never away.
 constexpr db::statement upsert_rows{"learning.upsert_rows", R"(
     with written as (
-      insert into enrolments as e (course_id, stepik_user_id, date_joined, last_viewed, results_digest,
+      insert into enrollments as e (course_id, stepik_user_id, date_joined, last_viewed, results_digest,
           layout, is_teacher, last_read_at, first_seen_at, in_first_sweep, found_by)
       select $1::bigint, t.student, t.joined, t.viewed, nullif(t.digest, ''), nullif(t.layout, ''),
         t.is_teacher, $7::timestamptz, $7::timestamptz, $8::boolean, $9::uuid
@@ -145,7 +145,7 @@ struct parsed_row
     row_decision decision;
 
     // True if the person is new, has come back, or changed between student and staff.
-    bool has_enrolment_changed() const
+    bool has_enrollment_changed() const
     {
         return before == nullptr || before->known.has_left || before->known.is_teacher != row->is_teacher;
     }
@@ -354,7 +354,7 @@ void write_progress(db::transaction& tx, const rows_to_save& in, const std::vect
         if (!all_were_there)
             for (const auto& c : p.decision.changes)
                 lessons.add(p.row->user, c);
-        if (p.before == nullptr ? row->second : p.has_enrolment_changed()) {
+        if (p.before == nullptr ? row->second : p.has_enrollment_changed()) {
             out.events.push_back(make_enrolled_event(in, *p.row));
             out.appeared += p.row->is_teacher ? 0 : 1;
         }

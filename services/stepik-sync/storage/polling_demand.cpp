@@ -12,7 +12,7 @@ namespace {
 // A new course's first sweep waits a while for the structure.
 constexpr db::statement select_polled_courses{"learning.polled_courses", R"(
     select v.course_id, v.state, v.stepik_client_id, v.stepik_client_secret_ciphertext, v.sweep_seconds, v.updated_at,
-      extract(epoch from now() - greatest(v.connected_at, (select max(results_changed_at) from enrolments e
+      extract(epoch from now() - greatest(v.connected_at, (select max(results_changed_at) from enrollments e
         where e.course_id = v.course_id)))::double precision as idle_for,
       extract(epoch from now() - (select max(started_at) from sweeps s
         where s.course_id = v.course_id))::double precision as swept_ago,
@@ -44,7 +44,7 @@ constexpr db::statement select_student_demand{"learning.student_demand", R"(
         date_part('epoch', now() - coalesce(e.results_changed_at, e.first_seen_at)) as idle_for,
         (e.results_changed_at > now() - $4::int * interval '1 second') is true as is_active,
         (e.tasks_left = 1) is true as has_one_task_left
-      from enrolments e where e.left_at is null and not e.is_teacher and e.poll_not_before <= now()),
+      from enrollments e where e.left_at is null and not e.is_teacher and e.poll_not_before <= now()),
       tokens as not materialized (select stepik_user_id from student_tokens where lost_at is null)
     select s.* from unnest($1::bigint[], $2::bigint[]) as t (course_id, seconds) join courses c using (course_id)
     cross join lateral (
@@ -97,7 +97,7 @@ polled_courses read_polled_courses(db::transaction& tx, std::optional<int> setti
 }
 
 polling_demand read_polling_demand(db::transaction& tx, const polled_courses& courses,
-    const polling_budget& configured, const std::set<enrolment_key>& being_read)
+    const polling_budget& configured, const std::set<enrollment_key>& being_read)
 {
     polling_demand out;
     out.budget = configured;
@@ -114,7 +114,7 @@ polling_demand read_polling_demand(db::transaction& tx, const polled_courses& co
     if (readings > 0 && !courses.empty())
         for (const auto& row : query_due_students(tx, courses, readings + out.budget.polls_in_flight)) {
             const auto student = db::read<watched_student>(row);
-            const enrolment_key key{db::get<std::int64_t>(row, "course_id"), student.stepik_user_id};
+            const enrollment_key key{db::get<std::int64_t>(row, "course_id"), student.stepik_user_id};
             if (being_read.contains(key))
                 continue;
             out.idle_for[key] = db::get<double>(row, "idle_for");

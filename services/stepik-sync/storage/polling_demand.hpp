@@ -11,7 +11,7 @@
 
 namespace coursegate::stepik_sync {
 
-using enrolment_key = std::pair<std::int64_t, std::int64_t>; // course id, Stepik user id
+using enrollment_key = std::pair<std::int64_t, std::int64_t>; // course id, Stepik user id
 
 struct polled_course
 {
@@ -37,12 +37,12 @@ struct polling_demand
 {
     polling_budget budget;
     std::vector<course_demand> courses;       // sorted by id
-    std::map<enrolment_key, double> idle_for; // of each student in `courses`
+    std::map<enrollment_key, double> idle_for; // of each student in `courses`
 };
 
 // `configured` has the rate and the concurrency of the settings. Of each kind of student in a course, the
 // result has only as many as one plan can read.
 polling_demand read_polling_demand(db::transaction& tx, const polled_courses& courses,
-    const polling_budget& configured, const std::set<enrolment_key>& being_read);
+    const polling_budget& configured, const std::set<enrollment_key>& being_read);
 
 } // namespace coursegate::stepik_sync

@@ -12,7 +12,7 @@ namespace coursegate::stepik_sync {
 
 BOOST_DESCRIBE_STRUCT(student_context, (),
     (stepik_user_id, uses_token, loaded_at, has_structure, learners_group, is_first, is_enrolled, is_teacher,
-        date_joined, last_viewed, enrolment_checked_at))
+        date_joined, last_viewed, enrollment_checked_at))
 
 namespace {
 
@@ -20,9 +20,9 @@ constexpr db::statement select_context{"learning.reading_context", R"(
     select stepik_user_id, coalesce(c.progress_source = 'student_tokens', false) as uses_token,
       clock_timestamp() as loaded_at, c.structure_read_at is not null as has_structure, c.learners_group,
       r.passed_steps is null as is_first, e.last_read_at is not null and e.left_at is null as is_enrolled,
-      coalesce(e.is_teacher, false) as is_teacher, e.date_joined, e.last_viewed, r.enrolment_checked_at
+      coalesce(e.is_teacher, false) as is_teacher, e.date_joined, e.last_viewed, r.enrollment_checked_at
     from (values ($1::bigint, $2::bigint)) as student (course_id, stepik_user_id)
-    left join courses c using (course_id) left join enrolments e using (course_id, stepik_user_id)
+    left join courses c using (course_id) left join enrollments e using (course_id, stepik_user_id)
     left join token_readings r using (course_id, stepik_user_id))"};
 
 constexpr db::statement select_tasks{"learning.tasks_of_student", R"(
@@ -34,17 +34,17 @@ constexpr db::statement select_tasks{"learning.tasks_of_student", R"(
 
 // Merges the steps, because two syncs of one student may overlap.
 constexpr db::statement upsert_token_reading{"learning.save_token_reading", R"(
-    insert into token_readings as r (course_id, stepik_user_id, passed_steps, enrolment_checked_at)
+    insert into token_readings as r (course_id, stepik_user_id, passed_steps, enrollment_checked_at)
     values ($1::bigint, $2::bigint, $3::bigint[], case when $4::boolean then now() end)
     on conflict (course_id, stepik_user_id) do update
     set passed_steps = array(select distinct unnest(r.passed_steps || excluded.passed_steps)),
-      enrolment_checked_at = coalesce(excluded.enrolment_checked_at, r.enrolment_checked_at)
+      enrollment_checked_at = coalesce(excluded.enrollment_checked_at, r.enrollment_checked_at)
     where $4::boolean or not r.passed_steps @> excluded.passed_steps)"};
 
-constexpr db::statement lock_enrolment{"learning.lock_enrolment",
-    "select 1 from enrolments where course_id = $1 and stepik_user_id = $2 and left_at is null for update"};
-constexpr db::statement end_enrolment{"learning.end_enrolment", R"(
-    update enrolments set left_at = $3::timestamptz, last_read_at = $3::timestamptz
+constexpr db::statement lock_enrollment{"learning.lock_enrollment",
+    "select 1 from enrollments where course_id = $1 and stepik_user_id = $2 and left_at is null for update"};
+constexpr db::statement end_enrollment{"learning.end_enrollment", R"(
+    update enrollments set left_at = $3::timestamptz, last_read_at = $3::timestamptz
     where course_id = $1 and stepik_user_id = $2 and left_at is null and last_read_at < $3::timestamptz)"};
 
 constexpr db::statement add_token_failure{"learning.add_token_failure",
@@ -73,7 +73,7 @@ rows_saved save_departure(db::transaction& tx, const progress_snapshot& result, 
     left.stepik_user_id = result.context.stepik_user_id;
     left.left_at = result.read_at();
     rows_saved out;
-    if (tx.exec(end_enrolment, left.course_id, left.stepik_user_id, left.left_at).affected_rows() > 0)
+    if (tx.exec(end_enrollment, left.course_id, left.stepik_user_id, left.left_at).affected_rows() > 0)
         out.events.push_back(events::wrap("stepik-sync", left, because));
     return out;
 }
@@ -83,15 +83,15 @@ rows_saved save_token_row(db::transaction& tx, const progress_snapshot& result, 
     const auto course_id = result.context.course.course_id;
     const auto student = result.context.stepik_user_id;
     tx.exec(reset_token_failures, course_id);
-    // A sync that only assumed the enrolment must not undo a departure that another one has just saved.
-    if (!result.has_checked_enrolment && tx.exec(lock_enrolment, course_id, student).empty())
+    // A sync that only assumed the enrollment must not undo a departure that another one has just saved.
+    if (!result.has_checked_enrollment && tx.exec(lock_enrollment, course_id, student).empty())
         return {};
     auto saved = save_row(tx, result, because);
     std::vector<std::int64_t> passed;
     for (const auto& step : result.results->steps)
         if (step.is_passed)
             passed.push_back(step.step_id);
-    tx.exec(upsert_token_reading, course_id, student, passed, result.has_checked_enrolment);
+    tx.exec(upsert_token_reading, course_id, student, passed, result.has_checked_enrollment);
     return saved;
 }
 
@@ -115,7 +115,7 @@ rows_saved save_progress_snapshot(
         return result.row ? save_row(tx, result, because) : rows_saved{};
     if (result.row)
         return save_token_row(tx, result, because);
-    return result.has_checked_enrolment ? save_departure(tx, result, because) : rows_saved{};
+    return result.has_checked_enrollment ? save_departure(tx, result, because) : rows_saved{};
 }
 
 void record_token_failure(db::transaction& tx, std::int64_t course_id, const std::string& error)

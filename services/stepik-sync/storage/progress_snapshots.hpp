@@ -27,7 +27,7 @@ struct student_context
     bool is_teacher = false;
     std::optional<base::time_point> date_joined;
     std::optional<base::time_point> last_viewed;
-    std::optional<base::time_point> enrolment_checked_at;
+    std::optional<base::time_point> enrollment_checked_at;
     std::vector<step_result> tasks; // all gradable steps, in the course's order
 
     base::time_point database_time(std::chrono::steady_clock::time_point t) const
@@ -42,7 +42,7 @@ struct progress_snapshot
     std::optional<grade_row> row; // nullopt: not enrolled, or is_unreadable; its raw `results` are empty
     base::result<grade_results> results = grade_results{};
     bool is_unreadable = false;         // the response had a row that could not be understood
-    bool has_checked_enrolment = false; // with a token: `row` says what Stepik said, and not what was stored
+    bool has_checked_enrollment = false; // with a token: `row` says what Stepik said, and not what was stored
     std::chrono::steady_clock::time_point last_byte_at{};
 
     base::time_point read_at() const { return context.database_time(last_byte_at); }

@@ -21,14 +21,14 @@ constexpr db::statement use_tokens{"learning.use_student_tokens", R"(
     update courses set progress_source = 'student_tokens', first_sweep_done_at = null,
       good_sweep_started_at = now(), good_sweep_ended_at = now(), last_page = 1, last_sweep_good = true,
       skipped_rows = 0, absent_steps = '{}', unconfirmed_absences = 0,
-      students = (select count(*) from enrolments where course_id = $1 and left_at is null and not is_teacher),
+      students = (select count(*) from enrollments where course_id = $1 and left_at is null and not is_teacher),
       token_failures = case when exists (select from student_tokens where lost_at is null) then token_failures else 0 end
     where course_id = $1)"};
 
 constexpr db::statement enqueue_connected{"learning.list_connected", R"(
     insert into lookups (course_id, stepik_user_id, was_there, due_at)
     select $1::bigint, t.stepik_user_id, false, now() from student_tokens t
-    where t.lost_at is null and not exists (select from enrolments e where e.course_id = $1::bigint
+    where t.lost_at is null and not exists (select from enrollments e where e.course_id = $1::bigint
       and e.stepik_user_id = t.stepik_user_id and e.left_at is null and not e.is_teacher)
     order by t.stepik_user_id on conflict do nothing)"};
 // No sweep finds a person who enrols after connecting, so those who have our pages open skip their backoff.

@@ -21,7 +21,7 @@ constexpr db::statement mark_active{"learning.mark_active", R"(
       from unnest((select $2::bigint[]), (select $3::bigint[])) as t (student, lesson_id)
       left join lessons l using (lesson_id)
       group by t.student)
-    update enrolments e set results_changed_at = greatest(e.results_changed_at, $4::timestamptz),
+    update enrollments e set results_changed_at = greatest(e.results_changed_at, $4::timestamptz),
       poll_backoff = 1, tasks_left = coalesce(case when c.place is null then e.tasks_left end, (
         select coalesce(p.steps_total - p.steps_passed, l.gradable_steps) from lessons l
         left join lesson_progress p
@@ -32,7 +32,7 @@ constexpr db::statement mark_active{"learning.mark_active", R"(
 
 // If the sync has found a change, the planned backoff is out of date.
 constexpr db::statement mark_polled{"learning.mark_polled", R"(
-    update enrolments set polled_at = now(), poll_not_before = now() + $4::int * interval '1 second',
+    update enrollments set polled_at = now(), poll_not_before = now() + $4::int * interval '1 second',
       poll_backoff = case when results_changed_at > now() - $5::int * interval '1 second' then 1
         else $3::double precision end
     where course_id = $1::bigint and stepik_user_id = $2::bigint)"};

@@ -15,12 +15,12 @@ BOOST_DESCRIBE_STRUCT(absence_facts, (), (known, missing, listed, learners))
 namespace {
 
 constexpr db::statement delete_resolved{"learning.delete_resolved", R"(
-    delete from lookups l using enrolments e
+    delete from lookups l using enrollments e
     where l.course_id = $1::bigint and e.course_id = l.course_id and e.stepik_user_id = l.stepik_user_id
       and e.left_at is null and not e.is_teacher and e.last_read_at >= $2::timestamptz)"};
 constexpr db::statement enqueue_missing{"learning.list_missing", R"(
     insert into lookups (course_id, stepik_user_id, was_there, due_at)
-    select course_id, stepik_user_id, true, now() from enrolments
+    select course_id, stepik_user_id, true, now() from enrollments
     where course_id = $1::bigint and left_at is null and not is_teacher and last_read_at < $2::timestamptz
     order by stepik_user_id
     on conflict (course_id, stepik_user_id) do update set was_there = true, due_at = now(), absences = 0)"};
@@ -28,7 +28,7 @@ constexpr db::statement enqueue_missing{"learning.list_missing", R"(
 constexpr db::statement enqueue_linked{"learning.list_linked", R"(
     insert into lookups (course_id, stepik_user_id, was_there, due_at)
     select $1::bigint, s.stepik_user_id, false, now() from accounts.v_students s
-    where s.stepik_user_id is not null and not exists (select from enrolments e
+    where s.stepik_user_id is not null and not exists (select from enrollments e
       where e.course_id = $1::bigint and e.stepik_user_id = s.stepik_user_id and e.left_at is null
         and not e.is_teacher)
     order by s.stepik_user_id on conflict do nothing)"};
@@ -72,27 +72,27 @@ constexpr db::statement read_absence{"learning.read_absence", R"(
       count(*) filter (where not e.is_teacher and e.last_read_at < c.good_sweep_started_at)::int as missing,
       c.students as listed, c.learners_count as learners,
       coalesce(bool_or(e.stepik_user_id = $2::bigint), false) as was_there,
-      exists (select from enrolments o where o.stepik_user_id = $2::bigint and o.course_id <> $1::bigint
+      exists (select from enrollments o where o.stepik_user_id = $2::bigint and o.course_id <> $1::bigint
         and o.left_at is null) as is_elsewhere
-    from courses c left join enrolments e on e.course_id = c.course_id and e.left_at is null
+    from courses c left join enrollments e on e.course_id = c.course_id and e.left_at is null
     where c.course_id = $1::bigint group by c.course_id)"};
 // A page or a "Refresh progress" may have listed the student since. The empty response counts as a sync, so pages that
 // were read before it are ignored.
 constexpr db::statement mark_left{"learning.leave", R"(
-    update enrolments e set left_at = $3::timestamptz, last_read_at = $3::timestamptz from courses c
+    update enrollments e set left_at = $3::timestamptz, last_read_at = $3::timestamptz from courses c
     where e.course_id = $1::bigint and e.stepik_user_id = $2::bigint and e.left_at is null
       and c.course_id = e.course_id and e.last_read_at < $3::timestamptz
       and (e.is_teacher or e.last_read_at < c.good_sweep_started_at)
     returning true as has_left)"};
 constexpr db::statement doubt_absences{"learning.doubt_absences", R"(
-    update courses c set unconfirmed_absences = (select count(*) from enrolments e where e.course_id = c.course_id
+    update courses c set unconfirmed_absences = (select count(*) from enrollments e where e.course_id = c.course_id
       and e.left_at is null and not e.is_teacher and e.last_read_at < c.good_sweep_started_at)
     where c.course_id = $1::bigint)"};
 
 constexpr db::statement purge_lookups{"learning.purge_lookups", R"(
     delete from lookups l
     where not exists (select from accounts.v_students s where s.stepik_user_id = l.stepik_user_id)
-      and not exists (select from enrolments e where e.course_id = l.course_id
+      and not exists (select from enrollments e where e.course_id = l.course_id
         and e.stepik_user_id = l.stepik_user_id and e.left_at is null))"};
 
 constexpr std::chrono::seconds a_day = std::chrono::hours(24);

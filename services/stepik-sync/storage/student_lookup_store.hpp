@@ -43,7 +43,7 @@ public:
     // `requested_at`: when the last byte of the empty response arrived.
     async::task<absence> record_absent(const lookup_claim& claim, base::time_point requested_at);
 
-    // Stepik rejected this lookup, or a token showed no enrolment. Only this student backs off, longer each time, and
+    // Stepik rejected this lookup, or a token showed no enrollment. Only this student backs off, longer each time, and
     // all others go first.
     async::task<void> record_rejection(const lookup_claim& claim);
 

@@ -57,12 +57,12 @@ constexpr db::statement begin_sweep{"learning.begin_sweep", R"(
 constexpr db::statement invalidate_row_digests{"learning.invalidate_row_digests", R"(
     with gone as (select steps_gone from courses where course_id = $1::bigint),
       concerned as (
-      select e.stepik_user_id from enrolments e, gone where e.course_id = $1::bigint and exists (
+      select e.stepik_user_id from enrollments e, gone where e.course_id = $1::bigint and exists (
         select from lesson_progress p where p.course_id = e.course_id and p.stepik_user_id = e.stepik_user_id
           and not p.passed and p.steps_passed > 0 and p.missing_steps && gone.steps_gone)
       order by e.stepik_user_id for update of e),
       done as (update courses set steps_gone = '{}' where course_id = $1::bigint)
-    update enrolments e set results_digest = null from concerned c
+    update enrollments e set results_digest = null from concerned c
     where e.course_id = $1::bigint and e.stepik_user_id = c.stepik_user_id)"};
 // Pages of ended sweeps are deleted here, not when the sweep ends: other transactions may still hold a page,
 // and the lock order is pages before sweeps.
@@ -161,7 +161,7 @@ constexpr db::statement end_sweep{"learning.end_sweep", R"(
 // result (students who never opened the course) say nothing about them.
 constexpr db::statement mark_sweep_succeeded{"learning.good_sweep", R"(
     with layouts as (
-      select distinct layout from enrolments where course_id = $1::bigint and last_read_at >= $2::timestamptz
+      select distinct layout from enrollments where course_id = $1::bigint and last_read_at >= $2::timestamptz
         and layout is not null),
       seen as (
       select distinct unnest(r.step_ids) as step_id from row_layouts r join layouts using (layout)
@@ -398,7 +398,7 @@ struct schedule_run
 
 sweep_store::sweep_store(db::pool& pool, settings s) : pool_(pool), settings_(std::move(s)) {}
 
-async::task<schedule_report> sweep_store::run_schedule_tick(std::set<enrolment_key> being_read)
+async::task<schedule_report> sweep_store::run_schedule_tick(std::set<enrollment_key> being_read)
 {
     const std::chrono::duration<double> now = std::chrono::steady_clock::now().time_since_epoch();
     const auto body = [&](db::transaction& tx) {

@@ -78,7 +78,7 @@ public:
     // One tick of the schedule, one transaction: takes or renews the lease and, when this instance leads,
     // starts what is due and plans the next calls, leaving out the students in `being_read`. After a crash,
     // the next tick of any instance finds the same things due. Ticks of one instance must not overlap.
-    async::task<schedule_report> run_schedule_tick(std::set<enrolment_key> being_read = {});
+    async::task<schedule_report> run_schedule_tick(std::set<enrollment_key> being_read = {});
     // Deletes old sweeps, requests and cooldowns. Safe on any instance at any time.
     async::task<void> purge_old_records();
     async::task<void> release_leadership(); // clean stop: the next leader need not wait for the lease

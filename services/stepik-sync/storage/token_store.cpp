@@ -55,7 +55,7 @@ constexpr db::statement discard_tokens{"learning.mark_tokens_lost", R"(
       where stepik_user_id = $1 and connection_id = $2 and refreshes = $3 and lost_at is null
       returning stepik_user_id, connection_id)
     select g.user_id, e.course_id from lost join accounts.v_stepik_tokens g using (stepik_user_id, connection_id)
-    join enrolments e using (stepik_user_id) join v_token_courses c using (course_id)
+    join enrollments e using (stepik_user_id) join v_token_courses c using (course_id)
     where e.left_at is null and not e.is_teacher order by e.course_id limit 1)"};
 
 constexpr db::statement delete_tokens{"learning.delete_unlinked_tokens", R"(

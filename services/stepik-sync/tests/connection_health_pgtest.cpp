@@ -53,7 +53,7 @@ TEST_CASE_METHOD(health_world, "a wrong secret, then the right one")
     CHECK(problem_names().empty());
     CHECK(query_value("select ok || ' ' || token_state from v_course_health") == "true ok");
     CHECK_FALSE(has_problem_metric("wrong_secret"));
-    CHECK(query_value("select count(*) from enrolments") == "1");
+    CHECK(query_value("select count(*) from enrollments") == "1");
 }
 
 TEST_CASE_METHOD(health_world, "what is wrong is logged, the secret and the token never are")

@@ -55,9 +55,9 @@ struct free_course : world
     }
 
     std::string stored_progress_source() { return query_value("select progress_source from courses"); }
-    void backdate_enrolment()
+    void backdate_enrollment()
     {
-        sql("update token_readings set enrolment_checked_at = now() - interval '2 hours'");
+        sql("update token_readings set enrollment_checked_at = now() - interval '2 hours'");
     }
 };
 
@@ -102,8 +102,8 @@ TEST_CASE_METHOD(
         {"user": 7, "date_joined": "2020-01-01T00:00:00Z"}, {"user": 900000101, "date_joined": "2025-07-01T09:00:00Z"}]})")
                                                  : stub_stepik::error_response(403, "no")};
     run_lookups();
-    CHECK(query_value(is_allowed ? "select date_joined = '2025-07-01T09:00:00Z' from enrolments"
-                                 : "select date_joined > now() - interval '1 hour' from enrolments") == "t");
+    CHECK(query_value(is_allowed ? "select date_joined = '2025-07-01T09:00:00Z' from enrollments"
+                                 : "select date_joined > now() - interval '1 hour' from enrollments") == "t");
     CHECK(problem_names().empty());
 }
 
@@ -112,7 +112,7 @@ TEST_CASE_METHOD(free_course, "only an explicit response makes a connected stude
     run_lookups();
     take_events();
     stub.remove_student(vera);
-    backdate_enrolment();
+    backdate_enrollment();
     for (const auto& unclear :
         {stub_stepik::error_response(403, "no"), stub_stepik::error_response(404, "no"),
             http::response::text(200, R"({"courses": [{"id": 247644}]})")})

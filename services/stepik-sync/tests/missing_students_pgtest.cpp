@@ -25,7 +25,7 @@ struct absence_world : world
     {
         return query_value(
             "select coalesce(string_agg(stepik_user_id::text, ' ' order by stepik_user_id), '') "
-            "from v_enrolments where left_at is not null");
+            "from v_enrollments where left_at is not null");
     }
 };
 
@@ -56,7 +56,7 @@ TEST_CASE_METHOD(
     CHECK(stub.single_lookups == 1);
 
     // Back after ten days away, with another date: the days in the course go on where they stopped.
-    sql("update enrolments set left_at = left_at - interval '10 days', last_read_at = last_read_at - interval "
+    sql("update enrollments set left_at = left_at - interval '10 days', last_read_at = last_read_at - interval "
         "'10 days' where left_at is not null");
     stub.students.push_back(gone);
     stub.find_student(ann).date_joined = base::to_iso8601(base::now());
@@ -66,7 +66,7 @@ TEST_CASE_METHOD(
     CHECK(take_events({"student_enrolled"}).size() == 1);
     CHECK(take_pass_events().size() == 1);
     const std::string joined = "select date_joined between '2025-07-10 23:00Z' and '2025-07-11 10:00Z' from "
-                               "v_enrolments where stepik_user_id = 900000101";
+                               "v_enrollments where stepik_user_id = 900000101";
     CHECK(query_value(joined) == "t");
     stub.pass_step(ann, 210);
     run_full_sweep();
@@ -82,7 +82,7 @@ TEST_CASE_METHOD(absence_world, "a student who left and returned between two syn
     stub.pass_step(ann, 101);
     run_full_sweep();
     CHECK(take_events({"student_enrolled", "student_left"}).empty());
-    CHECK(query_value("select date_joined = '2025-07-01 09:00Z' from v_enrolments") == "t");
+    CHECK(query_value("select date_joined = '2025-07-01 09:00Z' from v_enrollments") == "t");
 }
 
 TEST_CASE_METHOD(
@@ -121,7 +121,7 @@ TEST_CASE_METHOD(absence_world, "accounts that are not enrolled are remembered, 
     sql("update lookups set due_at = now() where stepik_user_id = 800000007"); // its backoff is over
     run_lookups();
     CHECK(stub.single_lookups == 51);
-    CHECK(query_value("select count(*) from enrolments") == "2");
+    CHECK(query_value("select count(*) from enrollments") == "2");
     CHECK(take_events({"student_left"}).empty()); // a student who was never enrolled has not left
 
     sql("delete from accounts.users");
@@ -135,7 +135,7 @@ TEST_CASE_METHOD(absence_world, "a student of another course is soon looked up o
     add_linked_account(800000001);
     add_linked_account(800000002);
     initial_sync();
-    sql("insert into enrolments (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep, found_by) "
+    sql("insert into enrollments (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep, found_by) "
         "values (1, 800000002, now(), now(), true, gen_random_uuid())");
     for (int i = 0; i < 3; ++i) {
         sql("update lookups set due_at = now()");
@@ -177,7 +177,7 @@ TEST_CASE_METHOD(absence_world, "a gradebook that is suddenly empty makes nobody
     {
         stub.learners_count = 0;
         sweep_and_look_up();
-        CHECK(query_value("select count(*) from v_enrolments where left_at is not null") == "30");
+        CHECK(query_value("select count(*) from v_enrollments where left_at is not null") == "30");
         run_on_loop([&]() { return one->watch.evaluate_all(); });
         CHECK(problem_names().empty());
     }
@@ -190,22 +190,22 @@ TEST_CASE_METHOD(absence_world, "staff keep no progress, and a student may becom
     stub.pass_lesson(ben, 20);
     initial_sync();
     run_lookups();
-    CHECK(query_value("select count(*) from v_enrolments") == "1"); // staff whom nobody here knows
+    CHECK(query_value("select count(*) from v_enrollments") == "1"); // staff whom nobody here knows
     add_linked_account(ben);
     sweep_and_look_up();
     const auto published = take_events({"student_enrolled"});
     REQUIRE(published.size() == 2);
     CHECK(published[1].data["role"] == "teacher");
-    CHECK(query_value("select is_teacher from v_enrolments where stepik_user_id = 900000102") == "t");
+    CHECK(query_value("select is_teacher from v_enrollments where stepik_user_id = 900000102") == "t");
     CHECK(take_pass_events().empty());
 
     stub.find_student(ann).is_teacher = true; // no page of students shows them any more
     sweep_and_look_up();
-    CHECK(query_value("select count(*) from v_enrolments where is_teacher and left_at is null") == "2");
+    CHECK(query_value("select count(*) from v_enrollments where is_teacher and left_at is null") == "2");
     CHECK(take_events({"student_left"}).empty());
     stub.find_student(ben).is_teacher = false;
     sweep_and_look_up();
-    CHECK(query_value("select is_teacher from v_enrolments where stepik_user_id = 900000102") == "f");
+    CHECK(query_value("select is_teacher from v_enrollments where stepik_user_id = 900000102") == "f");
     CHECK(take_pass_events().size() == 1);
 }
 
@@ -243,7 +243,7 @@ TEST_CASE_METHOD(absence_world, "staff first seen by a refresh are looked up aga
     check.stepik_user_id = ben;
     check.requested_by = "student";
     run_on_loop([&]() { return one->deliver(events::wrap("web-gateway", check)); });
-    CHECK(query_value("select is_teacher from v_enrolments where stepik_user_id = 900000102") == "t");
+    CHECK(query_value("select is_teacher from v_enrollments where stepik_user_id = 900000102") == "t");
     stub.remove_student(ben);
     sweep_and_look_up();
     CHECK(departed_students() == std::to_string(ben));
@@ -293,7 +293,7 @@ TEST_CASE_METHOD(absence_world, "departures are detected correctly, however the 
         if (gone.erase(who) > 0)
             stub.add_student(who);
         else if (query_value(
-                     "select count(*) from enrolments where stepik_user_id = " + std::to_string(who)) == "1")
+                     "select count(*) from enrollments where stepik_user_id = " + std::to_string(who)) == "1")
         {
             gone.insert(who);
             stub.remove_student(who);

@@ -26,10 +26,10 @@ struct polling_world : world
     {
         for (const std::string column :
             {"last_read_at", "first_seen_at", "results_changed_at", "polled_at", "poll_not_before"})
-            sql("update enrolments set " + column + " = " + column + " - interval '" + time + "'");
+            sql("update enrollments set " + column + " = " + column + " - interval '" + time + "'");
     }
 
-    student_ids planned_students(const std::set<enrolment_key>& being_read = {})
+    student_ids planned_students(const std::set<enrollment_key>& being_read = {})
     {
         student_ids out;
         for (const auto& r :
@@ -88,7 +88,7 @@ TEST_CASE_METHOD(polling_world, "the tasks left are those of the lesson that a s
 {
     stub.pass_step(ann, 210); // she has skipped lesson 20, which has one task
     solve(bob, 102);          // lesson 20 comes next
-    CHECK(query_value("select string_agg(tasks_left::text, ' ' order by stepik_user_id) from enrolments") ==
+    CHECK(query_value("select string_agg(tasks_left::text, ' ' order by stepik_user_id) from enrollments") ==
           "2 1");
     CHECK(planned_students() == student_ids{bob, ann});
     stub.pass_step(ann, 211);
@@ -112,7 +112,7 @@ TEST_CASE_METHOD(polling_world, "a student with an open page is read between the
     sql("insert into accounts.online_students values ('gateway', '{900000101}', now() + interval '1 hour')");
     CHECK(planned_students() == student_ids{ann});
     const std::string obstacle = GENERATE("update call_budgets set paused_until = now() + interval '1 hour'",
-        "update catalog.courses set state = 'paused'", "update enrolments set left_at = now()");
+        "update catalog.courses set state = 'paused'", "update enrollments set left_at = now()");
     sql(obstacle);
     CHECK(planned_students().empty());
 }
@@ -194,6 +194,6 @@ TEST_CASE_METHOD(
     CHECK(planned_students() == student_ids{ann});
     sql("update student_tokens set lost_at = now()");
     CHECK(planned_students().empty());
-    sql("update enrolments set results_changed_at = now()");
+    sql("update enrollments set results_changed_at = now()");
     CHECK(planned_students().empty());
 }

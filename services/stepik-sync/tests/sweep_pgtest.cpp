@@ -37,8 +37,8 @@ TEST_CASE_METHOD(world, "the first sweep stores every student and finds old pass
     stub.pass_lesson(ann, 20);
     initial_sync();
 
-    CHECK(query_value("select count(*) from enrolments") == "2"); // the teacher is none
-    CHECK(query_value("select bool_and(in_first_sweep) from enrolments") == "t");
+    CHECK(query_value("select count(*) from enrollments") == "2"); // the teacher is none
+    CHECK(query_value("select bool_and(in_first_sweep) from enrollments") == "t");
     CHECK(query_value("select count(*) from lesson_progress") == "6"); // the theory lesson has no results
     CHECK(query_value("select count(*) from lesson_progress where passed") == "1");
     CHECK(query_value(
@@ -66,13 +66,13 @@ TEST_CASE_METHOD(world, "a sweep that finds nothing new writes one time and send
         stub.add_student(ann + i);
     initial_sync();
     take_events();
-    const auto read_before = query_value("select max(last_read_at) from enrolments");
+    const auto read_before = query_value("select max(last_read_at) from enrollments");
     const auto lessons_before =
         query_value("select md5(string_agg(p::text, ',' order by p::text)) from lesson_progress p");
 
     run_full_sweep();
     CHECK(take_events().empty());
-    CHECK(query_value("select count(*) from enrolments where last_read_at > '" + read_before + "'") == "5");
+    CHECK(query_value("select count(*) from enrollments where last_read_at > '" + read_before + "'") == "5");
     CHECK(query_value("select md5(string_agg(p::text, ',' order by p::text)) from lesson_progress p") ==
           lessons_before);
     CHECK(query_value(
@@ -87,7 +87,7 @@ TEST_CASE_METHOD(world, "a pass is published once, with the interval it happened
     take_events();
     const auto read_before =
         query_value("select to_char(last_read_at at time zone 'UTC', 'YYYY-MM-DD\"T\"HH24:MI:SS.US\"Z\"') "
-                    "from enrolments");
+                    "from enrollments");
     stub.pass_step(ann, 101);
     run_full_sweep();
     CHECK(take_pass_events().empty()); // one of two tasks
@@ -95,7 +95,7 @@ TEST_CASE_METHOD(world, "a pass is published once, with the interval it happened
               "select steps_passed || '/' || steps_total || ' ' || missing_steps::text from lesson_progress "
               "where lesson_id = 10") == "1/2 {102}");
     const auto read_between = query_value("select to_char(last_read_at at time zone 'UTC', "
-                                          "'YYYY-MM-DD\"T\"HH24:MI:SS.US\"Z\"') from enrolments");
+                                          "'YYYY-MM-DD\"T\"HH24:MI:SS.US\"Z\"') from enrollments");
     stub.pass_step(ann, 102);
     stub.find_student(ann).last_viewed =
         "2026-01-02T10:00:00Z"; // earlier than the last sync: the grades were late
@@ -272,7 +272,7 @@ TEST_CASE_METHOD(world, "pages are expected, chained when there are more, and dr
         stub.add_student(ann + i);
     initial_sync();
     CHECK(query_value("select last_page || ' ' || page_rows from courses") == "3 2");
-    CHECK(query_value("select count(*) from enrolments") == "6");
+    CHECK(query_value("select count(*) from enrollments") == "6");
 
     SECTION("the next sweep schedules all at once and asks exactly for them")
     {
@@ -291,7 +291,7 @@ TEST_CASE_METHOD(world, "pages are expected, chained when there are more, and dr
         for (int i = 6; i < 11; ++i)
             stub.add_student(ann + i);
         run_full_sweep();
-        CHECK(query_value("select count(*) from enrolments") == "11");
+        CHECK(query_value("select count(*) from enrollments") == "11");
         CHECK(query_value("select last_page from courses") == "6");
     }
     SECTION("fewer students")
@@ -300,7 +300,7 @@ TEST_CASE_METHOD(world, "pages are expected, chained when there are more, and dr
         run_full_sweep();
         CHECK(query_value("select last_page from courses") == "1");
         CHECK(query_value("select count(*) from sweeps where outcome = 'good'") == "2");
-        CHECK(query_value("select count(*) from enrolments") == "6"); // nobody is forgotten
+        CHECK(query_value("select count(*) from enrollments") == "6"); // nobody is forgotten
     }
     SECTION("nobody at all")
     {
@@ -321,7 +321,7 @@ TEST_CASE_METHOD(world, "a full sweep of a thousand students costs at most 52 ca
     stub.revoke_tokens();
     const auto before = stub.tokens_given.size();
     run_full_sweep();
-    CHECK(query_value("select count(*) from enrolments") == "1000");
+    CHECK(query_value("select count(*) from enrollments") == "1000");
     // The revoked token cost one rejected call, which a real sweep does not have.
     CHECK(stub.tokens_given.size() - before == 1);
     CHECK(stub.total_calls() - 1 <= 52);

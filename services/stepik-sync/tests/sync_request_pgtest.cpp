@@ -110,7 +110,7 @@ TEST_CASE_METHOD(request_world, "the response says if the user is not enrolled, 
     const auto teacher = deliver_request(make_request(900000001));
     CHECK(teacher["outcome"] == "not_enrolled");
     CHECK_THAT(teacher["detail"].get<std::string>(), Catch::Contains("teaches"));
-    CHECK(query_value("select count(*) from enrolments where not is_teacher") == "1");
+    CHECK(query_value("select count(*) from enrollments where not is_teacher") == "1");
 }
 
 TEST_CASE_METHOD(request_world, "a student whom no sweep has seen yet is enrolled by the check")
@@ -121,7 +121,7 @@ TEST_CASE_METHOD(request_world, "a student whom no sweep has seen yet is enrolle
     stub.pass_lesson(ann, 20);
     CHECK(deliver_request(make_request())["newly_passed"] == nlohmann::json{20});
     CHECK(take_events({"student_enrolled"}).size() == 1);
-    CHECK(query_value("select in_first_sweep from enrolments") == "f");
+    CHECK(query_value("select in_first_sweep from enrollments") == "f");
 }
 
 TEST_CASE_METHOD(request_world, "a failure returns a message and allows another request")
@@ -182,5 +182,5 @@ TEST_CASE_METHOD(request_world, "only the row that was asked for is taken, whate
             R"(,"results":{}}]})",
         "application/json")};
     CHECK(deliver_request(make_request())["outcome"] == "not_enrolled");
-    CHECK(query_value("select count(*) from enrolments") == "1");
+    CHECK(query_value("select count(*) from enrollments") == "1");
 }

@@ -22,7 +22,7 @@ struct page
     std::size_t to = 0;
 };
 
-// The existing page nearest to `wanted`: the list may have changed since the button was made.
+// The existing page nearest to `pending`: the list may have changed since the button was made.
 page paginate(std::size_t things, std::int64_t wanted, std::size_t size = page_size);
 
 // The same for items that each have rows of buttons. A page holds as many as Telegram accepts.

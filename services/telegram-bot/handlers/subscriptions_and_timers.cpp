@@ -41,10 +41,10 @@ void subscribe_and_schedule(runtime::slice_daemon& daemon, bot_context& ctx, tel
     using namespace std::chrono_literals;
     daemon.run_when(sign_in_alert_exists, "send_security_alerts", [&ctx] { return notify_sign_in_changes(ctx); });
     daemon.run_periodically(15s, "watch_incidents", [&ctx] { return watch_incidents(ctx); });
-    daemon.run_periodically(15s, "count_what_waits", [&ctx] { return update_backlog_metrics(ctx); });
+    daemon.run_periodically(15s, "measure-backlog", [&ctx] { return update_backlog_metrics(ctx); });
     daemon.run_periodically(1min, "send_automated_messages", [&ctx] { return send_automated_messages(ctx); });
     daemon.run_periodically(5min, "check_channels", [&] { return refresh_due_channels(ctx, telegram); });
-    daemon.run_periodically(10min, "look_after_bots", [&ctx] { return clean_up_removed_bots(ctx); });
+    daemon.run_periodically(10min, "sync-bots", [&ctx] { return clean_up_removed_bots(ctx); });
     daemon.run_periodically(1h, "put_away", [&ctx] { return purge_old_data(ctx); });
 }
 

@@ -45,7 +45,7 @@ constexpr db::statement select_recipient{"telegram.select_recipient", R"(
       coalesce(p.need, '') as need
     from accounts.v_readers r join accounts.v_notification_settings n using (user_id)
     cross join unnest($2::bigint[]) as c (course_id)
-    left join accounts.v_user_enrolments e on e.user_id = $1 and e.course_id = c.course_id
+    left join accounts.v_user_enrollments e on e.user_id = $1 and e.course_id = c.course_id
     left join accounts.v_at_risk_students p on p.need in ('stuck', 'away') and p.course_id = c.course_id
       and p.stepik_user_id = e.stepik_user_id
     cross join lateral (select e.stepik_user_id is not null
@@ -75,7 +75,7 @@ constexpr int recipients_per_insert = 10'000;
 constexpr db::statement insert_recipients{"telegram.fix_recipients", R"(
     with given as (select * from unnest($3::uuid[], $4::bigint[], $5::bigint[], $6::boolean[], $7::text[], $8::text[])
         with ordinality as g (user_id, course_id, chat_id, is_stranger, outcome, occasion, nth)),
-      told as (insert into telegram.automated_message_deliveries select user_id, course_id, occasion from given
+      recorded as (insert into telegram.automated_message_deliveries select user_id, course_id, occasion from given
         where outcome = '' and occasion <> '' on conflict do nothing)
     insert into telegram.broadcast_recipients (broadcast_id, ordinal, chat_id, user_id, course_id, is_stranger, outcome)
     select $1::uuid, $2::int + nth, chat_id, user_id, course_id, is_stranger, nullif(outcome, '') from given)"};

@@ -87,7 +87,7 @@ constexpr db::statement lock_broadcast{
 // expecting a large part of them here.) A message that is missing from its queue ended long ago, but its outcome was
 // never recorded.
 constexpr db::statement select_open{"telegram.open_messages_of_broadcast", R"(
-    select r.ordinal, coalesce(m.state, q.state, 'unsure') as state, r.email_id is not null as by_mail,
+    select r.ordinal, coalesce(m.state, q.state, 'unconfirmed') as state, r.email_id is not null as by_mail,
       coalesce(c.gone and m.state in ('refused', 'dropped'), false) as gone, coalesce(m.due and c.takes, q.due, false) as ready
     from (select array_agg(ordinal) as places, array_agg(chat_id) as chats, array_agg(coalesce(bot, $3)) as bots,
         array_agg(email_id) as letters
@@ -115,8 +115,8 @@ constexpr db::statement update_progress{"telegram.update_progress", R"(
       finished_at = case when $2 in ('done', 'stopped') then now() end where broadcast_id = $1)"};
 
 constexpr db::statement update_reported{"telegram.update_reported",
-    "update telegram.broadcasts set told = told + 1, notified_at = now()"
-    " where broadcast_id = $1 and ($2 or notified_at < now() - interval '3 seconds') returning told"};
+    "update telegram.broadcasts set report_count = report_count + 1, notified_at = now()"
+    " where broadcast_id = $1 and ($2 or notified_at < now() - interval '3 seconds') returning report_count"};
 
 constexpr db::statement delete_old_recipients{"telegram.delete_old_recipients", R"(
     delete from telegram.broadcast_recipients where (broadcast_id, ordinal) in (
@@ -296,7 +296,7 @@ void save_broadcast(db::transaction& tx, const broadcast& b)
 std::optional<int> claim_progress_report_number(db::transaction& tx, const base::uuid& id, bool at_once)
 {
     const auto rows = tx.exec(update_reported, id, at_once);
-    return rows.empty() ? std::nullopt : std::optional(db::get<int>(rows[0], "told"));
+    return rows.empty() ? std::nullopt : std::optional(db::get<int>(rows[0], "report_count"));
 }
 
 bool purge_old_recipients(db::transaction& tx)

@@ -42,7 +42,7 @@ constexpr db::statement select_unnotified{"telegram.untold_closings", R"(
             select from access.v_entitlements t where t.user_id = s.user_id and t.course_id = c.course_id
               and coalesce(t.lesson_id = g.lesson_id, true) and t.since <= ends.access_until
               and coalesce(t.until > ends.access_until, true)) else true end)
-      and (not exists (select from accounts.v_user_enrolments e
+      and (not exists (select from accounts.v_user_enrollments e
           where e.course_id = c.course_id and e.user_id = s.user_id and e.left_at is not null)
         or exists (select from accounts.v_course_students t where t.course_id = c.course_id and t.user_id = s.user_id))
     order by s.user_id, c.course_id)"};

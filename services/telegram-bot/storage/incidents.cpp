@@ -4,7 +4,7 @@
 
 namespace coursegate::telegram_bot {
 
-BOOST_DESCRIBE_STRUCT(incident, (), (incident_id, course_id, kind, started_at, recovered_at, told))
+BOOST_DESCRIBE_STRUCT(incident, (), (incident_id, course_id, kind, started_at, recovered_at, report_count))
 
 namespace {
 
@@ -25,20 +25,20 @@ constexpr db::statement delete_unreported{"telegram.delete_unreported",
     "delete from telegram.incidents where ended_at is null and notified_at is null and recovered_at is not null"};
 
 constexpr db::statement claim_new{"telegram.claim_new", R"(
-    update telegram.incidents set told = told + 1, notified_at = now(), notified_detail = detail, notified_affected = affected
+    update telegram.incidents set report_count = report_count + 1, notified_at = now(), notified_detail = detail, notified_affected = affected
     where ended_at is null and notified_at is null and recovered_at is null and started_at <= now() - interval '1 minute'
-    returning incident_id, course_id, kind, started_at, now() as recovered_at, told)"};
+    returning incident_id, course_id, kind, started_at, now() as recovered_at, report_count)"};
 
 constexpr db::statement claim_changed{"telegram.incidents_that_changed", R"(
-    update telegram.incidents set told = told + 1, notified_at = now(), notified_detail = detail, notified_affected = affected
+    update telegram.incidents set report_count = report_count + 1, notified_at = now(), notified_detail = detail, notified_affected = affected
     where ended_at is null and notified_at <= now() - interval '1 minute' and recovered_at is null
       and (detail, affected) is distinct from (notified_detail, notified_affected)
-    returning incident_id, course_id, kind, started_at, now() as recovered_at, told)"};
+    returning incident_id, course_id, kind, started_at, now() as recovered_at, report_count)"};
 
 constexpr db::statement claim_resolved{"telegram.incidents_that_ended", R"(
-    update telegram.incidents set ended_at = now(), told = told + 1
+    update telegram.incidents set ended_at = now(), report_count = report_count + 1
     where ended_at is null and notified_at is not null and recovered_at <= now() - interval '2 minutes'
-    returning incident_id, course_id, kind, started_at, recovered_at, told)"};
+    returning incident_id, course_id, kind, started_at, recovered_at, report_count)"};
 
 constexpr db::statement select_staff{"telegram.staff_of_course", R"(
     select distinct c.bot, c.chat_id, n.locale, n.time_zone from accounts.v_roles r

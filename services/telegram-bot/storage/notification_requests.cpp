@@ -10,7 +10,7 @@ namespace {
 
 // The request may arrive after the erasure of the person whom it is about.
 constexpr db::statement insert_request{"telegram.insert_request", R"(
-    insert into telegram.notification_requests (user_id, fact, wanted, about_user_id) select $1::uuid, $2, $3, $4::uuid
+    insert into telegram.notification_requests (user_id, fact, payload, about_user_id) select $1::uuid, $2, $3, $4::uuid
     where not exists (select from accounts.v_closed_accounts where user_id = $4 and merged_into is null)
     on conflict do nothing)"};
 
@@ -26,17 +26,17 @@ constexpr db::statement delete_queued_notification{"telegram.delete_queued_notif
     delete from telegram.messages m using notice n where m.bot = n.bot and m.key = 'notice/' || n.notification_id)"};
 
 constexpr db::statement select_waiting{"telegram.waiting_wanted", R"(
-    select wanted, tried_telegram from telegram.notification_requests
+    select payload, tried_telegram from telegram.notification_requests
     where user_id = $1 and notification_id is null and dropped is null order by known_at, fact)"};
 
 constexpr db::statement update_dropped{"telegram.drop_wanted",
-    "update telegram.notification_requests set dropped = $3, wanted = null where user_id = $1 and fact = $2"};
+    "update telegram.notification_requests set dropped = $3, payload = null where user_id = $1 and fact = $2"};
 
 constexpr db::statement update_notified{"telegram.update_notified",
     "update telegram.notification_requests set notification_id = $3 where user_id = $1 and fact = $2"};
 
 constexpr db::statement update_erased{"telegram.update_erased",
-    "update telegram.notification_requests set wanted = null where notification_id = any ($1::uuid[])"};
+    "update telegram.notification_requests set payload = null where notification_id = any ($1::uuid[])"};
 
 constexpr db::statement update_undelivered{"telegram.tell_wanted_anew", R"(
     update telegram.notification_requests set notification_id = null,
@@ -44,17 +44,17 @@ constexpr db::statement update_undelivered{"telegram.tell_wanted_anew", R"(
     where notification_id = any ($1::uuid[]))"};
 
 constexpr db::statement select_request_of{"telegram.select_request_of",
-    "select wanted from telegram.notification_requests where notification_id = $1 and wanted is not null"};
+    "select payload from telegram.notification_requests where notification_id = $1 and payload is not null"};
 
 constexpr db::statement erase_abandoned{"telegram.erase_abandoned_requests", R"(
-    update telegram.notification_requests w set wanted = null from telegram.notifications n
-    where n.notification_id = w.notification_id and n.channel = 'email' and n.state = 'waiting' and w.wanted is not null
+    update telegram.notification_requests w set payload = null from telegram.notifications n
+    where n.notification_id = w.notification_id and n.channel = 'email' and n.state = 'waiting' and w.payload is not null
       and not exists (select from telegram.mail_queue where email_id = n.notification_id))"};
 
 events::notification_requested read_requested_event(const pqxx::row& r)
 {
     events::envelope around;
-    around.data = db::get<std::string>(r, "wanted");
+    around.data = db::get<std::string>(r, "payload");
     return events::unwrap<events::notification_requested>(around).value();
 }
 

@@ -82,8 +82,8 @@ constexpr db::statement update_settled{"telegram.update_settled", R"(
         and (m.state is null or m.state not in ('waiting', 'sending'))
       order by n.notification_id limit 500 for update of n skip locked)
     update telegram.notifications n set problem = done.failure,
-      unconfirmed_at = coalesce(done.unconfirmed_at, case when done.state = 'unsure' then now() end),
-      state = case when done.state = 'sent' then 'told' else 'failed' end,
+      unconfirmed_at = coalesce(done.unconfirmed_at, case when done.state = 'unconfirmed' then now() end),
+      state = case when done.state = 'sent' then 'sent' else 'failed' end,
       notified_at = case when done.state = 'sent' then coalesce(done.done_at, now()) end
     from done where n.notification_id = done.notification_id
     returning n.notification_id, n.user_id, n.state, coalesce(done.state = 'dropped', false) as chat_is_gone)"};
@@ -111,7 +111,7 @@ constexpr db::statement select_address{"telegram.address_for", R"(
     where notification_id = $1 and (s.by_email or n.is_urgent) and email <> '')"};
 
 constexpr db::statement update_email_outcome{"telegram.update_email_outcome", R"(
-    update telegram.notifications set state = $2, notified_at = case when $2 = 'told' then now() end,
+    update telegram.notifications set state = $2, notified_at = case when $2 = 'sent' then now() end,
       problem = (select nullif(problem, '') from telegram.mail_queue where email_id = notification_id)
     where notification_id = $1 and state = 'waiting')"};
 
@@ -269,7 +269,7 @@ delivery_results collect_delivery_results(db::transaction& tx)
     for (const auto& r : tx.exec(update_settled)) {
         ++out.count;
         const auto id = get<base::uuid>(r, "notification_id");
-        if (get<std::string>(r, "state") == "told") {
+        if (get<std::string>(r, "state") == "sent") {
             delivered.push_back(id);
             continue;
         }
@@ -300,8 +300,8 @@ std::optional<std::string> find_recipient_email(db::transaction& tx, const base:
 std::vector<notification_delays> record_email_outcome(
     db::transaction& tx, const base::uuid& notification_id, mail::final_status how)
 {
-    const auto* const state = how == mail::final_status::sent     ? "told"
-                              : how == mail::final_status::unsure ? "unsure"
+    const auto* const state = how == mail::final_status::sent     ? "sent"
+                              : how == mail::final_status::unconfirmed ? "unconfirmed"
                                                                   : "failed";
     tx.exec(update_email_outcome, notification_id, state);
     erase_request_texts(tx, {notification_id});

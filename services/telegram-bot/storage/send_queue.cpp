@@ -114,7 +114,7 @@ constexpr db::statement release_claimed{"telegram.release_claimed", R"(
 constexpr db::statement update_orphaned{"telegram.settle_lost_messages", R"(
     update messages m set claimed_by = null, claimed_until = null,
       unconfirmed_at = case when l.is_change then m.unconfirmed_at else now() end,
-      state = case when l.is_change or l.is_repeated then 'waiting' else 'unsure' end,
+      state = case when l.is_change or l.is_repeated then 'waiting' else 'unconfirmed' end,
       done_at = case when l.is_change or l.is_repeated then null else now() end
     from (select o.id, o.resend_if_unconfirmed and o.unconfirmed_at is null as is_repeated,
         coalesce(o.edits_message, (select t.message_id from messages t

@@ -2,7 +2,7 @@
 //
 // A message is marked `sending` before the call. Crash before that: the message still waits, and any instance sends
 // it. Crash after that, before the response is stored: delivery is unknown. When the claim expires, the message counts
-// as `unsure` and is sent again only if a duplicate is harmless (outgoing_messages.hpp).
+// as `unconfirmed` and is sent again only if a duplicate is harmless (outgoing_messages.hpp).
 #pragma once
 
 #include "domain/rate_limits.hpp"

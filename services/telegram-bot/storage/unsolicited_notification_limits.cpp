@@ -8,14 +8,14 @@ namespace coursegate::telegram_bot {
 namespace {
 
 // The person has paid for one of the authors' courses, has accepted one as a gift, or is enrolled in one. Except for
-// videos, an enrolment counts only after the person has signed in, because an author can write any address beside a
+// videos, an enrollment counts only after the person has signed in, because an author can write any address beside a
 // Stepik ID.
 constexpr db::statement select_senders{"telegram.senders_of", R"(
     with authors as (select user_id from accounts.v_roles where role = 'author' and course_id = $2),
       theirs as (select $2::bigint as course_id union
         select course_id from accounts.v_roles where role = 'author' and user_id in (select user_id from authors))
     select array(select 'user/' || user_id from authors order by 1) as authors,
-      exists (select from accounts.v_students s join accounts.v_user_enrolments e using (user_id)
+      exists (select from accounts.v_students s join accounts.v_user_enrollments e using (user_id)
         where s.user_id = $1 and e.course_id in (select course_id from theirs)
           and not exists (select from accounts.v_unverified_stepik_ids n where n.user_id = $1
             and $3 and s.telegram_id is null and not exists (

@@ -261,7 +261,7 @@ TEST_CASE("a broadcast can be for those who have not passed a lesson, or were no
         steps_total,
         missing_steps, backfill) select 5, n, 501, n < 1003, 1, 2, '{}', false
     from generate_series(1000, 1005) as n;
-    update learning.enrolments set last_viewed = now() - interval '8 days' where stepik_user_id < 1002)");
+    update learning.enrollments set last_viewed = now() - interval '8 days' where stepik_user_id < 1002)");
     w.run_scenario([&]() -> async::task<void> {
         const auto audience_prompt = co_await w.press_button(author, "cast_new_5");
         CHECK(staff_fixture::has_button(audience_prompt, "All students: 10"));
@@ -284,8 +284,8 @@ TEST_CASE("a broadcast can be for those who have not passed a lesson, or were no
         const auto again = co_await w.send_text(author, "Short");
         CHECK(again.replies.size() == 2);
         // Former students get no message either.
-        w.sql("update learning.enrolments set left_at = now() where stepik_user_id = 1008;"
-              "update learning.enrolments set is_teacher = true where stepik_user_id = 1009");
+        w.sql("update learning.enrollments set left_at = now() where stepik_user_id = 1008;"
+              "update learning.enrollments set is_teacher = true where stepik_user_id = 1009");
         const auto fewer = co_await w.press_button(author, "cast_new_5");
         CHECK(staff_fixture::has_button(fewer, "All students: 8"));
         w.sql("update catalog.courses set access_until = now()");
@@ -300,7 +300,7 @@ TEST_CASE(
     staff_fixture w;
     w.add_students(1000, 1003);
     w.sql(R"(
-    delete from learning.enrolments where stepik_user_id > 1000;
+    delete from learning.enrollments where stepik_user_id > 1000;
     insert into guests.guests (guest_id, course_id, email, user_id)
       select id, 5, email, id from accounts.users where telegram_id in (1000, 1001))");
     const auto routes = [&] {
@@ -448,8 +448,8 @@ TEST_CASE("an automated message is sent once for each trigger, within the daily 
     w.add_students(2000, 2060);
     w.sql(R"(
     update accounts.users set telegram_id = null, telegram_verified_at = null, stepik_courses = '{5}' where stepik_user_id >= 2000;
-    update learning.enrolments set last_viewed = now() - interval '15 days' where stepik_user_id >= 2000;
-    update learning.enrolments set last_viewed = now() - interval '1 year' where stepik_user_id = 2059;
+    update learning.enrollments set last_viewed = now() - interval '15 days' where stepik_user_id >= 2000;
+    update learning.enrollments set last_viewed = now() - interval '1 year' where stepik_user_id = 2059;
     insert into accounts.at_risk_students select 'away', 5, n, now() from generate_series(2000, 2059) n)");
     const auto sent_to = [&](const std::string& audience) {
         return w.query_number(

@@ -133,7 +133,7 @@ TEST_CASE("a gift is paid for once, and an unknown outcome is settled by the lis
     s.sql(
         "update telegram.bots set bot_id = 8090000001; update telegram.gift_calls set bot_id = 8090000001 where bot_id = 9");
     s.run_timers();
-    CHECK(s.gift_call_state(lost) == "not_done unknown");
+    CHECK(s.gift_call_state(lost) == "not_completed unknown");
     CHECK(s.gift_call_state(behind) == "done");
 
     const auto dearer = s.make_gift_request(bob), hasty = s.make_gift_request(bob),
@@ -148,7 +148,7 @@ TEST_CASE("a gift is paid for once, and an unknown outcome is settled by the lis
     CHECK(s.send_gift(hasty) == "waiting");
     CHECK(s.send_gift(died) == "waiting");
     s.sql(
-        "update telegram.gift_calls set state = 'asked', requested_at = now(), bot_id = 8090000001, chat_id = 7000000001"
+        "update telegram.gift_calls set state = 'requested', requested_at = now(), bot_id = 8090000001, chat_id = 7000000001"
         " where purchase_id = '" +
         base::to_string(died.purchase_id) + "'");
     s.run_timers();
@@ -234,7 +234,7 @@ TEST_CASE("lists, stickers and the reasons why a gift is rejected", "[gifts][wit
     CHECK(s.send_gift(orphan) == "waiting");
     s.sql("update telegram.gift_calls set queued_at = now() - interval '25 hours'");
     s.run_timers();
-    CHECK(s.gift_call_state(orphan) == "not_done not_sent");
+    CHECK(s.gift_call_state(orphan) == "not_completed not_sent");
     CHECK(s.stars_spent() == 30);
     CHECK(s.query_number("select count(transaction_id) from telegram.gift_calls") == 2);
 

@@ -38,7 +38,7 @@ TEST_CASE("course staff are notified once of a problem and once of its resolutio
       (6, true, null);
     insert into access.grants (grant_id, user_id, course_id, lesson_id, subscription_code, boom_media, state,
         cause,
-        priority) select gen_random_uuid(), gen_random_uuid(), 5, 501, 's', 'm', 'wanted', 'on_pass', 'fresh'
+        priority) select gen_random_uuid(), gen_random_uuid(), 5, 501, 's', 'm', 'pending', 'on_pass', 'fresh'
     from generate_series(1, 3))");
     w.run_scenario([&]() -> async::task<void> {
         co_await watch_incidents(*w.ctx);

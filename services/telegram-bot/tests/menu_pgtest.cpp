@@ -265,7 +265,7 @@ TEST_CASE("an unlinked user sees the course without progress, and how to link an
 TEST_CASE("a user who is not enrolled sees the public view and the reason", "[telegram]")
 {
     student_fixture s;
-    s.sql("delete from learning.enrolments; delete from access.grants");
+    s.sql("delete from learning.enrollments; delete from access.grants");
     CHECK_THAT(render_as_text(s.run_command(handle_start)),
         Contains("You are not enrolled in any of our courses on Stepik yet."));
     CHECK_THAT(render_as_text(s.press_button("lesson_5_501")),
@@ -285,7 +285,7 @@ TEST_CASE("a student of a free course is asked to connect Stepik", "[telegram][f
         connect && Contains("Your unlocked videos remain available."));
     CHECK_THAT(render_as_text(s.press_button("lesson_5_504")), connect);
     CHECK_THAT(render_as_text(s.press_button("lesson_5_501")), !connect);
-    s.sql("delete from learning.enrolments; delete from access.grants");
+    s.sql("delete from learning.enrollments; delete from access.grants");
     CHECK_THAT(render_as_text(s.run_command(handle_start)), connect && Contains("Connect Stepik once"));
 }
 

@@ -111,7 +111,7 @@ TEST_CASE("a notification requested twice is sent once", "[with-all]")
     CHECK(d.count_rows("telegram.outbox") == 0); // notification_sent is about videos
     CHECK(
         d.query_value(
-            "select string_agg(coalesce(left(wanted, 1), '-'), '' order by fact) from telegram.notification_requests") ==
+            "select string_agg(coalesce(left(payload, 1), '-'), '' order by fact) from telegram.notification_requests") ==
         "-{"); // the sent text is erased
 }
 
@@ -209,7 +209,7 @@ TEST_CASE("the confirmation email for a channel has the amount, and says how to 
     request_fixture d;
     const mail_server server;
     d.sql("update accounts.users set telegram_id = null;"
-          "insert into learning.enrolments (course_id, stepik_user_id, last_read_at, first_seen_at,"
+          "insert into learning.enrollments (course_id, stepik_user_id, last_read_at, first_seen_at,"
           " in_first_sweep, found_by) values (5, 900, now(), now(), false, gen_random_uuid());"
           "insert into telegram.channels (bot, chat_id, kind, title, course_id, with_course)"
           " values ('main', -1, 'channel', 'Club', 5, true)");
@@ -312,7 +312,7 @@ TEST_CASE("a notification waits for the end of quiet hours unless it is urgent",
     urgent.urgent = true;
     d.request_notification(urgent);
     CHECK(d.count_rows("telegram.messages where quiet_until is null") == 1);
-    d.sql("update telegram.notification_requests set wanted = replace(wanted, '\"until\":\"20', '\"until\":\"19')");
+    d.sql("update telegram.notification_requests set payload = replace(payload, '\"until\":\"20', '\"until\":\"19')");
     d.end_quiet_hours();
     CHECK(d.count_messages() == 2);
     CHECK(d.query_value("select dropped from telegram.notification_requests where fact = 'stream/1'") ==
@@ -326,7 +326,7 @@ TEST_CASE("an expired notification is sent neither by Telegram nor by email", "[
     n.until = base::now() + 1h;
     d.request_notification(n);
     d.sql("update telegram.messages set until = now() - interval '1 second';"
-          "update telegram.notification_requests set wanted = replace(wanted, '\"until\":\"20', '\"until\":\"19')");
+          "update telegram.notification_requests set payload = replace(payload, '\"until\":\"20', '\"until\":\"19')");
     d.run_on_loop([&]() -> async::task<void> {
         auto body = [](db::transaction& tx) {
             apply_quiet_hours_and_expiry(tx);
@@ -633,7 +633,7 @@ TEST_CASE("an author's students are notified of gifts beyond the daily limit", "
     };
     CHECK(offer("gift/1") == 0);
     d.sql(
-        "insert into learning.enrolments (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep, found_by)"
+        "insert into learning.enrollments (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep, found_by)"
         " select 5, stepik_user_id, now(), now(), true, gen_random_uuid() from accounts.v_students where user_id = '" +
         base::to_string(d.anna) + "'");
     CHECK(offer("gift/2") == 1);

@@ -137,7 +137,7 @@ TEST_CASE("a message that may have arrived is marked, and repeated only where th
     CHECK(p.received_texts(ann) == text_list{"notice", "notice"});
     CHECK(p.received_texts(bob) == text_list{"cast"});
     CHECK(p.query_value("select string_agg(key || ' ' || state, ', ' order by key) from telegram.messages"
-                        " where unconfirmed_at is not null") == "cast unsure, lost unsure, notice sent");
+                        " where unconfirmed_at is not null") == "cast unconfirmed, lost unconfirmed, notice sent");
 }
 
 TEST_CASE("a message that may have arrived twice is not sent a third time")
@@ -149,7 +149,7 @@ TEST_CASE("a message that may have arrived twice is not sent a third time")
     add_to_send_queue(p, {make_notification_message(ann, "notice", "notice")});
     drain_send_queue(p);
     CHECK(p.received_texts(ann) == text_list{"notice", "notice"});
-    CHECK(p.query_value("select state from telegram.messages where key = 'notice'") == "unsure");
+    CHECK(p.query_value("select state from telegram.messages where key = 'notice'") == "unconfirmed");
 }
 
 TEST_CASE("a Telegram outage loses no message")
@@ -192,7 +192,7 @@ TEST_CASE("no message is used to probe whether Telegram is back")
         "POST", "faults", {{"target", "telegram"}, {"kind", "bad_gateway_html"}, {"count", 9}});
     add_to_send_queue(p, all);
     drain_send_queue(p, 1, {5, 0, 0}); // one call is over before the next begins
-    const auto lost = p.query_number("select count(*) from telegram.messages where state = 'unsure'");
+    const auto lost = p.query_number("select count(*) from telegram.messages where state = 'unconfirmed'");
     CHECK(lost >= 5);
     CHECK(lost < 8);
     CHECK(p.query_number("select count(*) from telegram.messages where state = 'sent'") == 15 - lost);

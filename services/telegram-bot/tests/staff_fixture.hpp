@@ -114,7 +114,7 @@ public:
             "insert into telegram.chats (bot, chat_id) select 'main', n from " +
             range +
             ";"
-            "insert into learning.enrolments (course_id, stepik_user_id, last_viewed, last_read_at, "
+            "insert into learning.enrollments (course_id, stepik_user_id, last_viewed, last_read_at, "
             "first_seen_at,"
             " in_first_sweep, found_by) select " +
             std::to_string(course_id) + ", n, now(), now(), now(), false, gen_random_uuid() from " + range);

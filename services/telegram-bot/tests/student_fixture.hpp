@@ -120,7 +120,7 @@ public:
 
     void enrol(std::int64_t course)
     {
-        sql("insert into learning.enrolments (course_id, stepik_user_id, date_joined, last_read_at, "
+        sql("insert into learning.enrollments (course_id, stepik_user_id, date_joined, last_read_at, "
             "first_seen_at, in_first_sweep, found_by) values (" +
             std::to_string(course) +
             ", 900, now() - interval '3 days', now(), now(), false, gen_random_uuid())");
@@ -280,7 +280,7 @@ private:
         pass_lesson(501);
         grant_lesson(501, "confirmed");
         pass_lesson(502);
-        grant_lesson(502, "asked");
+        grant_lesson(502, "requested");
         sql(R"(
     insert into learning.lesson_progress values (5, 900, 504, false, 1, 2, '{7005}', null, null, null,
         false, null))");

@@ -48,6 +48,6 @@ struct course_settings
 };
 
 inline constexpr std::array<std::string_view, 6> rule_names{
-    "on_pass", "always", "on_enrolment", "with_previous", "after_days", "manual"};
+    "on_pass", "always", "on_enrollment", "with_previous", "after_days", "manual"};
 
 } // namespace coursegate::web_gateway

@@ -8,7 +8,7 @@ void require_rule_permission(const staff_rights& may, const std::string& rule)
 {
     if (rule == "always" && !may.changes_all)
         throw request_error(error_kind::forbidden, slug::forbidden,
-            "Only an admin can unlock lessons for everyone with an account. Use on_enrolment to unlock them "
+            "Only an admin can unlock lessons for everyone with an account. Use on_enrollment to unlock them "
             "for all enrolled students.",
             "rule");
 }

@@ -9,10 +9,10 @@ constexpr db::statement select_courses_with_lesson{"learning.courses_with_lesson
     "select distinct s.course_id from learning.v_structure s join catalog.courses c using (course_id)"
     " where s.lesson_id = $1 order by s.course_id"};
 
-constexpr db::statement select_enrolment{"learning.enrolment",
+constexpr db::statement select_enrollment{"learning.enrollment",
     "select date_joined, coalesce(date_joined, first_seen_at) as joined_at, last_viewed, last_read_at, left_at,"
     "   is_teacher"
-    " from learning.v_enrolments"
+    " from learning.v_enrollments"
     " where course_id = $1 and stepik_user_id = $2"};
 
 constexpr db::statement select_progress{"learning.lesson_state",
@@ -63,13 +63,13 @@ std::vector<std::int64_t> courses_with_lesson(db::transaction& tx, std::int64_t 
     return db::column<std::int64_t>(tx.exec(select_courses_with_lesson, lesson_id), "course_id");
 }
 
-std::optional<trail_enrolment> enrolment_of(
+std::optional<trail_enrollment> enrollment_of(
     db::transaction& tx, std::int64_t course_id, std::int64_t stepik_user_id)
 {
-    const auto rows = tx.exec(select_enrolment, course_id, stepik_user_id);
+    const auto rows = tx.exec(select_enrollment, course_id, stepik_user_id);
     if (rows.empty())
         return std::nullopt;
-    trail_enrolment out;
+    trail_enrollment out;
     out.date_joined = db::get_optional<base::time_point>(rows[0], "date_joined");
     out.joined_at = db::get_optional<base::time_point>(rows[0], "joined_at");
     out.last_viewed = db::get_optional<base::time_point>(rows[0], "last_viewed");

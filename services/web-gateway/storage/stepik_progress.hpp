@@ -19,7 +19,7 @@ namespace coursegate::web_gateway {
 // The courses whose structure has this lesson, ascending.
 std::vector<std::int64_t> courses_with_lesson(db::transaction& tx, std::int64_t lesson_id);
 
-std::optional<trail_enrolment> enrolment_of(
+std::optional<trail_enrollment> enrollment_of(
     db::transaction& tx, std::int64_t course_id, std::int64_t stepik_user_id);
 std::optional<trail_progress> progress_of(
     db::transaction& tx, std::int64_t course_id, std::int64_t stepik_user_id, std::int64_t lesson_id);

@@ -196,13 +196,13 @@ base::uuid request_buyer_import(db::transaction& tx, const actor& by, std::int64
     events::buyer_import_requested e;
     e.request_id = o.request_id;
     e.course_id = course_id;
-    e.wish = keeps_what_is_open ? "keep" : "rules";
+    e.resolution = keeps_what_is_open ? "keep" : "rules";
     e.buyer_id = base::to_string(buyer_id);
     e.user_id = base::to_string(user_id);
     e.actor = o.actor;
     e.reason = by.why.value_or("");
     write_audit(tx, by, "buyer.take_over", "user/" + *e.user_id + "/" + course_audit_target(course_id),
-        nullptr, nlohmann::json{{"request_id", base::to_string(o.request_id)}, {"wish", e.wish}});
+        nullptr, nlohmann::json{{"request_id", base::to_string(o.request_id)}, {"resolution", e.resolution}});
     outbox::add(tx, service_name, e, cause_of(by));
     return o.request_id;
 }
@@ -216,7 +216,7 @@ base::uuid request_ignore_buyers(db::transaction& tx, const actor& by, std::int6
     events::buyer_import_requested e;
     e.request_id = o.request_id;
     e.course_id = course_id;
-    e.wish = "leave";
+    e.resolution = "leave";
     e.actor = o.actor;
     e.reason = by.why.value_or("");
     outbox::add(tx, service_name, e, cause_of(by));

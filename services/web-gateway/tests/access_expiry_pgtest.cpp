@@ -147,7 +147,7 @@ TEST_CASE("an individual expiry locks unpurchased lessons on every page until it
     CHECK(c.g.call("PUT", api, R"({"access_until": "2070-01-01T00:00:00Z"})").error_summary() ==
           "400 missing_field reason");
     CHECK(c.g.call("PUT", api, R"({"access_until": "2070-01-01T00:00:00Z", "reason": "x"})").status == 200);
-    CHECK(explain_access(c, 502).at("/stage") == "asked");
+    CHECK(explain_access(c, 502).at("/stage") == "requested");
     const auto olga = c.add_member("olga@example.net", "444444444", R"({"role": "support"})");
     CHECK(c.call_with_key(c.create_api_key(olga, {"grants"}), "DELETE", api, R"({"reason": "x"})").status ==
           403);
@@ -258,12 +258,12 @@ TEST_CASE("the table of students follows the list's filter, whatever its length"
     update accounts.users set first_name = '=1+1', last_name = '"A"' where first_name = 'Anna';
     insert into accounts.users (id, email, stepik_user_id)
     select gen_random_uuid(), 's' || n || '@example.org', 1000 + n from generate_series(1, 1100) n;
-    insert into fixture.v_enrolments (course_id, stepik_user_id)
+    insert into fixture.v_enrollments (course_id, stepik_user_id)
     select case when n <= 1000 then 5 else 6 end, 1000 + n from generate_series(1, 1100) n;
     insert into accounts.at_risk_students (need, course_id, stepik_user_id) values ('stuck', 5, 900))");
-    // Without the real table's index and statistics, each student reads all enrolments.
-    c.g.sql("create index on fixture.v_enrolments (stepik_user_id); "
-            "analyze fixture.v_enrolments, accounts.users");
+    // Without the real table's index and statistics, each student reads all enrollments.
+    c.g.sql("create index on fixture.v_enrollments (stepik_user_id); "
+            "analyze fixture.v_enrollments, accounts.users");
     CHECK(std::ranges::count(clara.get("/admin/students/csv").text, '\n') == 1002);
     CHECK(clara.get("/admin/students?show=stuck").contains("href=\"/admin/students/csv?audience=stuck\""));
     const auto stuck = clara.get("/admin/students/csv?show=stuck");
@@ -289,7 +289,7 @@ TEST_CASE("an unenrolled student keeps unlocked lessons, sees that no new ones u
     classroom c;
     c.sign_in();
     c.g.sql(
-        "update fixture.v_enrolments set left_at = now(); delete from fixture.v_grants where lesson_id <> 501;"
+        "update fixture.v_enrollments set left_at = now(); delete from fixture.v_grants where lesson_id <> 501;"
         "update fixture.v_lesson_state set passed = true");
     const auto page = c.dashboard();
     CHECK(has(lesson_html(page, 501), "data-state=\"open\""));
@@ -315,7 +315,7 @@ TEST_CASE("a Stepik teacher sees why the course has no progress for them, and wh
         "insert into fixture.v_sync_requests select request_id, 5, 900, now(), now(), 'not_enrolled', null"
         " from accounts.requests");
     c.g.sql(
-        "update fixture.v_enrolments set is_teacher = true; delete from fixture.v_grants; delete from fixture.v_lesson_state");
+        "update fixture.v_enrollments set is_teacher = true; delete from fixture.v_grants; delete from fixture.v_lesson_state");
     const auto sentence = "You teach this course, so Stepik does not track your progress.";
     const auto asks = c.dashboard();
     for (const int lesson : {501, 503, 504})

@@ -20,7 +20,7 @@ struct explain_fixture
             R"({"parts": [{"part": 1, "boom_media": "AAAAAAAA", "subscription_code": "SBX1"}]})";
         REQUIRE(g.call("PUT", "/v1/courses/5/lessons/501/media", body).status == 200);
         g.sql(R"(
-    insert into fixture.v_enrolments
+    insert into fixture.v_enrollments
     values (5, 900, '2026-01-01', '2026-01-05', '2026-01-06', '2026-01-01', true);
     insert into fixture.v_lesson_state
     values (5, 900, 501, false, 1, 3, '{7001,7002}', null, null, null, false);
@@ -99,13 +99,13 @@ TEST_CASE("the explanation follows a grant through its states")
     s.g.sql("update fixture.v_lesson_state set passed = true, steps_passed = 3, missing_steps = '{}',"
             " passed_after = '2026-01-06', passed_before = '2026-01-07', seen_at = '2026-01-07'");
     CHECK(why().at("/stage") == "being_decided");
-    s.set_grant_state("wanted");
-    CHECK(why().at("/stage") == "wanted");
+    s.set_grant_state("pending");
+    CHECK(why().at("/stage") == "pending");
     s.g.sql("update fixture.v_provider_health set ok = false, problem = 'The key is not accepted.'");
     CHECK(why().at("/student/sentence").find("is not responding") != std::string::npos);
     CHECK(why().at("/ops/provider_problems/0") == "The key is not accepted.");
-    s.set_grant_state("asked");
-    CHECK(why().at("/stage") == "asked");
+    s.set_grant_state("requested");
+    CHECK(why().at("/stage") == "requested");
     CHECK(why().at("/trail/grants/0/requested_at") == "2026-01-07T00:00:01.000000Z");
     s.set_grant_state(
         "failed", ", provider_reason, next_attempt_at", ", 'Buyer limit reached', now() + interval '90 s'");
@@ -157,14 +157,14 @@ TEST_CASE("staff see who revoked a lesson and why, in one sentence")
     CHECK(w.at("/trail/decision/detail") == "revoked by olga: not paid: twice");
     CHECK(w.at("/trail/decision/because") == "not paid: twice");
     CHECK(w.at("/student/sentence") == "The video for “Hello” is locked.");
-    s.g.sql("delete from fixture.v_enrolments where stepik_user_id = 900"); // a course of nobody's any more
+    s.g.sql("delete from fixture.v_enrollments where stepik_user_id = 900"); // a course of nobody's any more
     CHECK(s.explain_access("user=" + s.anna + "&lesson=501").at("/stage") == "revoked");
 }
 
 TEST_CASE("a student without an account has an explanation too")
 {
     explain_fixture s;
-    s.g.sql("insert into fixture.v_enrolments values (5, 901, '2026-01-01', null, now(), now(), true)");
+    s.g.sql("insert into fixture.v_enrollments values (5, 901, '2026-01-01', null, now(), now(), true)");
     const auto w = s.explain_access("stepik_user=901&lesson=501&lang=ru");
     CHECK(w.at("/stage") == "no_account");
     CHECK(w.at("/user/user_id") == "null");
@@ -236,9 +236,9 @@ TEST_CASE("the explanation names purchased, gifted or won access, and its expiry
             "', 5, 501, now() - interval '1 day', null, '17', 'manually');" // a translatable message
             "insert into fixture.v_lesson_decision values ('" +
             s.anna + "', 5, 501, true, 'entitled', '', now())");
-    s.set_grant_state("wanted", ", entitled_by", ", 'guest-list'");
+    s.set_grant_state("pending", ", entitled_by", ", 'guest-list'");
     auto w = s.explain_access("user=" + s.anna + "&lesson=501&lang=ru");
-    CHECK(w.at("/stage") == "wanted");
+    CHECK(w.at("/stage") == "pending");
     CHECK(w.at("/student/sentence") == "Видео урока «Hello» ждёт своей очереди и скоро откроется.");
     s.set_grant_state("confirmed", ", entitled_by", ", 'guest-list'");
     w = s.explain_access("user=" + s.anna + "&lesson=501&lang=ru");

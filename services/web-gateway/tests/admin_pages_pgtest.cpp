@@ -202,7 +202,7 @@ TEST_CASE("the grant list has all timestamps, filters and pagination, and author
     s.g.sql(R"(
     insert into fixture.v_grants (grant_id, user_id, course_id, lesson_id, subscription_code, state, cause,
         priority) select ('ffffffff-0000-7000-8000-' || lpad(n::text, 12, '0'))::uuid, user_id, 6, 504, 'S',
-      'wanted', 'on_pass',
+      'pending', 'on_pass',
       'fresh' from fixture.v_grants, generate_series(1, 58) n where grant_id = ')" +
             boriss + "'");
     const auto first = s.support.get("/admin/grants?student=boris");
@@ -280,7 +280,7 @@ TEST_CASE("the grant stream continues from its page's cursor, respects permissio
         const auto annas = s.add_grant(s.anna, 5, 501);
         const auto annas_event = s.grant_issued_event(annas, s.anna, 5);
         co_await s.append_event(annas_event);
-        const auto waiting = s.add_grant(s.boris, 6, 504, "wanted");
+        const auto waiting = s.add_grant(s.boris, 6, 504, "pending");
         events::lesson_passed pass;
         pass.course_id = 6;
         pass.stepik_user_id = 901;
@@ -351,7 +351,7 @@ TEST_CASE("the grant stream continues from its page's cursor, respects permissio
 TEST_CASE("the grant stream applies its filter, reports rows that stop matching, and batches events")
 {
     admin_fixture s;
-    const auto page = s.support.get("/admin/grants?state=wanted&course=6");
+    const auto page = s.support.get("/admin/grants?state=pending&course=6");
     auto watch = [&]() -> async::task<void> {
         sse_client stream(s.g.executor(), s.g.port());
         const auto target = stream_url(page);
@@ -412,7 +412,7 @@ TEST_CASE("analytics show enrollment, progress and unwatched videos")
     s.add_grant(s.boris, 5, 502, "confirmed", "2 days");
     s.add_grant(s.boris, 5, 504, "failed");
     s.g.sql(R"(
-    insert into fixture.v_enrolments
+    insert into fixture.v_enrollments
     values (5, 901, now() - interval '9 days', now() - interval '1 day', now(),
         now(), false), (6, 901, now(), now() - interval '8 days', now(), now(), false);
     insert into fixture.v_lesson_state values (5, 901, 501, true, 3, 3, '{}', now(), now(), now(), false))");
@@ -470,8 +470,8 @@ TEST_CASE("analytics name the three lessons at which most students stop, and com
     admin_fixture s;
     // 20 have enrolled: 4 never began, 6 passed the first lesson alone, 7 the second one, 3 the last. Of each the odd ones are gone.
     s.g.sql(R"(
-    delete from fixture.v_enrolments; delete from fixture.v_lesson_state;
-    insert into fixture.v_enrolments select 5, 1000 + n, now() - (case when n <= 8 then 10 else 45 end) * interval '1 day',
+    delete from fixture.v_enrollments; delete from fixture.v_lesson_state;
+    insert into fixture.v_enrollments select 5, 1000 + n, now() - (case when n <= 8 then 10 else 45 end) * interval '1 day',
       now() - (case n % 2 when 1 then 30 else 1 end) * interval '1 day', now(), now(), false from generate_series(1, 20) n;
     insert into fixture.v_lesson_state select 5, 1000 + n, 501, true, 3, 3, '{}', now(), now(), now(), false from generate_series(5, 20) n;
     insert into fixture.v_lesson_state select 5, 1000 + n, 502, true, 5, 5, '{}', now(), now(), now(), false from generate_series(11, 20) n;
@@ -507,7 +507,7 @@ TEST_CASE("analytics list the students behind a figure, and CSV exports are safe
 {
     admin_fixture s;
     s.g.sql(R"(
-    delete from fixture.v_enrolments; insert into fixture.v_enrolments select 5, 900 + n, now() - interval
+    delete from fixture.v_enrollments; insert into fixture.v_enrollments select 5, 900 + n, now() - interval
       '9 days', now() - (n || ' days')::interval, now(), now(), false
     from generate_series(0, 119) n;update accounts.users set first_name = '=HYPERLINK("x")'
     where stepik_user_id = 901;

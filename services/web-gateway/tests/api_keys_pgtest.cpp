@@ -29,7 +29,7 @@ struct api_keys_fixture : classroom
         g.add_course(6);
         assign_role(clara, R"({"role": "author", "course_id": 6})");
         g.sql(R"(
-    insert into fixture.v_enrolments values (6, 901, now(), null, now(), now(), false);
+    insert into fixture.v_enrollments values (6, 901, now(), null, now(), now(), false);
     insert into fixture.v_grants (grant_id, user_id, course_id, lesson_id, subscription_code, state,
         cause, priority, attempts) values (gen_random_uuid(), ')" +
               boris + "', 6, 501, 'SIX', 'confirmed', 'on_pass', 'fresh', 1)");
@@ -242,7 +242,7 @@ TEST_CASE("an author's key sees and changes the author's course and nobody else'
           "404 course_not_found course");
 
     const auto before = o.g.database_snapshot();
-    const auto rule = R"({"scope": "course", "rule": "on_enrolment"})";
+    const auto rule = R"({"scope": "course", "rule": "on_enrollment"})";
     CHECK(o.call_with_key(key, "PUT", "/v1/courses/5/rules", rule).error_summary() ==
           "404 course_not_found course_id");
     CHECK(o.call_with_key(key, "PUT", "/v1/courses/5", R"({"title": "mine"})").error_summary() ==

@@ -68,7 +68,7 @@ struct authorization_fixture : classroom
     insert into catalog.uploads (show_id, course_id, lesson_id, title, file_title)
     select show_id, 5, 504, title, title from tickets.shows)");
         g.sql(
-            "update fixture.v_enrolments set left_at = now();"
+            "update fixture.v_enrollments set left_at = now();"
             "insert into accounts.requests (request_id, kind, course_id, lesson_id, user_id, actor, batch_id) values"
             " (gen_random_uuid(), 'revoke', 5, 504, '" +
             anna + "', 'x', gen_random_uuid())");

@@ -35,7 +35,7 @@ struct classroom
         add_video(503, "CCCCCCCC");
         add_video(504, "DDDDDDDD");
         g.sql(R"(
-    insert into fixture.v_enrolments values (5, 900, now() - interval '3 days', null, now() - interval
+    insert into fixture.v_enrollments values (5, 900, now() - interval '3 days', null, now() - interval
         '3 minutes', now() - interval '3 days', false);
     insert into fixture.v_lesson_state values
       (5, 900, 501, true, 3, 3, '{}', now() - interval '90 s', now() - interval '60 s', now(), false),
@@ -45,7 +45,7 @@ struct classroom
     insert into fixture.v_provider_health values (5, true, null, now(), 'closed', 5, 0, 0);)");
         set_grant(501, "confirmed",
             "(select passed_after + interval '40 s' from fixture.v_lesson_state where lesson_id = 501)");
-        set_grant(502, "asked");
+        set_grant(502, "requested");
     }
 
     void add_video(int lesson, const std::string& code)

@@ -112,8 +112,8 @@ TEST_CASE("which lessons rules unlock, and who gets access when they change")
     CHECK(unlocked_lessons({}, student).empty());
     CHECK(unlocked_lessons({}, passed_two) == lessons{2, 3}); // 3 has no tasks: with the one before it
     CHECK(unlocked_lessons({make_access_rule("course", 5, "always")}, nobody) == lessons{1, 2, 3, 4});
-    CHECK(unlocked_lessons({make_access_rule("course", 5, "on_enrolment")}, nobody).empty());
-    CHECK(unlocked_lessons({make_access_rule("course", 5, "on_enrolment")}, student) == lessons{1, 2, 3, 4});
+    CHECK(unlocked_lessons({make_access_rule("course", 5, "on_enrollment")}, nobody).empty());
+    CHECK(unlocked_lessons({make_access_rule("course", 5, "on_enrollment")}, student) == lessons{1, 2, 3, 4});
     CHECK(unlocked_lessons({make_access_rule("course", 5, "manual")}, passed_two).empty());
     CHECK(unlocked_lessons({make_access_rule("module", 10, "after_days", 2)}, student) == lessons{1, 2, 3});
     CHECK(unlocked_lessons({make_access_rule("module", 10, "after_days", 3)}, student).empty());
@@ -121,7 +121,7 @@ TEST_CASE("which lessons rules unlock, and who gets access when they change")
     CHECK(unlocked_lessons({make_access_rule("course", 5, "always"), make_access_rule("module", 10, "manual"),
                                make_access_rule("lesson", 1, "always")},
               nobody) == lessons{1, 3, 4});
-    // The first lesson with "with_previous" waits for nothing but enrolment.
+    // The first lesson with "with_previous" waits for nothing but enrollment.
     CHECK(unlocked_lessons({make_access_rule("lesson", 1, "with_previous")}, student) == lessons{1});
     CHECK(unlocked_lessons({make_access_rule("lesson", 1, "with_previous")}, nobody).empty());
     CHECK(unlocked_lessons(

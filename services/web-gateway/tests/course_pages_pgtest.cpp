@@ -527,11 +527,11 @@ TEST_CASE("the impact of a rule is previewed before it is saved")
                        R"({"email": ")" + std::string(name) + R"(@example.net", "boom_code": ")" + code +
                            R"(", "stepik_user_id": )" + std::to_string(stepik) + "}")
                     .status == 201);
-    o.g.sql("insert into fixture.v_enrolments values (5, 901, now() - interval '1 day', null, now(), now(), "
+    o.g.sql("insert into fixture.v_enrollments values (5, 901, now() - interval '1 day', null, now(), now(), "
             "false)");
 
     const auto before = o.g.database_snapshot();
-    const auto enrolled = o.submit_rule_form("look", "lesson:504", "on_enrolment");
+    const auto enrolled = o.submit_rule_form("look", "lesson:504", "on_enrollment");
     CHECK(enrolled.status == 200);
     CHECK(enrolled.contains("Tasks: for all enrolled students"));
     CHECK(enrolled.contains("2 people would get access immediately."));
@@ -569,7 +569,7 @@ TEST_CASE("the impact of a rule is previewed before it is saved")
     CHECK(o.submit_rule_form("look", "course", "always").contains("2 people would get access immediately."));
     o.g.sql("delete from fixture.v_entitlements");
 
-    const auto saved = o.submit_rule_form("save", "lesson:504", "on_enrolment", "", "a gift");
+    const auto saved = o.submit_rule_form("save", "lesson:504", "on_enrollment", "", "a gift");
     CHECK(saved.header("Location") == "/admin/courses/5/rules?done=saved");
     CHECK(o.g.last_event("access_rule_changed").at("/data/course_id") == "5");
     CHECK(o.g.last_audit().at("/why") == "a gift");
@@ -673,7 +673,7 @@ TEST_CASE("an author finds a student on Stepik by email, and confirms the link")
     CHECK(o.g.database_snapshot() == before);
 
     // An ID entered by an author applies once the course lists it, which holds for anyone found on Stepik.
-    o.g.sql("insert into fixture.v_enrolments (course_id, stepik_user_id) values (5, 901)");
+    o.g.sql("insert into fixture.v_enrollments (course_id, stepik_user_id) values (5, 901)");
     const fields link{{"csrf", o.csrf}, {"stepik_user_id", found.hidden_field("stepik_user_id")},
         {"reason", "found by e-mail"}};
     CHECK(o.at.post(boris + "/account", link).status == 303);

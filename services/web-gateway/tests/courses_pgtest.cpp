@@ -276,7 +276,7 @@ TEST_CASE("the other slices' real views have what is read from them")
     const auto id = base::new_uuid();
     auto body = [&](db::transaction& tx) {
         courses_with_lesson(tx, 1);
-        enrolment_of(tx, 5, 1);
+        enrollment_of(tx, 5, 1);
         CHECK(progress_of(tx, 5, 1, 1)->missing.size() == 1);
         find_sync_request(tx, id);
         load_recent_syncs(tx, 5, id);

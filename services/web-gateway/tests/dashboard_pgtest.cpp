@@ -116,14 +116,14 @@ TEST_CASE("the next action is on top, and only the current module is expanded")
     CHECK(done.contains("<details class=\"module\" id=\"module-5-51\">"));
 }
 
-TEST_CASE("without an enrolment, progress counts the lessons that were watched to the end")
+TEST_CASE("without an enrollment, progress counts the lessons that were watched to the end")
 {
     classroom c;
     c.sign_in();
     for (const int lesson : {502, 503, 504})
         c.set_grant(lesson, "confirmed", "now()");
     c.g.sql(R"(
-    delete from fixture.v_enrolments; delete from fixture.v_lesson_state;
+    delete from fixture.v_enrollments; delete from fixture.v_lesson_state;
     insert into fixture.v_entitlements select 'shop', id, 5, null, now(), null, 'order' from accounts.users where stepik_user_id = 900;
     insert into accounts.playback_positions (user_id, course_id, lesson_id, part, ended_at)
       select user_id, 5, n, 1, case when n <> 502 then now() end from fixture.v_entitlements, generate_series(501, 503) n)");
@@ -224,7 +224,7 @@ TEST_CASE("after a refund the card says when the access ended, and offers to buy
     CHECK(has(course_card_html(c.dashboard()),
         "Solve on Stepik")); // a student of the course can still earn the videos
 
-    c.g.sql("delete from fixture.v_enrolments");
+    c.g.sql("delete from fixture.v_enrollments");
     CHECK(course_card_html(c.dashboard()).empty());
     CHECK(c.dashboard().contains("class=\"button\" " + button));
 
@@ -299,7 +299,7 @@ TEST_CASE("a day is written as the reader writes it")
     REQUIRE(c.g.call("PUT", "/v1/courses/5/rules",
                    R"({"scope": "lesson", "scope_id": 504, "rule": "after_days", "days": 30})")
                 .status == 200);
-    c.g.sql("update fixture.v_enrolments set date_joined = '2099-01-05 23:00+00'");
+    c.g.sql("update fixture.v_enrollments set date_joined = '2099-01-05 23:00+00'");
     c.sign_in();
     CHECK(has(lesson_html(c.dashboard(), 504), "откроется 4 февраля 2099"));
 }
@@ -326,7 +326,7 @@ TEST_CASE("the live fragment is served separately, and resent only when it has c
 {
     classroom c;
     testkit::avoid_midnight();
-    c.g.sql("update fixture.v_enrolments set last_read_at = '2026-01-06'");
+    c.g.sql("update fixture.v_enrollments set last_read_at = '2026-01-06'");
     c.set_grant(501, "confirmed", "'2026-01-06'"); // too old to show the unlock time
     c.sign_in();
     const auto part = c.b.get("/dashboard/courses");
@@ -411,7 +411,7 @@ TEST_CASE("an API client refreshes progress and reads why a lesson is locked")
     CHECK(c.call_with_key(key, "GET", "/v1/me/lessons/7").error_summary() == "404 lesson_not_found id");
 
     c.g.add_course(6);
-    c.g.sql("insert into fixture.v_enrolments values (6, 900, now(), null, now(), now(), false)");
+    c.g.sql("insert into fixture.v_enrollments values (6, 900, now(), null, now(), now(), false)");
     CHECK(c.call_with_key(key, "GET", "/v1/me/lessons/501").error_summary() == "409 course_ambiguous course");
     CHECK(c.call_with_key(key, "GET", "/v1/me/lessons/501?course=6").at("/course_title") == "Course 6");
     c.g.sql("update accounts.users set stepik_user_id = null");
@@ -533,7 +533,7 @@ TEST_CASE("the dashboard in JSON comes again only when it has changed")
 {
     classroom c;
     testkit::avoid_midnight();
-    c.g.sql("update fixture.v_enrolments set last_read_at = '2026-01-06'");
+    c.g.sql("update fixture.v_enrollments set last_read_at = '2026-01-06'");
     c.set_grant(501, "confirmed", "'2026-01-06'"); // too old to show the unlock time
     c.sign_in();
     const auto tag = c.b.get("/v1/me/dashboard").header("ETag");
@@ -561,7 +561,7 @@ TEST_CASE("a course that was never read, and a lesson that has left it")
     const auto page = c.dashboard();
     CHECK(has(lesson_html(page, 501), "data-state=\"open\"")); // opened stays opened
     CHECK_FALSE(page.contains("data-lesson=\"5-504\""));
-    c.g.sql("delete from fixture.v_structure; update fixture.v_enrolments set last_read_at = null");
+    c.g.sql("delete from fixture.v_structure; update fixture.v_enrollments set last_read_at = null");
     const auto unread = c.dashboard();
     CHECK(unread.contains("Lessons are still syncing from Stepik."));
     CHECK(unread.contains("Your progress has not synced from Stepik yet."));

@@ -106,7 +106,7 @@ TEST_CASE("the device limit is shown to the student and staff, and one button ra
 TEST_CASE("operators pause Boomstream updates, and everybody sees when, by whom and why")
 {
     classroom c;
-    c.set_grant(502, "wanted");
+    c.set_grant(502, "pending");
     c.sign_in();
     const std::string pause = R"({"paused": true, "reason": "they move"})";
     const auto key = c.create_api_key(c.anna, {"read", "grants"});
@@ -164,11 +164,11 @@ TEST_CASE("an author can import or ignore external buyers only for their own stu
 
     const auto csrf = page.hidden_field("csrf");
     c.b.post("/admin/problems/buyers",
-        {{"csrf", csrf}, {"course", "5"}, {"wish", "keep"}, {"what", "take"}, {"reason", "paid before"}});
+        {{"csrf", csrf}, {"course", "5"}, {"resolution", "keep"}, {"what", "take"}, {"reason", "paid before"}});
     CHECK(c.g.count_events("buyer_import_requested") == 1); // the other account is none of this author's
     const auto event = c.g.last_event("buyer_import_requested");
     CHECK(event.at("/data/user_id") == c.anna);
-    CHECK(event.at("/data/wish") == "keep");
+    CHECK(event.at("/data/resolution") == "keep");
 
     const auto key = c.create_api_key(c.anna, {"read", "grants"});
     const auto list = c.call_with_key(key, "GET", "/v1/courses/5/external-buyers");
@@ -176,11 +176,11 @@ TEST_CASE("an author can import or ignore external buyers only for their own stu
     CHECK(list.at("/buyers/1/user_id") == "null");
     const std::string one = "/v1/courses/5/external-buyers";
     CHECK(c.call_with_key(key, "POST", one,
-               R"({"wish": "rules", "buyer": "00000000-0000-7000-8000-000000000002", "reason": "x"})")
+               R"({"resolution": "rules", "buyer": "00000000-0000-7000-8000-000000000002", "reason": "x"})")
               .error_summary() == "404 user_not_found buyer");
     CHECK(
-        c.call_with_key(key, "POST", one, R"({"wish": "leave", "reason": "theirs"})").size("/requests") == 1);
-    CHECK(c.g.last_event("buyer_import_requested").at("/data/wish") == "leave");
+        c.call_with_key(key, "POST", one, R"({"resolution": "leave", "reason": "theirs"})").size("/requests") == 1);
+    CHECK(c.g.last_event("buyer_import_requested").at("/data/resolution") == "leave");
 }
 
 TEST_CASE("authorized staff retry all grants of a cause, with a reason")

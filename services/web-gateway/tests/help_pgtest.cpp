@@ -160,7 +160,7 @@ TEST_CASE("a question reaches support staff once, and the student gets the answe
     d.g.run([&]() -> async::task<void> { co_await d.g.db().transact(purge); });
     CHECK(d.g.count_rows("accounts.questions") == 1);
     CHECK(d.b.get("/profile/data").contains("Because."));
-    CHECK(d.g.call("DELETE", "/v1/users/" + d.anna, R"({"reason": "asked"})").status < 300);
+    CHECK(d.g.call("DELETE", "/v1/users/" + d.anna, R"({"reason": "requested"})").status < 300);
     CHECK(d.g.count_rows("accounts.question_messages") == 0);
 }
 

@@ -26,7 +26,7 @@ struct imports_fixture : classroom
         clara = add_member("clara@example.net", "333333333", R"({"role": "author", "course_id": 5})");
         REQUIRE(author.sign_in("clara@example.net", "333333333").status == 303);
         g.sql(
-            "insert into fixture.v_enrolments (course_id, stepik_user_id, first_seen_at) values (5, 901, now())");
+            "insert into fixture.v_enrollments (course_id, stepik_user_id, first_seen_at) values (5, 901, now())");
     }
 
     static page_response upload(browser& by, const std::string& table, const std::string& csrf)

@@ -76,7 +76,7 @@ TEST_CASE("a lesson's link tells a visitor outside the course how to join, and s
         "insert into fixture.v_reserved_courses (course_id, since, path) values (5, 'epoch', '/shop?course=5')");
     CHECK(boris.get("/go/5/502?update=1").contains("requires a purchase. <a href=\"/shop?course=5\">"));
 
-    c.g.sql("insert into fixture.v_enrolments values (5, 901, now(), null, now(), now(), false)");
+    c.g.sql("insert into fixture.v_enrollments values (5, 901, now(), null, now(), now(), false)");
     CHECK(boris.get(boris.get("/go/5/502?update=1").header("Location")).contains("Buy to unlock"));
 }
 
@@ -84,7 +84,7 @@ TEST_CASE("the page of a passed lesson asks for its queued grant to go first", "
 {
     classroom c;
     c.sign_in();
-    c.set_grant(502, "wanted");
+    c.set_grant(502, "pending");
     c.b.get("/lessons/502?course=5");
     CHECK(c.g.query_value("select lesson_id from accounts.v_requests where is_waiting") == "502");
 }

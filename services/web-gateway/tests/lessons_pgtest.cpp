@@ -351,7 +351,7 @@ TEST_CASE("a student viewing a removed lesson is informed, and finds it in its n
     CHECK(gone.status == 200);
     CHECK(gone.contains("“Tasks” is no longer part of “Course 5” on Stepik."));
     c.g.add_course(6);
-    c.g.sql("insert into fixture.v_enrolments values (6, 900, now(), null, now(), now(), false)");
+    c.g.sql("insert into fixture.v_enrollments values (6, 900, now(), null, now(), now(), false)");
     CHECK(c.b.get("/lessons/504").contains("<a href=\"/dashboard#course-6\">"));
 }
 
@@ -381,7 +381,7 @@ TEST_CASE("a lesson of several courses asks which one is meant")
 {
     classroom c;
     c.g.add_course(6);
-    c.g.sql("insert into fixture.v_enrolments values (6, 900, now(), null, now(), now(), false)");
+    c.g.sql("insert into fixture.v_enrollments values (6, 900, now(), null, now(), now(), false)");
     c.sign_in();
     const auto asked = c.b.get("/lessons/501");
     CHECK(asked.status == 200);

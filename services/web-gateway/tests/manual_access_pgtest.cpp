@@ -162,7 +162,7 @@ TEST_CASE("an author sees unenrolled students who still have access, and revokes
 {
     author_fixture c;
     CHECK_FALSE(c.clara.get("/admin/courses/5").contains("left the course"));
-    c.g.sql("update fixture.v_enrolments set left_at = now() - interval '1 hour'");
+    c.g.sql("update fixture.v_enrollments set left_at = now() - interval '1 hour'");
     c.g.sql(
         "insert into fixture.v_entitlements (slice, user_id, course_id) select 'billing', id, 5 from accounts.users"
         " where stepik_user_id is not null"); // what was bought stays open

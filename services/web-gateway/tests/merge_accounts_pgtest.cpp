@@ -22,7 +22,7 @@ struct merge_fixture : classroom
     }
     void enrol_in_course_6()
     {
-        g.sql("insert into fixture.v_enrolments (course_id, stepik_user_id) values (6, 900)");
+        g.sql("insert into fixture.v_enrollments (course_id, stepik_user_id) values (6, 900)");
     }
 };
 

@@ -401,7 +401,7 @@ TEST_CASE("the Mini App shows the student's pages, and its forms do what the sit
 
     // A lesson of two courses asks which one is meant.
     c.g.add_course(6);
-    c.g.sql("insert into fixture.v_enrolments values (6, 900, now(), null, now(), now(), false)");
+    c.g.sql("insert into fixture.v_enrollments values (6, 900, now(), null, now(), now(), false)");
     CHECK(c.get(token, "/app/parts/lessons/501").contains("href=\"/lessons/501?course=6\""));
 }
 

@@ -24,7 +24,7 @@ struct two_authors_fixture : site_with_providers
         site.wiring().passwords.mail = nowhere;
         site.wiring().urls.telegram_bot = "course_bot";
         g.sql(
-            "insert into fixture.v_enrolments (course_id, stepik_user_id, first_seen_at) values (6, 900, now())");
+            "insert into fixture.v_enrollments (course_id, stepik_user_id, first_seen_at) values (6, 900, now())");
         stubs.people["vera"] = {
             {"sub", "g-vera"}, {"id", 42}, {"email", "vera@example.org"}, {"email_verified", true}};
         stubs.people["bob"] = {{"sub", "g-bob"}};
@@ -517,7 +517,7 @@ TEST_CASE("an owner can sign in whether the address is only unverified, verified
     s.g.sql("insert into accounts.audit_log (who, target, request_id, what)"
             " select 'user/' || id, 'user/' || id, 'x', 'identity.link'"
             " from accounts.users where email in ('google@example.org', 'phone@example.org')");
-    s.g.sql("insert into fixture.v_enrolments (course_id, stepik_user_id) values (5, 905), (6, 905);"
+    s.g.sql("insert into fixture.v_enrollments (course_id, stepik_user_id) values (5, 905), (6, 905);"
             "insert into accounts.user_roles (user_id, role) values ('" +
             ids["role"] + "', 'support')");
     auto by_code = s.new_browser();

@@ -133,7 +133,7 @@ TEST_CASE("the data export has all personal data and no secrets")
     CHECK_FALSE(file.contains("123456789"));
     CHECK_FALSE(file.contains("boris"));
     CHECK_FALSE(file.contains("hmac"));
-    CHECK_FALSE(file.contains("_box"));
+    CHECK_FALSE(file.contains("_ciphertext"));
     CHECK_FALSE(file.contains("token"));
     browser outsider(c.g);
     CHECK(outsider.get("/profile/data").status == 302);

@@ -63,8 +63,8 @@ TEST_CASE("the narrowest rule governs a lesson")
     CHECK(rule_for(l, rules).rule == "always");
     rules.push_back(make_rule("module", 71, "manual"));
     CHECK(rule_for(l, rules).scope == "course");
-    rules.push_back(make_rule("module", 70, "on_enrolment"));
-    CHECK(rule_for(l, rules).rule == "on_enrolment");
+    rules.push_back(make_rule("module", 70, "on_enrollment"));
+    CHECK(rule_for(l, rules).rule == "on_enrollment");
     rules.push_back(make_rule("lesson", 7, "manual"));
     CHECK(rule_for(l, rules).rule == "manual");
     CHECK(rule_for(l, rules).scope_id == 7);

@@ -25,7 +25,7 @@ struct search_fixture : classroom
             " from (" +
             names +
             ") n returning stepik_user_id)"
-            " insert into fixture.v_enrolments (course_id, stepik_user_id) select 5, stepik_user_id from added");
+            " insert into fixture.v_enrollments (course_id, stepik_user_id) select 5, stepik_user_id from added");
     }
 };
 

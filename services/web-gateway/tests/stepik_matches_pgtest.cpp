@@ -100,7 +100,7 @@ TEST_CASE_METHOD(roster, "linked, changed or ineligible accounts stay unchanged,
             "update accounts.users set created_by = 'user/" +
             author +
             "' where email = 'ann@example.org';"
-            "insert into learning.enrolments (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep,"
+            "insert into learning.enrollments (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep,"
             " found_by) values (6, 900, now(), now(), true, gen_random_uuid())");
         CHECK(simulate_email_match(900) ==
               "linked"); // the outcome does not reveal the other course, and the ID opens nothing there

@@ -19,7 +19,7 @@ struct stepik_sign_in_fixture : site_with_providers
     void enrol(int number)
     {
         g.sql(
-            "insert into fixture.v_enrolments (course_id, stepik_user_id, first_seen_at, in_first_sweep) values (5, " +
+            "insert into fixture.v_enrollments (course_id, stepik_user_id, first_seen_at, in_first_sweep) values (5, " +
             std::to_string(number) + ", now(), false)");
     }
 

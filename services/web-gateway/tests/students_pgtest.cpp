@@ -89,7 +89,7 @@ TEST_CASE("the student list shows progress and who needs attention")
 
     // Anna comes and solves, and has passed nothing for a week.
     c.g.sql(
-        "update fixture.v_enrolments set date_joined = now() - interval '30 days', last_viewed = now() - interval '1 day';"
+        "update fixture.v_enrollments set date_joined = now() - interval '30 days', last_viewed = now() - interval '1 day';"
         "update fixture.v_lesson_state set passed_before = now() - interval '9 days' where passed");
     CHECK(list().contains("Stuck <b>1</b>"));
     CHECK(list("?show=stuck").contains("Stuck on “Tasks”: 1 of 2 solved"));
@@ -118,7 +118,7 @@ TEST_CASE("the student list shows progress and who needs attention")
     }
 
     // Then she stays away, and later has passed everything.
-    c.g.sql("update fixture.v_enrolments set last_viewed = now() - interval '15 days'");
+    c.g.sql("update fixture.v_enrollments set last_viewed = now() - interval '15 days'");
     CHECK(list("?show=stuck").contains("No contacts found."));
     CHECK(list("?show=away").contains(c.anna_page_path()));
     CHECK(list("?show=away").contains("2 weeks ago"));
@@ -128,7 +128,7 @@ TEST_CASE("the student list shows progress and who needs attention")
     // Boris is on Stepik's list of another author's course only, Dmitry of this one.
     c.g.add_course(6);
     c.g.sql(
-        "insert into fixture.v_enrolments (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep)"
+        "insert into fixture.v_enrollments (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep)"
         " values (5, 904, now(), now(), false), (6, 901, now(), now(), false)");
     const auto strangers = list("?show=no-account");
     CHECK(strangers.contains("Stepik student 904"));

@@ -126,7 +126,7 @@ TEST_CASE("a course changes only to a single subscription that has all its video
     const std::string red = "Subscription: one code unlocks 4 videos";
     CHECK(c.author.get("/admin/courses/5").contains("class=\"exposed\""));
     CHECK(c.author.get("/admin").contains(red));
-    c.submit_course_form("first-steps");
+    c.submit_course_form("setup-checklist");
     CHECK(c.author.get("/admin/courses/5").contains(red));
 
     const auto reported = c.g.count_events("lesson_media_changed");
@@ -193,7 +193,7 @@ TEST_CASE("a student watches in the group until each video has its own code")
         "update fixture.v_grants set videos = '{AAAAAAAA,EEEEEEEE}' where lesson_id = 501;"
         "insert into fixture.v_grants (grant_id, user_id, course_id, lesson_id, subscription_code, state, has_group_code)"
         " values (gen_random_uuid(), '" +
-        c.anna + "', 5, 501, 'SINGLE', 'wanted', false)");
+        c.anna + "', 5, 501, 'SINGLE', 'pending', false)");
     c.set_boomstream_code("555666777", "SINGLE", "AAAAAAAA");
     c.set_boomstream_code("555666888", "SINGLE", "EEEEEEEE");
     c.set_boomstream_code("555666999", "SINGLE", "BBBBBBBB");
@@ -270,7 +270,7 @@ TEST_CASE("opening a bought lesson that waits in line asks once for it to go fir
     c.g.sql(
         "insert into fixture.v_entitlements (slice, user_id, course_id, since, source, cause) values ('billing', '" +
         c.anna + "', 5, now() - interval '1 minute', 'order 1', '')");
-    c.set_grant(504, "wanted");
+    c.set_grant(504, "pending");
     c.b.get("/lessons/501?course=5");
     CHECK(c.g.count_events("device_reset_requested") == 0);
     for (int times = 0; times < 2; ++times)

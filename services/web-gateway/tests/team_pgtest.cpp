@@ -110,7 +110,7 @@ TEST_CASE("a link lets one person apply, and permissions begin when the owner co
                own_key = t.create_api_key(t.olga, {"me"});
     CHECK(t.call_with_key(key, "PUT", "/v1/courses/5", R"({"title": "New"})").status == 200);
     CHECK(t.call_with_key(key, "PUT", "/v1/courses/5", R"({"boomstream_api_key": "mine"})").status == 403);
-    CHECK(t.call_with_key(key, "GET", "/v1/courses/5/rule-preview?scope=course&rule=on_enrolment").at("/people") ==
+    CHECK(t.call_with_key(key, "GET", "/v1/courses/5/rule-preview?scope=course&rule=on_enrollment").at("/people") ==
           "[]");
     CHECK(t.submit_form(t.curator, "/admin/courses/5/team/leave").contains("You have left the team"));
     CHECK(t.call_with_key(key, "GET", "/v1/courses").status == 401);
@@ -147,10 +147,10 @@ TEST_CASE(
     // The same author's second course is not the member's.
     t.g.add_course(6);
     t.assign_role(t.clara, R"({"role": "author", "course_id": 6})");
-    t.g.sql("insert into fixture.v_enrolments (course_id, stepik_user_id) values (6, 900)");
+    t.g.sql("insert into fixture.v_enrollments (course_id, stepik_user_id) values (6, 900)");
     CHECK_FALSE(lent.is_signed_in());
     CHECK(let_in(t.curator).status == 403);
-    t.g.sql("delete from fixture.v_enrolments where course_id = 6");
+    t.g.sql("delete from fixture.v_enrollments where course_id = 6");
     t.put_member(t.olga, 5, R"("students")");
     CHECK_FALSE(lent.is_signed_in());
 

@@ -62,7 +62,7 @@ TEST_CASE("Today shows daily activity, students who need help and recently passe
     today_fixture s;
     testkit::avoid_midnight();
     CHECK(s.boris.get("/admin").contains("Today no students have been active yet"));
-    s.g.sql("update fixture.v_enrolments set last_viewed = now()");
+    s.g.sql("update fixture.v_enrollments set last_viewed = now()");
     s.set_grant(504, "failed");
     s.g.sql("update fixture.v_grants set updated_at = now(), next_attempt_at = null where state = 'failed'");
     s.g.run([&]() -> async::task<void> {
@@ -94,7 +94,7 @@ TEST_CASE("Today lists a student who has been stuck for a week, with the lesson 
 {
     today_fixture s;
     s.g.sql(R"(
-    update fixture.v_enrolments set date_joined = now() - interval '20 days', last_viewed = now() - interval '2 days';
+    update fixture.v_enrollments set date_joined = now() - interval '20 days', last_viewed = now() - interval '2 days';
     update fixture.v_lesson_state set passed_before = now() - interval '8 days' where passed)");
     const auto load = [&] { s.g.run([&] { return refresh_student_segments(s.g.wiring()); }); };
     load();

@@ -96,7 +96,7 @@ struct enumeration_fixture : classroom
       email_verified_at)
     select gen_random_uuid(), 'h' || n || '@example.org', 'Geheim', '7916000000' || n, 910 + n, now(), 70 + n, now(), now()
     from generate_series(1, 6) n;
-    insert into fixture.v_enrolments (course_id, stepik_user_id) select 5, 910 + n from generate_series(1, 6) n;
+    insert into fixture.v_enrollments (course_id, stepik_user_id) select 5, 910 + n from generate_series(1, 6) n;
     insert into accounts.user_roles (user_id, role) select id, 'support' from accounts.users where email = 'h4@example.org')");
     }
 
@@ -157,7 +157,7 @@ struct enumeration_fixture : classroom
             };
             // Streams do not end, and the rest asks Boomstream or the broker.
             if (r.method == "GET" && any_of({"/admin", "/v1/"}) &&
-                !any_of({"stream", "moves", "choice", "videos", "dead_letter_count", "/v1/me"}))
+                !any_of({"stream", "updates", "choice", "videos", "dead-letters", "/v1/me"}))
                 run_probe({"GET " + r.pattern});
         }
         seen.push_back(g.query_value(

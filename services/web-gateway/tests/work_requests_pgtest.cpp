@@ -234,7 +234,7 @@ TEST_CASE("grants are listed newest first, filtered and in pages")
     };
     add(1, anna, 501, "confirmed", "on_pass");
     add(2, boris, 501, "failed", "on_pass");
-    add(3, anna, 502, "wanted", "manual");
+    add(3, anna, 502, "pending", "manual");
     add(4, base::to_string(base::new_uuid()), 504, "confirmed", "backfill"); // its user is gone
 
     const auto lessons = [&](const std::string& query) {

@@ -89,7 +89,7 @@ void record_attempt_metric(const delivery_attempt& t)
     const auto* how = t.is_delivered  ? "delivered"
                       : t.is_gone     ? "gone"
                       : t.next_attempt_at ? "failed"
-                                      : "given_up";
+                                      : "abandoned";
     metrics::get_counter(
         "coursegate_webhook_attempts_total", "Webhook delivery attempts, by outcome", {{"outcome", how}})
         .increment();

@@ -178,7 +178,7 @@ std::string delivery_status_text(const page_translator& tr, const webhook& w, co
 {
     if (d.state == "delivered")
         return tr.text(say("delivered"));
-    if (d.state == "given_up")
+    if (d.state == "abandoned")
         return tr.text(say("delivery failed"));
     if (w.state != "active")
         return tr.text(say("waiting for the webhook to be resumed"));
@@ -263,7 +263,7 @@ async::task<http::response> render_webhook(const context& ctx, http::request& re
             {{"day", tr.format_day(*w.old_secret_until)}});
     for (const auto& [value, name] : std::to_array<std::pair<std::string, std::string_view>>(
              {{"", say("All")}, {"waiting", say("pending")}, {"delivered", say("delivered")},
-                 {"given_up", say("delivery failed")}}))
+                 {"abandoned", say("delivery failed")}}))
         data["filters"].push_back({{"path", webhook_path(id) + (value.empty() ? "" : "?state=" + value)},
             {"text", tr.text(name)}, {"chosen", state.value_or("") == value}});
     for (const auto& one : found)

@@ -172,8 +172,8 @@ async::task<http::response> list_deliveries_route(
     const auto id = webhook_id_from_path(request);
     query_reader query(request);
     const auto state = query.text("state");
-    if (state && *state != "waiting" && *state != "delivered" && *state != "given_up")
-        throw invalid("state", "The state must be one of waiting, delivered, given_up.");
+    if (state && *state != "waiting" && *state != "delivered" && *state != "abandoned")
+        throw invalid("state", "The state must be one of waiting, delivered, abandoned.");
     const auto before = query.number("cursor");
     const auto limit = query.limit(50, 500);
     query.reject_unread_fields();

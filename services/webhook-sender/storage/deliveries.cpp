@@ -126,7 +126,7 @@ constexpr db::statement resend_many{"webhooks.resend_deliveries", R"(
     update webhooks.deliveries set state = 'waiting', due_at = null, attempt_count = 0, first_attempt_at = null
     where delivery_id in (select delivery_id from webhooks.deliveries
       where webhook_id = $1 and coalesce(claimed_until, '-infinity') <= now() and created_at >= $2
-        and (state = 'given_up' or (state = 'waiting' and attempt_count > 0)) order by delivery_id limit $3) returning ordering_key)"};
+        and (state = 'abandoned' or (state = 'waiting' and attempt_count > 0)) order by delivery_id limit $3) returning ordering_key)"};
 
 constexpr db::statement lock_old{"webhooks.lock_old",
     "select 1 from webhooks.webhooks where webhook_id in (select webhook_id from webhooks.deliveries"
@@ -291,7 +291,7 @@ void record_attempt(
     const auto found = tx.exec(lock_webhook, w.webhook_id, webhook_retry_period.count());
     if (found.empty())
         return; // deleted meanwhile
-    const auto state = t.is_delivered ? "delivered" : t.next_attempt_at ? "waiting" : "given_up";
+    const auto state = t.is_delivered ? "delivered" : t.next_attempt_at ? "waiting" : "abandoned";
     const auto tried = tx.exec(update_tried, d.delivery_id, d.attempt_count, state, t.next_attempt_at, t.status,
         t.response_body, t.problem, t.took.count());
     if (tried.empty())

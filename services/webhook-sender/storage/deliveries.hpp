@@ -103,7 +103,7 @@ struct webhook_delivery
     base::uuid event_id{};
     std::string type;
     std::string body;
-    std::string state; // waiting, delivered, given_up
+    std::string state; // waiting, delivered, abandoned
     int attempt_count = 0;
     base::time_point created_at{};
     std::optional<base::time_point> last_attempt_at{};

@@ -21,7 +21,7 @@ constexpr db::statement select_contacts{"webhooks.contacts", R"(
     where o.order_id is not null or e.task_id is not null
       or (e.user_id is not null
         and exists (select from accounts.v_buyers b where b.user_id = u.user_id and b.course_id = e.course_id))
-      or exists (select from accounts.v_user_enrolments l where l.course_id = e.course_id and l.user_id = u.user_id))"};
+      or exists (select from accounts.v_user_enrollments l where l.course_id = e.course_id and l.user_id = u.user_id))"};
 
 } // namespace
 

@@ -228,7 +228,7 @@ TEST_CASE("after three days without success an event is given up, and the webhoo
     o.sql(R"(
     update webhooks.webhooks set failing_since = failing_since - interval '3 days';
     update webhooks.deliveries set first_attempt_at = first_attempt_at - interval '3 days', due_at = now())");
-    now.run_until([&] { return o.count_deliveries("state = 'given_up'") == 1; });
+    now.run_until([&] { return o.count_deliveries("state = 'abandoned'") == 1; });
     const auto off = o.call_api("GET", path).body;
     CHECK(off["state"] == "off");
     CHECK(off["disabled_reason"] == "failing");
@@ -290,7 +290,7 @@ TEST_CASE(
     command("resume");
     now.run_until([&] { return o.count_deliveries("state = 'delivered'") == 3; });
     CHECK(page_contains(o.gateway.get(o.clara, path + "?state=delivered"), event));
-    CHECK_FALSE(page_contains(o.gateway.get(o.clara, path + "?state=given_up"), event));
+    CHECK_FALSE(page_contains(o.gateway.get(o.clara, path + "?state=abandoned"), event));
     CHECK(o.gateway.post(o.clara, path + "/resend", {{"event", event}}).status == 303);
     now.run_until([&] { return o.endpoint.requests.size() == 4; });
     CHECK(o.endpoint.requests.back().id == event);
@@ -329,7 +329,7 @@ TEST_CASE("a webhook covers only courses that its owner may edit, and is private
     o.log_event(901);
     running_sender now(o);
     now.run_until(
-        [&] { return o.count_deliveries("state = 'given_up' and event_id = '" + early + "'") == 1; });
+        [&] { return o.count_deliveries("state = 'abandoned' and event_id = '" + early + "'") == 1; });
     CHECK(o.count_deliveries("true") == 1);
     CHECK(o.endpoint.requests.empty());
 }
@@ -413,7 +413,7 @@ TEST_CASE("a member's webhook has a preset and contacts of students only, and go
     insert into accounts.users (id, email, first_name, stepik_user_id, stepik_courses, deleted_at)
     select gen_random_uuid(), n || '@example.net', 'Anna', n, case n when 902 then '{6}'::bigint[] end,
       case n when 903 then now() end from generate_series(900, 903) n;
-    insert into learning.enrolments (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep, found_by)
+    insert into learning.enrollments (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep, found_by)
     select 5, n, now(), now(), false, gen_random_uuid() from unnest('{900,902,903}'::int[]) n)");
     for (int student = 900; student <= 903; ++student)
         o.log_event(student, 5, "grant_issued");

@@ -8,7 +8,7 @@ export const pool = new pg.Pool({connectionString: process.env.DATABASE_URL});
 
 const courses = {name: 'courses', text: `
 select c.course_id, c.title, e.last_read_at, h.ok
-  from learning.v_enrolments e
+  from learning.v_enrollments e
   join catalog.courses c using (course_id)
   join learning.v_course_health h using (course_id)
  where e.stepik_user_id = $1 order by c.course_id`};

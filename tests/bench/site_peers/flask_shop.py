@@ -32,7 +32,7 @@ values (%s, %s, %s, %s, %s, %s, %s, %s, 'RUB', %s, %s, %s, true, now() + interva
 
 PAYMENT = """
 insert into billing.payments (payment_id, order_id, account_id, currency, amount, state, request_key, requested_at)
-values (%s, %s, %s, 'RUB', %s, 'asked', %s, now())"""
+values (%s, %s, %s, 'RUB', %s, 'requested', %s, now())"""
 
 PAID = "update billing.payments set state = 'succeeded', object_id = %s, succeeded_at = now() where payment_id = %s and state <> 'succeeded'"
 

@@ -25,7 +25,7 @@ select u.id, u.stepik_user_id, u.email, u.first_name
 
 COURSES = """
 select c.course_id, c.title, e.last_read_at, h.ok
-  from learning.v_enrolments e
+  from learning.v_enrollments e
   join catalog.courses c using (course_id)
   join learning.v_course_health h using (course_id)
  where e.stepik_user_id = %s order by c.course_id"""
@@ -45,7 +45,7 @@ select s.module_id, s.module_title, s.lesson_id, s.lesson_title, p.passed, p.ste
 
 STATE_LABELS = {  # state, label, reason, action
     "confirmed": ("open", "unlocked", "The video for “{lesson}” is unlocked.", ""),
-    "asked": (
+    "requested": (
         "moving",
         "unlocking",
         "The video for “{lesson}” is unlocking now.",

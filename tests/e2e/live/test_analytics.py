@@ -195,7 +195,7 @@ def test_watching_uses_one_ticket_and_goes_on_past_the_scheduled_end(school, sho
     assert anna.get("/tickets").count("/return") == 2
     stream_half_an_hour(school, show, people)
     assert (
-        re.findall(r"/tickets/([\w-]+)/(?:give-back|hand-over)", anna.get("/tickets")) == [tickets[1]] * 2
+        re.findall(r"/tickets/([\w-]+)/(?:return|transfer)", anna.get("/tickets")) == [tickets[1]] * 2
     ), "watching uses one of two tickets"
     assert "уже смотрели" in anna.get(f"/tickets/{tickets[0]}/return")
     assert world.sql("select count(*) from billing.v_used_goods where item_id = %s", show["ticket_types"][0]["ticket_type_id"]) == [

@@ -71,7 +71,7 @@ def launch(school, publisher):
     before = sales_today(author)
     show = add_live_show(school, (("Участие", "0", None),), minutes=60, title="Вебинар о циклах")
     post = add_post(school, show=show, approve=False)
-    code = world.gateway("POST", f"/v1/posts/{post['post_id']}/plain-texts", {"place": "vk"})["code"]
+    code = world.gateway("POST", f"/v1/posts/{post['post_id']}/plain-texts", {"platform": "vk"})["code"]
     for client_ip in (1, 2, 3, 4, 5, 6, 6):
         visit(school, f"/p/{code}", client_ip)
     visit(school, f"{show['path']}?from=Blog", 7)

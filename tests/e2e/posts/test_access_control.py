@@ -126,7 +126,7 @@ def requests_of(owner, post, channel, draft):
         "/v1/posts": {**edit, **{name: post[name] for name in ("course_id", "subject_kind", "subject_id")}},
         "PATCH /v1/posts/{id}": {**edit, "revision": 1},
         "approve": {"revision": 1, "facts_digest": "0"},
-        "plain-texts": {"place": "vk", "variant": 1},
+        "plain-texts": {"platform": "vk", "variant": 1},
         "drafts": {"kind": "text", "prompt": "short"},
         "take": {"revision": 1, "variant": 1},
     }

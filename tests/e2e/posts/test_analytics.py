@@ -40,8 +40,8 @@ def results(school, post):
     return school.world.gateway("GET", f"/v1/posts/{post['post_id']}/results")
 
 
-def copy(school, post, place="vk", **more):
-    return school.world.gateway("POST", f"/v1/posts/{post['post_id']}/plain-texts", {"place": place, **more})
+def copy(school, post, venue="vk", **more):
+    return school.world.gateway("POST", f"/v1/posts/{post['post_id']}/plain-texts", {"platform": platform, **more})
 
 
 def link_on(page, pattern):
@@ -156,7 +156,7 @@ def test_better_text_is_named_only_with_enough_data(school, post, codes, product
 
 def test_order_is_attributed_to_the_post_for_each_subject(school, product):
     world = school.world
-    show = add_show(school, kinds=(("Вход", "0", None),))
+    show = add_show(school, ticket_types=(("Вход", "0", None),))
     lesson = school.lessons[-1]
     free_before = world.sql("select lesson_id from access.v_free_lessons where course_id = %s", COURSE)
     if not free_before:
@@ -184,14 +184,14 @@ def test_order_is_attributed_to_the_post_for_each_subject(school, product):
         buy_after_sign_in(
             school,
             path,
-            show["kinds"][0]["ticket_type_id"]
+            show["ticket_types"][0]["ticket_type_id"]
             if "show" in subject
             else re.search(r'data-product="/shop/([^"]+)"', Visitor(world.gateway_url).get(path))[1],
         )
         found = results(school, post)
-        assert (found["clicks"], found["links"][0]["place"]) == (1, "vk"), (subject, found)
+        assert (found["clicks"], found["links"][0]["platform"]) == (1, "vk"), (subject, found)
         assert (found["orders"], found["registrations"]) == ((0, 1) if "show" in subject else (1, 0)), (subject, found)
-    assert html.escape(created["link"]) in seller(school).send(post["path"], post["path"] + "/plain-texts", place="vk")
+    assert html.escape(created["link"]) in seller(school).send(post["path"], post["path"] + "/plain-texts", venue="vk")
 
 
 def test_results_are_hidden_from_other_authors(school, post, codes, product):
@@ -202,4 +202,4 @@ def test_results_are_hidden_from_other_authors(school, post, codes, product):
     )
     assert all(post["post_id"] not in rival.get(path) for path in ("/admin/posts/results", "/admin/posts/results/csv"))
     csrf = re.search(r'name="csrf" value="([^"]+)"', rival.get("/profile"))[1]
-    assert " 404 " in expect_rejection(rival.get, post["path"] + "/plain-texts", {"place": "max", "csrf": csrf})
+    assert " 404 " in expect_rejection(rival.get, post["path"] + "/plain-texts", {"platform": "max", "csrf": csrf})

@@ -25,13 +25,13 @@ def test_holder_of_a_given_ticket_hears_nothing_after_a_block(school):
             "sent",
         ]
 
-    gift = {"product_id": show["kinds"][0]["ticket_type_id"]}
+    gift = {"product_id": show["ticket_types"][0]["ticket_type_id"]}
     orders = [world.gateway("POST", "/v1/orders", {**gift, "email": one.email})["order_id"] for one in (blocker, guest)]
     buy(school, buyer, show)
     eventually(
         120, "all have tickets", lambda: world.gateway("GET", f"/v1/shows/{show['show_id']}/attendees")["tickets"] == 3
     )
-    update_show(school, show, place="Buy my course")
+    update_show(school, show, venue="Buy my course")
     check("show/%/1")
     move_start_to_next_hour(school, show)
     check("show_reminder/%")

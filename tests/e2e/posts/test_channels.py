@@ -206,7 +206,7 @@ def test_channel_comes_with_the_course(school, author, channel):
     decide = "insert into access.lesson_decisions (user_id, course_id, lesson_id, open, reason, detail) values"
     reserve = "update billing.seller_courses set purchase_required_since = now() + interval"
     for change, keeps in (
-        (f"update learning.enrolments set left_at = now() where stepik_user_id = {student['user']}", True),
+        (f"update learning.enrollments set left_at = now() where stepik_user_id = {student['user']}", True),
         (f"insert into accounts.student_expiries values ({who}, {COURSE}, now())", False),
         (f"update catalog.courses set access_until = now() where course_id = {COURSE}", False),
         (f"{decide} ({who}, {COURSE}, 1, false, 'locked_manually', '{{}}')", False),
@@ -239,7 +239,7 @@ def test_single_lesson_gives_no_channel(school, channel):
 
 def test_channel_comes_with_a_ticket(school, author, rival, channel):
     world = school.world
-    show = add_show(school, kinds=(("Entry", "0", None),), is_online=True, place="")
+    show = add_show(school, ticket_types=(("Entry", "0", None),), is_online=True, venue="")
     path = f"/admin/channels/{channel}"
     _, foreign = tg.connect_channel(school, rival.phone, OTHER_COURSE)
     assert world.gateway("PATCH", f"/v1/channels/{foreign}", {"show_ids": [show["show_id"]]}, expect=(400,))

@@ -85,7 +85,7 @@ def test_channel(school, team):
     team.allows("PUT", f"/v1/shows/{show_id}", show)
     team.needs_free_access("show_ids", "PATCH", path, {"show_ids": [show_id]})
     team.rejects("capacity", "PUT", f"/v1/shows/{show_id}", {**show, "capacity": 6})
-    team.rejects("kinds", "PUT", f"/v1/shows/{show_id}", {**show, "kinds": [ticket_type("Guest", "500")]})
+    team.rejects("ticket_types", "PUT", f"/v1/shows/{show_id}", {**show, "ticket_types": [ticket_type("Guest", "500")]})
     later = {**show, "starts_at": in_hours(9000), "ends_at": in_hours(9002)}
     team.needs_free_access("ends_at", "PUT", f"/v1/shows/{show_id}", later)
 
@@ -107,12 +107,12 @@ def test_tickets(school, team):
     paid, free = ticket_type("Seat", "500"), ticket_type("Guest", "0", capacity=2, admits_to="entrance")
     show = show_body(paid, is_live=True, capacity=10)
     path = f"/v1/shows/{create(school.world, 'shows', show)}"
-    team.needs_free_access("kinds[1].amount", "PUT", path, {**show, "kinds": [paid, free]})
-    team.allows("PUT", path, {**show, "kinds": [paid, free], "capacity": 20})
+    team.needs_free_access("ticket_types[1].amount", "PUT", path, {**show, "ticket_types": [paid, free]})
+    team.allows("PUT", path, {**show, "ticket_types": [paid, free], "capacity": 20})
     for more in ({"capacity": 3}, {"capacity": None}, {"admits_to": "both"}, {"recording_days": 30}):
         free = {**free, **more}
-        team.needs_free_access("kinds", "PUT", path, {**show, "kinds": [paid, free]})
-    team.needs_free_access("capacity", "PUT", path, {**show, "kinds": [paid, free], "capacity": 20})
+        team.needs_free_access("ticket_types", "PUT", path, {**show, "ticket_types": [paid, free]})
+    team.needs_free_access("capacity", "PUT", path, {**show, "ticket_types": [paid, free], "capacity": 20})
 
 
 def test_certificate(school, team):

@@ -29,7 +29,7 @@ def is_accepted(world, collection, item_id):
 def test_no_route_takes_an_id_of_another_kind(school):
     world = school.world
     ids = {collection: create(world, collection, body) for collection, body in BODIES.items()}
-    ids["ticket type"] = world.gateway("GET", f"/v1/shows/{ids['shows']}")["kinds"][0]["ticket_type_id"]
+    ids["ticket type"] = world.gateway("GET", f"/v1/shows/{ids['shows']}")["ticket_types"][0]["ticket_type_id"]
     ids["exam"] = world.gateway("POST", "/v1/exams", {"course_id": COURSE, "title": "Final"})["exam_id"]
     _, ids["channel"] = connect_channel(school, username="public_ids")
     for collection in BODIES:

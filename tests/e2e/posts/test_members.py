@@ -325,7 +325,7 @@ def test_membership_follows_access_to_the_course(school):
             what,
             lambda: len(
                 world.sql(
-                    f"select from learning.enrolments where course_id = %s and stepik_user_id = any (%s) and {condition}",
+                    f"select from learning.enrollments where course_id = %s and stepik_user_id = any (%s) and {condition}",
                     COURSE,
                     [person.user for person in who],
                 )
@@ -361,7 +361,7 @@ def test_membership_follows_access_to_the_course(school):
 
 def test_returned_ticket_removes_but_mass_removal_needs_confirmation(school):
     world = school.world
-    show = add_show(school, kinds=(("Entry", "0", None),), is_online=True, place="")
+    show = add_show(school, ticket_types=(("Entry", "0", None),), is_online=True, venue="")
     club = FastClub(school, title="Hall", kind="supergroup", shows=[show["show_id"]])
     returns, staff, *guests = people = [club.person(has_it=False, starts=n == 0) for n in range(13)]
     world.sql("insert into accounts.team_members (course_id, user_id, permissions) values (%s, %s, '{}')", COURSE, staff.id)
@@ -394,11 +394,11 @@ def test_membership_ends_a_day_after_the_show(school):
     eventually(
         120,
         "the student is enrolled",
-        lambda: world.sql("select from learning.enrolments where stepik_user_id = %s", student["user"]),
+        lambda: world.sql("select from learning.enrollments where stepik_user_id = %s", student["user"]),
     )
     shows = [
-        add_show(school, is_online=True, place="", **how)
-        for how in ({"kinds": (("Entry", "0", None),)}, {"kinds": (), "audience": "course"})
+        add_show(school, is_online=True, venue="", **how)
+        for how in ({"ticket_types": (("Entry", "0", None),)}, {"ticket_types": (), "audience": "course"})
     ]
     ids = [show["show_id"] for show in shows]
     club = FastClub(school, title="Evening", shows=ids)

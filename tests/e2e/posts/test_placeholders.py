@@ -160,7 +160,7 @@ def test_facts_and_poster_of_a_show(school):
     world, author, stranger = school.world, seller(school), Visitor(school.world.gateway_url)
     show = add_show(
         school,
-        kinds=(("Ранний", "500", 1), ("Партер", "900", 10)),
+        ticket_types=(("Ранний", "500", 1), ("Партер", "900", 10)),
         title=LONG_TITLE,
         capacity=5,
         starts_at=f"{YEAR}-03-05T16:00:00Z",

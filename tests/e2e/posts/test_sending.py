@@ -504,7 +504,7 @@ def lost_plain_post_is_found(c):
 def first_post_is_unconfirmed(c):
     yield
     yield from drop_response(c)
-    c.has(state="unsure", decisions=["is_there", "retry"])
+    c.has(state="unconfirmed", decisions=["is_there", "retry"])
     c.assert_notified(f"post_unsure/{c.post}/%")
     assert "Пост есть в канале?" in c.page() and c.is_in_today("post_unsure")
     c.press("is_there")
@@ -564,7 +564,7 @@ def endings(request, school):
         "the first posts are out",
         lambda: not world.sql(
             "select 1 from posts.placements l join posts.posts p using (post_id) where p.subject_id = %s and p.if_late = 'send'"
-            " and l.state in ('waiting', 'asked')",
+            " and l.state in ('waiting', 'requested')",
             school.steady_product[1],
         ),
     )

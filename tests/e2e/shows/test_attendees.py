@@ -50,7 +50,7 @@ def names_on(page):
 
 def holders(world, show, count):
     def listed():
-        return world.gateway("GET", f"/v1/shows/{show['show_id']}/attendees")["holders"]
+        return world.gateway("GET", f"/v1/shows/{show['show_id']}/attendees")["attendees"]
 
     eventually(120, f"{count} tickets are issued", lambda: len(listed()) == count)
     return listed()

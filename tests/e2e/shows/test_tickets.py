@@ -134,7 +134,7 @@ def test_transfer_has_one_winner_and_invalidates_the_old_code(school, show, frie
     first, second = buy(school, anna, show, quantity=2)
     purchase, before = f"/purchases/{order_of(world, first)}", codes_of(anna)
     assert "refund-request" in anna.get(purchase)
-    for page in ("hand-over", "name", "give-back"):
+    for page in ("transfer", "name", "return"):
         assert " 404 " in expect_rejection(lambda: stranger.get(f"/tickets/{first}/{page}"))
     replaced, withdrawn = create_transfer_link(anna, first), create_transfer_link(anna, first)
     anna.send(f"/tickets/{first}/transfer", f"/tickets/{first}/keep")
@@ -193,7 +193,7 @@ def test_transfer_refund_and_account_merge_by_the_api(school, show):
     backdate_payment(world, bought, 40)
     read = {"currency": "RUB", "amount": "500.00", "needs_approval": False}
     assert annas("POST", f"tickets/{asked}/return", read)[0] == 409
-    assert annas("POST", f"tickets/{asked}/return", {**read, "needs_approval": True})[1]["request"] == "asked"
+    assert annas("POST", f"tickets/{asked}/return", {**read, "needs_approval": True})[1]["request"] == "requested"
     requests = f"/v1/shows/{show['show_id']}/requests"
     assert [r["ticket_id"] for r in world.gateway("GET", requests)["requests"]] == [asked]
     for status in (204, 409):

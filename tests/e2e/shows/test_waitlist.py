@@ -117,16 +117,16 @@ def test_staff_read_analytics_and_attendees(school, sold_show):
     show = sold_show
     world, api, tab = school.world, f"/v1/shows/{show['show_id']}", f"/admin{show['path']}"
     first = world.gateway("GET", f"{api}/attendees?limit=3")
-    (last,) = world.gateway("GET", f"{api}/attendees?cursor={first['next_cursor']}")["holders"]
+    (last,) = world.gateway("GET", f"{api}/attendees?cursor={first['next_cursor']}")["attendees"]
     assert (
         last["name"] == "Семён Волков"
-        and len(world.gateway("GET", f"{api}/attendees?q=%D0%B2%D0%BE%D0%BB%D0%BA")["holders"]) == 2
+        and len(world.gateway("GET", f"{api}/attendees?q=%D0%B2%D0%BE%D0%BB%D0%BA")["attendees"]) == 2
     )
     check_in(world, show, last["ticket_id"])
-    assert len(world.gateway("GET", f"{api}/attendees?absent=true")["holders"]) == 3
+    assert len(world.gateway("GET", f"{api}/attendees?absent=true")["attendees"]) == 3
 
     (order_id,) = world.sql(
-        "select order_id::text from tickets.tickets where ticket_id = %s", first["holders"][0]["ticket_id"]
+        "select order_id::text from tickets.tickets where ticket_id = %s", first["attendees"][0]["ticket_id"]
     )[0]
     world.gateway("POST", f"/v1/orders/{order_id}/refund", {"amount": "100", "reason": "A bad seat"})
     numbers = world.gateway("GET", f"{api}/analytics")
@@ -187,7 +187,7 @@ def test_free_seats_are_offered_and_no_shows_are_counted(school):
         buy(school, person, next_show)
     assert [
         one["free_seats_missed"]
-        for one in world.gateway("GET", f"/v1/shows/{next_show['show_id']}/attendees")["holders"]
+        for one in world.gateway("GET", f"/v1/shows/{next_show['show_id']}/attendees")["attendees"]
     ] == [0, 1]
     late.send(waitlist_path(next_show), waitlist_path(next_show))
     seller(school).send(f"/admin{next_show['path']}/cancel", f"/admin{next_show['path']}/cancel")
@@ -197,7 +197,7 @@ def test_free_seats_are_offered_and_no_shows_are_counted(school):
 
 @pytest.mark.long("module-scenarios")
 def test_waitlist_and_attendees_in_the_browser(school, sold_show):
-    last = school.world.gateway("GET", f"/v1/shows/{sold_show['show_id']}/attendees")["holders"][-1]
+    last = school.world.gateway("GET", f"/v1/shows/{sold_show['show_id']}/attendees")["attendees"][-1]
     check_in(school.world, sold_show, last["ticket_id"])
     show = add_show(school, capacity=2)
     holder = add_person(school)

@@ -243,7 +243,7 @@ async::task<http::response> redirect_to_product(const context&, http::request& r
         checkout_path(site::path_uuid(request, "product"), parse_checkout_query(request)));
 }
 
-// A crash leaves at most a payment in the state `wanted`, which the order's page shows.
+// A crash leaves at most a payment in the state `pending`, which the order's page shows.
 async::task<http::response> handle_pay_order(const context& ctx, http::request& request, const visitor& who)
 {
     const auto order_id = site::path_uuid(request, "order");

@@ -62,7 +62,7 @@ struct purchase_view
     std::vector<item_description> items;
     std::optional<seller> sold_by;
     bool is_owned = false; // the buyer owns the same through another order
-    std::optional<missing_enrolment> to_enrol;
+    std::optional<missing_enrollment> to_enrol;
     std::vector<waitlist_entry> waitlist_entries; // for the same product
     std::vector<std::string> in_test_mode;        // providers; read for staff only
     std::optional<subscription> subscribed;       // that the order belongs to
@@ -123,7 +123,7 @@ purchase_view load_purchase_view(db::transaction& tx, const visitor& who, const 
     if (out.what && out.what->is_sold_per_unit)
         out.items = load_item_descriptions(tx, out.order.product_id, who.user_id);
     if (requires_passed_lessons(out.order.opens))
-        out.to_enrol = find_missing_enrolment(tx, order_id);
+        out.to_enrol = find_missing_enrollment(tx, order_id);
     if (out.order.state == order_state::open)
         out.waitlist_entries = list_waitlist_entries(tx, who.user_id, out.order.product_id);
     if (out.order.subscription_id)

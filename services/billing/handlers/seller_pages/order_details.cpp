@@ -44,7 +44,7 @@ struct order_details
     std::vector<fiscal_receipt> missing_receipts;
     std::optional<subscription> subscribed; // that the order belongs to
     bool is_buyer_deleted = false;
-    std::optional<missing_enrolment> to_enrol;
+    std::optional<missing_enrollment> to_enrol;
     bool is_self_employed = false; // the seller
     bool may_refund = false;       // this and the next: the visitor's permissions
     bool may_give = false;
@@ -80,7 +80,7 @@ order_details load_order_details(db::transaction& tx, const visitor& who, const 
     if (out.order.subscription_id)
         out.subscribed = find_subscription(tx, *out.order.subscription_id);
     out.missing = amount_due(tx, out.order);
-    out.to_enrol = find_missing_enrolment(tx, order_id);
+    out.to_enrol = find_missing_enrollment(tx, order_id);
     out.is_buyer_deleted = is_buyer_deleted(tx, out.order.user_id);
     if (!has_shop_permission(who, shop, right::owner)) // taxes are the owner's matter
         return out;

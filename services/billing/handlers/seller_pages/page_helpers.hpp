@@ -53,7 +53,7 @@ struct managed_shops
     // "/admin/sales/codes", with ?seller= if the visitor runs several shops.
     std::string shop_page_path(std::string_view page) const;
 };
-// `asked`: the `seller` parameter of the query or form; nothing: the first shop. Throws `request_error`: not_found for
+// `requested`: the `seller` parameter of the query or form; nothing: the first shop. Throws `request_error`: not_found for
 // a shop that the visitor does not run, forbidden if the visitor lacks the route's permission there.
 managed_shops load_managed_shops(
     db::transaction& tx, const visitor& who, const std::optional<std::string>& asked);

@@ -16,7 +16,7 @@ namespace coursegate::billing {
 async::task<http::response> render_shop_setup(const context& ctx, const visitor& who,
     std::optional<seller_input> entered, site::form_error error, std::optional<base::uuid> item);
 
-// The overview of the shop that `asked` names, or of the first shop. `in`: the currency of the figures ("RUB"); empty:
+// The overview of the shop that `requested` names, or of the first shop. `in`: the currency of the figures ("RUB"); empty:
 // the most frequent currency. The validation error belongs to the form with the seller's details.
 async::task<http::response> render_overview(const context& ctx, const visitor& who,
     std::optional<std::string> asked, std::string in, int days, site::form_error error);

@@ -52,8 +52,8 @@ create table payments (
     account_id uuid not null references provider_accounts,
     currency text not null,
     amount bigint not null check (amount > 0),
-    state text not null default 'wanted'
-        check (state in ('wanted', 'asked', 'open', 'succeeded', 'cancelled', 'failed')),
+    state text not null default 'pending'
+        check (state in ('pending', 'requested', 'open', 'succeeded', 'cancelled', 'failed')),
     request_key uuid not null, -- the idempotency key
     requested_at timestamptz, -- the first call with this key
     object_id text, -- the provider's
@@ -155,16 +155,16 @@ create table refund_requests (
     order_id uuid primary key references orders on delete cascade,
     reason text not null,
     requested_at timestamptz not null default now(),
-    state text not null default 'asked' check (state in ('asked', 'granted', 'declined')),
+    state text not null default 'requested' check (state in ('requested', 'granted', 'declined')),
     answer text not null default '' -- why the seller declined
 );
 
--- One row for each prepayment that has arrived. `needless`: everything was refunded before the event. `by_hand`: the
+-- One row for each prepayment that has arrived. `not_needed`: everything was refunded before the event. `by_hand`: the
 -- provider makes no receipts, or has rejected this receipt, so the seller issues it.
 create table final_receipts (
     payment_id uuid primary key references payments on delete cascade, -- also the key of the call to the provider
     product_id uuid not null references products,
-    state text not null default 'waiting' check (state in ('waiting', 'due', 'issued', 'by_hand', 'needless')),
+    state text not null default 'waiting' check (state in ('waiting', 'due', 'issued', 'by_hand', 'not_needed')),
     amount bigint, -- what was left of the payment on the day; null while it waits
     earlier_refunds uuid[] not null default '{}', -- which `amount` leaves out: these refunds return a prepayment
     due_at timestamptz,

@@ -27,7 +27,7 @@ create or replace trigger check_ledger_balance after insert on ledger referencin
 create or replace view v_payable_orders as
     select p.payment_id, o.user_id, p.amount as stars,
         case when p.state = 'succeeded' or o.state in ('paid', 'refunded') then 'paid'
-             when o.state = 'open' and o.expires_at > now() and p.state in ('wanted', 'asked', 'open') then 'open'
+             when o.state = 'open' and o.expires_at > now() and p.state in ('pending', 'requested', 'open') then 'open'
              else 'over' end as state
     from payments p join orders o using (order_id)
     where p.currency = 'XTR';

@@ -101,7 +101,7 @@ create or replace view v_today as
           from v_paid_orders where paid_at > now() - interval '25 hours' and total > 0 and is_sale
           union all
           select 'refund_requests', o.seller_id, r.requested_at, '/admin/sales/orders/' || order_id, null, null
-          from refund_requests r join orders o using (order_id) where r.state = 'asked' and o.state = 'paid'
+          from refund_requests r join orders o using (order_id) where r.state = 'requested' and o.state = 'paid'
           union all
           select 'transfers', o.seller_id, p.created_at, '/admin/sales/orders/' || order_id, p.currency, p.amount
           from payments p join orders o using (order_id) where p.state = 'open' and p.pay_text <> '' and o.state = 'open'

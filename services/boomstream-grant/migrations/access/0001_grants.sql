@@ -36,7 +36,7 @@ create table grants (
     subscription_code text not null,
     boom_media text not null,
     stepik_user_id bigint,
-    state text not null check (state in ('wanted', 'asked', 'confirmed', 'failed', 'revoked')),
+    state text not null check (state in ('pending', 'requested', 'confirmed', 'failed', 'revoked')),
     -- Closed by a person, but Boomstream has not confirmed that the buyer is deleted. Our own pages have closed it
     -- already: v_lesson_decision says so.
     closing boolean not null default false,
@@ -68,16 +68,16 @@ create table grants (
     constraint grants_closing check (not closing or state = 'confirmed'),
     constraint grants_revoked_by check ((revoked_by is not null) = (closing or state = 'revoked'))
 ) with (fillfactor = 70);
-create index grants_unfinished on grants (course_id, priority) where state in ('wanted', 'asked', 'failed');
+create index grants_unfinished on grants (course_id, priority) where state in ('pending', 'requested', 'failed');
 -- A course's statistics count v_grants from these two alone, so they repeat the view's condition.
 create index grants_confirmed on grants (course_id, lesson_id, user_id)
     where state = 'confirmed' and entitled_by is distinct from 'canary';
 create index grants_by_confirmation on grants (course_id, confirmed_at) include (priority, passed_after)
     where confirmed_at is not null and entitled_by is distinct from 'canary';
 -- Finds grants whose entitlement may have ended while a Boomstream call was in flight.
-create index grants_to_look_at_again on grants (user_id) where entitled_by is not null and (state = 'asked' or closing);
+create index grants_to_look_at_again on grants (user_id) where entitled_by is not null and (state = 'requested' or closing);
 
--- A student's buyer record at Boomstream. A call's parameters are stored here before it is sent. `flight` numbers the
+-- A student's buyer record at Boomstream. A call's parameters are stored here before it is sent. `call_number` numbers the
 -- calls, so that a late response is not mistaken for that of a later call.
 create table buyers (
     buyer_id uuid primary key,
@@ -85,7 +85,7 @@ create table buyers (
     course_id bigint not null, -- whose key is used
     subscription_code text not null,
     boom_media text not null,
-    state text not null check (state in ('wanted', 'asked', 'live', 'closing', 'gone')),
+    state text not null check (state in ('pending', 'requested', 'live', 'closing', 'gone')),
     priority text not null check (priority in ('fresh', 'backfill')),
     code_version int not null default 0, -- of the code in the box, or of the last one that was rejected
     hash_ciphertext bytea, -- encrypted: (access.buyers, hash_ciphertext, buyer_id)
@@ -93,7 +93,7 @@ create table buyers (
     end_date timestamptz, -- the expiry that Boomstream returned
     due_at timestamptz, -- when the next call is due; null: nothing to do
     extend boolean not null default false, -- live, and the call to make is updatebuyer
-    flight int not null default 0,
+    call_number int not null default 0,
     requested_at timestamptz,
     request_deadline timestamptz, -- a call is in flight; past: its outcome is unknown
     failures int not null default 0, -- rejections in a row
@@ -117,12 +117,12 @@ create table buyers (
     -- Wanted or closing after a call of unknown outcome, so Boomstream may or may not have it.
     is_uncertain boolean not null default false,
     failing_since timestamptz, -- the first of several unsuccessful calls in a row; valid while failures + misses > 0
-    constraint buyers_asked check (state <> 'asked' or request_deadline is not null),
-    constraint buyers_known_hash check (state not in ('asked', 'live', 'closing') or hash_ciphertext is not null)
+    constraint buyers_asked check (state <> 'requested' or request_deadline is not null),
+    constraint buyers_known_hash check (state not in ('requested', 'live', 'closing') or hash_ciphertext is not null)
 ) with (fillfactor = 60);
 create index buyers_of_student on buyers (user_id, subscription_code, scope);
 create unique index one_live_buyer on buyers (user_id, subscription_code, scope) where state = 'live';
-create unique index one_coming_buyer on buyers (user_id, subscription_code, scope) where state in ('wanted', 'asked');
+create unique index one_coming_buyer on buyers (user_id, subscription_code, scope) where state in ('pending', 'requested');
 -- The claim: at most one call at a time for a (student, subscription, scope), by whichever instance.
 create unique index one_call_in_flight on buyers (user_id, subscription_code, scope) where request_deadline is not null;
 create index buyers_in_flight on buyers (request_deadline) where request_deadline is not null;

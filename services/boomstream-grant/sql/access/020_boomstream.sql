@@ -5,7 +5,7 @@ create or replace view moving_buyers as
     select b.buyer_id, b.course_id, m.course_id is null as is_untried,
            exists (select from group_migrations o where o.course_id = b.course_id and o.is_stopped) as is_stopped
     from grants g join buyers b using (user_id, course_id, subscription_code) left join group_migrations m using (course_id, subscription_code)
-    where g.is_migration and g.state in ('wanted', 'asked', 'failed') and b.scope = any (g.scopes) and b.state in ('wanted', 'asked')
+    where g.is_migration and g.state in ('pending', 'requested', 'failed') and b.scope = any (g.scopes) and b.state in ('pending', 'requested')
         and b.priority = 'backfill';
 
 -- The students whose code of a former group still works, and those of them who have not moved yet.
@@ -23,7 +23,7 @@ create or replace view v_provider_health as
     left join lateral (
         select count(*) filter (where g.priority = 'fresh') as fresh, count(*) filter (where g.priority = 'backfill') as backfill
         from grants g
-        where g.course_id = h.course_id and g.state in ('wanted', 'asked', 'failed')) w on true;
+        where g.course_id = h.course_id and g.state in ('pending', 'requested', 'failed')) w on true;
 
 create or replace view v_audits as
     select request_id, course_id, dry_run, state, missing, extra, wrong_expiry, repaired, started_at, finished_at, findings, detail
@@ -56,7 +56,7 @@ create or replace view v_audit_findings as
 
 -- Pending writes to Boomstream. Excludes old buyers that are kept temporarily beside their replacements.
 create or replace view v_waiting_calls as
-    select course_id, count(*) filter (where state = 'wanted')::int as to_open,
+    select course_id, count(*) filter (where state = 'pending')::int as to_open,
            count(*) filter (where state = 'closing')::int as to_close,
            count(*) filter (where state = 'live')::int as to_change
     from buyers where due_at is not null and request_deadline is null and (state <> 'closing' or due_at < now() + interval '1 day')

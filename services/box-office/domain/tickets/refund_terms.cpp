@@ -14,7 +14,7 @@ std::string_view return_denial_reason(const ticket& t, base::time_point now)
 {
     if (t.state != "valid" || t.is_used())
         return transfer_denial_reason(t, now);
-    if (t.request == "asked")
+    if (t.request == "requested")
         return say("You requested a refund. We will notify you when the seller responds. The ticket stays "
                    "valid until then.");
     if (t.request == "declined")

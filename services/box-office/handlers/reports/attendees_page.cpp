@@ -227,7 +227,7 @@ async::task<http::response> list_attendees_route(
         load_viewable_show(tx, who, show_id);
         const auto rows = list_attendees(tx, show_id, filter);
         auto out = site::list_response(
-            "holders", std::vector<attendee>(rows.begin(), rows.end()), limit, &attendee::number);
+            "attendees", std::vector<attendee>(rows.begin(), rows.end()), limit, &attendee::number);
         out.update(site::json_of(load_attendance(tx, show_id)));
         out["without_ticket"] = site::json_of(list_orders_without_ticket(tx, show_id));
         return out;

@@ -23,7 +23,7 @@ create table tickets (
     return_requested_by text, -- as in the audit log; null: billing has begun it
     transfer_token_hash bytea unique, -- SHA-256 of the secret in the transfer link
     offered_at timestamptz, -- null: the link was emailed to a guest, and the holder's pages do not mention it
-    request text not null default '' check (request in ('', 'asked', 'declined')), -- refund request
+    request text not null default '' check (request in ('', 'requested', 'declined')), -- refund request
     requested_at timestamptz,
     held_since timestamptz not null default now(),
     name_key text not null generated always as (accounts.search_key(holder_name)) stored,
@@ -31,7 +31,7 @@ create table tickets (
 );
 create index tickets_by_holder on tickets (holder_id);
 create index tickets_by_buyer on tickets (buyer_id);
-create index tickets_asked_back on tickets (requested_at) where request = 'asked';
+create index tickets_asked_back on tickets (requested_at) where request = 'requested';
 create index tickets_given_back on tickets (order_id, ticket_type_id) where returned_by <> 'order';
 create index tickets_by_show on tickets (show_id);
 create index tickets_transferred on tickets (show_id) where holder_id is distinct from buyer_id;

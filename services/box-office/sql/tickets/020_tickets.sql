@@ -95,7 +95,7 @@ begin
             where ticket_id in (select ticket_id from tickets.ticket_facts
                 where order_id = the_order and ticket_type_id = b.ticket_type_id and state = 'valid'
                 order by scanned_at is null, watched_at is null, holder_id is not distinct from buyer_id,
-                    request = 'asked', not has_pending_transfer, holder_name = '', nth
+                    request = 'requested', not has_pending_transfer, holder_name = '', nth
                 offset b.quantity - b.returned)
             returning ticket_id, 'returned';
     end loop;
@@ -122,7 +122,7 @@ create or replace view v_returned_goods as
 create or replace view ticket_requests as
     select f.*, t.requested_at
     from tickets t join ticket_facts f using (ticket_id)
-    where t.request = 'asked' and t.state = 'valid' and f.scanned_at is null and f.watched_at is null;
+    where t.request = 'requested' and t.state = 'valid' and f.scanned_at is null and f.watched_at is null;
 
 -- Reads billing's data, so that the problem is reported even while the daemon is down.
 create or replace function orders_without_tickets() returns table (course_id bigint, user_id uuid, since timestamptz)

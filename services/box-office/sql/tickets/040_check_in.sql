@@ -109,9 +109,9 @@ begin
         or (exists (select from accounts.v_roles join shows using (course_id)
                 where show_id = t.show_id and role = 'author' and 'user/' || user_id = creator)
             and not exists (select from accounts.v_contacts where user_id = t.holder_id)
-            and not exists (select from accounts.v_user_enrolments where user_id = t.holder_id))
+            and not exists (select from accounts.v_user_enrollments where user_id = t.holder_id))
         or exists (select from accounts.v_contacts where user_id = t.holder_id and course_id = any (courses))
-        or exists (select from accounts.v_user_enrolments where user_id = t.holder_id and course_id = any (courses));
+        or exists (select from accounts.v_user_enrollments where user_id = t.holder_id and course_id = any (courses));
 end $$;
 
 -- What staff read and search for each ticket. `search_key` includes the holder's email address.

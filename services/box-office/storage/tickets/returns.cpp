@@ -82,7 +82,7 @@ std::optional<refund_policy> find_refund_policy(db::transaction& tx, const base:
 
 void request_refund_approval(db::transaction& tx, const ticket& t)
 {
-    tx.exec(update_request, t.ticket_id, "asked");
+    tx.exec(update_request, t.ticket_id, "requested");
     for (const auto& user_id :
         db::column<base::uuid>(tx.exec(select_refund_approvers, t.course_id), "user_id"))
     {
@@ -115,7 +115,7 @@ ticket return_ticket(db::transaction& tx, const base::keyring& keys, const site:
     // Reconcile first: a unit that the seller has just refunded must not be counted as this one.
     reconcile_order(tx, keys, load_own_ticket(tx, ticket_id, holder_id).order_id);
     auto t = lock_own_ticket(tx, ticket_id, holder_id);
-    if (t.state == "returned" || (is_request && t.request == "asked"))
+    if (t.state == "returned" || (is_request && t.request == "requested"))
         return t;
     const auto terms = load_refund_terms(tx, t);
     validate_return(terms, amount, is_request);

@@ -94,8 +94,8 @@ std::string link_label(const site::page_translator& tr, const link_stats& l)
 {
     return !l.channel.empty()   ? l.channel
            : l.channel_id       ? tr.text(say("Disconnected channel"))
-           : l.place == "other" ? tr.text(say("Other platforms"))
-           : l.place == "max"   ? "MAX"
+           : l.platform == "other" ? tr.text(say("Other platforms"))
+           : l.platform == "max"   ? "MAX"
                                 : "VK";
 }
 
@@ -229,7 +229,7 @@ nlohmann::json post_stats_json(const post_stats& r)
                                         {"links", nlohmann::json::array()}, {"comparison", nullptr}});
     for (const auto& l : r.links)
         out["links"].push_back(
-            stats_json(l.totals, {{"code", l.code}, {"variant", l.variant}, {"place", l.place},
+            stats_json(l.totals, {{"code", l.code}, {"variant", l.variant}, {"platform", l.platform},
                                      {"channel_id", site::json_of(l.channel_id)}}));
     if (const auto verdict = ab_test_winner(r)) {
         out["comparison"]["better"] = site::json_or_null(*verdict);

@@ -33,7 +33,7 @@ nlohmann::json exported_text_json(
     if (f.has_subject() && render_post_text(text, f, p.locale, link).plain.find(link) ==
                                std::string::npos) // Telegram has a button for it
         text += "\n\n{{link}}";
-    return {{"place", c.place}, {"variant", c.variant}, {"code", c.code}, {"link", link},
+    return {{"platform", c.platform}, {"variant", c.variant}, {"code", c.code}, {"link", link},
         {"text", render_post_text(text, f, p.locale, link, p.ad_label).plain}};
 }
 
@@ -43,7 +43,7 @@ nlohmann::json export_post_text(db::transaction& tx, const context& ctx, const h
 {
     const auto p = lock_editable_post(tx, who, site::path_uuid(request, "id"));
     if (platform != "max" && platform != "vk" && platform != "other")
-        throw site::invalid("place", "Must be max, vk or other.");
+        throw site::invalid("platform", "Must be max, vk or other.");
     if (static_cast<std::size_t>(variant) > p.texts.size())
         throw site::invalid("variant", "Post variant not found.");
     const auto f = load_exportable_facts(tx, p);
@@ -53,14 +53,14 @@ nlohmann::json export_post_text(db::transaction& tx, const context& ctx, const h
     if (add_post_export(tx, p.post_id, platform, variant))
         audit_post(tx, who.as_actor(request), "link", &p, p);
     const auto all = list_post_exports(tx, p.post_id);
-    const auto is_singleton = [&](const post_export& c) { return c.place == platform && c.variant == variant; };
+    const auto is_singleton = [&](const post_export& c) { return c.platform == platform && c.variant == variant; };
     return exported_text_json(ctx, p, *f, *std::ranges::find_if(all, is_singleton));
 }
 
 async::task<http::response> handle_export_form(const context& ctx, http::request& request, const visitor& who)
 {
     auto f = site::submitted_form(request);
-    const auto platform = f.text("place");
+    const auto platform = f.text("platform");
     const auto variant = static_cast<int>(site::validate_number(f.text_or("variant", "1"), "variant", 1, 2));
     f.reject_unread_fields();
     auto body = [&](db::transaction& tx) {
@@ -74,7 +74,7 @@ async::task<http::response> handle_export_form(const context& ctx, http::request
 async::task<http::response> export_post_route(const context& ctx, http::request& request, const visitor& who)
 {
     site::body_reader sent(request);
-    const auto platform = sent.text("place");
+    const auto platform = sent.text("platform");
     const auto variant = sent.optional_integer("variant", 1, 2).value_or(1);
     sent.reject_unread_fields();
     auto body = [&](db::transaction& tx) {
@@ -96,7 +96,7 @@ nlohmann::json exports_data(db::transaction& tx, const context& ctx, const post&
     for (const auto& c : list_post_exports(tx, p.post_id))
         if (static_cast<std::size_t>(c.variant) <= p.texts.size()) {
             out["made"].push_back(exported_text_json(ctx, p, *f, c));
-            out["made"].back().update({{"is_" + c.place, true}, {"number", c.variant}});
+            out["made"].back().update({{"is_" + c.platform, true}, {"number", c.variant}});
         }
     out["has_made"] = out.contains("made");
     return out;

@@ -106,7 +106,7 @@ nlohmann::json calendar_entry_data(const site::page_translator& tr, const post_e
 {
     static const std::map<std::string, std::string_view> names{{"draft", say("Draft")},
         {"held", say("Needs reapproval")}, {"approved", say("Scheduled")}, {"sent", say("Published")},
-        {"partly_sent", say("Partially published")}, {"unsure", say("Check the channel")},
+        {"partly_sent", say("Partially published")}, {"unconfirmed", say("Check the channel")},
         {"unsent", say("Not published")}, {"cancelled", say("Post cancelled")}};
     auto out = site::json_of(e);
     out["status_name"] = tr.text(names.at(e.status));

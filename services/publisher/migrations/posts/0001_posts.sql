@@ -48,7 +48,7 @@ create table placements (
     code text not null unique default left(replace(gen_random_uuid()::text, '-', ''), 12),
     -- asked: requested from telegram-bot. unsure: Telegram received the call and never responded.
     state text not null default 'waiting'
-        check (state in ('waiting', 'asked', 'sent', 'refused', 'missed', 'unsure', 'withdrawn')),
+        check (state in ('waiting', 'requested', 'sent', 'refused', 'missed', 'unconfirmed', 'withdrawn')),
     reason text not null default '',
     sent_at timestamptz,
     url text, -- of the message in Telegram

@@ -3,12 +3,12 @@
 -- A variant exported for a platform where no bot posts. It has its own tracking link.
 create table text_exports (
     post_id uuid not null references posts on delete cascade,
-    place text not null check (place in ('max', 'vk', 'other')),
+    platform text not null check (platform in ('max', 'vk', 'other')),
     variant smallint not null check (variant in (1, 2)),
     -- One character longer than a placement's code, so the two never meet.
     code text not null unique default 'c' || left(replace(gen_random_uuid()::text, '-', ''), 12),
     created_at timestamptz not null default now(),
-    primary key (post_id, place, variant)
+    primary key (post_id, platform, variant)
 );
 
 create table clicks (

@@ -4,14 +4,14 @@
 create or replace view post_statuses as
     select p.post_id, p.course_id, p.subject_title, p.send_at,
         case when p.state not in ('approved', 'done') then p.state
-            when c.unsure > 0 then 'unsure'
+            when c.unconfirmed > 0 then 'unconfirmed'
             when p.state = 'approved' and c.sent < c.placed or c.asked > 0 then 'approved'
             when c.sent = 0 then 'unsent'
             when c.sent < c.placed then 'partly_sent'
             else 'sent' end as status
     from posts p, lateral (
         select count(*) as placed, count(*) filter (where state = 'sent') as sent,
-            count(*) filter (where state = 'asked') as asked, count(*) filter (where state = 'unsure') as unsure
+            count(*) filter (where state = 'requested') as asked, count(*) filter (where state = 'unconfirmed') as unconfirmed
         from placements where post_id = p.post_id) c;
 
 -- A draft with a channel waits from a day before its time until a week after it.

@@ -2,7 +2,7 @@
 
 create or replace function mark_placements_stale() returns trigger language plpgsql as $$
 begin
-    update posts.placements set is_stale = state in ('asked', 'sent', 'unsure'),
+    update posts.placements set is_stale = state in ('requested', 'sent', 'unconfirmed'),
         problem_since = case when new.state <> 'cancelled' or state <> 'refused' then problem_since end
     where post_id = new.post_id and requested_revision > 0;
     return null;
@@ -52,7 +52,7 @@ create or replace function needs_edit(l placements, f jsonb) returns boolean lan
 $$;
 
 create or replace view sending_today as
-    select case l.state when 'unsure' then 'post_unsure' else 'post_refused' end as kind, array[p.course_id] as courses,
+    select case l.state when 'unconfirmed' then 'post_unsure' else 'post_refused' end as kind, array[p.course_id] as courses,
         min(l.problem_since) as since, '/admin/posts/' || p.post_id || '#outcomes' as path, null::text as currency,
         null::bigint as amount
     from placements l join posts p using (post_id) where l.problem_since > now() - interval '7 days'
@@ -132,7 +132,7 @@ begin
         select jsonb_build_object('title', s.title, 'description', left(s.description, 1500), 'path', s.path,
                 'time_zone', s.time_zone,
                 'starts_at', floor(extract(epoch from s.starts_at))::bigint,
-                'place', case when s.is_online then '' else s.place end, 'is_online', s.is_online,
+                'place', case when s.is_online then '' else s.venue end, 'is_online', s.is_online,
                 'is_cancelled', s.state = 'cancelled')
             || case when s.state = 'cancelled' then '{}' else posts.ticket_facts(s.show_id, s.capacity) end into known
         from tickets.v_shows s

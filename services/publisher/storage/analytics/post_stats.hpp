@@ -33,7 +33,7 @@ struct link_stats
 {
     std::string code;
     int variant = 1;
-    std::string place; // telegram, max, vk, other
+    std::string platform; // telegram, max, vk, other
     std::optional<base::uuid> channel_id;
     std::string channel; // its title; empty if it is no longer connected
     conversion_stats totals{};

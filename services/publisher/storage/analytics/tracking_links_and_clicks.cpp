@@ -5,7 +5,7 @@
 namespace coursegate::publisher {
 
 BOOST_DESCRIBE_STRUCT(post_targets, (), (titles, code))
-BOOST_DESCRIBE_STRUCT(post_export, (), (place, variant, code))
+BOOST_DESCRIBE_STRUCT(post_export, (), (platform, variant, code))
 
 namespace {
 
@@ -27,10 +27,10 @@ constexpr db::statement select_post_targets{"posts.select_post_targets", R"(
     from posts.placements l join telegram.v_channels h using (channel_id) where l.post_id = $1)"};
 
 constexpr db::statement select_post_copies{"posts.select_post_copies",
-    "select place, variant, code from posts.text_exports where post_id = $1 order by created_at desc"};
+    "select platform, variant, code from posts.text_exports where post_id = $1 order by created_at desc"};
 
 constexpr db::statement insert_post_copy{"posts.insert_post_copy",
-    "insert into posts.text_exports (post_id, place, variant) values ($1, $2, $3) on conflict do nothing"};
+    "insert into posts.text_exports (post_id, platform, variant) values ($1, $2, $3) on conflict do nothing"};
 
 } // namespace
 

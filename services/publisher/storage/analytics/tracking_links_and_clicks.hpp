@@ -28,7 +28,7 @@ post_targets load_post_targets(db::transaction& tx, const base::uuid& post_id);
 
 struct post_export
 {
-    std::string place; // max, vk, other
+    std::string platform; // max, vk, other
     int variant = 1;
     std::string code;
 };

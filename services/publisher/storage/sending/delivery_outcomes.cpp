@@ -27,14 +27,14 @@ constexpr db::statement select_post_of_placement{
 constexpr db::statement update_placement_answered{"posts.update_placement_answered", R"(
     update placements l set is_awaited = false, state = a.state, reason = a.reason,
       sent_at = coalesce(t.sent_at, l.sent_at), url = case when a.state = 'sent' then t.url end,
-      follows_until = case when a.state in ('sent', 'unsure') then l.follows_until end,
-      problem_since = case when a.state in ('refused', 'unsure') or a.state = 'sent' and a.reason <> ''
+      follows_until = case when a.state in ('sent', 'unconfirmed') then l.follows_until end,
+      problem_since = case when a.state in ('refused', 'unconfirmed') or a.state = 'sent' and a.reason <> ''
         then coalesce(l.problem_since, now()) end
     from telegram.v_posts t join placements was using (placement_id), lateral (
-      select case when was.state = 'sent' and t.state in ('unsure', 'missed') then 'sent'
+      select case when was.state = 'sent' and t.state in ('unconfirmed', 'missed') then 'sent'
           when t.state = 'deleted' then 'withdrawn' when t.state = 'missed' then 'waiting' else t.state end as state,
-        case when was.state = 'sent' and t.state in ('unsure', 'missed') then 'unknown_message'
-          when t.state = 'deleted' then 'deleted_manually' when t.state = 'unsure' then '' else t.reason end as reason) a
+        case when was.state = 'sent' and t.state in ('unconfirmed', 'missed') then 'unknown_message'
+          when t.state = 'deleted' then 'deleted_manually' when t.state = 'unconfirmed' then '' else t.reason end as reason) a
     where l.placement_id = $1 and t.placement_id = $1 and l.is_awaited and t.is_settled and t.revision = l.requested_revision
     returning l.state, l.channel_id, coalesce(l.problem_since = now(), false) as is_new_trouble, now())"};
 
@@ -52,11 +52,11 @@ constexpr db::statement select_post_outcomes{"posts.select_post_outcomes", R"(
       case when l.state = 'waiting' and p.state = 'cancelled' then 'withdrawn' else l.state end as state,
       l.state = 'sent' and (l.is_awaited or l.is_stale) as is_changing,
       array_remove(array[
-        case when l.state = 'unsure' then 'is_there' end,
+        case when l.state = 'unconfirmed' then 'is_there' end,
         case when l.reason = 'show_cancelled' or l.reason = 'channel_gone' and not may_post_in(p, l.channel_id) then null
-          when l.state = 'unsure' or l.state in ('refused', 'missed') and p.state in ('approved', 'held', 'done')
+          when l.state = 'unconfirmed' or l.state in ('refused', 'missed') and p.state in ('approved', 'held', 'done')
           or l.state = 'sent' and l.reason not in ('', 'unknown_message') and not l.is_awaited then 'retry' end,
-        case when l.state <> 'unsure' and l.problem_since is not null
+        case when l.state <> 'unconfirmed' and l.problem_since is not null
           or l.state = 'waiting' and p.state = 'held' and $2 then 'dismiss' end], null) as decisions
     from placements l join posts p using (post_id) left join telegram.v_channels c
       on c.channel_id = l.channel_id and l.reason <> 'channel_gone'
@@ -105,13 +105,13 @@ void notify_delivery_problem(db::transaction& tx, const post& p, std::string_vie
     using texts::say;
     const auto hour = base::to_iso8601(std::chrono::floor<std::chrono::hours>(now));
     const auto heading = state == "refused"  ? say("A post was not published")
-                         : state == "unsure" ? say("Was the post published?")
+                         : state == "unconfirmed" ? say("Was the post published?")
                                              : say("A post could not be updated");
     const auto text =
         state == "refused"
             ? say("A channel rejected the post about “{title}”. See the post page for the reason and next "
                   "steps.")
-        : state == "unsure"
+        : state == "unconfirmed"
             ? say("Telegram did not confirm the post about “{title}”. Check the channel, then confirm the "
                   "result on the post page.")
             : say("The bot could not edit or unpublish the post about “{title}”, so subscribers still see "

@@ -66,7 +66,7 @@ constexpr db::statement update_placements_forbidden{"posts.update_placements_for
     returning l.channel_id)"};
 
 constexpr db::statement update_placements_asked{"posts.update_placements_asked", R"(
-    update placements set state = 'asked', reason = '', attempt = attempt + 1, first_facts = $2::jsonb,
+    update placements set state = 'requested', reason = '', attempt = attempt + 1, first_facts = $2::jsonb,
       last_facts = $2::jsonb, not_after = $3, requested_content = '', problem_since = null
     where post_id = $1 and state = 'waiting' returning *)"};
 
@@ -86,7 +86,7 @@ constexpr db::statement select_outdated_posts{"posts.select_outdated_posts", R"(
     with followed as (
       select l as placement, p.post_id, p.subject_kind, p.subject_id, p.course_id
       from placements l join posts p using (post_id)
-      where $1::boolean and l.follows_until > now() and l.state in ('asked', 'sent', 'unsure')),
+      where $1::boolean and l.follows_until > now() and l.state in ('requested', 'sent', 'unconfirmed')),
     subjects as materialized (
       select *, facts_of(subject_kind, subject_id, course_id) as facts
       from (select distinct subject_kind, subject_id, course_id from followed) s)
@@ -96,7 +96,7 @@ constexpr db::statement select_outdated_posts{"posts.select_outdated_posts", R"(
 
 constexpr db::statement select_outdated_placements{"posts.select_outdated_placements", R"(
     select l.*, now(), l.state = 'sent' and not may_post_in(p, l.channel_id) as is_channel_gone
-    from placements l join posts p using (post_id) where post_id = $1 and l.state in ('asked', 'sent', 'unsure')
+    from placements l join posts p using (post_id) where post_id = $1 and l.state in ('requested', 'sent', 'unconfirmed')
       and (is_stale or follows_until > now() and needs_edit(l, $2::jsonb)) for update of l)"};
 
 constexpr db::statement update_placement_edit_refused{"posts.update_placement_edit_refused", R"(
@@ -152,7 +152,7 @@ std::string text_with_preview_url(const events::post_requested& event)
 void publish_post_event(db::transaction& tx, const requested_placement& l, const events::post_requested& event)
 {
     const auto content = text_with_preview_url(event);
-    if (content == l.requested_content && (l.state != "asked" || event.not_after == l.not_after))
+    if (content == l.requested_content && (l.state != "requested" || event.not_after == l.not_after))
         return;
     tx.exec(update_placement_request, l.placement_id, content, event.not_after);
     outbox::add(tx, "publisher", event);
@@ -256,7 +256,7 @@ void dispatch_due_post(db::transaction& tx, const publish_context& ctx, const ba
     const auto obstacle = find_blocking_reason(
         *p, approved.empty() ? post_facts() : parse_stored_facts(approved), current, now, late_at <= now);
     metrics::get_counter("coursegate_posts_due_total", "Due posts processed, by outcome",
-        {{"outcome", obstacle.empty() ? "asked" : std::string(obstacle)}})
+        {{"outcome", obstacle.empty() ? "requested" : std::string(obstacle)}})
         .increment();
     if (!obstacle.empty() || !current) {
         hold_or_skip_post(tx, *p, obstacle, now);
@@ -298,7 +298,7 @@ void sync_outdated_placements(db::transaction& tx, const publish_context& ctx, c
         auto event = build_post_event(ctx, *p, l, is_past ? last : current);
         // An edit never sends a post. If the post is not published yet, the bot reports it as missed, and dispatch_due_post()
         // evaluates it again with the new facts.
-        if (l.state != "asked" || !current || !changed_material_facts(last, *current).empty())
+        if (l.state != "requested" || !current || !changed_material_facts(last, *current).empty())
             event.not_after = now;
         const bool has_news = !is_past || db::get<bool>(row, "is_stale");
         if (has_news && db::get<bool>(row, "is_channel_gone") && !event.is_withdrawn)

@@ -90,7 +90,7 @@ struct exam_taker
             return attempt_open;
         if (has_passed() && !is_staff)
             return passed;
-        if (settings.questions_per_attempt() == 0)
+        if (settings.attempt_size() == 0)
             return no_questions;
         if (is_staff)
             return none;

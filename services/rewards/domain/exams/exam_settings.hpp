@@ -23,7 +23,7 @@ struct exam
     int question_count = 0; // no setting: how many questions the exam has
 
     // The questions in one attempt. With 0 nobody can take the exam.
-    int questions_per_attempt() const { return std::min(questions_per_attempt, question_count); }
+    int attempt_size() const { return std::min(questions_per_attempt, question_count); }
 };
 
 } // namespace coursegate::rewards

@@ -90,7 +90,7 @@ std::optional<reason> check_occasion_eligible(const bot_snapshot& w, const rule&
     if (!r.requires_approval && o.failed_at && *o.failed_at > w.now - one_day)
         return reason{"tried_recently"};
     if (w.catalog.empty())
-        return reason{"catalogue_unknown"};
+        return reason{"catalog_unknown"};
     return std::nullopt;
 }
 

@@ -20,7 +20,7 @@ constexpr auto reason_messages = std::to_array<reason_message>({
     {"rule_stopped", say("The rule has stopped.")},
     {"before_rule", say("This happened before the rule was created.")},
     {"tried_recently", say("The last attempt failed. The rule retries after 24 hours.")},
-    {"catalogue_unknown", say("The bot cannot load the Telegram gift catalog right now.")},
+    {"catalog_unknown", say("The bot cannot load the Telegram gift catalog right now.")},
     {"gone", say("Telegram no longer sells this gift.")},
     {"no_gift_fits", say("No gift matches the price and supply filters of this rule.")},
     {"price_changed", say("The gift price has changed."),

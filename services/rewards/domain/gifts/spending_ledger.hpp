@@ -21,7 +21,7 @@ struct expense
     std::string receiver; // `person`, or a channel
     std::string gift_id;
     std::int64_t stars = 0;
-    std::optional<base::time_point> paid_at{}; // nullopt: pending (state `asked` or `unknown`)
+    std::optional<base::time_point> paid_at{}; // nullopt: pending (state `requested` or `unknown`)
 };
 
 class ledger

@@ -27,7 +27,7 @@ nlohmann::json student_exam_or_question_json(const exam_taker& t)
     for (const auto& l : t.lessons_to_review)
         lessons.push_back({{"lesson_id", l.lesson_id}, {"title", l.title}});
     return {{"exam_id", site::json_of(t.settings.exam_id)}, {"course_id", t.settings.course_id},
-        {"title", t.settings.title}, {"question_count", t.settings.questions_per_attempt()},
+        {"title", t.settings.title}, {"question_count", t.settings.attempt_size()},
         {"minutes", t.settings.minutes}, {"pass_percent", t.settings.pass_percent},
         {"attempts_left", t.attempts_left}, {"pause_until", site::json_of(t.pause_until)},
         {"blocked_reason", to_string(t.start_blocker())}, {"attempts", site::json_of(t.attempts)},

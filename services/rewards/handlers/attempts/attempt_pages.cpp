@@ -45,8 +45,8 @@ site::page_part render_exam_intro(const context& ctx, const visitor& who, const 
     const auto& e = t.settings;
     const auto obstacle = t.start_blocker();
     nlohmann::json data{{"exam_title", e.title}, {"path", student_exam_path(e.exam_id)},
-        {"is_trial", t.is_staff}, {"drawn", e.questions_per_attempt()}, {"minutes", e.minutes},
-        {"needed", correct_answers_needed(e.pass_percent, e.questions_per_attempt())},
+        {"is_trial", t.is_staff}, {"drawn", e.attempt_size()}, {"minutes", e.minutes},
+        {"needed", correct_answers_needed(e.pass_percent, e.attempt_size())},
         {"attempts_left", t.attempts_left}, {"pause_minutes", e.pause_minutes}, {"shop_path", shop_path},
         {"after", ""}, {"has_pause", e.pause_minutes > 0 && t.attempts_left > 1 && !t.is_staff},
         {"has_rules", obstacle == attempt_blocker::none || obstacle == attempt_blocker::pause ||

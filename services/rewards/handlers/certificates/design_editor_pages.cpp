@@ -205,7 +205,7 @@ nlohmann::json issuance_forecast_data(const site::page_translator& tr, const des
     for (const auto id : would.unfinishable)
         out["unfinishable"].push_back({{"course_title", site::find_course_title(view.courses, id)}});
     out["has_empty_exam"] = std::ranges::any_of(view.exams, [&](const exam& e) {
-        return e.exam_id == view.preview->proposed.exam_id && e.questions_per_attempt() == 0;
+        return e.exam_id == view.preview->proposed.exam_id && e.attempt_size() == 0;
     });
     return out;
 }

@@ -119,12 +119,12 @@ nlohmann::json assessed_question_data(const site::page_translator& tr, const ass
 // Describes an attempt as a student will experience it.
 void add_exam_rules_summary(nlohmann::json& data, const site::page_translator& tr, const exam& e)
 {
-    const int needed = (e.questions_per_attempt() * e.pass_percent + 99) / 100;
+    const int needed = (e.attempt_size() * e.pass_percent + 99) / 100;
     data["rules"] =
         tr.plural(say("{n} minute"), say("{n} minutes"), e.minutes) + ", " +
         tr.plural(say("{n} attempt"), say("{n} attempts"), e.attempt_count) + ". " +
         tr.text(say("Questions per attempt: {drawn} of {all}. Correct answers to pass: {needed}."),
-            {{"drawn", std::to_string(e.questions_per_attempt())}, {"all", std::to_string(e.question_count)},
+            {{"drawn", std::to_string(e.attempt_size())}, {"all", std::to_string(e.question_count)},
                 {"needed", std::to_string(needed)}});
     data["is_short"] = e.question_count > 0 && e.question_count <= e.questions_per_attempt && e.attempt_count > 1;
     data["is_empty"] = e.question_count == 0;

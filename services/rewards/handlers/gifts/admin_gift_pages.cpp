@@ -71,7 +71,7 @@ gifts_view load_gifts_view(
 
 std::string_view purchase_status_label(const purchase& p)
 {
-    static const std::map<std::string_view, std::string_view> states{{"asked", say("Sending gift")},
+    static const std::map<std::string_view, std::string_view> states{{"requested", say("Sending gift")},
         {"unknown", say("Verifying payment")}, {"done", say("Gift sent")}, {"skipped", say("Gift skipped")}};
     const auto found = states.find(p.state);
     return found == states.end() ? say("Gift not sent") : found->second;

@@ -78,7 +78,7 @@ create table gift_purchases (
     gift_id text not null,
     emoji text not null,
     stars bigint not null,
-    state text not null check (state in ('asked', 'unknown', 'done', 'refused', 'not_done', 'skipped')),
+    state text not null check (state in ('requested', 'unknown', 'done', 'refused', 'not_completed', 'skipped')),
     reason text, -- domain/gifts/skip_reasons.hpp
     detail text not null default '', -- Telegram's error message
     requested_at timestamptz not null default now(),

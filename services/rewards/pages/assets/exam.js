@@ -129,7 +129,7 @@ async function syncWithServer(s) {
   if (!first && !s.isHandingIn && !s.problems && msLeft(s) > 0 && Math.abs(Date.now() - s.heardAt) < clockSyncInterval) return;
   s.isBusy = true;
   let reply = await (first ? sendAnswer(s, ...first) : post(s, 'clock'));
-  if (reply?.is_open && s.unsent.size === 0 && (s.isHandingIn || reply.ms_left === 0)) reply = await post(s, 'hand-in');
+  if (reply?.is_open && s.unsent.size === 0 && (s.isHandingIn || reply.ms_left === 0)) reply = await post(s, 'submit');
   s.isBusy = false;
   if (!s.root.isConnected) return;
   if (!reply) s.notBefore = performance.now() + retryAfter * (0.5 + Math.random() / 2);

@@ -25,7 +25,7 @@ create or replace view inherited_revocations as
 -- Users who do not count as students of these courses: the school's staff, the courses' authors and teams, their
 -- teachers on Stepik, and the canary. No row is null.
 create or replace function excluded_users(courses bigint[]) returns table (stepik_user_id bigint) language sql stable as $$
-    select e.stepik_user_id from learning.v_enrolments e where e.course_id = any(courses) and e.is_teacher
+    select e.stepik_user_id from learning.v_enrollments e where e.course_id = any(courses) and e.is_teacher
     union
     select s.stepik_user_id from accounts.v_students s
     where s.stepik_user_id is not null and s.user_id in (

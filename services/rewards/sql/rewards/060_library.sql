@@ -13,10 +13,10 @@ create or replace view counted_lessons as
 create or replace view completed_lessons as
     select * from (
         select e.user_id, course_id, l.lesson_id, false as by_video, case when not l.backfill then l.passed_before end as done_at
-        from accounts.v_user_enrolments e join learning.v_lesson_state l using (course_id, stepik_user_id) where l.passed
+        from accounts.v_user_enrollments e join learning.v_lesson_state l using (course_id, stepik_user_id) where l.passed
         union all
         select user_id, course_id, lesson_id, true, watched_at from accounts.v_watched_lessons w
-        where not exists (select from accounts.v_user_enrolments e where e.user_id = w.user_id and e.course_id = w.course_id offset 0)
+        where not exists (select from accounts.v_user_enrollments e where e.user_id = w.user_id and e.course_id = w.course_id offset 0)
     ) done join counted_lessons using (course_id, lesson_id, by_video);
 
 create or replace view achievements as

@@ -15,7 +15,7 @@ create or replace view v_contact_activity as
             '/admin/rewards/exams/' || e.exam_id || '/participants', max(s.started_at), null, null
         from exam_attempts s join exams e using (exam_id) where not s.is_trial group by s.user_id, e.exam_id
         union all select p.user_id, 'gift', b.courses || p.courses, true, p.emoji, null,
-            case when p.state = 'done' then 'Gift sent' when p.state in ('asked', 'unknown') then 'Sending gift'
+            case when p.state = 'done' then 'Gift sent' when p.state in ('requested', 'unknown') then 'Sending gift'
                 else 'Gift not sent' end as note,
             '/admin/gifts/history?bot=' || bot, p.requested_at, 'XTR', p.stars
         from gift_purchases p join gift_bots b using (bot) where p.channel is null and p.state <> 'skipped') rows;

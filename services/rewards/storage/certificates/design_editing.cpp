@@ -260,7 +260,7 @@ design save_template(db::transaction& tx, const site::actor& by, const site::vis
                  "A course can have up to {most} certificate templates. Edit or delete an existing one.")),
                 {{"most", std::to_string(max_designs_per_course)}}});
 
-    if (wanted.is_enabled && wanted.exam_id && find_exam(tx, *wanted.exam_id).value().questions_per_attempt() == 0)
+    if (wanted.is_enabled && wanted.exam_id && find_exam(tx, *wanted.exam_id).value().attempt_size() == 0)
         throw site::invalid("exam_id",
             input::error_message{
                 std::string(texts::say(

@@ -38,16 +38,16 @@ design lock_own_design(db::transaction& tx, const site::staff_rights& rights, co
 std::string default_certificate_title(db::transaction& tx, const design& d);
 std::string default_certificate_text(const texts::catalogue& translations, const design& d);
 
-// Returns `wanted` cleaned, with defaults for an empty title and text. Throws site::request_error naming the member:
+// Returns `pending` cleaned, with defaults for an empty title and text. Throws site::request_error naming the member:
 // for a course that `permissions` can't change, for an exam of another course, and for a bad text.
 design validate_design(db::transaction& tx, const texts::catalogue& translations,
     const site::staff_rights& rights, design wanted);
 
-// True if saving `wanted` over `saved` may give certificates to people who have none: `wanted` is enabled, and `saved`
+// True if saving `pending` over `saved` may give certificates to people who have none: `pending` is enabled, and `saved`
 // is missing, is disabled, or requires something else.
 bool may_issue_new_certificates(const std::optional<design>& saved, const design& wanted);
 
-// Creates or changes the design, and enables or disables it as `is_enabled` says. `wanted` comes from validate_design();
+// Creates or changes the design, and enables or disables it as `is_enabled` says. `pending` comes from validate_design();
 // its `signature` and `since` are ignored, and `notifies_past_graduates` counts only where may_issue_new_certificates(). Returns
 // what is stored. Throws site::request_error: as find_own_design(), limit_reached, and conflict naming "courses" if
 // somebody who is not the author of all of them changes the courses of a design that is in use.

@@ -27,7 +27,7 @@ constexpr db::statement select_issuance_states{"rewards.certificate_cases", R"(
     with people as (
       select user_id, stepik_user_id from accounts.v_students where user_id = any($6::uuid[])
       union
-      select s.user_id, e.stepik_user_id from learning.v_enrolments e left join accounts.v_students s using (stepik_user_id)
+      select s.user_id, e.stepik_user_id from learning.v_enrollments e left join accounts.v_students s using (stepik_user_id)
       where $6 is null and e.course_id = any($2::bigint[]) and e.stepik_user_id in (
         select stepik_user_id from learning.v_lesson_state where passed
           and course_id = ($4::bigint[])[cardinality($4::bigint[])] and lesson_id = ($5::bigint[])[cardinality($5::bigint[])])
@@ -68,7 +68,7 @@ constexpr db::statement select_issuance_states{"rewards.certificate_cases", R"(
 // The names of the students who may still earn the design's certificate.
 constexpr db::statement select_student_names{"rewards.names_of_students", R"(
     select distinct n.first_name || ' ' || n.last_name as name
-    from accounts.v_user_enrolments e join accounts.v_names n using (user_id)
+    from accounts.v_user_enrollments e join accounts.v_names n using (user_id)
     where e.course_id = any($2::bigint[]) and (e.stepik_user_id in (select * from rewards.excluded_users($2))) is not true
       and not exists (select from rewards.certificates c where c.template_id = $1::uuid and c.user_id = e.user_id))"};
 

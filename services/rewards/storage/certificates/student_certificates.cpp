@@ -19,7 +19,7 @@ constexpr db::statement select_pending_certificates{"holdings.unearned", R"(
     left join certificates c on c.template_id = d.template_id and c.user_id = $1
     where d.is_enabled and (c.state = 'earned' or c.state is null and exists (
       select from accounts.v_course_students s where s.user_id = $1 and s.course_id = any (d.courses)
-      union all select from accounts.v_user_enrolments e where e.user_id = $1 and e.course_id = any (d.courses)))
+      union all select from accounts.v_user_enrollments e where e.user_id = $1 and e.course_id = any (d.courses)))
     order by c.code is null, d.created_at, d.template_id)"};
 
 constexpr db::statement select_sales_page{

@@ -37,7 +37,7 @@ constexpr db::statement select_expenses{"gifts.select_expenses", R"(
         coalesce(channel, user_id::text, '') as receiver, gift_id, stars,
         case when state = 'done' then answered_at end as paid_at
     from rewards.gift_purchases left join successors on other_id = coalesce(user_id, erased_user_id)
-    where bot = $1 and (state in ('asked', 'unknown')
+    where bot = $1 and (state in ('requested', 'unknown')
         or state = 'done' and (rule_id is not null or answered_at > now() - interval '25 hours'))
     order by paid_at)"};
 
@@ -69,8 +69,8 @@ constexpr db::statement select_occasions{"gifts.occasions", R"(
     select o.*, coalesce(p.closed_for, '{}') as closed_for, p.failed_at
     from occasions o, lateral (
         select array_agg(coalesce(p.channel, '')) filter (
-                where p.holds_occasion or p.state in ('asked', 'unknown', 'done')) as closed_for,
-            max(p.answered_at) filter (where p.state in ('refused', 'not_done')) as failed_at
+                where p.holds_occasion or p.state in ('requested', 'unknown', 'done')) as closed_for,
+            max(p.answered_at) filter (where p.state in ('refused', 'not_completed')) as failed_at
         from (select * from rewards.gift_purchases where coalesce(user_id, erased_user_id) = any (array(
                 select other_id from accounts.v_same_person where user_id = o.user_id))
             union all select * from without_account where occasion_at = o.at) p

@@ -45,15 +45,15 @@ constexpr db::statement update_outcomes{"gifts.update_outcomes", R"(
             and (c.state in ('done', 'unknown') or c.reason in ('receiver_declines', 'not_in_their_country'))
     from telegram.v_gift_calls c, rewards.gift_purchases old
     where p.bot = $1 and c.purchase_id = p.purchase_id and old.purchase_id = p.purchase_id
-        and (p.state in ('asked', 'unknown', 'not_done') or p.state = 'done' and p.answered_at > now() - interval '25 hours')
-        and c.state not in ('waiting', 'asked') and (c.state, c.stars) <> (p.state, p.stars)
-    returning p.rule_id, p.state, p.reason, old.state = 'asked' as was_asked)"};
+        and (p.state in ('requested', 'unknown', 'not_completed') or p.state = 'done' and p.answered_at > now() - interval '25 hours')
+        and c.state not in ('waiting', 'requested') and (c.state, c.stars) <> (p.state, p.stars)
+    returning p.rule_id, p.state, p.reason, old.state = 'requested' as was_asked)"};
 
 // The request has not reached telegram-bot: it is a dead letter, or a restored backup has lost it. It may still
 // arrive, so the purchase goes on holding its occasion, and the call's outcome then replaces this one.
 constexpr db::statement update_undelivered{"gifts.update_undelivered", R"(
-    update rewards.gift_purchases p set state = 'not_done', reason = 'unknown', answered_at = now()
-    where bot = $1 and state = 'asked' and requested_at < now() - interval '2 days'
+    update rewards.gift_purchases p set state = 'not_completed', reason = 'unknown', answered_at = now()
+    where bot = $1 and state = 'requested' and requested_at < now() - interval '2 days'
         and not exists (select from telegram.v_gift_calls c where c.purchase_id = p.purchase_id)
     returning rule_id, state, reason, true as was_asked)"};
 
@@ -119,7 +119,7 @@ std::vector<purchase> list_purchases(db::transaction& tx, const site::staff_righ
 std::optional<base::uuid> request_gift_purchase(
     db::transaction& tx, const bot& b, const rule& r, const occasion& o, const gift& g)
 {
-    const auto purchase_id = add_purchase(tx, b, r, o, g, "asked");
+    const auto purchase_id = add_purchase(tx, b, r, o, g, "requested");
     if (!purchase_id)
         return std::nullopt;
     const events::gift_requested e{*purchase_id, b.name, r.channel ? std::nullopt : o.user_id, r.channel,

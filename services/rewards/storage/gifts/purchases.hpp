@@ -25,7 +25,7 @@ struct purchase
     std::optional<std::string> channel;
     std::string gift_id, emoji;
     std::int64_t stars = 0;
-    std::string state; // asked, unknown, done, refused, not_done, skipped
+    std::string state; // asked, unknown, done, refused, not_completed, skipped
     std::optional<std::string> reason;
     std::string detail; // Telegram's error message
     base::time_point requested_at{};

@@ -26,14 +26,14 @@ constexpr db::statement select_third_refusal{"gifts.third_refusal", R"(
         select p.state, p.reason, p.answered_at from rewards.gift_purchases p join rewards.gift_rules r using (rule_id)
         where rule_id = $1 and p.requested_at >= r.updated_at and p.answered_at is not null
         order by p.answered_at desc limit 3) last
-    having count(*) filter (where state in ('refused', 'not_done')) = 3)"};
+    having count(*) filter (where state in ('refused', 'not_completed')) = 3)"};
 
 constexpr db::statement update_stopped{"gifts.stop_rule", R"(
     update rewards.gift_rules set stopped_by = $2, updated_at = now()
     where rule_id = $1 and stopped_by is null returning author_id)"};
 
 constexpr db::statement select_busy_rules{"gifts.busy_rules", R"(
-    select distinct rule_id from rewards.gift_purchases where bot = $1 and state = 'asked' and rule_id is not null)"};
+    select distinct rule_id from rewards.gift_purchases where bot = $1 and state = 'requested' and rule_id is not null)"};
 
 constexpr db::statement update_low_balance{"gifts.update_low_balance", R"(
     update rewards.gift_rules set low_since = case when $2 then now() end

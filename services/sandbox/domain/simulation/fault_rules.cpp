@@ -25,10 +25,10 @@ constexpr std::array<std::pair<fault_kind, std::string_view>, 21> kinds{{
     {fault_kind::failed_200, "failed_200"},
     {fault_kind::empty_body, "empty_body"},
     {fault_kind::webhook_doubled, "webhook_doubled"},
-    {fault_kind::notification_delayed, "notification_delayed"},
+    {fault_kind::webhook_delayed, "webhook_delayed"},
     {fault_kind::webhook_lost, "webhook_lost"},
-    {fault_kind::notification_forged, "notification_forged"},
-    {fault_kind::notification_truncated, "notification_truncated"},
+    {fault_kind::webhook_forged, "webhook_forged"},
+    {fault_kind::webhook_truncated, "webhook_truncated"},
     {fault_kind::webhook_reordered, "webhook_reordered"},
 }};
 

@@ -47,10 +47,10 @@ enum class fault_kind
     empty_body,       // done, HTTP 200 with an empty body
     // Faults of the webhooks that payment providers send to a shop:
     webhook_doubled,   // sent twice, concurrently
-    notification_delayed,   // by `millis`
+    webhook_delayed,   // by `millis`
     webhook_lost,      // never sent
-    notification_forged,    // a forged webhook is also sent: ten times the amount, signed with another key
-    notification_truncated, // half of the body first; the whole body only if the half is rejected
+    webhook_forged,    // a forged webhook is also sent: ten times the amount, signed with another key
+    webhook_truncated, // half of the body first; the whole body only if the half is rejected
     webhook_reordered, // sent after the next webhook
 };
 std::string_view to_string(fault_kind k);

@@ -147,7 +147,7 @@ const person& world::add_person(
     return *slot;
 }
 
-const enrolment& world::add_student(classroom& c, const student_request& r)
+const enrollment& world::add_student(classroom& c, const student_request& r)
 {
     const auto id = r.user ? *r.user : next_student_;
     next_student_ = std::max(next_student_, id + 1);
@@ -178,7 +178,7 @@ base::result<gradebook::pass_result> world::pass_lesson(
         return out; // rejected, so the other courses don't change either
     for (const auto& other : classrooms_)
         if (other.get() != &c && other->course.find_lesson(lesson) != nullptr &&
-            other->grades.find_enrolment(user) != nullptr)
+            other->grades.find_enrollment(user) != nullptr)
             static_cast<void>(other->grades.pass_lesson(user, lesson, at, staleness, tries));
     return out;
 }
@@ -193,7 +193,7 @@ base::result<gradebook::pass_result> world::pass_step(
         return out;
     for (const auto& other : classrooms_)
         if (other.get() != &c && other->course.find_step(step).step != nullptr &&
-            other->grades.find_enrolment(user) != nullptr)
+            other->grades.find_enrollment(user) != nullptr)
             static_cast<void>(other->grades.pass_step(user, step, at, staleness, tries));
     return out;
 }

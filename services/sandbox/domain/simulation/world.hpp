@@ -110,7 +110,7 @@ public:
         bool viewed = false; // opened the course at least once
         std::optional<base::time_point> joined_at;
     };
-    const enrolment& add_student(classroom& c, const student_request& r);
+    const enrollment& add_student(classroom& c, const student_request& r);
 
     // The student passes in every course that has the step and lists the student; the result is for `c`.
     base::result<gradebook::pass_result> pass_lesson(

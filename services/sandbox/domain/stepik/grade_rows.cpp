@@ -107,7 +107,7 @@ void grade_rows::rebuild_layout() const
     laid_out_ = course_.revision();
 }
 
-void grade_rows::append_row_json(std::string& out, const enrolment& e) const
+void grade_rows::append_row_json(std::string& out, const enrollment& e) const
 {
     using sandbox::append_integer;
     rebuild_layout();

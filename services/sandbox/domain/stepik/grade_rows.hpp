@@ -4,7 +4,7 @@
 // step passed and not passed, and per lesson for the two common cases "nothing" and "everything passed".
 #pragma once
 
-#include "domain/stepik/enrolment.hpp"
+#include "domain/stepik/enrollment.hpp"
 
 namespace coursegate::sandbox {
 
@@ -14,7 +14,7 @@ class grade_rows
 public:
     explicit grade_rows(const course& c) : course_(c) {}
 
-    void append_row_json(std::string& out, const enrolment& e) const; // as JSON
+    void append_row_json(std::string& out, const enrollment& e) const; // as JSON
 
 private:
     struct step_fragment // one step, ready to print

@@ -68,16 +68,16 @@ std::error_code make_error_code(grade_errc e) noexcept
     return {static_cast<int>(e), grade_category()};
 }
 
-enrolment& gradebook::enrol(const person& p, const enrol_options& o)
+enrollment& gradebook::enrol(const person& p, const enrol_options& o)
 {
     if (const auto at = by_user_.find(p.id); at != by_user_.end()) {
         row_change back;
         back.enrolled = true;
-        static_cast<void>(update_enrolment(p.id, back, o.joined_at));
-        return enrolments_[at->second];
+        static_cast<void>(update_enrollment(p.id, back, o.joined_at));
+        return enrollments_[at->second];
     }
-    const auto row = enrolments_.size();
-    enrolment e;
+    const auto row = enrollments_.size();
+    enrollment e;
     e.row_id = first_row_id + static_cast<std::int64_t>(row);
     e.member_id = first_member_id + static_cast<std::int64_t>(row);
     e.person = &p;
@@ -86,7 +86,7 @@ enrolment& gradebook::enrol(const person& p, const enrol_options& o)
     e.joined_at = whole_milliseconds(o.joined_at);
     if (o.viewed_at)
         e.viewed_at = whole_milliseconds(*o.viewed_at);
-    enrolments_.push_back(std::move(e));
+    enrollments_.push_back(std::move(e));
     by_user_.emplace(p.id, row);
     ++changes_;
 
@@ -99,22 +99,22 @@ enrolment& gradebook::enrol(const person& p, const enrol_options& o)
             for (const auto& st : l.steps) {
                 if (st.slot < 0)
                     continue;
-                enrolments_[row].passed.set(st.slot);
+                enrollments_[row].passed.set(st.slot);
                 reveal_pass(row, st.slot, st.review ? 0 : st.worth);
             }
         }
     }
-    if (lessons > 0 && !enrolments_[row].viewed_at)
-        enrolments_[row].viewed_at = whole_milliseconds(o.joined_at);
-    return enrolments_[row];
+    if (lessons > 0 && !enrollments_[row].viewed_at)
+        enrollments_[row].viewed_at = whole_milliseconds(o.joined_at);
+    return enrollments_[row];
 }
 
-base::result<void> gradebook::update_enrolment(std::int64_t user, const row_change& c, base::time_point now)
+base::result<void> gradebook::update_enrollment(std::int64_t user, const row_change& c, base::time_point now)
 {
     const auto at = by_user_.find(user);
     if (at == by_user_.end())
         return unknown_student_error(user);
-    auto& e = enrolments_[at->second];
+    auto& e = enrollments_[at->second];
     if (c.enrolled && *c.enrolled == e.has_left) {
         e.has_left = !*c.enrolled;
         if (*c.enrolled)
@@ -128,7 +128,7 @@ base::result<void> gradebook::update_enrolment(std::int64_t user, const row_chan
 
 std::size_t gradebook::enrolled_count() const
 {
-    return static_cast<std::size_t>(std::ranges::count(enrolments_, false, &enrolment::has_left));
+    return static_cast<std::size_t>(std::ranges::count(enrollments_, false, &enrollment::has_left));
 }
 
 void gradebook::enrol_from_recorded_row(const person& p, std::string_view text)
@@ -158,7 +158,7 @@ void gradebook::enrol_from_recorded_row(const person& p, std::string_view text)
         const auto location = course_.find_step(number(1));
         if (!row || location.step == nullptr)
             throw std::invalid_argument("recorded row: " + std::string(line));
-        auto& e = enrolments_[*row];
+        auto& e = enrollments_[*row];
         if (cells[0] == "passed") {
             if (cells.size() == 4)
                 attempt_of(e, location.step->slot) = {
@@ -175,21 +175,21 @@ void gradebook::enrol_from_recorded_row(const person& p, std::string_view text)
     }
 }
 
-const enrolment* gradebook::find_enrolment(std::int64_t user) const
+const enrollment* gradebook::find_enrollment(std::int64_t user) const
 {
     const auto at = by_user_.find(user);
-    return at == by_user_.end() ? nullptr : &enrolments_[at->second];
+    return at == by_user_.end() ? nullptr : &enrollments_[at->second];
 }
 
 base::result<std::size_t> gradebook::row_of(std::int64_t user) const
 {
     const auto at = by_user_.find(user);
-    if (at == by_user_.end() || enrolments_[at->second].has_left)
+    if (at == by_user_.end() || enrollments_[at->second].has_left)
         return unknown_student_error(user);
     return at->second;
 }
 
-attempt& gradebook::attempt_of(enrolment& e, int slot)
+attempt& gradebook::attempt_of(enrollment& e, int slot)
 {
     const auto at = std::ranges::lower_bound(e.attempts, slot, {}, &attempt::slot);
     if (at != e.attempts.end() && at->slot == slot)
@@ -199,7 +199,7 @@ attempt& gradebook::attempt_of(enrolment& e, int slot)
 
 void gradebook::reveal_pass(std::size_t row, int slot, int worth)
 {
-    auto& e = enrolments_[row];
+    auto& e = enrollments_[row];
     if (e.shown.test(slot))
         return;
     e.shown.set(slot);
@@ -213,7 +213,7 @@ void gradebook::reveal_pass(std::size_t row, int slot, int worth)
 gradebook::pass_result gradebook::record_passed_steps(std::size_t row, const std::vector<const step*>& steps,
     base::time_point now, base::duration staleness, int tries)
 {
-    auto& e = enrolments_[row];
+    auto& e = enrollments_[row];
     pass_result out;
     for (const auto* s : steps) {
         if (e.passed.test(s->slot))
@@ -292,7 +292,7 @@ base::result<void> gradebook::record_view(std::int64_t user, base::time_point no
     const auto row = row_of(user);
     if (!row)
         return row.error();
-    enrolments_[*row].viewed_at = whole_milliseconds(now);
+    enrollments_[*row].viewed_at = whole_milliseconds(now);
     ++changes_;
     return {};
 }
@@ -308,7 +308,7 @@ base::result<void> gradebook::fail_step(std::int64_t user, std::int64_t step_id,
     if (location.step->slot < 0)
         return base::fail(
             grade_errc::nothing_to_pass, "step " + std::to_string(step_id) + " is not gradable");
-    auto& e = enrolments_[*row];
+    auto& e = enrollments_[*row];
     const bool was_passed = e.passed.test(location.step->slot);
     auto& a = attempt_of(e, location.step->slot);
     if (was_passed && a.total == 0)
@@ -330,10 +330,10 @@ void gradebook::reveal_due_passes(base::time_point now)
 
 bool gradebook::refresh_row(std::int64_t row_id, base::time_point now)
 {
-    const auto at = std::ranges::find(enrolments_, row_id, &enrolment::row_id);
-    if (at == enrolments_.end())
+    const auto at = std::ranges::find(enrollments_, row_id, &enrollment::row_id);
+    if (at == enrollments_.end())
         return false;
-    const auto row = static_cast<std::size_t>(at - enrolments_.begin());
+    const auto row = static_cast<std::size_t>(at - enrollments_.begin());
     for (auto p = pending_.begin(); p != pending_.end();) {
         if (p->second.row == row) {
             reveal_pass(row, p->second.slot, p->second.worth);
@@ -357,7 +357,7 @@ grade_page gradebook::select_page(const grade_query& q) const
     if (filter != selected_for_ || selected_at_ != changes_) {
         selected_.clear();
         const auto needle = base::to_lower(q.search);
-        const auto fits = [&](const enrolment& e) {
+        const auto fits = [&](const enrollment& e) {
             if (e.has_left || !(e.on_pages || q.user || q.include_unlisted))
                 return false;
             if (q.klass && e.klass != *q.klass)
@@ -371,12 +371,12 @@ grade_page gradebook::select_page(const grade_query& q) const
         };
         if (q.user) {
             const auto at = by_user_.find(*q.user);
-            if (at != by_user_.end() && fits(enrolments_[at->second]))
+            if (at != by_user_.end() && fits(enrollments_[at->second]))
                 selected_.push_back(at->second);
         }
         else {
-            for (std::size_t i = 0; i < enrolments_.size(); ++i)
-                if (fits(enrolments_[i]))
+            for (std::size_t i = 0; i < enrollments_.size(); ++i)
+                if (fits(enrollments_[i]))
                     selected_.push_back(i);
         }
         if (q.shuffled_by) {
@@ -392,16 +392,16 @@ grade_page gradebook::select_page(const grade_query& q) const
             const auto name = down ? key->substr(1) : *key;
             const auto by = [&](auto value) {
                 std::ranges::stable_sort(selected_, [&](std::size_t a, std::size_t b) {
-                    return down ? value(enrolments_[b]) < value(enrolments_[a])
-                                : value(enrolments_[a]) < value(enrolments_[b]);
+                    return down ? value(enrollments_[b]) < value(enrollments_[a])
+                                : value(enrollments_[a]) < value(enrollments_[b]);
                 });
             };
             if (name == "id")
-                by([](const enrolment& e) { return e.row_id; });
+                by([](const enrollment& e) { return e.row_id; });
             else if (name == "score")
-                by([](const enrolment& e) { return e.score; });
+                by([](const enrollment& e) { return e.score; });
             else if (name == "last_viewed")
-                by([](const enrolment& e) { return e.viewed_at.value_or(base::time_point{}); });
+                by([](const enrollment& e) { return e.viewed_at.value_or(base::time_point{}); });
         }
         selected_for_ = std::move(filter);
         selected_at_ = changes_;
@@ -419,7 +419,7 @@ grade_page gradebook::select_page(const grade_query& q) const
 void gradebook::append_row(
     std::string& out, std::size_t row, base::time_point now, std::vector<std::size_t>& served) const
 {
-    const auto& e = enrolments_[row];
+    const auto& e = enrollments_[row];
     rows_.append_row_json(out, e);
     for (const auto i : e.unserved)
         if (passes_[i].visible_at <= now)
@@ -433,11 +433,11 @@ void gradebook::mark_served(const std::vector<std::size_t>& served, base::time_p
         if (record.served_at)
             continue;
         record.served_at = now;
-        std::erase(enrolments_[by_user_.at(record.user)].unserved, i);
+        std::erase(enrollments_[by_user_.at(record.user)].unserved, i);
     }
 }
 
-gradebook::progress gradebook::lesson_progress(const enrolment& e, const lesson& l) const
+gradebook::progress gradebook::lesson_progress(const enrollment& e, const lesson& l) const
 {
     progress out;
     for (const auto& s : l.steps) {

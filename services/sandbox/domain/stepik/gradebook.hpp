@@ -1,4 +1,4 @@
-// A course's enrolments and the students' passes.
+// A course's enrollments and the students' passes.
 //
 // The book stores separately what a student did and what the grades show. With a staleness delay, the grades
 // follow later.
@@ -55,7 +55,7 @@ struct grade_query
 
 struct grade_page
 {
-    std::vector<std::size_t> rows; // indices of enrolments()
+    std::vector<std::size_t> rows; // indices of enrollments()
     bool has_next = false;
     bool has_previous = false;
 };
@@ -75,7 +75,7 @@ public:
         int passed_lessons = 0; // of the course's gradable lessons, in course order; not listed in passes()
     };
     // Returns the existing row if the person is already enrolled; a person who had left comes back.
-    enrolment& enrol(const person& p, const enrol_options& o);
+    enrollment& enrol(const person& p, const enrol_options& o);
 
     struct row_change
     {
@@ -83,12 +83,12 @@ public:
         std::optional<bool> is_teacher;
         std::optional<bool> on_pages;
     };
-    base::result<void> update_enrolment(
+    base::result<void> update_enrollment(
         std::int64_t user, const row_change& c, base::time_point now); // unknown_student
     std::size_t enrolled_count() const;                                // rows, teachers' included
 
-    const std::vector<enrolment>& enrolments() const { return enrolments_; }
-    const enrolment* find_enrolment(std::int64_t user) const; // also finds students who have left
+    const std::vector<enrollment>& enrollments() const { return enrollments_; }
+    const enrollment* find_enrollment(std::int64_t user) const; // also finds students who have left
     const std::deque<pass_record>& passes() const { return passes_; }
 
     // Adds the recorded row (course/recorded-row.tsv) to this course. Throws std::invalid_argument naming the
@@ -130,7 +130,7 @@ public:
     {
         int passed = 0, total = 0;
     };
-    progress lesson_progress(const enrolment& e, const lesson& l) const;
+    progress lesson_progress(const enrollment& e, const lesson& l) const;
     int count_passed_by(const step& s) const; // students who passed it, as steps show it
 
 private:
@@ -145,11 +145,11 @@ private:
     pass_result record_passed_steps(std::size_t row, const std::vector<const step*>& steps,
         base::time_point now, base::duration staleness, int tries);
     void reveal_pass(std::size_t row, int slot, int worth);
-    attempt& attempt_of(enrolment& e, int slot);
+    attempt& attempt_of(enrollment& e, int slot);
 
     course& course_;
     const grade_rows rows_;
-    std::vector<enrolment> enrolments_;
+    std::vector<enrollment> enrollments_;
     std::unordered_map<std::int64_t, std::size_t> by_user_;
     std::deque<pass_record> passes_;
     std::multimap<base::time_point, pending> pending_;

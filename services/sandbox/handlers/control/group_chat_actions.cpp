@@ -126,9 +126,9 @@ http::response put_member(world& w, const http::request& r)
     fields f(r.body);
     const auto by = require_person(w, f.integer("by", 1, any_id).value_or(c.owner)).id;
     telegram::member is{f.required_text("status")};
-    for (const auto& right : f.texts("rights")) {
+    for (const auto& right : f.texts("permissions")) {
         if (is.status != "administrator" || std::ranges::count(telegram::all_rights, right) == 0)
-            throw bad_field("rights", "must be administrator rights, such as invite_users");
+            throw bad_field("permissions", "must be administrator rights, such as invite_users");
         is.rights.insert(right);
     }
     f.reject_unknown();

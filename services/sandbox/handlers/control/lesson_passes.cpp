@@ -15,7 +15,7 @@ http::response simulate_pass(world& w, const http::request& r)
     const auto user = f.required_integer("user", 1, any_id);
     const auto lesson_id = f.integer("lesson", 1, any_id);
     const auto step_id = f.integer("step", 1, any_id);
-    const auto tries = static_cast<int>(f.integer("tries", 1, 100).value_or(1));
+    const auto tries = static_cast<int>(f.integer("attempt_count", 1, 100).value_or(1));
     f.reject_unknown();
     if (lesson_id.has_value() == step_id.has_value())
         throw bad_field("lesson", "either lesson or step is required");
@@ -53,7 +53,7 @@ http::response simulate_many_passes(world& w, const http::request& r)
             asked.emplace_back(user, lesson_id);
     // Check all passes first, so that none is applied if one is invalid.
     for (const auto& [user, lesson_id] : asked) {
-        if (const auto* const e = c.grades.find_enrolment(user); e == nullptr || e->has_left)
+        if (const auto* const e = c.grades.find_enrollment(user); e == nullptr || e->has_left)
             throw not_found_error("user", "not enrolled in this course: user " + std::to_string(user));
         const auto* const l = c.course.find_lesson(lesson_id);
         if (l == nullptr)
@@ -115,7 +115,7 @@ http::response list_progress(world& w, const http::request& r)
 {
     const auto& c = require_classroom(w, r);
     auto out = json::array();
-    for (const auto& e : c.grades.enrolments()) {
+    for (const auto& e : c.grades.enrollments()) {
         if (e.is_teacher)
             continue;
         auto lessons = json::array();

@@ -66,8 +66,8 @@ const std::vector<setting_spec>& setting_specs()
         {"telegram_local", &settings::telegram_local},
         {"yookassa_refunds", &settings::yookassa_refunds, 0, 0, {"succeeded", "pending", "canceled"}},
         {"stripe_refunds", &settings::stripe_refunds, 0, 0, {"succeeded", "pending", "failed"}},
-        {"notification_retry_ms", &settings::notification_retry_ms, 1, hour_ms},
-        {"crypto_pay_notification_tries", &settings::crypto_pay_notification_tries, 1, 1000},
+        {"webhook_retry_ms", &settings::webhook_retry_ms, 1, hour_ms},
+        {"crypto_pay_webhook_attempts", &settings::crypto_pay_webhook_attempts, 1, 1000},
     };
     return all;
 }

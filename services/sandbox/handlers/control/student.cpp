@@ -88,11 +88,11 @@ http::response list_students(world& w, const http::request& r)
     q.search = r.query.get("q").value_or("");
     q.is_teacher = false;
     q.include_unlisted = true;
-    q.page_size = static_cast<int>(c.grades.enrolments().size()) + 1;
+    q.page_size = static_cast<int>(c.grades.enrollments().size()) + 1;
     const auto rows = c.grades.select_page(q).rows;
     auto out = json::array();
     for (auto i = offset; i < rows.size() && i - offset < limit; ++i) {
-        const auto& e = c.grades.enrolments()[rows[i]];
+        const auto& e = c.grades.enrollments()[rows[i]];
         int passed = 0;
         for (const auto& s : c.course.sections())
             for (const auto& l : s.lessons) {
@@ -135,7 +135,7 @@ json playable_videos_json(
 http::response show_student(world& w, const http::request& r)
 {
     const auto& c = require_classroom(w, r);
-    const auto* const e = c.grades.find_enrolment(to_integer(r.path_parameters.at("user")).value_or(0));
+    const auto* const e = c.grades.find_enrollment(to_integer(r.path_parameters.at("user")).value_or(0));
     if (e == nullptr)
         throw not_found_error("user", "not enrolled in this course");
     auto lessons = json::array();
@@ -167,10 +167,10 @@ http::response update_student(world& w, const http::request& r)
     asked.on_pages = f.flag("on_pages");
     f.reject_unknown();
     const auto user = to_integer(r.path_parameters.at("user")).value_or(0);
-    const auto done = c.grades.update_enrolment(user, asked, w.now());
+    const auto done = c.grades.update_enrollment(user, asked, w.now());
     if (!done)
         throw_field_error("user", done.error());
-    const auto& e = *c.grades.find_enrolment(user);
+    const auto& e = *c.grades.find_enrollment(user);
     return control_response(json{{"user", user}, {"enrolled", !e.has_left}, {"is_teacher", e.is_teacher},
         {"on_pages", e.on_pages}, {"date_joined", base::to_iso8601(e.joined_at)}});
 }

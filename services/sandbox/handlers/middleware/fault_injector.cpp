@@ -247,10 +247,10 @@ void apply_fault(
         out = raw_json_response(200, "");
         break;
     case fault_kind::webhook_doubled: // webhook faults are applied elsewhere
-    case fault_kind::notification_delayed:
+    case fault_kind::webhook_delayed:
     case fault_kind::webhook_lost:
-    case fault_kind::notification_forged:
-    case fault_kind::notification_truncated:
+    case fault_kind::webhook_forged:
+    case fault_kind::webhook_truncated:
     case fault_kind::webhook_reordered:
         break;
     }

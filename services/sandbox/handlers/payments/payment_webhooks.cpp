@@ -117,7 +117,7 @@ struct payment_webhooks::impl : std::enable_shared_from_this<payment_webhooks::i
         return out;
     }
 
-    // `forged` makes the additional webhook for the fault notification_forged.
+    // `forged` makes the additional webhook for the fault webhook_forged.
     void dispatch_with_faults(const std::shared_ptr<webhook_delivery>& about, const webhook_request& l,
         const std::function<webhook_request()>& forged)
     {
@@ -126,7 +126,7 @@ struct payment_webhooks::impl : std::enable_shared_from_this<payment_webhooks::i
         about->fault = fault ? to_string(fault->kind) : "";
         if (kind == fault_kind::webhook_lost)
             return;
-        if (kind == fault_kind::notification_forged)
+        if (kind == fault_kind::webhook_forged)
             send_forged(about->provider, about->object, forged());
         if (kind == fault_kind::webhook_doubled)
             spawn_sending(log_delivery(about->provider, about->event, about->object), l, std::nullopt);
@@ -136,7 +136,7 @@ struct payment_webhooks::impl : std::enable_shared_from_this<payment_webhooks::i
     void send_forged(target by, const std::string& object, const webhook_request& l)
     {
         const auto about = log_delivery(by, "forged", object);
-        about->fault = to_string(fault_kind::notification_forged);
+        about->fault = to_string(fault_kind::webhook_forged);
         running.spawn(
             "forged webhook", [self = shared_from_this(), about, l] { return self->send_once(about, l); });
     }
@@ -154,19 +154,19 @@ struct payment_webhooks::impl : std::enable_shared_from_this<payment_webhooks::i
     {
         const auto kind = fault ? fault->kind : fault_kind::latency;
         auto how = wait_registry::outcome::timed_out;
-        if (kind == fault_kind::notification_delayed)
+        if (kind == fault_kind::webhook_delayed)
             how = co_await waiting.wait(std::chrono::milliseconds(fault->millis.value_or(1000)));
         if (kind == fault_kind::webhook_reordered)
             how = co_await waiting.wait(reorder_timeout, delivery_wait_key(about->provider));
         if (how == wait_registry::outcome::stopped)
             co_return;
-        if (kind == fault_kind::notification_truncated) {
+        if (kind == fault_kind::webhook_truncated) {
             auto half = l;
             half.body.resize(half.body.size() / 2);
             co_await send_once(about, half);
         }
 
-        std::chrono::milliseconds pause(w.settings.notification_retry_ms);
+        std::chrono::milliseconds pause(w.settings.webhook_retry_ms);
         while (about->status != 200 && !are_retries_exhausted(*about)) {
             if (about->tries > 0) {
                 how = co_await waiting.wait(pause);
@@ -184,7 +184,7 @@ struct payment_webhooks::impl : std::enable_shared_from_this<payment_webhooks::i
         if (w.webhook_log.empty()) // the sandbox was reset
             return true;
         return n.provider == target::crypto_pay
-                   ? n.tries >= w.settings.crypto_pay_notification_tries
+                   ? n.tries >= w.settings.crypto_pay_webhook_attempts
                    : w.now() >=
                          n.at + (n.provider == target::stripe ? stripe_retry_window : yookassa_retry_window);
     }

@@ -140,17 +140,17 @@ struct stepik_api::impl
         q.search = r.query.get("search").value_or("");
         q.include_unlisted = true;
         q.user = query_integer(r, "user");
-        q.page_size = static_cast<int>(entry->grades.enrolments().size()) + 1;
+        q.page_size = static_cast<int>(entry->grades.enrollments().size()) + 1;
         const auto rows = entry->grades.select_page(q).rows;
         std::vector<std::int64_t> all;
         const bool matches_parts = q.search.empty() || w.settings.false_assumption == "S5";
         for (const auto row : rows)
             if (matches_parts ||
-                base::to_lower(entry->grades.enrolments()[row].person->email) == base::to_lower(q.search))
+                base::to_lower(entry->grades.enrollments()[row].person->email) == base::to_lower(q.search))
                 all.push_back(static_cast<std::int64_t>(row));
         return paginated_response(
             r, w.settings, "members", all, [&](std::int64_t row) -> std::optional<json> {
-                const auto& e = entry->grades.enrolments()[static_cast<std::size_t>(row)];
+                const auto& e = entry->grades.enrollments()[static_cast<std::size_t>(row)];
                 return json{{"id", e.member_id}, {"group", *group}, {"user", e.person->id},
                     {"date_joined", format_stepik_time(e.joined_at)}};
             });
@@ -165,7 +165,7 @@ struct stepik_api::impl
             if (entry == nullptr || !objects.may_see_learners(c, entry->course))
                 return std::nullopt;
             auto people = json::array();
-            for (const auto& e : entry->grades.enrolments())
+            for (const auto& e : entry->grades.enrollments())
                 if (!e.has_left)
                     people.push_back(e.person->id);
             return json{{"id", id}, {"users", people}};
@@ -181,8 +181,8 @@ struct stepik_api::impl
             return not_authenticated();
         const auto print = [&](std::int64_t id) -> std::optional<json> {
             for (const auto& entry : w.classrooms()) {
-                const auto students = std::ranges::count_if(entry->grades.enrolments(),
-                    [&](const enrolment& e) { return e.klass == id && !e.has_left; });
+                const auto students = std::ranges::count_if(entry->grades.enrollments(),
+                    [&](const enrollment& e) { return e.klass == id && !e.has_left; });
                 if (id == 0 || students == 0 || !objects.is_staff(c, entry->course))
                     continue;
                 return objects.class_json(id, entry->course, students);
@@ -204,7 +204,7 @@ struct stepik_api::impl
         for (const auto& entry : w.classrooms()) {
             if (!klass || *klass == 0 || !objects.is_staff(c, entry->course))
                 continue;
-            const auto& rows = entry->grades.enrolments();
+            const auto& rows = entry->grades.enrollments();
             for (std::size_t i = 0; i < rows.size(); ++i)
                 if (rows[i].klass == *klass && !rows[i].has_left && (of == nullptr || of == entry.get())) {
                     of = entry.get();
@@ -215,7 +215,7 @@ struct stepik_api::impl
             return not_permitted();
         return paginated_response(
             r, w.settings, "students", all, [&](std::int64_t row) -> std::optional<json> {
-                const auto& e = of->grades.enrolments()[static_cast<std::size_t>(row)];
+                const auto& e = of->grades.enrollments()[static_cast<std::size_t>(row)];
                 return json{{"id", e.member_id - 70'000'000}, {"klass", e.klass}, {"user", e.person->id},
                     {"date_joined", format_stepik_time(e.joined_at)}};
             });

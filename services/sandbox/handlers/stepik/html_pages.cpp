@@ -51,7 +51,7 @@ http::response sign_in_page(const world& w, const http::query& asked)
             author != nullptr && listed.insert(author->id).second)
             people += user_button_html(*author, "author · ");
     for (const auto& c : w.classrooms())
-        for (const auto& e : c->grades.enrolments())
+        for (const auto& e : c->grades.enrollments())
             if (listed.size() < max_listed_users && listed.insert(e.person->id).second)
                 people += user_button_html(*e.person, "");
     return render_in_layout("Stepik", "Choose an account",

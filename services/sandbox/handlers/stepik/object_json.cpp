@@ -98,7 +98,7 @@ std::optional<json> stepik_objects::course_json(std::int64_t id, const caller& c
             for (const auto& st : l.steps)
                 (st.review ? challenges : quizzes) += st.is_theory() ? 0 : 1;
     }
-    for (const auto& e : entry->grades.enrolments())
+    for (const auto& e : entry->grades.enrollments())
         learners += e.is_teacher || e.has_left ? 0 : 1;
     const auto text = std::to_string(id);
     out["id"] = id;
@@ -119,7 +119,7 @@ std::optional<json> stepik_objects::course_json(std::int64_t id, const caller& c
     out["canonical_url"] = "https://stepik.org/course/" + text + "/";
     out["title"] = from.title;
     out["slug"] = slug(from.title, id);
-    if (const auto* const e = entry->grades.find_enrolment(c.account); e != nullptr && !e->has_left) {
+    if (const auto* const e = entry->grades.find_enrollment(c.account); e != nullptr && !e->has_left) {
         out["enrollment"] = id;
         if (e->is_teacher)
             out["actions"]["assist_course"] = "#";

@@ -10,7 +10,7 @@ namespace {
 
 constexpr std::string_view step_type = "77-";
 
-nlohmann::ordered_json step_progress_json(const step& task, const enrolment& student)
+nlohmann::ordered_json step_progress_json(const step& task, const enrollment& student)
 {
     const bool is_passed = task.slot >= 0 && student.shown.test(task.slot);
     const int passed = is_passed ? 1 : 0;
@@ -42,7 +42,7 @@ http::response get_own_progress(world& w, const http::request& r, std::int64_t a
     return paginated_response(
         r, w.settings, "progresses", step_ids, [&](std::int64_t id) -> std::optional<nlohmann::ordered_json> {
             for (const auto& entry : w.classrooms()) {
-                const auto* const student = entry->grades.find_enrolment(account);
+                const auto* const student = entry->grades.find_enrollment(account);
                 if (student == nullptr || student->has_left)
                     continue;
                 if (const auto* const task = entry->course.find_step(id).step)

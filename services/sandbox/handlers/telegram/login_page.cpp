@@ -35,7 +35,7 @@ http::response account_chooser_page(world& w, const http::request& r)
     std::string people;
     std::size_t count = 0;
     for (const auto& c : w.classrooms())
-        for (const auto& e : c->grades.enrolments()) {
+        for (const auto& e : c->grades.enrollments()) {
             if (++count > max_listed_users)
                 break;
             const auto& who = *w.find_telegram_account(e.person->id + world::telegram_offset);

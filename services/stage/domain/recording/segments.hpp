@@ -43,7 +43,7 @@ inline bool crosses_go_live(const recorded_segment& segment, const aired_span& s
            span.begins <= segment.written.ends;
 }
 
-// The parts of the segment that lie in `wanted` (ascending), in seconds from the segment's start. The name is up to a
+// The parts of the segment that lie in `pending` (ascending), in seconds from the segment's start. The name is up to a
 // second earlier than the first frame, so a part of less than a second is dropped, and a part that begins within two
 // seconds begins with the segment, unless those seconds are the preview. A segment of the preview that was closed in
 // time has no part.

@@ -223,7 +223,7 @@ void wire_analytics(wiring& w)
         {"GET", "/v1/streams/{show_id}/analytics", by(stream_analytics_route)}});
     w.add(viewer_list_routes(w.ctx));
     w.add(rating_routes(w.ctx));
-    w.daemon.run_periodically(std::chrono::hours(1), "purge-numbers",
+    w.daemon.run_periodically(std::chrono::hours(1), "purge-analytics",
         [&db = w.ctx.db]() -> async::task<void> { co_await db.transact(purge_analytics); });
 }
 

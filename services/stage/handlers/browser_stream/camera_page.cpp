@@ -87,7 +87,7 @@ void wire_browser_stream(wiring& w)
     const auto by = site::with_context(w.ctx);
     w.add({{"GET", "/admin/events/{id}/live/browser-stream", by(browser_stream_page)},
         {"POST", "/admin/events/{id}/live/browser-stream", by(receive_video_chunk)}});
-    w.daemon.run_periodically(std::chrono::hours(1), "purge-takes",
+    w.daemon.run_periodically(std::chrono::hours(1), "purge-ingest-sessions",
         [&db = w.ctx.db] { return db.transact(purge_ingest_sessions); });
     if (!w.ctx.settings.media_dir.empty())
         w.workers.push_back(make_relay_worker(w.daemon.executor(), w.ctx));

@@ -4,7 +4,7 @@
 -- read.
 create table recordings (
     show_id uuid primary key references streams on delete cascade,
-    state text not null default 'wanted' check (state in ('wanted', 'joining', 'ready', 'failed', 'deleted')),
+    state text not null default 'pending' check (state in ('pending', 'joining', 'ready', 'failed', 'deleted')),
     over_at timestamptz not null default clock_timestamp(), -- when the stream last ended
     problem text check (problem in ('nothing', 'storage_full', 'broken')),
     attempt_count integer not null default 0,
@@ -25,7 +25,7 @@ create table recordings (
     check ((state = 'failed') = (problem is not null))
 );
 create index recordings_with_work on recordings (show_id)
-    where state in ('wanted', 'joining') or retry_at is not null or not is_cleaned_up or state = 'ready' and not is_notified;
+    where state in ('pending', 'joining') or retry_at is not null or not is_cleaned_up or state = 'ready' and not is_notified;
 create index recordings_to_delete on recordings (delete_at) where state in ('ready', 'failed');
 
 -- The disk of MEDIA_DIR, as the instance with the folder last saw it.

@@ -22,7 +22,7 @@ async function refreshStatus() {
     document.getElementById('studio-obs')?.removeAttribute('open');
   }
   render(state, now.state_html);
-  render(document.getElementById('studio-encoder_statistics'), now.arrival_html);
+  render(document.getElementById('studio-statistics'), now.arrival_html);
 }
 
 // A single failure, as during a restart of the daemon, is not worth a warning.

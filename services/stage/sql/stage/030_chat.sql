@@ -164,7 +164,7 @@ begin
         and (is_changed or head <> news or clock_timestamp() not between closed_at and closed_at + interval '5 seconds');
 end $$;
 
--- The batches from `wanted` to the newest as one. `batch` is null while `wanted` is open; `is_ahead`: it has not begun.
+-- The batches from `pending` to the newest as one. `batch` is null while `pending` is open; `is_ahead`: it has not begun.
 -- Batch 0, and a span of more than 200 messages, has the last 200 messages and `is_whole`: the reader drops all others
 -- up to the number `last`.
 create or replace function poll_chat_batch(show uuid, wanted bigint, out batch jsonb, out is_ahead boolean) language plpgsql as $$

@@ -3,7 +3,7 @@
 create or replace function queue_recording() returns trigger language plpgsql as $$
 begin
     insert into stage.recordings (show_id) values (new.show_id) on conflict (show_id) do update
-        set state = 'wanted', over_at = excluded.over_at, problem = null, attempt_count = 0, retry_at = null, warned_at = null,
+        set state = 'pending', over_at = excluded.over_at, problem = null, attempt_count = 0, retry_at = null, warned_at = null,
             is_notified = false, notified_up_to = null;
     return null;
 end $$;
@@ -55,7 +55,7 @@ begin
     insert into stage.recording_pauses select where is_full on conflict do nothing;
     update stage.recording_pauses set ended_at = clock_timestamp() where ended_at is null and has_room;
     return query select exists (select from stage.recording_pauses where ended_at is null),
-        exists (select from stage.recordings where state in ('wanted', 'joining') or retry_at <= now() or not is_cleaned_up),
+        exists (select from stage.recordings where state in ('pending', 'joining') or retry_at <= now() or not is_cleaned_up),
         exists (select from stage.recordings where state = 'ready' and not is_notified)
             or exists (select from stage.recordings where state in ('ready', 'failed')
                 and delete_at <= now() + case when warned_at is null then interval '7 days' else '0' end),

@@ -54,7 +54,7 @@ struct batch_poll_result
     std::optional<std::string> batch{}; // JSON; nullopt: the batch is still open, or ahead
     bool is_ahead = false;              // the batch before it is not closed either, or there is no such show
 };
-// Closes a batch if one is due, and returns all batches from `wanted` on as one. A single statement.
+// Closes a batch if one is due, and returns all batches from `pending` on as one. A single statement.
 batch_poll_result poll_chat_batch(db::transaction& tx, const base::uuid& show_id, std::int64_t wanted);
 
 void merge_chat_accounts(db::transaction& tx, const base::uuid& from, const base::uuid& to);

@@ -36,7 +36,7 @@ constexpr db::statement update_recording_cleaned_up{"stage.update_recording_clea
 constexpr db::statement update_recording_joining{"stage.begin_joining", R"(
     update stage.recordings set state = 'joining', problem = null, retry_at = null, attempt_count = attempt_count + 1,
         next_version = gen_random_uuid(), is_cleaned_up = false
-    where show_id = (select show_id from stage.recordings where state in ('wanted', 'joining') or retry_at <= now()
+    where show_id = (select show_id from stage.recordings where state in ('pending', 'joining') or retry_at <= now()
         order by attempt_count, over_at limit 1 for update)
     returning show_id, version, next_version, attempt_count, extract(epoch from over_at)::float8 as over_at)"};
 

@@ -27,7 +27,7 @@ constexpr db::statement select_lesson_options{"stage.select_lessons_to_choose", 
     from learning.v_structure where course_id = $1 and not vanished order by module_position, lesson_position)"};
 
 constexpr db::statement update_recording_wanted{"stage.retry_recording", R"(
-    update stage.recordings set state = 'wanted', problem = null, retry_at = null where show_id = $1 and state = 'failed')"};
+    update stage.recordings set state = 'pending', problem = null, retry_at = null where show_id = $1 and state = 'failed')"};
 
 constexpr db::statement update_recording_retention{"stage.update_recording_retention", R"(
     update stage.recordings set delete_at = now() + make_interval(days => $2), warned_at = null

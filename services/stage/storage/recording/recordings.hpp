@@ -37,7 +37,7 @@ struct recording
     std::optional<std::string> boom_media{};
 
     bool is_ready() const { return state == "ready"; }
-    bool is_processing() const { return state == "wanted" || state == "joining"; }
+    bool is_processing() const { return state == "pending" || state == "joining"; }
 };
 BOOST_DESCRIBE_STRUCT(recording, (),
     (state, problem, version, seconds, bytes, skipped, encoded, paused_seconds, watched_until, delete_at,

@@ -4,7 +4,7 @@
 -- the same as last time; null: read it again whatever it says (a decision is outstanding). Every sweep rewrites
 -- last_read_at of every row: free space on the page keeps that a heap-only update, and no index may be put on a column
 -- that changes so often.
-create table enrolments (
+create table enrollments (
     course_id bigint not null,
     stepik_user_id bigint not null,
     date_joined timestamptz,
@@ -29,10 +29,10 @@ create table enrolments (
     primary key (course_id, stepik_user_id)
 ) with (fillfactor = 70, autovacuum_vacuum_scale_factor = 0.1);
 -- Authors' pages count who has studied today and who has left, without reading every student.
-create index enrolments_by_visit on enrolments (course_id, last_viewed);
-create index enrolments_by_student on enrolments (stepik_user_id);
-create index enrolments_left on enrolments (course_id) where left_at is not null;
-create index enrolments_active on enrolments (course_id, results_changed_at) where results_changed_at is not null;
+create index enrollments_by_visit on enrollments (course_id, last_viewed);
+create index enrollments_by_student on enrollments (stepik_user_id);
+create index enrollments_left on enrollments (course_id) where left_at is not null;
+create index enrollments_active on enrollments (course_id, results_changed_at) where results_changed_at is not null;
 
 -- The sets of steps that rows list. All rows of a course usually share one; an edit makes a second. Their union over
 -- the rows of a sweep says which steps of the structure no row has.
@@ -82,7 +82,7 @@ create table token_readings (
     course_id bigint not null,
     stepik_user_id bigint not null,
     passed_steps bigint[] not null, -- never requested again
-    enrolment_checked_at timestamptz,
+    enrollment_checked_at timestamptz,
     primary key (course_id, stepik_user_id)
 );
 

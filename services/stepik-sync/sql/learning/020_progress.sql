@@ -5,10 +5,10 @@ create or replace view v_lost_connections as select stepik_user_id, connection_i
 -- left_at: null while the student is in the course. Set when a whole sync of the gradebook did not list them and
 -- Stepik, asked for them alone, had no row either.
 -- date_joined: as Stepik has it, later by the time that a student was away.
-create or replace view v_enrolments as
+create or replace view v_enrollments as
     select course_id, stepik_user_id, coalesce(days_from, date_joined) as date_joined, last_viewed, last_read_at,
            first_seen_at, in_first_sweep, left_at, is_teacher
-    from enrolments;
+    from enrollments;
 
 -- A lesson whose decision waits for one more sweep has its timestamps already; they are shown with the pass.
 create or replace view v_lesson_state as

@@ -322,7 +322,7 @@ async::task<bool> dispatcher::handle_failure(
                     tr.text(say(
                         "Something went wrong on our end, and we have been notified. Please try again later."))));
             co_await commit_update_result(std::move(out));
-            outcome_counter("given_up").increment();
+            outcome_counter("abandoned").increment();
             co_return true;
         }
         const auto doubled = settings_.initial_backoff * (1 << std::min(attempt_count - 1, 10));

@@ -122,7 +122,7 @@ void sync_and_announce_incidents(db::transaction& tx, bot_context& ctx)
     for (const auto& i : claim_changed_incidents(tx))
         for (const auto& c : chats_of_incident(tx, i.incident_id)) {
             const texts::localizer v(ctx.texts, c.locale);
-            auto change = message_for_chat(c, incident_message_key(i, c) + "/" + std::to_string(i.told),
+            auto change = message_for_chat(c, incident_message_key(i, c) + "/" + std::to_string(i.report_count),
                 incident_message(ctx, v, i, find_incident_problem(i, now)));
             change.edits_key = incident_message_key(i, c);
             all.push_back(std::move(change));

@@ -28,7 +28,7 @@ struct visible_courses
 };
 
 // Reads the student's own courses with one statement. Falls back to the public courses if the person has no
-// account, no courses, or not the `wanted` course.
+// account, no courses, or not the `pending` course.
 async::task<visible_courses> find_visible_courses(
     bot_context& ctx, const update_context& t, std::int64_t wanted = 0);
 

@@ -82,7 +82,7 @@ create table messages (
     -- sent; refused: permanently rejected by Telegram; unsure: see unconfirmed_at; dropped: the chat is gone, or a later
     -- change of the same message came first
     constraint messages_state_known
-        check (state in ('waiting', 'sending', 'sent', 'refused', 'unsure', 'dropped')),
+        check (state in ('waiting', 'sending', 'sent', 'refused', 'unconfirmed', 'dropped')),
     unique (bot, key)
 ) with (fillfactor = 50, autovacuum_vacuum_scale_factor = 0.02, autovacuum_vacuum_cost_delay = 0);
 -- With statistics from a table without pending messages, the planner rates both indexes equally for finding a chat's

@@ -47,8 +47,8 @@ create table notifications (
     until timestamptz, -- later it is not sent
     constraint notifications_channel_known check (channel in ('telegram', 'email')),
     -- unsure: an email's repeated try ended like the first, and nobody knows whether it arrived
-    constraint notifications_state_known check (state in ('waiting', 'sending', 'told', 'failed', 'unsure')),
-    constraint notifications_notified_at check ((notified_at is not null) = (state = 'told'))
+    constraint notifications_state_known check (state in ('waiting', 'sending', 'sent', 'failed', 'unconfirmed')),
+    constraint notifications_notified_at check ((notified_at is not null) = (state = 'sent'))
 );
 create index notifications_open on notifications (channel, due_at) where state in ('waiting', 'sending');
 
@@ -64,7 +64,7 @@ create table incidents (
     notified_at timestamptz, -- null: too recent to report
     notified_detail text not null default '', -- what the message says now
     notified_affected bigint not null default 0,
-    told integer not null default 0, -- report count; numbers the edits of the message
+    report_count integer not null default 0, -- numbers the edits of the message
     recovered_at timestamptz, -- recovered, but not yet considered resolved
     ended_at timestamptz
 );
@@ -84,7 +84,7 @@ create table incident_chats (
 create table notification_requests (
     user_id uuid not null,
     fact text not null,
-    wanted text, -- data of the event, as long as it may be needed
+    payload text, -- data of the event, as long as it may be needed
     notification_id uuid, -- its notification; null: none yet
     tried_telegram boolean not null default false, -- Telegram rejected it: it goes by email
     dropped text, -- why no notification is sent

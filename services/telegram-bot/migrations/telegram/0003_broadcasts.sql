@@ -26,7 +26,7 @@ create table broadcasts (
     started_at timestamptz,
     finished_at timestamptz,
     notified_at timestamptz not null default '-infinity',
-    told integer not null default 0, -- report count; numbers the edits of the message
+    report_count integer not null default 0, -- numbers the edits of the message
     courses bigint[], -- null: course_id alone
     student uuid, -- the recipient of the audience 'one'
     subject text not null default '',

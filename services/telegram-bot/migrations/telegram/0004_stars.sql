@@ -50,7 +50,7 @@ create table gift_calls (
     stars bigint not null check (stars > 0), -- the expected price, then the price in the transaction
     message text not null, -- emptied once Telegram has answered
     state text not null default 'waiting'
-        check (state in ('waiting', 'asked', 'unknown', 'done', 'refused', 'not_done')),
+        check (state in ('waiting', 'requested', 'unknown', 'done', 'refused', 'not_completed')),
     reason text not null default '', -- events::gift_reason
     detail text not null default '', -- Telegram's error text, or the network's
     queued_at timestamptz not null default now(),
@@ -62,9 +62,9 @@ create table gift_calls (
     transaction_id text,
     unique (bot_id, transaction_id)
 );
-create unique index gift_calls_one_at_a_time on gift_calls (bot) where state = 'asked';
+create unique index gift_calls_one_at_a_time on gift_calls (bot) where state = 'requested';
 -- Two such calls could not be distinguished in the list of transactions.
-create unique index gift_calls_one_unsettled on gift_calls (bot, chat_id, gift_id) where state in ('asked', 'unknown');
+create unique index gift_calls_one_unsettled on gift_calls (bot, chat_id, gift_id) where state in ('requested', 'unknown');
 create index gift_calls_open on gift_calls (bot, queued_at) where settled_at is null;
 create index gift_calls_awaiting on gift_calls (bot, chat_id) where chat_id is not null;
 create index gift_calls_by_time on gift_calls (bot, requested_at);

@@ -16,7 +16,7 @@ create table channel_posts (
     -- sending: sendMessage may have been called, and has no response. unsure: the search could not tell. deleted: a
     -- person has deleted the post in Telegram.
     state text not null default 'waiting'
-        check (state in ('waiting', 'sending', 'sent', 'unsure', 'refused', 'missed', 'withdrawn', 'deleted')),
+        check (state in ('waiting', 'sending', 'sent', 'unconfirmed', 'refused', 'missed', 'withdrawn', 'deleted')),
     reason text not null default '', -- Telegram's error text. With 'sent': why the last revision is not shown
     due_at timestamptz, -- of the next call, or the end of a call's claim; null: nothing is to be done
     call_number integer not null default 0, -- only the response to the latest call counts

@@ -21,7 +21,7 @@ language sql stable as $$
     with lessons as not materialized (
         select * from learning.v_structure where course_id = course and not vanished and gradable_steps > 0),
     progress as not materialized (select * from learning.v_lesson_state where course_id = course
-        and stepik_user_id = (select e.stepik_user_id from accounts.v_user_enrolments e
+        and stepik_user_id = (select e.stepik_user_id from accounts.v_user_enrollments e
             where e.user_id = person and e.course_id = course))
     -- The first case is cheap, and it is that of every stuck student. OFFSET keeps it a lookup of the begun lessons.
     select lesson_id, (select coalesce(nullif(t.lesson_title, ''), t.lesson_id::text) from lessons t
@@ -78,7 +78,7 @@ language sql stable as $$
     from (select * from (select m.user_id, m.course_id, e.last_viewed, e.user_id is not null as is_enrolled,
             row_number() over (partition by m.user_id order by e.last_viewed desc nulls last, e.user_id, m.course_id) as nth
         from (select unnest(people), unnest(their_courses)) m (user_id, course_id)
-        left join accounts.v_user_enrolments e on e.user_id = m.user_id and e.course_id = m.course_id
+        left join accounts.v_user_enrollments e on e.user_id = m.user_id and e.course_id = m.course_id
             and e.course_id = any (delivery_routes.courses)) f where nth <= 1) r
     left join accounts.v_notification_settings n on n.user_id = r.user_id
     left join accounts.v_readers p on p.user_id = r.user_id and is_offer

@@ -12,7 +12,7 @@ create or replace function users_with_course_access(course bigint) returns table
 language sql stable as $$
     select h.user_id, h.until
     from (select user_id, until, has_access from accounts.v_course_students where course_id = course
-        union select user_id, until, has_access from accounts.v_user_enrolments
+        union select user_id, until, has_access from accounts.v_user_enrollments
             where course_id = course and left_at is not null) h
     where h.has_access
         and not exists (select from access.v_lesson_decision d

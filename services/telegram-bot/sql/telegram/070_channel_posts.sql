@@ -78,7 +78,7 @@ begin
             perform release_send_quota(p, '0');
             return;
         end if;
-        outcome := case when next_id is null or c.added_by is null then 'unsure' end;
+        outcome := case when next_id is null or c.added_by is null then 'unconfirmed' end;
         method := 'forwardMessage';
         parameters := jsonb_build_object('chat_id', c.added_by, 'from_chat_id', p.chat_id, 'message_id', next_id,
             'disable_notification', true);
@@ -153,7 +153,7 @@ begin
     elsif p.method = 'deleteMessage' and result = 'refused' then
         update channel_posts set is_undeletable = true, due_at = now() where placement_id = id;
     elsif p.state = 'sending' and result <> 'done' then
-        update channel_posts set state = case p.method when 'sendMessage' then 'refused' else 'unsure' end, reason = words,
+        update channel_posts set state = case p.method when 'sendMessage' then 'refused' else 'unconfirmed' end, reason = words,
             due_at = null
         where placement_id = id;
     else

@@ -2,7 +2,7 @@
 
 -- An unknown outcome is settled after 15 minutes at the latest, unless the list of transactions can't be read.
 create or replace view v_problems as
-    select 'letters' as kind, null as course_id, null as user_id, min(created_at) as since, count(*) as n, null as people,
+    select 'emails' as kind, null as course_id, null as user_id, min(created_at) as since, count(*) as n, null as people,
            max(problem) as detail, null as reasons
     from mail_queue where state = 'waiting' and problem <> '' having count(*) > 0
     union all

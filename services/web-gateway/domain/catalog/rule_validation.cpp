@@ -32,7 +32,7 @@ access_rule validate_rule(std::int64_t course_id, const std::string& scope,
     out.scope_id = validate_scope(course_id, scope, scope_id);
     if (std::find(rule_names.begin(), rule_names.end(), rule) == rule_names.end())
         throw invalid("rule",
-            "The rule must be one of on_pass, always, on_enrolment, with_previous, after_days, manual.");
+            "The rule must be one of on_pass, always, on_enrollment, with_previous, after_days, manual.");
     out.rule = rule;
     if (rule == "after_days") {
         if (!days)

@@ -241,7 +241,7 @@ std::string rule_label(const page_translator& tr, const std::string& rule, const
         return tr.text(say("when the lesson is passed"));
     if (rule == "always")
         return tr.text(say("for everyone with an account"));
-    if (rule == "on_enrolment")
+    if (rule == "on_enrollment")
         return tr.text(say("for all enrolled students"));
     if (rule == "with_previous")
         return tr.text(say("with the previous lesson"));

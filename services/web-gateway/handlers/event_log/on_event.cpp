@@ -34,7 +34,7 @@ std::optional<base::uuid> optional_uuid_field(const nlohmann::json& data, const 
 }
 
 // An author may have noted these Stepik ids before their owners enrolled. Idempotent.
-void apply_enrolment_events(db::transaction& tx, const std::vector<feed_record>& all)
+void apply_enrollment_events(db::transaction& tx, const std::vector<feed_record>& all)
 {
     std::vector<std::int64_t> enrolled;
     for (const auto& r : all)
@@ -51,7 +51,7 @@ on_event::on_event(async::executor ex, db::pool& db)
           [&db](std::vector<feed_record> all) -> async::task<void> {
               auto body = [&all](db::transaction& tx) {
                   append_to_feed(tx, all);
-                  apply_enrolment_events(tx, all);
+                  apply_enrollment_events(tx, all);
               };
               co_await db.transact(body);
           },

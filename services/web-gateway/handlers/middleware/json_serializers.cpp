@@ -120,10 +120,10 @@ nlohmann::json json_of(const audit_state& a)
 nlohmann::json progress_json(const access_trail& t)
 {
     nlohmann::json out;
-    out["enrolled"] = t.enrolment && t.enrolment->is_student();
-    out["date_joined"] = t.enrolment ? json_of(t.enrolment->date_joined) : nlohmann::json();
-    out["left_at"] = t.enrolment ? json_of(t.enrolment->left_at) : nlohmann::json();
-    out["teaches"] = t.enrolment && t.enrolment->is_teacher;
+    out["enrolled"] = t.enrollment && t.enrollment->is_student();
+    out["date_joined"] = t.enrollment ? json_of(t.enrollment->date_joined) : nlohmann::json();
+    out["left_at"] = t.enrollment ? json_of(t.enrollment->left_at) : nlohmann::json();
+    out["teaches"] = t.enrollment && t.enrollment->is_teacher;
     const auto p = t.progress.value_or(trail_progress{});
     out["known"] = t.progress.has_value();
     out["passed"] = p.passed;

@@ -38,7 +38,7 @@ public:
     // `session_id` is nil for a program. `age`: how many seconds ago the page's content was requested;
     // changes since then count as news. Throws base::dependency_down.
     async::task<std::shared_ptr<page>> subscribe(base::uuid user_id, base::uuid session_id, std::int64_t age);
-    // Reloads the Stepik id and the courses of the page's user (after an account link or an enrolment), and
+    // Reloads the Stepik id and the courses of the page's user (after an account link or an enrollment), and
     // checks whether the page has missed a change.
     async::task<void> resync(std::shared_ptr<page> p);
 

@@ -93,7 +93,7 @@ void load_access_facts(db::transaction& tx, const texts::localizer& to_staff, ac
     if (t.student.user_id && !stepik_id_applies_to_course(tx, *t.student.user_id, t.course.id))
         t.student.stepik_user_id.reset(); // an unverified Stepik ID that does not apply in this course
     if (t.student.stepik_user_id) {
-        t.enrolment = enrolment_of(tx, t.course.id, *t.student.stepik_user_id);
+        t.enrollment = enrollment_of(tx, t.course.id, *t.student.stepik_user_id);
         t.progress = progress_of(tx, t.course.id, *t.student.stepik_user_id, t.lesson.id);
     }
     if (t.student.user_id) {
@@ -123,8 +123,8 @@ nlohmann::json trail_json(const access_trail& t)
     out["rule"] = json_of(t.rule);
     out["progress"] = progress_json(t);
     nlohmann::json stepik;
-    stepik["last_viewed"] = t.enrolment ? json_of(t.enrolment->last_viewed) : nlohmann::json();
-    stepik["last_read_at"] = t.enrolment ? json_of(t.enrolment->last_read_at) : nlohmann::json();
+    stepik["last_viewed"] = t.enrollment ? json_of(t.enrollment->last_viewed) : nlohmann::json();
+    stepik["last_read_at"] = t.enrollment ? json_of(t.enrollment->last_read_at) : nlohmann::json();
     out["stepik"] = std::move(stepik);
     out["media"] = nlohmann::json::array();
     for (const auto& m : t.media) {

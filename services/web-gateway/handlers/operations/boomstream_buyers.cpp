@@ -33,7 +33,7 @@ struct buyer_decision
 std::string validate_buyer_action(const std::string& action)
 {
     if (action != "keep" && action != "rules" && action != "leave")
-        throw invalid("wish", "The value must be one of keep, rules, leave.");
+        throw invalid("resolution", "The value must be one of keep, rules, leave.");
     return action;
 }
 
@@ -141,8 +141,8 @@ async::task<http::response> external_buyers_form(gateway& g, http::request& requ
     const auto course_id = f.id("course");
     const auto what = f.text("what"); // take, leave, or one buyer
     buyer_decision d;
-    d.action = what == "leave" ? what : validate_buyer_action(f.text_or("wish", "keep"));
-    f.text_or("wish", "");
+    d.action = what == "leave" ? what : validate_buyer_action(f.text_or("resolution", "keep"));
+    f.text_or("resolution", "");
     if (what != "take" && what != "leave")
         d.buyer = validate_uuid(what, "what");
     const auto by = actor_with_reason(who, request, f);
@@ -189,7 +189,7 @@ async::task<http::response> buyer_decision_route(gateway& g, api_call& c)
     const auto course_id = path_id(c.request, "course_id");
     body_reader body(c.request);
     buyer_decision d;
-    d.action = validate_buyer_action(body.text("wish"));
+    d.action = validate_buyer_action(body.text("resolution"));
     d.buyer = body.optional_text("buyer", validate_uuid);
     c.by.why = body.reason();
     body.reject_unread_fields();

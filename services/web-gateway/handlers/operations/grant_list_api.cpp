@@ -17,9 +17,9 @@ namespace coursegate::web_gateway {
 namespace {
 
 constexpr auto states =
-    std::to_array<std::string_view>({"wanted", "asked", "confirmed", "failed", "revoked"});
+    std::to_array<std::string_view>({"pending", "requested", "confirmed", "failed", "revoked"});
 constexpr auto causes = std::to_array<std::string_view>(
-    {"on_pass", "always", "on_enrolment", "with_previous", "after_days", "manual", "entitled", "backfill"});
+    {"on_pass", "always", "on_enrollment", "with_previous", "after_days", "manual", "entitled", "backfill"});
 
 // Rejects an unknown course or lesson: an empty list would wrongly say that nobody has a grant there.
 void require_course_and_lesson(db::transaction& tx, const staff_rights& may, const grant_filter& f)
@@ -63,7 +63,7 @@ async::task<http::response> list_grants_route(gateway& g, api_call& c)
     filter.cause = query.text("cause");
     if (filter.cause && std::find(causes.begin(), causes.end(), *filter.cause) == causes.end())
         throw invalid("cause",
-            "The cause must be one of on_pass, always, on_enrolment, with_previous, after_days, manual, "
+            "The cause must be one of on_pass, always, on_enrollment, with_previous, after_days, manual, "
             "backfill, entitled.");
     filter.provider_reason = query.text("provider_reason");
     filter.from = query.text("from", validate_time);

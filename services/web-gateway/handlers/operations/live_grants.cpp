@@ -46,8 +46,8 @@ struct labeled_value
 };
 
 constexpr auto states = std::to_array<labeled_value>({
-    {"wanted", say("pending"), "moving"},
-    {"asked", say("requested"), "moving"},
+    {"pending", say("pending"), "moving"},
+    {"requested", say("requested"), "moving"},
     {"confirmed", say("unlocked"), "open"},
     {"failed", say("failed"), "failed"},
     {"revoked", say("locked"), "locked"},
@@ -56,7 +56,7 @@ constexpr auto states = std::to_array<labeled_value>({
 constexpr auto causes = std::to_array<labeled_value>({
     {"on_pass", say("lesson passed")},
     {"always", say("available to everyone")},
-    {"on_enrolment", say("enrolled")},
+    {"on_enrollment", say("enrolled")},
     {"with_previous", say("with the previous lesson")},
     {"after_days", say("on a drip schedule")},
     {"manual", say("manually")},

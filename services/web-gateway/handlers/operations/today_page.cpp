@@ -58,7 +58,7 @@ std::string_view video_state_label(const std::string& state)
         return say("video unlocked");
     if (state == "failed")
         return say("video failed to unlock");
-    return state == "wanted" || state == "asked" ? say("unlocking video") : std::string_view();
+    return state == "pending" || state == "requested" ? say("unlocking video") : std::string_view();
 }
 
 // Splits the sentence around the name that it links.

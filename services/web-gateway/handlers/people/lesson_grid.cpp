@@ -197,8 +197,8 @@ nlohmann::json lesson_grid_json(const page_translator& tr, const student_snapsho
     });
     if (progress.passable > 0)
         out["pace"] = {{"passed", progress.passed}, {"lessons", progress.passable}};
-    if (c.enrolment)
-        out["seen"] = format_last_seen(tr, c.enrolment->last_viewed);
+    if (c.enrollment)
+        out["seen"] = format_last_seen(tr, c.enrollment->last_viewed);
     out["legend"] = nlohmann::json::array();
     for (std::size_t i = 0; i < cell_styles.size(); ++i)
         if (seen[i])

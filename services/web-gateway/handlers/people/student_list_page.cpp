@@ -272,7 +272,7 @@ async::task<http::response> create_student_form(gateway& g, http::request& reque
 
 async::task<void> refresh_student_segments(gateway& g)
 {
-    // In case an enrolment's event got lost, or an author has got one more course.
+    // In case an enrollment's event got lost, or an author has got one more course.
     auto catch_up = [](db::transaction& tx) { activate_pending_stepik_ids(tx); };
     co_await g.db.transact(catch_up);
     auto list = [](db::transaction& tx) { return list_course_ids(tx); };

@@ -19,10 +19,10 @@ namespace {
 std::string_view describe_retention(const std::string& part)
 {
     static const std::map<std::string, std::string_view> known{
-        {"enrolments", "retained while Stepik lists them"},
+        {"enrollments", "retained while Stepik lists them"},
         {"progress", "retained while Stepik lists it"},
         {"grants", "revoked, including in Boomstream, and retained anonymously"},
-        {"told", "deleted within an hour"},
+        {"notifications_sent", "deleted within an hour"},
         {"requests", "retained for 30 days, with reasons removed"},
         {"audit", "retained with personal data removed"},
         {"user", "anonymized"},

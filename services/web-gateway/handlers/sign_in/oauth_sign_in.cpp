@@ -308,7 +308,7 @@ async::task<http::response> complete_identity_link(
     auto body = [&](db::transaction& tx) {
         const auto outcome = link_identity(tx, by, here->user_id, who, shown, a.replaces);
         if (outcome == link_result::linked || outcome == link_result::already_linked)
-            request_enrolment_syncs(tx, by, who, here->user_id);
+            request_enrollment_syncs(tx, by, who, here->user_id);
         return outcome;
     };
     const auto done = co_await g.db.transact(body);

@@ -87,7 +87,7 @@ async::task<http::response> handle_stepik_sign_in(
     auto body = [&](db::transaction& tx) {
         is_known = is_verified_stepik_account(tx, v.who.id);
         if (is_known) {
-            courses = courses_using_student_tokens(tx); // sweeps find the enrolments in all others
+            courses = courses_using_student_tokens(tx); // sweeps find the enrollments in all others
             return;
         }
         courses.clear();

@@ -77,7 +77,7 @@ public:
         out["state_label"] = text(state_label_of(p.seen));
         out["rule"] = json_of(p.t.rule);
         out["progress"] = progress_json(p.t);
-        out["last_read_at"] = json_of(p.t.enrolment ? p.t.enrolment->last_read_at : std::nullopt);
+        out["last_read_at"] = json_of(p.t.enrollment ? p.t.enrollment->last_read_at : std::nullopt);
         out["parts"] = nlohmann::json::array();
         for (const auto& part : parts_json(p, std::nullopt))
             out["parts"].push_back({{"part", part.at("part")}, {"title", part.at("part_title")}});
@@ -248,9 +248,9 @@ private:
                     {{"passed", std::to_string(p.t.progress ? p.t.progress->steps_passed : 0)},
                         {"total", std::to_string(p.t.progress ? p.t.progress->steps_total
                                                               : p.t.lesson.gradable_steps)}}));
-        if (p.t.enrolment && p.t.enrolment->last_read_at)
+        if (p.t.enrollment && p.t.enrollment->last_read_at)
             fact(say("Progress synced from Stepik"),
-                g_.pages.time_ago(*p.t.enrolment->last_read_at, p.t.now, reader_));
+                g_.pages.time_ago(*p.t.enrollment->last_read_at, p.t.now, reader_));
         std::optional<base::time_point> asked;
         for (const auto& grant : p.t.grants)
             if (grant.requested_at && (!asked || *grant.requested_at > *asked))
@@ -300,7 +300,7 @@ std::string refresh_status_text(
         const auto& check = c.last_check->state;
         if (!check.finished_at)
             return tr.text(say("Checking your progress on Stepik…"));
-        const bool was_read_since = c.enrolment && c.enrolment->last_read_at > check.finished_at;
+        const bool was_read_since = c.enrollment && c.enrollment->last_read_at > check.finished_at;
         if (check.outcome == "failed" && found.at == stage::steps_missing && !was_read_since)
             return tr.text(say("Stepik did not respond. Try again in a minute."));
     }
@@ -310,8 +310,8 @@ std::string refresh_status_text(
 // Whether a call for the lesson may be queued behind other calls. Its videos are requested one after another.
 bool may_be_queued(const found_lesson& found)
 {
-    return found.at == stage::being_decided || found.at == stage::wanted ||
-           (found.at == stage::asked && found.t.media.size() > 1);
+    return found.at == stage::being_decided || found.at == stage::pending ||
+           (found.at == stage::requested && found.t.media.size() > 1);
 }
 
 // The page's data, for a lesson that is in one course.
@@ -461,7 +461,7 @@ async::task<http::response> own_lesson_route(gateway& g, http::request& request,
     auto body = [&](db::transaction& tx) {
         auto found = require_lesson_matches(read_student_snapshot(tx, who.user_id), lesson_id, course_id);
         auto& t = found.front().t;
-        if (found.size() == 1 && t.enrolment && t.student.stepik_user_id) // with every step that is missing
+        if (found.size() == 1 && t.enrollment && t.student.stepik_user_id) // with every step that is missing
             t.progress = progress_of(tx, t.course.id, *t.student.stepik_user_id, lesson_id);
         description = visible_description(tx, found.front());
         return found;

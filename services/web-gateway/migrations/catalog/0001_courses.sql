@@ -71,7 +71,7 @@ create table access_rules (
     primary key (course_id, scope, scope_id),
     constraint access_rules_scope_known check (scope in ('course', 'module', 'lesson')),
     constraint access_rules_rule_known
-        check (rule in ('on_pass', 'always', 'on_enrolment', 'with_previous', 'after_days', 'manual')),
+        check (rule in ('on_pass', 'always', 'on_enrollment', 'with_previous', 'after_days', 'manual')),
     constraint access_rules_days check ((rule = 'after_days') = (days is not null) and coalesce(days, 0) >= 0)
 );
 

@@ -92,7 +92,7 @@ const earlyFields = document.querySelector('#before-sign-in');
 if (earlyFields) {
   earlyFields.hidden = false;
   earlyFields.addEventListener('keydown', (event) => {
-    if (event.key === 'Enter') document.querySelector('[data-payment_method]').click();
+    if (event.key === 'Enter') document.querySelector('[data-payment-method]').click();
   });
 }
 
@@ -128,7 +128,7 @@ if (buyBar) {
 // ---- Taps ----
 
 document.addEventListener('click', async (event) => {
-  const target = event.target.closest('[data-payment_method], [data-plays]');
+  const target = event.target.closest('[data-payment-method], [data-plays]');
   if (!target) return;
   const { payment_method: paymentMethod, plays } = target.dataset;
   if (paymentMethod) saveIntent(paymentMethod);

@@ -55,7 +55,7 @@ create or replace function creator_has_access(u users) returns boolean language 
 create or replace function students_in_scope(everybody boolean, courses bigint[], creator text) returns setof users
 language sql stable as $$
     select * from accounts.users u where u.deleted_at is null and (everybody
-        or exists (select from learning.v_enrolments e where e.stepik_user_id = u.stepik_user_id
+        or exists (select from learning.v_enrollments e where e.stepik_user_id = u.stepik_user_id
             and e.course_id = any (courses) and (u.stepik_courses is null or e.course_id = any (u.stepik_courses)))
         or exists (select from accounts.v_contacts c where c.user_id = u.id and c.course_id = any (courses))
         or exists (select from access.v_grants g where g.user_id = u.id and g.course_id = any (courses) and g.entitled_by is null)
@@ -75,7 +75,7 @@ end $$;
 -- doesn't count: with an invitation an author could else keep the student's own author from helping. Merging turns the
 -- other account's lessons into grants manually, which say nothing of whose student somebody is.
 create or replace function courses_of_student(person uuid) returns table (course_id bigint) language sql stable as $$
-    select e.course_id from accounts.v_user_enrolments e where e.user_id = person
+    select e.course_id from accounts.v_user_enrollments e where e.user_id = person
     union select g.course_id from access.v_grants g
     where g.user_id = person and g.entitled_by is null and g.cause not in ('manual', 'always')
     union select g.course_id from accounts.users j join access.v_grants g on g.user_id = j.id
@@ -99,7 +99,7 @@ language sql stable as $$
             from passes p group by p.lessons)
     select e.stepik_user_id, e.date_joined, e.last_viewed, coalesce(f.lesson_id, 0),
         coalesce(e.last_viewed, e.date_joined, e.first_seen_at) < now() - interval '14 days'
-    from learning.v_enrolments e
+    from learning.v_enrollments e
     left join (select unnest(students) as stepik_user_id, lesson_id from far) f using (stepik_user_id)
     where e.course_id = course and e.left_at is null and not e.is_teacher $$;
 
@@ -107,7 +107,7 @@ language sql stable as $$
 -- before boomstream-grant processes the request. Purchases are kept.
 create or replace function former_student_lessons() returns table (user_id uuid, course_id bigint, left_at timestamptz, lesson_id bigint)
 language sql stable as $$
-    select u.id, e.course_id, e.left_at, g.lesson_id from learning.v_enrolments e
+    select u.id, e.course_id, e.left_at, g.lesson_id from learning.v_enrollments e
     join accounts.users u on u.stepik_user_id = e.stepik_user_id and u.deleted_at is null
     join access.v_grants g on g.user_id = u.id and g.course_id = e.course_id and g.state <> 'revoked'
     where e.left_at is not null and g.revoked_by is null

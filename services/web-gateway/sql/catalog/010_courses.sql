@@ -69,7 +69,7 @@ create or replace view v_problems as
     from used_subscriptions s join courses c using (course_id)
     where s.kind is null and s.set_at < now() - interval '1 minute' and c.boomstream_api_key_ciphertext is not null
     union all
-    select 'letters', null, null, min(created_at), count(*), null, max(problem), null
+    select 'emails', null, null, min(created_at), count(*), null, max(problem), null
     from accounts.mail_queue where state = 'waiting' and problem <> '' having count(*) > 0
     union all
     select 'email_budget', null, null, min(held_at), count(*), null, null, null from accounts.mail_queue

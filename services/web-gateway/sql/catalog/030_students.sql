@@ -1,12 +1,12 @@
 -- Who is a student of a course, and how far a student has come. All daemons read these definitions.
 -- They belong to `accounts`, but need the tables of `catalog`, which is migrated later.
 
--- The Stepik enrolments of each account, including past ones. A Stepik ID that an author entered counts in that
--- author's courses only. In a course for buyers, an enrolment gives access only if it is older than that rule.
-create or replace view accounts.v_user_enrolments as
+-- The Stepik enrollments of each account, including past ones. A Stepik ID that an author entered counts in that
+-- author's courses only. In a course for buyers, an enrollment gives access only if it is older than that rule.
+create or replace view accounts.v_user_enrollments as
     select e.course_id, u.id as user_id, e.stepik_user_id, e.is_teacher, e.left_at, e.last_viewed, t.since, t.until,
         coalesce(t.until > now(), true) and (e.is_teacher or coalesce(t.since < r.since, r.since is null)) as has_access
-    from learning.v_enrolments e
+    from learning.v_enrollments e
     join accounts.users u on u.stepik_user_id = e.stepik_user_id and u.deleted_at is null
         and (u.stepik_courses is null or e.course_id = any (u.stepik_courses))
     left join courses c on c.course_id = e.course_id
@@ -20,12 +20,12 @@ create or replace view accounts.v_user_enrolments as
 --   until: when access ends by itself. As for lessons, a student's own expiry does not shorten an entitlement.
 --   has_access: the student may use what comes with the course, such as its live lessons and its channel.
 --   has_accepted: the person has paid, or has asked for access or watched a video since proving the account. An author
---     can give a course to any address, so an entitlement alone lifts no limit on messages. False for enrolments.
+--     can give a course to any address, so an entitlement alone lifts no limit on messages. False for enrollments.
 -- PostgreSQL pushes no join condition into this union: filter it by constants, or in a subquery that runs for each row.
 create or replace view accounts.v_course_students as
     select course_id, user_id, stepik_user_id, true as is_enrolled, is_teacher, since, until, last_viewed, has_access,
         false as has_accepted
-    from accounts.v_user_enrolments where left_at is null
+    from accounts.v_user_enrollments where left_at is null
     union all
     select t.course_id, t.user_id, null, false, false, t.since, least(t.until, c.access_until), null,
         coalesce(c.access_until > now(), true),
@@ -46,7 +46,7 @@ begin
     return query
     select course_id from catalog.courses where sender = 'course/' || course_id
     union select course_id from accounts.user_roles where role = 'author' and sender = 'user/' || user_id
-    except select course_id from accounts.v_user_enrolments where user_id = person
+    except select course_id from accounts.v_user_enrollments where user_id = person
     except select course_id from accounts.v_buyers where user_id = person
     except select course_id from accounts.v_acceptances where user_id = person;
 end $$;
@@ -62,7 +62,7 @@ create or replace view accounts.v_watched_lessons as
     group by w.user_id, w.course_id, w.lesson_id
     having count(*) = (select count(*) from lesson_media m where m.course_id = w.course_id and m.lesson_id = w.lesson_id);
 
--- The count of courses/progress.hpp, for lists. `enrolled_as` is the Stepik ID of the person's enrolment, or null.
+-- The count of courses/progress.hpp, for lists. `enrolled_as` is the Stepik ID of the person's enrollment, or null.
 create or replace function accounts.course_progress(course bigint, person uuid, enrolled_as bigint)
 returns table (passed integer, lessons integer, next_lesson text) language sql stable as $$
     select (count(*) filter (where is_done))::int, count(*)::int,

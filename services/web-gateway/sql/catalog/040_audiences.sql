@@ -62,8 +62,8 @@ create or replace view accounts.v_own_audiences as
     where not vanished and gradable_steps > 0;
 
 -- Enrolled students whose access has not ended. With ">" the planner would expect to lose two rows in three.
-create or replace view accounts.current_enrolments as
-    select * from accounts.v_user_enrolments
+create or replace view accounts.current_enrollments as
+    select * from accounts.v_user_enrollments
     where not is_teacher and left_at is null and greatest(coalesce(until, 'infinity'), now()) <> now();
 
 -- The people of one kind of audience in these courses, some of them several times. `everybody` and `creator` are those of
@@ -81,47 +81,47 @@ begin
     when 'contacts' then
         -- With several courses, a message needs to know whose contact each person is.
         return query select u.id, c.course_id from accounts.students_in_scope(everybody, in_courses, creator) u
-            left join (select user_id, course_id from accounts.v_user_enrolments
+            left join (select user_id, course_id from accounts.v_user_enrollments
                 union all select user_id, course_id from accounts.v_contacts) c
                 on c.user_id = u.id and c.course_id = any (in_courses) and cardinality(in_courses) > 1;
     when 'students' then
         return query select user_id, course_id from accounts.v_course_students
             where course_id = any (in_courses) and not is_teacher and greatest(coalesce(until, 'infinity'), now()) <> now();
     when 'enrolled' then
-        return query select user_id, course_id from accounts.current_enrolments where course_id = any (in_courses);
+        return query select user_id, course_id from accounts.current_enrollments where course_id = any (in_courses);
     when 'stuck' then
-        return query select user_id, course_id from accounts.current_enrolments
+        return query select user_id, course_id from accounts.current_enrollments
             join accounts.at_risk_students using (course_id, stepik_user_id)
             where course_id = any (in_courses) and need = 'stuck';
     when 'away' then
-        return query select user_id, course_id from accounts.current_enrolments e
+        return query select user_id, course_id from accounts.current_enrollments e
             join accounts.at_risk_students using (course_id, stepik_user_id)
-            where course_id = any (in_courses) and need = 'away' and not exists (select from accounts.v_user_enrolments o
+            where course_id = any (in_courses) and need = 'away' and not exists (select from accounts.v_user_enrollments o
                 where o.course_id = any (in_courses) and o.stepik_user_id = e.stepik_user_id and o.left_at is null
                     and not o.is_teacher and o.last_viewed >= now() - interval '14 days');
     when 'finishing' then
         return query select user_id, course_id from unnest(in_courses) c (course_id)
-            cross join accounts.finishing_students(c.course_id) join accounts.current_enrolments using (course_id, stepik_user_id)
+            cross join accounts.finishing_students(c.course_id) join accounts.current_enrollments using (course_id, stepik_user_id)
             where course_id = any (in_courses);
     when 'active' then
-        return query select user_id, course_id from accounts.current_enrolments
+        return query select user_id, course_id from accounts.current_enrollments
             where course_id = any (in_courses) and last_viewed > now() - interval '7 days';
     when 'quiet' then
-        return query select user_id, course_id from accounts.current_enrolments
+        return query select user_id, course_id from accounts.current_enrollments
             where course_id = any (in_courses) and coalesce(last_viewed, since) < now() - of_number * interval '1 day';
     when 'passed' then
-        return query select user_id, course_id from accounts.current_enrolments e
+        return query select user_id, course_id from accounts.current_enrollments e
             where course_id = any (in_courses) and exists (select from learning.v_lesson_state l
                 where (l.course_id, l.lesson_id, l.stepik_user_id) = (e.course_id, of_number, e.stepik_user_id) and l.passed
                     and l.course_id = any (in_courses));
     when 'unpassed' then
-        return query select user_id, course_id from accounts.current_enrolments e
+        return query select user_id, course_id from accounts.current_enrollments e
             where course_id = any (in_courses) and not exists (select from learning.v_lesson_state l
                 where (l.course_id, l.lesson_id, l.stepik_user_id) = (e.course_id, of_number, e.stepik_user_id) and l.passed
                     and l.course_id = any (in_courses));
     when 'stopped_at' then
         for i in 1 .. cardinality(in_courses) loop
-            return query select user_id, course_id from accounts.v_user_enrolments where course_id = in_courses[i]
+            return query select user_id, course_id from accounts.v_user_enrollments where course_id = in_courses[i]
                 and stepik_user_id = any (array(select s.stepik_user_id from accounts.stopped_students(in_courses[i]) s
                     where s.lesson_id = of_number));
         end loop;

@@ -88,7 +88,7 @@ constexpr db::statement select_all{"accounts.all_about", R"(
           (select coalesce(jsonb_agg(jsonb_build_object('name', name, 'hint', hint, 'scopes', scopes,
                   'created_at', created_at, 'expires_at', expires_at, 'last_used_at', last_used_at)), '[]')
           from accounts.api_keys where user_id = $1),
-          'enrolments', (select coalesce(jsonb_agg(to_jsonb(e)), '[]') from learning.v_enrolments e
+          'enrollments', (select coalesce(jsonb_agg(to_jsonb(e)), '[]') from learning.v_enrollments e
           join me on me.stepik_user_id = e.stepik_user_id
             and (me.stepik_courses is null or e.course_id = any (me.stepik_courses))),
           'progress', (select coalesce(jsonb_agg(to_jsonb(s)), '[]') from learning.v_lesson_state s
@@ -96,7 +96,7 @@ constexpr db::statement select_all{"accounts.all_about", R"(
             and (me.stepik_courses is null or s.course_id = any (me.stepik_courses))),
           'grants', (select coalesce(jsonb_agg(to_jsonb(g) - 'buyer_ref' - 'revoked_by' - 'revoke_reason'), '[]')
           from access.v_grants g where g.user_id = $1),
-          'told', (select coalesce(jsonb_agg(to_jsonb(n) - 'user_id'), '[]') from telegram.v_notifications n
+          'notifications_sent', (select coalesce(jsonb_agg(to_jsonb(n) - 'user_id'), '[]') from telegram.v_notifications n
           where n.user_id = $1),
           'blocked_senders', (select coalesce(jsonb_agg(jsonb_build_object('course', sender, 'blocked_at', refused_at)), '[]')
           from accounts.blocked_senders where user_id = $1 and sender like 'course/%'),

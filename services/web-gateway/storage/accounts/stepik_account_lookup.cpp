@@ -46,7 +46,7 @@ constexpr db::statement prove_account{"accounts.prove_new_stepik",
     "update accounts.users set stepik_verified_at = now(), stepik_courses = null where id = $1"};
 
 constexpr db::statement select_listed{"accounts.is_listed_on_stepik",
-    "select 1 from learning.v_enrolments where stepik_user_id = $1 and left_at is null"
+    "select 1 from learning.v_enrollments where stepik_user_id = $1 and left_at is null"
     " limit 1"};
 
 constexpr db::statement select_awaited{"accounts.invited_email_among",
@@ -55,7 +55,7 @@ constexpr db::statement select_awaited{"accounts.invited_email_among",
 constexpr db::statement select_unread{"accounts.courses_without_student", R"(
     select c.course_id from unnest($2::bigint[]) as c (course_id)
     where c.course_id in (select course_id from learning.v_token_courses) or not exists
-      (select from learning.v_enrolments e where e.course_id = c.course_id
+      (select from learning.v_enrollments e where e.course_id = c.course_id
         and e.stepik_user_id = $1 and e.left_at is null))"};
 
 constexpr db::statement insert_proof{"accounts.insert_proof", R"(
@@ -186,7 +186,7 @@ identity identity_of(const stepik_account& who)
     return out;
 }
 
-void request_enrolment_syncs(
+void request_enrollment_syncs(
     db::transaction& tx, const actor& by, const identity& who, const base::uuid& user_id)
 {
     if (who.stepik_courses.empty())
@@ -235,7 +235,7 @@ stepik_account_match find_or_create_by_stepik(db::transaction& tx, const base::k
     else if (account && !account->is_verified && out.status == stepik_match_status::can_sign_in)
         claim_existing_account(tx, by, account->id, who);
     if (out.status == stepik_match_status::can_sign_in)
-        request_enrolment_syncs(tx, by, identity_of(who), out.user_id);
+        request_enrollment_syncs(tx, by, identity_of(who), out.user_id);
     return out;
 }
 
@@ -269,7 +269,7 @@ void link_verified_stepik(db::transaction& tx, const actor& by, const base::uuid
     const auto who = identity_of(proof->who);
     if (account && account->id == user_id &&
         link_identity(tx, by, user_id, who, shown) == link_result::linked)
-        request_enrolment_syncs(tx, by, who, user_id);
+        request_enrollment_syncs(tx, by, who, user_id);
 }
 
 int purge_pending_stepik_links(db::transaction& tx, int limit)

@@ -50,7 +50,7 @@ struct stepik_sign_up_options
 identity identity_of(const stepik_account& who);
 
 // Requests a sync of those of `who.stepik_courses` that are new to us, or are read with the person's own token.
-void request_enrolment_syncs(
+void request_enrollment_syncs(
     db::transaction& tx, const actor& by, const identity& who, const base::uuid& user_id);
 
 // Whether this Stepik ID is already verified for an account.

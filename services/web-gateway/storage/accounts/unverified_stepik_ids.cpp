@@ -24,7 +24,7 @@ constexpr db::statement select_verdicts{"accounts.select_verdicts", R"(
       w.is_author and (l.courses = '{}'
         or exists (select from accounts.users u where u.stepik_user_id = n.id and u.id is distinct from $3)) as waits
     from writer w cross join unnest($2::bigint[]) as n (id)
-    cross join lateral (select array(select e.course_id from learning.v_enrolments e
+    cross join lateral (select array(select e.course_id from learning.v_enrollments e
       where e.stepik_user_id = n.id and e.course_id = any (w.courses)) as courses) l)"};
 
 // If several authors entered the ID, the oldest entry wins.
@@ -32,7 +32,7 @@ constexpr db::statement update_due{"accounts.count_waiting_stepik_ids", R"(
     update accounts.users u set stepik_user_id = u.waiting_stepik_id, waiting_stepik_id = null,
       stepik_courses = accounts.author_course_scope(u.created_by), updated_at = now()
     from (select distinct on (w.waiting_stepik_id) w.id, w.waiting_stepik_id from accounts.users w
-      join learning.v_enrolments e on e.stepik_user_id = w.waiting_stepik_id
+      join learning.v_enrollments e on e.stepik_user_id = w.waiting_stepik_id
       join accounts.user_roles r on r.course_id = e.course_id and 'user/' || r.user_id = w.created_by
       where w.waiting_stepik_id is not null and ($1::bigint[] is null or w.waiting_stepik_id = any ($1))
         and not exists (select from accounts.users o where o.stepik_user_id = w.waiting_stepik_id)

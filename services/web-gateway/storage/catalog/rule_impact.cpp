@@ -25,9 +25,9 @@ constexpr db::statement select_people{"gains.people", R"(
       (select array_agg(l.lesson_id) from learning.v_lesson_state l where l.course_id = $1
         and l.stepik_user_id = p.stepik_user_id and l.passed) as passed,
       (select array_agg(g.lesson_id) from access.v_grants g where g.course_id = $1 and g.user_id = p.id
-        and g.state in ('asked', 'confirmed') and g.entitled_by is null) as held,
+        and g.state in ('requested', 'confirmed') and g.entitled_by is null) as held,
       (select array_agg(g.lesson_id) from access.v_grants g where g.course_id = $1 and g.user_id = p.id
-        and g.state in ('asked', 'confirmed') and g.entitled_by is not null and not g.has_lapsed) as lent,
+        and g.state in ('requested', 'confirmed') and g.entitled_by is not null and not g.has_lapsed) as lent,
       (select array_agg(g.lesson_id) from access.v_grants g where g.course_id = $1 and g.user_id = p.id
         and g.state = 'revoked' and not g.has_lapsed) as revoked,
       (select json_agg(json_build_array(lesson_id, least(greatest(since, 'epoch'), '9999-12-31'),
@@ -37,7 +37,7 @@ constexpr db::statement select_people{"gains.people", R"(
       (select array_agg(d.lesson_id) from access.v_lesson_decision d where d.course_id = $1
         and d.user_id = p.id and d.reason = 'locked_manually') as closed,
       (select access_until from accounts.student_expiries where user_id = p.id and course_id = $1) as own_end
-    from page p left join learning.v_enrolments e on e.course_id = $1 and e.stepik_user_id = p.stepik_user_id
+    from page p left join learning.v_enrollments e on e.course_id = $1 and e.stepik_user_id = p.stepik_user_id
     order by p.id)"};
 
 student_status read_student_status(

@@ -23,7 +23,7 @@ constexpr db::statement select_steps{"catalog.first_steps", R"(
           and m.lesson_id = s.lesson_id)))::int as with_video
       from learning.v_structure s where s.course_id = c.course_id and not s.vanished) l
     cross join lateral (select count(*)::int as students, count(u.id)::int as with_account
-      from (select course_id, stepik_user_id from learning.v_enrolments where course_id = c.course_id and left_at is null
+      from (select course_id, stepik_user_id from learning.v_enrollments where course_id = c.course_id and left_at is null
           and not is_teacher limit $3) e
       left join accounts.users u on u.stepik_user_id = e.stepik_user_id
         and (u.stepik_courses is null or e.course_id = any (u.stepik_courses))) e

@@ -43,7 +43,7 @@ constexpr db::statement select_questions{"accounts.find_questions", R"(
         or exists (select from access.v_grants g where g.user_id = u.id and g.course_id = q.course_id) as is_student,
       p.passed, p.lessons
     from found q join accounts.users u on u.id = q.user_id left join catalog.courses c using (course_id)
-    left join accounts.v_user_enrolments e on e.user_id = u.id and e.course_id = q.course_id
+    left join accounts.v_user_enrollments e on e.user_id = u.id and e.course_id = q.course_id
     cross join accounts.course_progress(q.course_id, u.id, e.stepik_user_id) p
     order by q.waiting_since, q.last_at desc, q.question_id)"};
 

@@ -18,13 +18,13 @@ constexpr db::statement select_people{"learning.count_people", R"(
     select count(*)::int as enrolled,
       count(*) filter (where last_viewed > now() - interval '7 days')::int as active,
       (select count(distinct user_id)::int from accounts.v_course_students s where course_id = $1 and not is_enrolled
-        and not exists (select from accounts.v_user_enrolments e
+        and not exists (select from accounts.v_user_enrollments e
           where e.course_id = $1 and e.user_id = s.user_id and e.left_at is null)) as not_enrolled
-    from learning.v_enrolments where course_id = $1 and left_at is null and not is_teacher)"};
+    from learning.v_enrollments where course_id = $1 and left_at is null and not is_teacher)"};
 
 // Former students and teachers are not counted.
 constexpr db::statement select_lessons{"learning.count_lessons", R"(
-    with others as materialized (select e.stepik_user_id, u.id as user_id from learning.v_enrolments e
+    with others as materialized (select e.stepik_user_id, u.id as user_id from learning.v_enrollments e
       left join accounts.users u on u.stepik_user_id = e.stepik_user_id
         and (e.is_teacher or not exists (select from accounts.v_course_students t where t.course_id = $1 and t.user_id = u.id))
       where e.course_id = $1 and (e.left_at is not null or e.is_teacher))
@@ -47,7 +47,7 @@ constexpr db::statement select_lessons{"learning.count_lessons", R"(
 // Counts the same people. Nothing is open when access has ended. A student may have several grants of a lesson;
 // ORDER BY has them dropped in the order of the index, without a hash table.
 constexpr db::statement select_opened{"access.count_opened_lessons", R"(
-    with others as materialized (select u.id as user_id from learning.v_enrolments e join accounts.users u using (stepik_user_id)
+    with others as materialized (select u.id as user_id from learning.v_enrollments e join accounts.users u using (stepik_user_id)
       where e.course_id = $1 and (e.left_at is not null or e.is_teacher)
         and (e.is_teacher or not exists (select from accounts.v_course_students t where t.course_id = $1 and t.user_id = u.id)))
     select s.lesson_id, (select count(*)::int from (select distinct user_id from access.v_grants g
@@ -64,7 +64,7 @@ constexpr db::statement select_days{"access.grants_per_day", R"(
 constexpr db::statement select_enrolled{"learning.people_of_course", R"(
     select e.stepik_user_id, null::timestamptz as passed_before, e.date_joined, e.last_viewed, u.id as user_id,
       coalesce(u.email, '') as email, concat_ws(' ', nullif(u.first_name, ''), nullif(u.last_name, '')) as name
-    from learning.v_enrolments e left join accounts.users u on u.stepik_user_id = e.stepik_user_id
+    from learning.v_enrollments e left join accounts.users u on u.stepik_user_id = e.stepik_user_id
       and (u.stepik_courses is null or e.course_id = any (u.stepik_courses))
     where e.course_id = $1 and e.left_at is null and not e.is_teacher
       and (not $2::boolean or e.last_viewed > now() - interval '7 days')
@@ -74,7 +74,7 @@ constexpr db::statement select_passed{"learning.select_passed", R"(
     select s.stepik_user_id, s.passed_before, e.date_joined, e.last_viewed, u.id as user_id,
       coalesce(u.email, '') as email, concat_ws(' ', nullif(u.first_name, ''), nullif(u.last_name, '')) as name
     from learning.v_lesson_state s
-    left join learning.v_enrolments e on e.course_id = s.course_id and e.stepik_user_id = s.stepik_user_id
+    left join learning.v_enrollments e on e.course_id = s.course_id and e.stepik_user_id = s.stepik_user_id
     left join accounts.users u on u.stepik_user_id = s.stepik_user_id
       and (u.stepik_courses is null or s.course_id = any (u.stepik_courses))
     where s.course_id = $1 and s.lesson_id = $2 and s.passed and e.left_at is null and not coalesce(e.is_teacher, false)

@@ -10,7 +10,7 @@ BOOST_DESCRIBE_STRUCT(
 namespace {
 
 constexpr db::statement count_studied{"learning.studied_since", R"(
-    select count(distinct stepik_user_id)::int as people from learning.v_enrolments
+    select count(distinct stepik_user_id)::int as people from learning.v_enrollments
     where course_id = any ($1::bigint[]) and last_viewed >= $2 and left_at is null and not is_teacher)"};
 
 constexpr db::statement count_passed{"accounts.passed_since", R"(

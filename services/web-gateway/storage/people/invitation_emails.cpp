@@ -70,7 +70,7 @@ constexpr db::statement delete_invitation_emails{"accounts.delete_invitation_ema
 void require_queue_capacity(db::transaction& tx, const base::uuid& host_id)
 {
     if (db::get<std::int64_t>(tx.exec(count_waiting_invitations, host_id)[0], "n") > max_queued_invitations)
-        throw site::limit_reached("letters",
+        throw site::limit_reached("emails",
             {std::string(
                  texts::say("Up to {most} invitations can be queued. Please send the message yourself.")),
                 {{"most", std::to_string(max_queued_invitations)}}});

@@ -34,7 +34,7 @@ constexpr db::statement select_people{"accounts.list_people", R"(
           and n.stepik_user_id = e.stepik_user_id offset 0) as is_stuck
       from accounts.v_course_students e where e.course_id = any ($2) and e.user_id = u.id and not e.is_teacher
       order by is_stuck desc, e.last_viewed desc nulls last, e.is_enrolled desc, e.course_id limit 1) c on true
-    left join accounts.v_user_enrolments n on n.user_id = u.id and n.course_id = c.course_id
+    left join accounts.v_user_enrollments n on n.user_id = u.id and n.course_id = c.course_id
     cross join accounts.course_progress(c.course_id, u.id, n.stepik_user_id) p
     left join lateral (select * from accounts.blocking_lesson(c.course_id, c.stepik_user_id) where c.is_stuck) s on true
     order by u.id desc)",
@@ -46,14 +46,14 @@ constexpr db::statement select_kept_contacts{"accounts.keep_contacts",
 
 constexpr db::statement count_stopped_strangers{"accounts.count_stopped_without_account", R"(
     select count(*)::int as n from accounts.stopped_students($1) s where s.lesson_id = $2 and not exists (
-      select from accounts.v_user_enrolments e where e.course_id = $1 and e.stepik_user_id = s.stepik_user_id))",
+      select from accounts.v_user_enrollments e where e.course_id = $1 and e.stepik_user_id = s.stepik_user_id))",
     db::keep_plan({1})};
 
 constexpr db::statement select_without_account{"learning.people_without_account", R"(
     select c.stepik_user_id, c.course_id, c.last_viewed, p.passed, p.lessons
     from (select distinct on (e.stepik_user_id) e.stepik_user_id, e.course_id, e.last_viewed
       from accounts.at_risk_students p
-      join learning.v_enrolments e on e.course_id = p.course_id and e.stepik_user_id = p.stepik_user_id
+      join learning.v_enrollments e on e.course_id = p.course_id and e.stepik_user_id = p.stepik_user_id
       where p.need = 'no_account' and p.course_id = any ($1::bigint[]) and ($2::bigint is null or p.stepik_user_id > $2)
         and not exists (select from accounts.users u where u.stepik_user_id = e.stepik_user_id
           and u.deleted_at is null and (u.stepik_courses is null or e.course_id = any (u.stepik_courses)))
@@ -67,7 +67,7 @@ constexpr db::statement select_counts{"accounts.count_people", R"(
       (select count(distinct stepik_user_id)::int from (select stepik_user_id from accounts.at_risk_students
         where need = 'no_account' and course_id = any ($2) limit $1) x) as without_account,
       (select count(distinct stepik_user_id)::int from (select stepik_user_id from accounts.at_risk_students p
-        where need = 'away' and course_id = any ($2) and not exists (select from learning.v_enrolments e
+        where need = 'away' and course_id = any ($2) and not exists (select from learning.v_enrollments e
           where e.course_id = any ($2) and e.stepik_user_id = p.stepik_user_id and e.left_at is null and not e.is_teacher
             and e.last_viewed >= now() - interval '14 days') limit $1) x) as away)"};
 
@@ -90,7 +90,7 @@ constexpr db::statement lock_segments{"accounts.lock_segments",
 constexpr db::statement store_segments{"accounts.store_segments", R"(
     with lessons as materialized (select lesson_id from learning.v_structure
       where course_id = $1 and not vanished and gradable_steps > 0),
-    batch as materialized (select * from learning.v_enrolments where course_id = $1 and stepik_user_id > $2
+    batch as materialized (select * from learning.v_enrollments where course_id = $1 and stepik_user_id > $2
       order by stepik_user_id limit $3),
     batch_end as (select case when count(*) = $3 then max(stepik_user_id) end as last_id from batch),
     found as materialized (

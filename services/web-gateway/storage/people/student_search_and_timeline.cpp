@@ -32,7 +32,7 @@ constexpr db::statement select_matching{"accounts.search_students", R"(
           or u.stepik_user_id = $5 or (not $1 and u.waiting_stepik_id = $5))
         and ($6::uuid is null or u.id = $6) and ($7::bigint is null or u.stepik_user_id = $7 or (not $1 and u.waiting_stepik_id = $7))
         and ($8::uuid is null or u.id < $8) order by u.id desc limit $9) u,
-      lateral (select array(select e.course_id from learning.v_enrolments e where e.stepik_user_id = u.stepik_user_id
+      lateral (select array(select e.course_id from learning.v_enrollments e where e.stepik_user_id = u.stepik_user_id
         and (u.stepik_courses is null or e.course_id = any (u.stepik_courses))
         and ($1 or e.course_id = any ($2)) order by 1) as courses) e
     order by u.id desc)",
@@ -82,9 +82,9 @@ constexpr db::statement select_timeline{"accounts.timeline_of", R"(
         and ($6::timestamptz is null or (at, true, id) < ($6, $7::boolean, $8::bigint))
       order by at desc, id desc limit $5)
     union all
-      (select started_at, true, -place, 'letter.' || outcome, '', '', course_id, null, subject, 1, null
+      (select started_at, true, -ordinal, 'letter.' || outcome, '', '', course_id, null, subject, 1, null
       from telegram.v_broadcast_recipients where $11::boolean and user_id = $3 and ($1::boolean or course_id = any ($2::bigint[]))
-        and ($6::timestamptz is null or (started_at, true, -place) < ($6, $7::boolean, $8::bigint))
+        and ($6::timestamptz is null or (started_at, true, -ordinal) < ($6, $7::boolean, $8::bigint))
       order by started_at desc limit $5)
     order by at desc, by_somebody desc, id desc limit $5)"};
 

@@ -25,7 +25,7 @@ constexpr db::statement select_facts{"accounts.facts_of_reader", R"(
     from (values ($1::uuid, $2::bigint)) as r (user_id, age)
     left join accounts.v_students u on u.user_id = r.user_id
     cross join lateral (select array(select c.course_id from catalog.courses c
-      where exists (select from accounts.v_user_enrolments e where e.course_id = c.course_id and e.user_id = $1)
+      where exists (select from accounts.v_user_enrollments e where e.course_id = c.course_id and e.user_id = $1)
         or exists (select from access.v_grants g where g.course_id = c.course_id and g.user_id = r.user_id)
     ) as courses) its)"};
 

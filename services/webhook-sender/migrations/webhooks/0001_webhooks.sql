@@ -48,7 +48,7 @@ create table deliveries (
     problem text not null default '',
     duration_ms integer,
     created_at timestamptz not null default now(),
-    constraint webhook_deliveries_state_known check (state in ('waiting', 'delivered', 'given_up'))
+    constraint webhook_deliveries_state_known check (state in ('waiting', 'delivered', 'abandoned'))
 );
 create unique index webhook_deliveries_event_key on deliveries (webhook_id, event_id);
 create index webhook_deliveries_in_order on deliveries (webhook_id, delivery_id);

@@ -13,7 +13,7 @@ int queue_count(const topology& t);
 // How many of them exist or can be declared. It tries with empty stand-ins, which expire after a crash.
 int available_queues(const settings& s, const topology& t);
 
-// How many more connections the broker accepts now, up to `wanted`.
+// How many more connections the broker accepts now, up to `pending`.
 int available_connections(const settings& s, int wanted);
 
 // The number of consumers of these queues.

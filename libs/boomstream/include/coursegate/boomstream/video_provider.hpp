@@ -82,7 +82,7 @@ public:
     virtual ~video_provider() = default;
 
     // Makes the student a buyer. Idempotent for the same hash. If we crash between sending the request and reading the
-    // response, the buyer stays `asked`; after request_deadline, the call is repeated.
+    // response, the buyer stays `requested`; after request_deadline, the call is repeated.
     virtual async::task<call_result<granted>> grant(access a) = 0;
 
     // Moves the end of an existing buyer's access, and allows new devices if `activations` is set.

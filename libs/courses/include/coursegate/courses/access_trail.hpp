@@ -28,7 +28,7 @@ struct trail_student
     bool must_connect_for(std::int64_t course_id) const;
 };
 
-struct trail_enrolment
+struct trail_enrollment
 {
     std::optional<base::time_point> date_joined{};  // as Stepik says
     std::optional<base::time_point> joined_at{};    // date_joined, or when we first saw the student
@@ -128,7 +128,7 @@ struct access_trail
     verdict current_verdict;                           // the verdict from the current facts
     std::optional<courses::entitlement> entitlement{}; // unlocks the lesson; access ends with it
     std::vector<media_part> media;                     // of this lesson, by part
-    std::optional<trail_enrolment> enrolment{};
+    std::optional<trail_enrollment> enrollment{};
     std::vector<trail_watching> watching{}; // parts that have been begun
     std::optional<trail_progress> progress{};
     std::optional<trail_decision> decision{};
@@ -166,8 +166,8 @@ enum class stage
     waits_for_author, // rule `manual`
     cannot_be_passed, // the author set on_pass on a lesson without tasks
     not_in_course,    // Stepik no longer lists the lesson
-    wanted,           // in the queue to Boomstream
-    asked,            // the call to Boomstream is in flight
+    pending,           // in the queue to Boomstream
+    requested,            // the call to Boomstream is in flight
     retrying,         // refused; retried automatically
     needs_author,     // refused, and only a person can fix it
     being_decided,    // all conditions are met; the next evaluation unlocks the lesson

@@ -3,7 +3,7 @@
 //
 // Rules, structure and leaving the course never close an unlocked lesson. Only three things do: a person, the end of
 // access, and the end of an entitlement (bought, given or won) if nothing else has unlocked the lesson. A grant that
-// has not been requested yet follows rules, structure and enrolment in both directions.
+// has not been requested yet follows rules, structure and enrollment in both directions.
 //
 // The end of access is the course's, or the student's own if that is earlier. A student's own end never cuts an
 // entitlement short: end_of_access().
@@ -33,7 +33,7 @@ enum class rule_kind
 {
     on_pass,
     always,
-    on_enrolment,
+    on_enrollment,
     with_previous,
     after_days,
     manual,

@@ -78,7 +78,7 @@ struct access_rule
 {
     std::string scope; // course, module, lesson
     std::int64_t scope_id = 0;
-    std::string rule; // on_pass, always, on_enrolment, with_previous, after_days, manual
+    std::string rule; // on_pass, always, on_enrollment, with_previous, after_days, manual
     std::optional<int> days{};
 
     bool operator==(const access_rule&) const = default;

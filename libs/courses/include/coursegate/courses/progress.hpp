@@ -7,7 +7,7 @@
 
 namespace coursegate::courses {
 
-// With an enrolment on Stepik, the lessons with tasks count, and are done when they are passed. Without one, the
+// With an enrollment on Stepik, the lessons with tasks count, and are done when they are passed. Without one, the
 // lessons with videos count, and are done when they are watched to the end.
 struct progress_count
 {

@@ -39,7 +39,7 @@ struct student_check
 struct student_course
 {
     courses::course course; // id, title, state, default_subscription and access_until
-    std::optional<trail_enrolment> enrolment{};
+    std::optional<trail_enrollment> enrollment{};
     bool may_open_own = false;              // the student is the course's staff both on Stepik and here
     std::optional<trail_health> reading{};  // only `ok` is filled in
     std::optional<trail_health> provider{}; // read only if a grant waits for Boomstream

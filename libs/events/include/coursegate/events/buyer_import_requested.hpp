@@ -16,7 +16,7 @@ struct buyer_import_requested
     // "keep" | "rules" | "leave". keep: the buyer becomes the student's, and the lessons that it unlocked stay open;
     // rules: the buyer becomes the student's, and the course's rules decide; leave: all such buyers of the course are
     // left alone.
-    std::string wish;
+    std::string resolution;
     std::optional<std::string> buyer_id{}; // our id of the buyer; left out with leave
     std::optional<std::string> user_id{};  // the Coursegate account that gets the buyer; left out with leave
     std::string actor;  // who asked: an account, a token or a tool, as the audit log names it
@@ -28,7 +28,7 @@ struct buyer_import_requested
     {
         m.uuid("request_id", request_id);
         m.id("course_id", course_id);
-        m.one_of("wish", wish, {"keep", "rules", "leave"});
+        m.one_of("resolution", resolution, {"keep", "rules", "leave"});
         m.text("buyer_id", buyer_id);
         m.text("user_id", user_id);
         m.text("actor", actor);

@@ -36,9 +36,9 @@ inline constexpr std::string_view refused_by_telegram =
     "refused_by_telegram";                                   // `detail` has Telegram's message
 inline constexpr std::string_view over_limit = "over_limit"; // GIFTS_MAX_STARS_PER_DAY
 
-// With the state 'unknown', and with 'not_done' once the list of transactions has shown that nothing was paid.
+// With the state 'unknown', and with 'not_completed' once the list of transactions has shown that nothing was paid.
 inline constexpr std::string_view unknown = "unknown";
-// With the state 'not_done': no call could be made for a day (Telegram unreachable, the bot gone).
+// With the state 'not_completed': no call could be made for a day (Telegram unreachable, the bot gone).
 inline constexpr std::string_view not_sent = "not_sent";
 
 } // namespace gift_reason

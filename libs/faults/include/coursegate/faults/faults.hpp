@@ -5,7 +5,7 @@
 #include "coursegate/base/clock.hpp"
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/pool.hpp"
-#include "coursegate/slices/fault_kinds.hpp"
+#include "coursegate/slices/problem_kinds.hpp"
 #include "coursegate/texts/phrase.hpp"
 
 #include <cstdint>

@@ -51,7 +51,7 @@ enum class final_status
 {
     sent,   // the server has it
     failed, // refused permanently, still failing after twelve hours, or expired
-    unsure, // it may have arrived: the connection broke twice after the text had begun to go out
+    unconfirmed, // it may have arrived: the connection broke twice after the text had begun to go out
 };
 
 email_message to_email_message(const queued_email& l);
@@ -76,7 +76,7 @@ public:
     // Sends the email that has waited longest; returns how long to sleep before the next one.
     async::task<std::chrono::microseconds> send_next();
 
-    std::string_view name() const override { return "letters"; }
+    std::string_view name() const override { return "emails"; }
     async::task<void> start() override;
     // Waits for a send in progress, at most for the server's deadline.
     async::task<void> stop() override;

@@ -9,7 +9,7 @@
 #include "coursegate/db/migrations.hpp"
 #include "coursegate/slices/api_calls.hpp"
 #include "coursegate/slices/extension_views.hpp"
-#include "coursegate/slices/fault_kinds.hpp"
+#include "coursegate/slices/problem_kinds.hpp"
 #include "coursegate/slices/notification_topics.hpp"
 #include "coursegate/slices/routes.hpp"
 #include "coursegate/slices/row_kinds.hpp"
@@ -49,7 +49,7 @@ struct slice
     std::vector<api_scope> scopes; // that a key to the JSON API may have for them
     std::vector<extension_point> extension_points;
     std::vector<extension> extensions;
-    std::vector<fault_kind> fault_kinds;
+    std::vector<fault_kind> problem_kinds;
     std::vector<today_line> today_lines;
     std::vector<row_kind> row_kinds;
     std::vector<notification_topic> topics;

@@ -26,7 +26,7 @@ constexpr db::statement upsert_wanted_post{"telegram.upsert_wanted_post", R"(
       body = excluded.body, link = excluded.link, not_after = excluded.not_after,
       is_withdrawn = p.is_withdrawn or excluded.is_withdrawn, is_undeletable = false,
       (state, due_at) = (select s, coalesce(p.due_at, case when s in ('waiting', 'sent') then now() end)
-        from (select case when p.state in ('unsure', 'refused', 'missed') and excluded.attempt > p.attempt
+        from (select case when p.state in ('unconfirmed', 'refused', 'missed') and excluded.attempt > p.attempt
           then excluded.state else p.state end) next (s))
     where excluded.revision > p.revision)"};
 

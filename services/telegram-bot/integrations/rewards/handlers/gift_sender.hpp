@@ -2,7 +2,7 @@
 //
 //   1. The request is stored ('waiting').  The event comes again, or process_pending_gifts() finds the row.
 //   2. Transactions and price are read.    Nothing has changed; the step is repeated.
-//   3. The intent is committed ('asked').  The call expires and is unknown. It is never made.
+//   3. The intent is committed ('requested').  The call expires and is unknown. It is never made.
 //   4. sendGift is called, once.           Likewise unknown: Telegram may have been paid.
 //   5. The outcome is stored.              The outbox notifies rewards.
 //

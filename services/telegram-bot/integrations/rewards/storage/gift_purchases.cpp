@@ -20,7 +20,7 @@ constexpr db::statement select_next_gift{"telegram.next_gift", R"(
     select c.purchase_id, c.bot, s.telegram_id, c.channel, c.gift_id, c.stars, c.message from gift_calls c
     left join lateral (select telegram_id from accounts.v_students where user_id = c.user_id limit 1) s on true
     where c.settled_at is null and c.state = 'waiting' and c.bot = any ($1::text[]) and c.bot not in (
-        select bot from gift_calls where settled_at is null and (state = 'asked' or not_before > now()))
+        select bot from gift_calls where settled_at is null and (state = 'requested' or not_before > now()))
       and not exists (select from gift_calls o where o.state = 'unknown' and o.bot = c.bot and o.gift_id = c.gift_id
         and (o.chat_id = s.telegram_id or (o.chat_id < 0 and c.channel is not null)))
     order by c.queued_at limit 1)",
@@ -32,12 +32,12 @@ constexpr db::statement lock_gift_cursor{
 // An hour less than the day of rewards, which counts from the plan and not from the call.
 constexpr db::statement select_gift_stars{"telegram.gift_stars_of_a_day", R"(
     select coalesce(sum(stars), 0)::bigint as stars from gift_calls
-    where bot = $1 and requested_at > now() - interval '23 hours' and state in ('asked', 'unknown', 'done'))"};
+    where bot = $1 and requested_at > now() - interval '23 hours' and state in ('requested', 'unknown', 'done'))"};
 
 constexpr db::statement update_gift_asked{"telegram.begin_gift_call", R"(
-    update gift_calls c set state = 'asked', requested_at = clock_timestamp(), bot_id = $2, chat_id = $3, detail = ''
+    update gift_calls c set state = 'requested', requested_at = clock_timestamp(), bot_id = $2, chat_id = $3, detail = ''
     where purchase_id = $1 and state = 'waiting' and not exists (
-      select from gift_calls o where o.bot = c.bot and o.settled_at is null and (o.state = 'asked'
+      select from gift_calls o where o.bot = c.bot and o.settled_at is null and (o.state = 'requested'
         or o.not_before > clock_timestamp() or (o.state = 'unknown' and o.chat_id = $3 and o.gift_id = c.gift_id))))"};
 
 // In the next three statements $2 lists the states that the outcome may follow.
@@ -57,9 +57,9 @@ constexpr db::statement update_gift_settled{"telegram.settle_gift", R"(
 
 constexpr db::statement update_gifts_expired{"telegram.expire_gift_calls", R"(
     update gift_calls set message = '', settled_at = case state when 'waiting' then now() end,
-      state = case state when 'asked' then 'unknown' else 'not_done' end,
-      reason = case state when 'asked' then 'unknown' else 'not_sent' end
-    where settled_at is null and (state = 'asked' and requested_at < now() - $1 * interval '1 second'
+      state = case state when 'requested' then 'unknown' else 'not_completed' end,
+      reason = case state when 'requested' then 'unknown' else 'not_sent' end
+    where settled_at is null and (state = 'requested' and requested_at < now() - $1 * interval '1 second'
       or state = 'waiting' and queued_at < now() - interval '1 day') returning purchase_id)"};
 
 constexpr db::statement select_gifts_unknown{
@@ -79,7 +79,7 @@ constexpr db::statement update_gift_claimed{"telegram.claim_gift_transaction", R
     update gift_calls c set state = 'done', reason = '', detail = '', message = '', transaction_id = $2, stars = $5,
       chat_id = null, settled_at = case was.state when 'done' then c.settled_at else now() end
     from (select purchase_id, state, stars from gift_calls where bot_id = $1 and chat_id = $3 and gift_id = $4
-      order by state = 'not_done', requested_at limit 1 for update) was
+      order by state = 'not_completed', requested_at limit 1 for update) was
     where c.purchase_id = was.purchase_id
       and not exists (select from gift_calls where bot_id = $1 and transaction_id = $2)
     returning c.purchase_id, (was.state, was.stars) <> (c.state, c.stars) as is_news)"};
@@ -103,7 +103,7 @@ constexpr db::statement delete_unmatched_gifts{
 
 // Telegram's inner payment form can be paid for ten minutes.
 constexpr db::statement update_gifts_absent{"telegram.settle_absent_gifts", R"(
-    update gift_calls set state = 'not_done', settled_at = now()
+    update gift_calls set state = 'not_completed', settled_at = now()
     where state = 'unknown' and bot_id = $1
       and requested_at < now() - $2 * interval '1 second' - interval '15 minutes' returning purchase_id)"};
 
@@ -179,11 +179,11 @@ void record_gift_call_result(db::transaction& tx, const base::uuid& purchase_id,
 {
     // A stalled process may bring its response after the call has expired. A final response still counts, but the call
     // never waits again: rewards has been notified that it is unknown.
-    std::vector<std::string> after{"asked"};
+    std::vector<std::string> after{"requested"};
     if (o.status == gift_outcome::kind::done || o.status == gift_outcome::kind::refused)
         after.emplace_back("unknown");
     if (o.status == gift_outcome::kind::done)
-        after.emplace_back("not_done");
+        after.emplace_back("not_completed");
     store_gift_outcome(tx, purchase_id, after, o);
 }
 

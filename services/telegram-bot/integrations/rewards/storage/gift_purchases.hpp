@@ -46,7 +46,7 @@ bool defer_or_reject_gift(db::transaction& tx, const base::uuid& purchase_id, co
 void record_gift_call_result(db::transaction& tx, const base::uuid& purchase_id, const gift_outcome& o);
 
 // Calls older than `max_duration` become unknown, because their process has died. Gifts that have waited for a
-// day become not_done. Returns how many calls are unknown.
+// day become not_completed. Returns how many calls are unknown.
 std::int64_t expire_gift_calls(db::transaction& tx, std::chrono::seconds max_duration);
 
 // ---- The list of transactions ----
@@ -64,7 +64,7 @@ std::optional<gift_cursor> open_gift_cursor(db::transaction& tx, const std::stri
 bool match_gift_transactions(
     db::transaction& tx, const gift_cursor& from, int count, const std::vector<paid_gift>& paid);
 // Call after the list was read to its end, by a reading that began at `began`. Unknown calls that were 15 minutes
-// old by then become not_done.
+// old by then become not_completed.
 void mark_missing_gifts_unpaid(
     db::transaction& tx, std::int64_t bot_id, std::chrono::steady_clock::time_point began);
 

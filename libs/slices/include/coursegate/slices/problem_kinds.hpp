@@ -7,7 +7,7 @@
 
 namespace coursegate::slices {
 
-// One member of `fault_kinds`. Texts are translatable texts; a list has one text, or the singular and the plural.
+// One member of `problem_kinds`. Texts are translatable texts; a list has one text, or the singular and the plural.
 struct fault_kind
 {
     std::string name;

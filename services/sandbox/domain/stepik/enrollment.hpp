@@ -48,7 +48,7 @@ struct attempt
     int total = 0;
 };
 
-struct enrolment
+struct enrollment
 {
     std::int64_t row_id = 0;
     std::int64_t member_id = 0;
