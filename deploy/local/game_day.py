@@ -117,6 +117,6 @@ COMMON_SCENARIOS = {
         "",
         30,
         publish_malformed_message,
-        lambda at: at.ctl("dead", "drop", "stepik-sync.requests", "--yes", "--reason", "a game day"),
+        lambda at: at.ctl("dead-letters", "drop", "stepik-sync.requests", "--yes", "--reason", "a game day"),
     ),
 }

@@ -1622,7 +1622,7 @@ paths:
       x-scope: none
       summary: Reset a user's two-factor authentication
       description: >-
-        For users who lost both their phone and their recovery codes. Used by `coursegate-ctl reset-factor`. The user is
+        For users who lost both their phone and their recovery codes. Used by `coursegate-ctl reset-2fa`. The user is
         signed out everywhere and notified. Admins must set up two-factor authentication again to use the admin area.
       parameters:
         - $ref: '#/components/parameters/Actor'

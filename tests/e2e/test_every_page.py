@@ -137,7 +137,7 @@ def test_every_page_is_accessible_and_fits_the_screen(world):
     world.publish(QUEUE, "not json")
     eventually(90, "the videos are open", lambda: world.grants() == 18)
     rewards = add_rewards(world, ids[2])  # only who has passed a lesson keeps an earned certificate
-    eventually(30, "the message is parked", lambda: QUEUE in world.ctl("dead", "list").stdout)
+    eventually(30, "the message is parked", lambda: QUEUE in world.ctl("dead-letters", "list").stdout)
     redrive = world.gateway("POST", f"/v1/dead-letters/{QUEUE}", {"reason": "try it"})["redrive_id"]
     eventually(30, "it is parked again", lambda: world.gateway("GET", f"/v1/redrives/{redrive}")["failed_again"] == 1)
     notifications = [

@@ -82,13 +82,13 @@ def test_a_step_that_hangs_is_ended(installation, monkeypatch):
 def test_backups_need_no_module(installation):
     moment = sql("select now()")
     add_person("anna")
-    assert "certificates: 1 0 0 0" in run(BACKUP, "prove")
+    assert "certificates: 1 0 0 0" in run(BACKUP, "verify")
     assert "new users 1, orders 0," in run(BACKUP, "restore", "--to", moment)
 
 
 def assert_verification_finds_inconsistent_rows():
     sql(INCONSISTENT_ROWS)
-    verified = attempt(BACKUP, "prove")
+    verified = attempt(BACKUP, "verify")
     assert verified.returncode != 0
     assert "is confirmed without a pass" in verified.stderr
     assert "tickets lack their signing key" in verified.stderr
@@ -120,7 +120,7 @@ def test_damaged_database_is_detected_and_restored_to_any_moment(installation):
     add_person("anna")
     run(BACKUP)
     add_person("boris")
-    run(BACKUP, "prove")
+    run(BACKUP, "verify")
     before_clara = sql("select now()")
     add_person("clara")
     after_clara = sql("select now()")
@@ -149,7 +149,7 @@ def test_damaged_database_is_detected_and_restored_to_any_moment(installation):
         installation.restore(moment)
         assert settings.read_text().strip() == "SECRET_KEY=of-today,of-yesterday,of-this-installation"
         assert list_users() == ["anna", "boris", third_person]
-    run(BACKUP, "prove")  # needs a backup that leads to this timeline, which the newest does not
+    run(BACKUP, "verify")  # needs a backup that leads to this timeline, which the newest does not
 
 
 @core_only
@@ -170,7 +170,7 @@ def test_a_target_that_cannot_be_reached_is_refused(installation):
     segment.unlink()
     assert "has a gap" in refusal("--yes")
     assert "The last transaction that can be restored" in refusal("--to", after_gap, "--yes")
-    assert "has a gap" in attempt(BACKUP, "prove").stderr
+    assert "has a gap" in attempt(BACKUP, "verify").stderr
     assert "new users 2," in run(BACKUP, "restore", "--to", before_gap)
     segment.write_bytes(intact)
 
@@ -270,7 +270,7 @@ def test_a_rehearsal_on_another_server_does_not_replace_the_live_database(instal
     installation.restore(options=("--timeline", "1"))
     assert list_users() == ["anna"]
     archive_segment()
-    run(BACKUP, "prove")
+    run(BACKUP, "verify")
 
 
 @core_only

@@ -67,7 +67,7 @@ def test_redrive_applies_each_message_once():
         eventually(60, "the others are put aside", lambda: count_dead_letters(world) == COUNT)
 
         started_at = time.monotonic()
-        plan = json.loads(world.ctl("dead", "redrive", QUEUE, "--json").stdout)
+        plan = json.loads(world.ctl("dead-letters", "redrive", QUEUE, "--json").stdout)
         inspect_seconds = time.monotonic() - started_at
         assert (plan["found"], plan["already_processed"]) == (
             COUNT,
@@ -75,7 +75,7 @@ def test_redrive_applies_each_message_once():
         ), f"the preview says {plan['found']}, {plan['already_processed']} done already"
         started_at = time.monotonic()
         result = json.loads(
-            world.ctl("dead", "redrive", QUEUE, "--yes", "--reason", "there is room again", "--json").stdout
+            world.ctl("dead-letters", "redrive", QUEUE, "--yes", "--reason", "there is room again", "--json").stdout
         )
         elapsed = time.monotonic() - started_at
         outcomes = {name: result[name] for name in ("done", "previously_processed", "failed_again", "in_queue")}
@@ -96,12 +96,12 @@ def test_redrive_applies_each_message_once():
         eventually(60, "more are put aside", lambda: count_dead_letters(world) == COUNT)
         for _ in range(3):
             redrive = in_background(
-                lambda: world.ctl("dead", "redrive", QUEUE, "--yes", "--reason", "again", check=False)
+                lambda: world.ctl("dead-letters", "redrive", QUEUE, "--yes", "--reason", "again", check=False)
             )
             wait(3)
             world.kill_and_restart("web-gateway")
             redrive.result(600)
-        world.ctl("dead", "redrive", QUEUE, "--yes", "--reason", "the rest", check=False)
+        world.ctl("dead-letters", "redrive", QUEUE, "--yes", "--reason", "the rest", check=False)
         eventually(120, "all are handled", lambda: count_audit_rows(world) == 2 * COUNT)
         eventually(60, "none is left", lambda: count_dead_letters(world) == 0)
         print(f"{COUNT} more, their reader killed {world.kills} times meanwhile: each effect once")

@@ -385,8 +385,8 @@ def test_the_documented_commands_work(demo):
 
 def test_errors_of_commands_are_sentences_without_addresses(demo):
     for args, expected in (
-        (["reset-factor", "ann@example.org", "--reason", "lost"], "two-factor authentication"),
-        (["courses", "read", "1"], "course"),
+        (["reset-2fa", "ann@example.org", "--reason", "lost"], "two-factor authentication"),
+        (["courses", "sync", "1"], "course"),
         (["why", "ann@example.org", "1"], "lesson 1"),
         (["backup", "list"], "docs/operations/backups.md"),
     ):

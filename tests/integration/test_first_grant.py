@@ -304,12 +304,12 @@ def test_the_api_needs_a_token(world):
 def test_a_poison_message_is_parked_redriven_and_dropped(world):
     """The message is dead-lettered with its reason, the others continue, and a redrive needs confirmation."""
     world.publish("boomstream-grant.passes", "not json")
-    eventually(30, "the message is parked", lambda: "boomstream-grant.passes" in world.ctl("dead", "list").stdout)
-    shown = world.ctl("dead", "show", "boomstream-grant.passes").stdout
+    eventually(30, "the message is parked", lambda: "boomstream-grant.passes" in world.ctl("dead-letters", "list").stdout)
+    shown = world.ctl("dead-letters", "show", "boomstream-grant.passes").stdout
     assert "reason" in shown, f"no reason shown: {shown}"
-    plan = world.ctl("dead", "redrive", "boomstream-grant.passes").stdout
+    plan = world.ctl("dead-letters", "redrive", "boomstream-grant.passes").stdout
     assert "nothing was changed" in plan, f"redrive acted without confirmation: {plan}"
-    result = world.ctl("dead", "redrive", "boomstream-grant.passes", "--yes", "--reason", "try it", check=False)
+    result = world.ctl("dead-letters", "redrive", "boomstream-grant.passes", "--yes", "--reason", "try it", check=False)
     assert (
         result.returncode == 1 and "1 failed again" in result.stdout
     ), f"it was understood: {result.stdout}{result.stderr}"
@@ -322,7 +322,7 @@ def test_a_poison_message_is_parked_redriven_and_dropped(world):
     assert dead_letter_count["body"] == "not json", "the API shows something else"
     watch = world.gateway("POST", queue, {"reason": "once more", "reason_contains": dead_letter_count["reason"]})["watch"]
     eventually(30, "it has failed once more", lambda: world.gateway("GET", watch)["failed_again"] == 1)
-    gone = world.ctl("dead", "drop", "boomstream-grant.passes", "--yes", "--reason", "nobody knows it").stdout
+    gone = world.ctl("dead-letters", "drop", "boomstream-grant.passes", "--yes", "--reason", "nobody knows it").stdout
     assert "1 dropped" in gone, f"it stays: {gone}"
     # A pass that was dead-lettered, and whose video was unlocked anyway.
     event = world.sql(
@@ -333,11 +333,11 @@ def test_a_poison_message_is_parked_redriven_and_dropped(world):
     eventually(
         30,
         "it is put aside",
-        lambda: "already processed: 1" in world.ctl("dead", "redrive", "boomstream-grant.passes").stdout,
+        lambda: "already processed: 1" in world.ctl("dead-letters", "redrive", "boomstream-grant.passes").stdout,
     )
-    result = world.ctl("dead", "redrive", "boomstream-grant.passes", "--yes", "--reason", "look again").stdout
+    result = world.ctl("dead-letters", "redrive", "boomstream-grant.passes", "--yes", "--reason", "look again").stdout
     assert "0 processed, 1 already processed, 0 failed again" in result, f"it was done twice: {result}"
-    assert "no dead letters" in world.ctl("dead", "list").stdout, "it is still there"
+    assert "no dead letters" in world.ctl("dead-letters", "list").stdout, "it is still there"
     done = world.sql("select count(*) from accounts.audit_log where what in ('messages.redrive', 'messages.drop')")[0][
         0
     ]

@@ -1,4 +1,4 @@
-"""`coursegate-ctl divide` gives each daemon of the package every setting that it reads, and nothing else.
+"""`coursegate-ctl split-settings` gives each daemon of the package every setting that it reads, and nothing else.
 
 Each setting has a unique value here, so a value in the wrong part is found under any name. The long test of the
 package tries the same under systemd, with an attacker."""
@@ -39,7 +39,7 @@ def divide(work, daemon):
         "TELEGRAM_BOTS": "old",
     }
     return subprocess.run(
-        [program("coursegate-ctl"), "divide", daemon, work / "run" / f"{daemon}.env"],
+        [program("coursegate-ctl"), "split-settings", daemon, work / "run" / f"{daemon}.env"],
         capture_output=True,
         text=True,
         timeout=60,
@@ -51,7 +51,7 @@ def read_daemon_settings(work, daemon):
     done, path = divide(work, daemon), work / "run" / f"{daemon}.env"
     assert (
         done.returncode == 0 and not done.stdout
-    ), f"divide {daemon}: exit {done.returncode}\n{done.stdout}{done.stderr}"
+    ), f"split-settings {daemon}: exit {done.returncode}\n{done.stdout}{done.stderr}"
     assert path.stat().st_mode & 0o777 == 0o600, f"others than its owner may read {path.name}"
     return dict(line.split("=", 1) for line in shlex.split(path.read_text()))
 

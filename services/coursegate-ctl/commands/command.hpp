@@ -42,8 +42,8 @@ private:
 
 struct command
 {
-    std::string name;        // "dead", or of several words: "users add"
-    std::string usage;       // "dead list|show|redrive QUEUE [--id ID] …"
+    std::string name;        // "dead-letters", or of several words: "users add"
+    std::string usage;       // "dead-letters list|show|redrive QUEUE [--id ID] …"
     std::string description; // one sentence
     // Returns the exit code. Throws usage_error, base::bad_configuration, or what its dependencies throw.
     std::function<int(runtime::environment& env, const std::vector<std::string>& argv)> run;

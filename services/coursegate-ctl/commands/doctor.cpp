@@ -200,7 +200,7 @@ void check_broker(diagnostics& x, const amqp::settings& broker)
     for (const auto& q : topology.queues)
         dead += inspector.queue_depth(broker.prefix + "." + q.name + ".dead").value_or(0);
     if (dead > 0)
-        x.add_finding(fmt::format("{} dead letters", dead), "coursegate-ctl dead list", "deadletters");
+        x.add_finding(fmt::format("{} dead letters", dead), "coursegate-ctl dead-letters list", "deadletters");
     const auto unrouted = broker.prefix + ".unrouted";
     if (const auto n = inspector.queue_depth(unrouted).value_or(0);
         n > 0 &&

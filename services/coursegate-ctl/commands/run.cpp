@@ -1,6 +1,6 @@
 // run: starts a daemon manually with its part of the one settings file, and as its own user if we are root. The daemon
 // replaces this process (execve). Until then this process has all settings, so never run it as a user that other
-// daemons run as; systemd uses `divide`.
+// daemons run as; systemd uses `split-settings`.
 #include "commands/command.hpp"
 #include "commands/divide_settings.hpp"
 #include "commands/provisioning.hpp"

@@ -21,7 +21,7 @@ struct usage_argument
 
 struct usage
 {
-    std::string name; // "grants open"
+    std::string name; // "grants unlock"
     std::vector<usage_argument> args;
 };
 

@@ -146,8 +146,8 @@ TEST_CASE("a demo that is run again enrols other students")
 TEST_CASE("a usage line says what a command takes")
 {
     const auto u =
-        parse_usage("grants open USER LESSON --for-student TEXT [--course ID] [--limit N] [--yes]");
-    CHECK(u.name == "grants open");
+        parse_usage("grants unlock USER LESSON --for-student TEXT [--course ID] [--limit N] [--yes]");
+    CHECK(u.name == "grants unlock");
     std::string all;
     for (const auto& w : u.args)
         all += w.field + (w.flag.empty() ? "" : " by " + w.flag) + (w.is_required ? "!" : "") +
@@ -156,7 +156,7 @@ TEST_CASE("a usage line says what a command takes")
         all ==
         "user!, lesson!, message_to_student by --for-student!, course by --course, limit by --limit, yes by --yes?, ");
     CHECK(parse_usage("users [WORDS]").args.at(0).field == "words");
-    CHECK(parse_usage("users new-code USER").name == "users new-code");
+    CHECK(parse_usage("users rotate-code USER").name == "users rotate-code");
 }
 
 TEST_CASE("a command is the one with the longest name")
@@ -174,8 +174,8 @@ TEST_CASE("--help names what a command takes")
 {
     for (const auto& c : all_commands()) {
         CHECK(c.usage.starts_with(c.name));
-        if (c.name == "dead")
-            CHECK(c.usage.find("dead show QUEUE [--limit N]") != std::string::npos);
+        if (c.name == "dead-letters")
+            CHECK(c.usage.find("dead-letters show QUEUE [--limit N]") != std::string::npos);
         if (c.name == "demo")
             CHECK(c.usage.find("--once") == std::string::npos);
     }

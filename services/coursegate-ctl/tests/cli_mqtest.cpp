@@ -371,13 +371,13 @@ TEST_CASE("the first admin is created once and gets a sign-in link")
     database.sql("insert into accounts.second_factors (user_id, secret_ciphertext, confirmed_at)"
                  " select id, 'x', now() from accounts.users");
     const auto reset =
-        t.run_ctl({"reset-factor", "olga+school@example.org", "--reason", "the phone is gone"}, {}, settings);
+        t.run_ctl({"reset-2fa", "olga+school@example.org", "--reason", "the phone is gone"}, {}, settings);
     INFO(reset.output);
     CHECK(reset.code == 0);
     CHECK(database.query_value(R"(
     select (select count(*) from accounts.second_factors) || ' ' || what || ': ' || why
     from accounts.audit_log order by id desc limit 1)") == "0 second_factor.reset: the phone is gone");
-    CHECK(t.run_ctl({"reset-factor", "olga+school@example.org"}, {}, settings).code == 2); // no reason
+    CHECK(t.run_ctl({"reset-2fa", "olga+school@example.org"}, {}, settings).code == 2); // no reason
 
     const auto does = [&](std::vector<std::string> argv) { return t.run_ctl(std::move(argv), {}, settings); };
     const auto tried = does({"users", "add", "anna@example.org", "--first-name", "Anna", "--dry-run"});
@@ -387,10 +387,10 @@ TEST_CASE("the first admin is created once and gets a sign-in link")
     CHECK(does({"users", "anna"}).contains("none"));
     CHECK(does({"users", "add", "anna@example.org", "--first-name", "Anna"}).contains("boom_code"));
     CHECK(does({"users", "anna"}).contains("anna@example.org  Anna"));
-    CHECK(does({"users", "give", "nna@example.org", "ops"})
+    CHECK(does({"users", "add-role", "nna@example.org", "ops"})
             .contains("no user matches")); // a similar user does not match either
-    CHECK(does({"users", "give", "anna", "ops"}).contains("specify the full email"));
-    CHECK(does({"users", "give", "anna@example.org", "ops"}).code == 0);
+    CHECK(does({"users", "add-role", "anna", "ops"}).contains("specify the full email"));
+    CHECK(does({"users", "add-role", "anna@example.org", "ops"}).code == 0);
     CHECK(does({"users", "staff"}).contains("ops    –  anna@example.org"));
     CHECK(does({"users", "lessons", "example.org"}).contains("matches several users"));
     CHECK(does({"users", "erase", "anna@example.org", "--reason", "ANNA asked for it"})

@@ -125,7 +125,7 @@ nlohmann::json queue_json(const site::page_translator& tr, const queue_status& q
         std::max<std::int64_t>(0, q.count.received - q.count.dropped - q.count.dead_lettered - waits);
     return {{"name", q.name}, {"came", tr.number(q.count.received)},
         {"done", q.is_counted ? tr.number(done) : std::string("–")},
-        {"waits", tr.number(q.ready + q.retrying)}, {"dead", tr.number(q.dead)},
+        {"waits", tr.number(q.ready + q.retrying)}, {"dead-letters", tr.number(q.dead)},
         {"dropped", q.is_counted ? tr.number(q.count.dropped) : std::string("–")},
         {"lost", q.is_counted ? tr.number(q.lost) : std::string("–")}, {"is_lost", q.lost > 0}};
 }

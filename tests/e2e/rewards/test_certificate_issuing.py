@@ -21,7 +21,7 @@ def test_stolen_key_is_retired_and_certificates_are_signed_again(school):
     graduation.finish(student)
     world = school.world
     key = json.loads(world.ctl("signing-key", "list", "--json").stdout)["keys"][0]["number"]
-    for args, status in ((["stolen"], 200), (["new"], 200), (["stolen", "--yes"], 410)):
+    for args, status in ((["revoke-all"], 200), (["rotate"], 200), (["revoke-all", "--yes"], 410)):
         world.ctl("signing-key", *args)
         assert call(world.gateway_url, "GET", f"/certificates/keys/{key}")[0] == status, f"the old key after {args}"
     eventually(
