@@ -113,8 +113,8 @@ constexpr db::statement select_used_up{"student.used_up",
     "select subscription_code, boom_media from access.v_exhausted_activations where user_id = $1 and course_id = $2"};
 
 constexpr db::statement select_may_open{"student.may_open_own",
-    "select exists (select from accounts.v_roles where user_id = $1"
-    " and (role = 'admin' or (role = 'author' and course_id = $2))) as may"};
+    "select exists (select from accounts.v_staff_permissions where user_id = $1"
+    " and (course_id is null or course_id = $2) and can_edit @> '{owner}') as may"};
 
 std::optional<base::time_point> time_from_microseconds(std::int64_t microseconds)
 {

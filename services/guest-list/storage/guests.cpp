@@ -45,9 +45,8 @@ constexpr db::statement match_guests{"guests.recognise", R"(
       cross join lateral (select p.written_by is null or p.written_by = w.invited_by as is_owner) t
       cross join lateral (select t.is_owner and (w.invited_by not like 'user/%'
         or w.invited_by in (p.made_by, 'user/' || p.user_id) or p.verified_at >= w.invited_at
-        or exists (select from (select user_id, role, course_id from accounts.v_roles union all
-            select user_id, 'author', course_id from accounts.v_team_members where 'students' = any (permissions)) r
-          where 'user/' || r.user_id = w.invited_by and (r.role <> 'author'
+        or exists (select from accounts.v_staff_permissions r
+          where 'user/' || r.user_id = w.invited_by and r.can_view @> '{students}' and (r.course_id is null
           or exists (select from accounts.v_user_enrollments e
             where e.user_id = p.user_id and e.course_id = r.course_id)))) is true as opens) o
       where w.user_id is null and (o.opens or not p.shares_email) and ($2::uuid is null or w.guest_id = $2)

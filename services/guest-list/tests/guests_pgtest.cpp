@@ -594,3 +594,16 @@ TEST_CASE(
     CHECK(invites({"free_access"}) == "waits");
     CHECK(invites({"free_access", "students"}) == "open");
 }
+
+TEST_CASE("an admin's invite link closes when the admin gets a role that cannot give access")
+{
+    const std::string role = GENERATE("support", "ops");
+    guest_list_fixture s;
+    s.sql(R"(
+    update accounts.user_roles set role = 'admin', course_id = null;
+    insert into guests.links (link_id, course_id, name, made_by, uses)
+      select gen_random_uuid(), 5, '', user_id, 1 from accounts.user_roles)");
+    CHECK(s.query_value("select guests.state_of(l) from guests.links l") == "open");
+    s.sql("update accounts.user_roles set role = '" + role + "'");
+    CHECK(s.query_value("select guests.state_of(l) from guests.links l") == "closed");
+}

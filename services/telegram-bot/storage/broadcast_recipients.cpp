@@ -32,7 +32,7 @@ constexpr db::statement select_preview{"telegram.preview_broadcast", R"(
         count(*) filter (where outcome is null and was_notified)::int as notified_before from found) n
     left join example e on true
     cross join lateral telegram.personalization_data(case when not e.is_stranger or $5::uuid = '00000000-0000-0000-0000-000000000000'
-        or exists (select from accounts.v_roles where user_id = $5::uuid and role = 'admin')
+        or exists (select from accounts.v_staff_permissions where user_id = $5::uuid and course_id is null and can_edit @> '{students}')
         or exists (select from accounts.contacts_among(array[e.user_id], false, $3::bigint[], 'user/' || $5::uuid))
       then e.user_id end, coalesce(e.course_id, ($3::bigint[])[1]), $5) f
     left join lateral telegram.next_lesson_of(e.user_id, coalesce(e.course_id, ($3::bigint[])[1])) l on true)",

@@ -41,10 +41,10 @@ constexpr db::statement claim_resolved{"telegram.incidents_that_ended", R"(
     returning incident_id, course_id, kind, started_at, recovered_at, report_count)"};
 
 constexpr db::statement select_staff{"telegram.staff_of_course", R"(
-    select distinct c.bot, c.chat_id, n.locale, n.time_zone from accounts.v_roles r
+    select distinct c.bot, c.chat_id, n.locale, n.time_zone from accounts.v_staff_permissions r
     join accounts.v_notification_settings n on n.user_id = r.user_id and n.by_telegram
     join telegram.chats c on c.chat_id = n.telegram_id and not c.is_group and c.gone_at is null
-    where (r.role = 'author' and r.course_id = $1) or r.role in ('admin', 'ops')
+    where (r.course_id is null or r.course_id = $1) and r.can_repair @> '{owner}'
     order by c.chat_id, c.bot)"};
 
 constexpr db::statement select_chatless{"telegram.authors_without_chat", R"(

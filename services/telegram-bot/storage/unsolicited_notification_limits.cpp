@@ -51,8 +51,7 @@ constexpr db::statement select_block{"telegram.select_block", R"(
       union all select 'user/' || user_id from accounts.v_roles where role = 'author' and course_id = $2))"};
 
 constexpr db::statement select_staff_recipient{"telegram.select_staff_recipient", R"(
-    select from accounts.v_roles where user_id = $1 and (course_id = $2 or role in ('admin', 'support', 'ops'))
-    union all select from accounts.v_team_members where user_id = $1 and course_id = $2)"};
+    select from accounts.v_staff_permissions where user_id = $1 and (course_id is null or course_id = $2))"};
 
 // Somebody who counts on a gift must hear what becomes of it, however many guests there are. So a few updates a day
 // are outside the sender's limit, and the last is kept for a cancellation. That one also reaches people who were never

@@ -67,9 +67,8 @@ constexpr db::statement delete_one{
     "webhooks.delete_webhook", "delete from webhooks.webhooks where webhook_id = $1"};
 
 constexpr db::statement delete_former{"webhooks.delete_former", R"(
-    delete from webhooks.webhooks w where of_member and not webhooks.is_member(user_id, course_id)
-      and not exists (select from accounts.v_roles r where r.user_id = w.user_id
-        and (r.role = 'admin' or (r.role = 'author' and r.course_id = coalesce(w.course_id, r.course_id))))
+    delete from webhooks.webhooks w where of_member and not exists (select from accounts.v_staff_permissions p
+      where p.user_id = w.user_id and coalesce(p.course_id = w.course_id, true) and p.can_edit @> '{member}')
     returning webhook_id, url, course_id)"};
 
 constexpr db::statement delete_left{

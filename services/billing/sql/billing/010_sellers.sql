@@ -7,10 +7,8 @@ create or replace view v_reserved_courses as
 -- Whether the person is an admin or, in each course of the seller, an author or a member with all of `needed`.
 create or replace function can_manage_shop(person uuid, seller uuid, needed text[]) returns boolean language sql stable as $$
     select not exists (select from billing.seller_courses c where c.seller_id = seller
-        and not exists (select from accounts.v_roles r where r.user_id = person
-            and (r.role = 'admin' or (r.role = 'author' and r.course_id = c.course_id)))
-        and not exists (select from accounts.v_team_members m
-            where m.user_id = person and m.course_id = c.course_id and m.permissions @> needed)) $$;
+        and not exists (select from accounts.v_staff_permissions p
+            where p.user_id = person and (p.course_id is null or p.course_id = c.course_id) and p.can_edit @> needed)) $$;
 
 -- The footer of every page links to the seller's terms.
 create or replace view v_sellers_with_terms as

@@ -100,8 +100,7 @@ $$;
 -- This function, buyers_of_item() and students_of_course() have no `security definer`, so that PostgreSQL plans them as
 -- a part of a look-up by user_id. A reader of v_stream_rights therefore needs their views among its `reads`.
 create or replace function staff_of_course(course bigint) returns table (user_id uuid) language sql stable as $$
-    select user_id from accounts.v_roles where course_id = course and role = 'author'
-    union select user_id from accounts.v_team_members where course_id = course
+    select distinct user_id from accounts.v_staff_permissions where course_id = course
 $$;
 
 -- A ticket type's id is also the id of its product in billing.

@@ -103,8 +103,7 @@ create or replace view v_admitted as
     from tickets t join shows s using (show_id) where t.state = 'valid' and t.holder_id is not null and s.state = 'announced'
     union all select s.show_id, a.user_id, a.why
     from shows s cross join lateral (
-        select user_id, 'staff' as why from accounts.v_roles where course_id = s.course_id and role = 'author'
-        union select user_id, 'staff' from accounts.v_team_members where course_id = s.course_id
+        select user_id, 'staff' as why from accounts.v_staff_permissions where course_id = s.course_id
         union select user_id, 'course' from accounts.v_course_students
             where course_id = s.course_id and has_access and s.audience = 'course') a
     where s.state = 'announced' and (a.why = 'staff' or not s.is_online or s.capacity is null)

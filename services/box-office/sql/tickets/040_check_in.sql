@@ -4,11 +4,8 @@
 create or replace function link_viewers_have(permission text, of_entrance uuid, of_course bigint) returns boolean language sql stable as $$
     select not exists (
         select from tickets.entrance_link_viewers r where r.entrance_id = of_entrance and (tickets.is_link_revoked(r.user_id, r.seen_at) or not exists (
-            select from accounts.v_roles where user_id = r.user_id
-                and (role = 'admin' or role in ('ops', 'support') and permission = 'students'
-                    or role = 'author' and course_id = of_course)
-            union all select from accounts.v_team_members
-            where user_id = r.user_id and course_id = of_course and permission = any (permissions))))
+            select from accounts.v_staff_permissions where user_id = r.user_id and (course_id is null or course_id = of_course)
+                and permission = any (case permission when 'students' then can_view else can_edit end))))
 $$;
 
 create or replace view check_in_hours as

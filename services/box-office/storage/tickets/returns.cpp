@@ -35,8 +35,7 @@ constexpr db::statement select_waiting_request{
     "tickets.waiting_request", "select * from tickets.ticket_requests where ticket_id = $1 and show_id = $2"};
 
 constexpr db::statement select_refund_approvers{"tickets.select_refund_approvers", R"(
-    select user_id from accounts.v_roles where course_id = $1 and role = 'author'
-    union select user_id from accounts.v_team_members where course_id = $1 and permissions @> '{sales,refunds}')"};
+    select distinct user_id from accounts.v_staff_permissions where course_id = $1 and can_edit @> '{sales,refunds}')"};
 
 // The orders that are paid count, so that the count is right also before their tickets are issued.
 constexpr db::statement select_returns{"tickets.count_returns", R"(

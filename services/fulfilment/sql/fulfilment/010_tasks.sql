@@ -11,5 +11,4 @@ create or replace view task_rows as
 
 -- The course's authors, and the members of its team who review homework.
 create or replace function reviewers_of(course bigint) returns table (user_id uuid) language sql stable as $$
-    select user_id from accounts.v_roles where role = 'author' and course_id = course
-    union select user_id from accounts.v_team_members where course_id = course and 'homework' = any (permissions) $$;
+    select distinct user_id from accounts.v_staff_permissions where course_id = course and can_edit @> '{homework}' $$;

@@ -4,9 +4,8 @@
 create or replace function is_revoked_with_creator(l links) returns boolean language sql stable as $$
     select l.made_by is not null and (
         exists (select from accounts.v_link_revocations where user_id = l.made_by and revoked_at > l.created_at)
-        or not exists (select from accounts.v_roles where user_id = l.made_by and coalesce(course_id = l.course_id, true)
-            union all select from accounts.v_team_members
-            where user_id = l.made_by and course_id = l.course_id and permissions @> '{free_access}')) $$;
+        or not exists (select from accounts.v_staff_permissions sp
+            where sp.user_id = l.made_by and (sp.course_id is null or sp.course_id = l.course_id) and sp.can_edit @> '{free_access}')) $$;
 
 -- The first reason why a link cannot be used, or 'open'.
 create or replace function state_of(l links) returns text language sql stable as $$

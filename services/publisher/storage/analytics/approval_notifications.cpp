@@ -8,8 +8,7 @@ namespace coursegate::publisher {
 namespace {
 
 constexpr db::statement select_post_approvers{"posts.select_post_approvers", R"(
-    select user_id from accounts.v_roles where role = 'author' and course_id = $1
-    union select user_id from accounts.v_team_members where course_id = $1 and 'sales' = any(permissions))"};
+    select distinct user_id from accounts.v_staff_permissions where course_id = $1 and can_edit @> '{sales}')"};
 
 constexpr db::statement select_approval_due{"posts.select_approval_due",
     "select from posts.posts where state = 'draft' and ask_approval_at <= now() limit 1"};

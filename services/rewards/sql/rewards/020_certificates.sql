@@ -29,8 +29,7 @@ create or replace function excluded_users(courses bigint[]) returns table (stepi
     union
     select s.stepik_user_id from accounts.v_students s
     where s.stepik_user_id is not null and s.user_id in (
-        select r.user_id from accounts.v_roles r where r.course_id is null or r.course_id = any(courses)
-        union all select t.user_id from accounts.v_team_members t where t.course_id = any(courses)
+        select r.user_id from accounts.v_staff_permissions r where r.course_id is null or r.course_id = any(courses)
         union all select c.user_id from accounts.v_test_accounts c)
 $$;
 

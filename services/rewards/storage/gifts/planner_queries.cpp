@@ -20,8 +20,8 @@ constexpr db::statement select_bot_snapshot{"gifts.select_bot_snapshot", R"(
     select clock_timestamp() as now, (select balance from telegram.v_gift_lists where bot = $1) as balance,
         (select coalesce(sum(p.stars), 0)::bigint from telegram.v_reserved_stars p
          where p.bot = $1 and p.paid_at > now() - interval '30 days' and not exists (
-            select from accounts.v_roles r join accounts.v_students s using (user_id)
-            where s.telegram_id = p.telegram_id and (r.role = 'admin' or r.course_id = any ($2)))) as reserve)"};
+            select from accounts.v_staff_permissions r join accounts.v_students s using (user_id)
+            where s.telegram_id = p.telegram_id and r.can_edit @> '{owner}' and (r.course_id is null or r.course_id = any ($2)))) as reserve)"};
 
 // The gifts of an account that was erased or has lost its Stepik ID count for the account in which the person learns now.
 constexpr db::statement select_expenses{"gifts.select_expenses", R"(

@@ -5,7 +5,7 @@ create or replace function authorized_viewers(show uuid) returns table (user_id 
 language sql stable as $$
     select user_id, bool_or(why = 'staff'), greatest(count(*) filter (where why = 'ticket'), 1)::integer, max(recording_days)
     from (select user_id, why, recording_days from tickets.v_stream_rights where show_id = show
-        union all select user_id, 'staff', 0 from accounts.v_roles where role in ('admin', 'ops', 'support')) r
+        union all select user_id, 'staff', 0 from accounts.v_staff_permissions where course_id is null) r
     group by user_id
 $$;
 

@@ -69,8 +69,7 @@ constexpr db::statement update_recording_announced{"stage.update_recording_annou
     "update stage.recordings set notified_up_to = $2, is_notified = $2::uuid is null where show_id = $1"};
 
 constexpr db::statement select_recording_staff{"stage.select_recording_staff", R"(
-    select user_id from accounts.v_roles where course_id = $1 and role = 'author'
-    union select user_id from accounts.v_team_members where course_id = $1 and 'sales' = any (permissions))"};
+    select distinct user_id from accounts.v_staff_permissions where course_id = $1 and can_edit @> '{sales}')"};
 
 // `due_at` is later than `delete_at` if access was granted or extended since the last check. A reopened stream has no
 // end, and is checked a day later.

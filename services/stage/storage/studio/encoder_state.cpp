@@ -42,8 +42,7 @@ constexpr db::statement mark_signal_loss_notified{"stage.mark_signal_loss_notifi
         returning show_id, state_since)
     select show_id, t.state_since, s.title, s.course_id, p.user_id
     from told t join stage.live_shows() s using (show_id) cross join lateral (
-        select user_id from accounts.v_roles where course_id = s.course_id and role = 'author'
-        union select user_id from accounts.v_team_members where course_id = s.course_id and permissions @> '{sales}') p)"};
+        select distinct user_id from accounts.v_staff_permissions where course_id = s.course_id and can_edit @> '{sales}') p)"};
 constexpr db::statement call_reconcile_with_origin{
     "stage.reconcile_with_origin", "select name, client_id from stage.reconcile_with_origin($1, $2)"};
 constexpr db::statement call_record_origin_outage{

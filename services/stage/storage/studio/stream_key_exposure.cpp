@@ -21,16 +21,15 @@ constexpr db::statement update_keys_of_former_staff{"stage.update_keys_of_former
     with gone as (
         delete from stage.stream_key_viewers r using stage.streams t, tickets.v_shows s
         where t.show_id = r.show_id and s.show_id = r.show_id and (r.key_salt <> t.key_salt or not exists (
-            select from accounts.v_roles where user_id = r.user_id and (role = 'admin' or role = 'author' and course_id = s.course_id)
-            union all select from accounts.v_team_members where user_id = r.user_id and course_id = s.course_id and permissions @> '{sales}'))
+            select from accounts.v_staff_permissions sp
+            where sp.user_id = r.user_id and (sp.course_id is null or sp.course_id = s.course_id) and sp.can_edit @> '{sales}'))
         returning r.show_id, r.key_salt),
     renewed as (
         update stage.streams set key_salt = gen_random_uuid() where (show_id, key_salt) in (select * from gone)
         returning show_id, now())
     select show_id, r.now, s.title, s.course_id, p.user_id
     from renewed r join stage.live_shows() s using (show_id) cross join lateral (
-        select user_id from accounts.v_roles where course_id = s.course_id and role = 'author'
-        union select user_id from accounts.v_team_members where course_id = s.course_id and permissions @> '{sales}') p
+        select distinct user_id from accounts.v_staff_permissions where course_id = s.course_id and can_edit @> '{sales}') p
     where s.state <> 'waiting' or s.ends_at > now())"};
 
 constexpr db::statement move_key_reader_row{"stage.move_key_reader", R"(

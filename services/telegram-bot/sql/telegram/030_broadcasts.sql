@@ -37,10 +37,8 @@ language sql stable as $$
 -- token.
 create or replace function has_rights(person uuid, required text[]) returns boolean language sql stable as $$
     select person = '00000000-0000-0000-0000-000000000000' or not exists (select from unnest(required) one
-        where not exists (select from accounts.v_roles r where r.user_id = person
-                and (r.role = 'admin' or r.role = 'author' and r.course_id::text = split_part(one, ':', 1)))
-            and not exists (select from accounts.v_team_members m where m.user_id = person
-                and m.course_id::text = split_part(one, ':', 1) and split_part(one, ':', 2) = any (m.permissions || '{member}'))) $$;
+        where not exists (select from accounts.v_staff_permissions p where p.user_id = person
+            and (p.course_id is null or p.course_id::text = split_part(one, ':', 1)) and split_part(one, ':', 2) = any (p.can_edit))) $$;
 
 -- Whether the person has paid for something in the course, asked for something such as a ticket, or accepted a gift. In
 -- plpgsql, so that only the rows that need it pay for it.
@@ -138,8 +136,8 @@ begin
         case when c.contact ~ '^[^@/]+@' then c.contact else coalesce(w.email, '') end
     from (select) one left join catalog.v_course_titles c on c.course_id = course
     left join accounts.v_notification_settings w on w.user_id = writer
-        and (exists (select from accounts.v_roles r where r.user_id = writer and (r.role = 'admin' or r.course_id = course))
-            or exists (select from accounts.v_team_members m where m.user_id = writer and m.course_id = course));
+        and exists (select from accounts.v_staff_permissions p
+            where p.user_id = writer and (p.course_id is null or p.course_id = course) and p.can_edit @> '{member}');
 end $$;
 
 -- A broadcast as the daemon reads it.

@@ -52,20 +52,16 @@ language sql stable as $$
         select distinct user_id from accounts.v_course_students where course_id = g.course_id and has_access) e
     where g.is_free_for_students
     union all select c.channel_id, r.user_id, 'staff', c.course_id::text, null
-    from telegram.channels c join accounts.v_roles r on r.course_id = c.course_id or r.role = 'admin'
-    where c.course_id is not null and r.role in ('author', 'admin')
-    union all select c.channel_id, m.user_id, 'staff', c.course_id::text, null
-    from telegram.channels c join accounts.v_team_members m using (course_id)
+    from telegram.channels c join accounts.v_staff_permissions r on r.course_id = c.course_id or r.course_id is null
+    where c.course_id is not null and r.can_edit @> '{member}'
 $$;
 
 -- The courses in which the owner of a Telegram id has the `sales` permission. `served`: those of a bot; empty: all.
 create or replace function courses_sold_by(person bigint, served bigint[]) returns bigint[] language sql stable as $$
     select array(select h.course_id from accounts.v_students s, catalog.v_course_titles h
         where s.telegram_id = person and (served = '{}' or h.course_id = any (served))
-            and (exists (select from accounts.v_roles r where r.user_id = s.user_id
-                    and (r.role = 'admin' or r.role = 'author' and r.course_id = h.course_id))
-                or exists (select from accounts.v_team_members m where m.user_id = s.user_id
-                    and m.course_id = h.course_id and 'sales' = any (m.permissions))))
+            and exists (select from accounts.v_staff_permissions sp
+                where sp.user_id = s.user_id and (sp.course_id is null or sp.course_id = h.course_id) and sp.can_edit @> '{sales}'))
 $$;
 
 create or replace function is_below_channel_limit(course bigint) returns boolean language sql stable as $$
@@ -132,7 +128,7 @@ begin
     -- Anybody can add the bot. Strangers' chats displace only each other.
     delete from telegram.channels where channel_id in (select channel_id from telegram.channels o
         where course_id is null and not exists (select from accounts.v_students s where s.telegram_id = o.added_by
-            and (s.user_id in (select user_id from accounts.v_roles) or s.user_id in (select user_id from accounts.v_team_members)))
+            and s.user_id in (select user_id from accounts.v_staff_permissions))
         order by checked_at desc offset 1000);
     return null;
 end $$;

@@ -39,6 +39,18 @@ create or replace view v_team_members as
     left join unnest(held.permissions) one on true
     group by held.user_id, held.course_id;
 
+-- site::rights_of() for SQL: one row for each role and team membership. `course_id` is null for a role of the whole
+-- site, so `course_id = …` selects only a course's own staff, as notifications want. `source` is the role, or 'team'.
+-- Each array has the permissions under which the user may view, edit or repair the course. Every row may view as 'member'.
+create or replace view v_staff_permissions as
+    select user_id, course_id, role as source, every as can_view,
+        case when role in ('admin', 'author') then every else '{}' end as can_edit,
+        case when role in ('admin', 'author', 'ops') then every else '{}' end as can_repair
+    from v_roles, (values ('{member, students, homework, course, sales, sign_in_links, exports, refunds, large_codes,
+        free_access, owner}'::text[])) p (every)
+    union all select user_id, course_id, 'team', permissions || '{member}', permissions || '{member}', permissions || '{member}'
+    from v_team_members;
+
 create or replace function sync_member_role() returns trigger language plpgsql as $$
 begin
     -- Of two changes to one person's teams, the second sees the first.
