@@ -156,7 +156,7 @@ std::optional<std::string> subscription_of(const access_trail& t, const media_pa
 
 std::optional<base::time_point> unlock_date(const access_trail& t)
 {
-    if (t.rule.rule != "after_days" || !t.rule.days || !t.enrollment || !t.enrollment->joined_at)
+    if (t.rule.rule != rule_kind::after_days || !t.rule.days || !t.enrollment || !t.enrollment->joined_at)
         return std::nullopt;
     return add_days(*t.enrollment->joined_at, *t.rule.days);
 }

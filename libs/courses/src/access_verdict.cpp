@@ -23,17 +23,6 @@ constexpr base::enum_names<reason, 26> reasons{
         {reason::no_subscription, "no_subscription"}, {reason::no_account, "no_account"},
         {reason::no_code, "no_code"}, {reason::course_paused, "course_paused"}}}};
 
-rule_kind parse_rule_kind(std::string_view rule)
-{
-    static constexpr base::enum_names<rule_kind, 6> kinds{
-        {{{rule_kind::on_pass, "on_pass"}, {rule_kind::always, "always"},
-            {rule_kind::on_enrollment, "on_enrollment"}, {rule_kind::with_previous, "with_previous"},
-            {rule_kind::after_days, "after_days"}, {rule_kind::manual, "manual"}}}};
-    if (const auto kind = kinds.find(rule))
-        return *kind;
-    throw std::invalid_argument("'" + std::string(rule) + "' is not a valid rule");
-}
-
 verdict allow_verdict(reason by)
 {
     verdict out;
@@ -242,7 +231,7 @@ std::vector<unlock_conditions> unlock_conditions_of(const std::vector<lesson>& s
         t.lesson_id = l.id;
         t.vanished = l.vanished;
         t.has_tasks = l.gradable_steps > 0;
-        t.rule = parse_rule_kind(rule.rule);
+        t.rule = rule.rule;
         t.days = rule.days.value_or(0);
         t.passes_too = rule.scope == "default";
         positions.emplace(l.id, out.size());

@@ -5,7 +5,7 @@
 namespace coursegate::courses {
 
 BOOST_DESCRIBE_STRUCT(media_part, (), (lesson_id, part, boom_media, subscription_code, title, seconds))
-BOOST_DESCRIBE_STRUCT(access_rule, (), (scope, scope_id, rule, days))
+BOOST_DESCRIBE_STRUCT(access_rule, (), (scope, scope_id, days))
 
 namespace {
 
@@ -71,7 +71,16 @@ std::vector<media_part> load_course_media(db::transaction& tx, std::int64_t cour
 
 std::vector<access_rule> load_access_rules(db::transaction& tx, std::int64_t course_id)
 {
-    return db::read_all<access_rule>(tx.exec(select_rules, course_id));
+    std::vector<access_rule> out;
+    for (const auto& row : tx.exec(select_rules, course_id)) {
+        const auto name = db::get<std::string>(row, "rule");
+        const auto rule = parse_rule_kind(name);
+        if (!rule)
+            throw std::runtime_error("unknown access rule: " + name);
+        out.push_back(db::read<access_rule>(row));
+        out.back().rule = *rule;
+    }
+    return out;
 }
 
 std::shared_ptr<const syllabus> syllabus_cache::find(std::int64_t course_id, const std::string& version) const

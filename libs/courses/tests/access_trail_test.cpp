@@ -34,7 +34,7 @@ access_trail make_trail()
     previous.id = 6;
     previous.title = "Conditions";
     t.previous = previous;
-    t.rule.rule = "on_pass";
+    t.rule.rule = rule_kind::on_pass;
     t.rule.scope = "default";
     media_part part;
     part.lesson_id = 7;
@@ -73,7 +73,7 @@ void evaluate_trail(access_trail& t)
     std::vector<access_rule> rules;
     if (t.rule.scope != "default")
         rules.push_back({"lesson", t.lesson.id, t.rule.rule, t.rule.days});
-    rules.push_back({"module", opens_to_all, "always", {}});
+    rules.push_back({"module", opens_to_all, rule_kind::always, {}});
     who.has_account = t.student.user_id.has_value();
     who.has_stepik = t.student.stepik_user_id.has_value();
     who.has_code = t.student.has_code;
@@ -152,35 +152,35 @@ TEST_CASE("a lesson is at exactly one stage")
                 t.reading->ok = false;
             },
             stage::stepik_unreadable},
-        {"the author opens by hand", [](access_trail& t) { t.rule = {"manual", "lesson", 7, {}}; },
+        {"the author opens by hand", [](access_trail& t) { t.rule = {rule_kind::manual, "lesson", 7, {}}; },
             stage::waits_for_author},
-        {"the rule is always", [](access_trail& t) { t.rule = {"always", "lesson", 7, {}}; },
+        {"the rule is always", [](access_trail& t) { t.rule = {rule_kind::always, "lesson", 7, {}}; },
             stage::being_decided},
-        {"the rule is on_enrollment", [](access_trail& t) { t.rule = {"on_enrollment", "lesson", 7, {}}; },
+        {"the rule is on_enrollment", [](access_trail& t) { t.rule = {rule_kind::on_enrollment, "lesson", 7, {}}; },
             stage::being_decided},
         {"some days have to go by",
             [](access_trail& t) {
-                t.rule = {"after_days", "lesson", 7, {}};
+                t.rule = {rule_kind::after_days, "lesson", 7, {}};
                 t.rule.days = 7;
             },
             stage::waits_for_days},
         {"the days went by",
             [](access_trail& t) {
-                t.rule = {"after_days", "lesson", 7, {}};
+                t.rule = {rule_kind::after_days, "lesson", 7, {}};
                 t.rule.days = 3;
             },
             stage::being_decided},
         {"it opens with the one before it",
-            [](access_trail& t) { t.rule = {"with_previous", "lesson", 7, {}}; }, stage::waits_for_previous},
+            [](access_trail& t) { t.rule = {rule_kind::with_previous, "lesson", 7, {}}; }, stage::waits_for_previous},
         {"the one before it is open, or on its way",
             [](access_trail& t) {
-                t.rule = {"with_previous", "lesson", 7, {}};
+                t.rule = {rule_kind::with_previous, "lesson", 7, {}};
                 t.previous->module_id = opens_to_all;
             },
             stage::waits_for_previous},
         {"it was decided to be open with the one before it",
             [](access_trail& t) {
-                t.rule = {"with_previous", "lesson", 7, {}};
+                t.rule = {rule_kind::with_previous, "lesson", 7, {}};
                 t.previous->module_id = opens_to_all;
                 t.decision.emplace();
                 t.decision->open = true;
@@ -188,7 +188,7 @@ TEST_CASE("a lesson is at exactly one stage")
             stage::being_decided},
         {"it opens with the one before it, although it was passed",
             [](access_trail& t) {
-                t.rule = {"with_previous", "lesson", 7, {}};
+                t.rule = {rule_kind::with_previous, "lesson", 7, {}};
                 t.progress->passed = true;
             },
             stage::waits_for_previous},
@@ -200,7 +200,7 @@ TEST_CASE("a lesson is at exactly one stage")
             stage::being_decided},
         {"an always open lesson asks for no Stepik account",
             [](access_trail& t) {
-                t.rule = {"always", "lesson", 7, {}};
+                t.rule = {rule_kind::always, "lesson", 7, {}};
                 t.student.stepik_user_id.reset();
                 t.enrollment.reset();
             },
@@ -208,7 +208,7 @@ TEST_CASE("a lesson is at exactly one stage")
         {"nobody can pass it, and the author wants it passed",
             [](access_trail& t) {
                 t.lesson.gradable_steps = 0;
-                t.rule = {"on_pass", "lesson", 7, {}};
+                t.rule = {rule_kind::on_pass, "lesson", 7, {}};
             },
             stage::cannot_be_passed},
         {"the lesson is gone from Stepik", [](access_trail& t) { t.lesson.vanished = true; },
@@ -235,7 +235,7 @@ TEST_CASE("a lesson is at exactly one stage")
             stage::being_decided},
         {"there is none before it",
             [](access_trail& t) {
-                t.rule = {"with_previous", "lesson", 7, {}};
+                t.rule = {rule_kind::with_previous, "lesson", 7, {}};
                 t.previous.reset();
             },
             stage::being_decided},
@@ -274,7 +274,7 @@ TEST_CASE("a lesson is at exactly one stage")
                 t.course.state = "paused";
                 t.reading->ok = false;
                 t.enrollment.reset();
-                t.rule = {"manual", "lesson", 7, {}};
+                t.rule = {rule_kind::manual, "lesson", 7, {}};
             },
             stage::open},
         {"the course's access has ended",
@@ -410,7 +410,7 @@ TEST_CASE("after access expires the student sees the expiry date")
 {
     auto t = make_trail();
     t.course.access_until = noon - 24h;
-    t.rule = {"after_days", "lesson", 7, 30}; // whose date is another one
+    t.rule = {rule_kind::after_days, "lesson", 7, 30}; // whose date is another one
     CHECK(explain("en", t, stage::access_ended).sentence ==
           "Access to the videos in “Course” expired on 2026-02-28.");
 }
@@ -522,7 +522,7 @@ TEST_CASE("the student sees the minutes until the next retry")
 TEST_CASE("the student sees the unlock date and the prerequisite lesson")
 {
     auto t = make_trail();
-    t.rule = {"after_days", "lesson", 7, {}};
+    t.rule = {rule_kind::after_days, "lesson", 7, {}};
     t.rule.days = 7;
     CHECK(explain("en", t, stage::waits_for_days).sentence == "The video for “Loops” unlocks on 2026-03-05.");
     const auto waiting = explain("ru", t, stage::waits_for_previous);

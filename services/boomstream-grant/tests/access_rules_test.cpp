@@ -28,10 +28,10 @@ const std::vector<table_row> table{
     {"passing another lesson does not open it", [](world& w) { pass_lesson(w, 12); }, 13, false,
         reason::not_passed},
     {"on_pass said of a lesson without tasks never opens it",
-        [](world& w) { w.course.add_rule("lesson", 11, "on_pass"); }, 11, false, reason::cannot_be_passed},
+        [](world& w) { w.course.add_rule("lesson", 11, courses::rule_kind::on_pass); }, 11, false, reason::cannot_be_passed},
     {"on_pass said of the course leaves theory with the lesson before it",
         [](world& w) {
-            w.course.add_rule("course", sample_course_id, "on_pass");
+            w.course.add_rule("course", sample_course_id, courses::rule_kind::on_pass);
             pass_lesson(w, 13);
         },
         21, true, reason::with_previous},
@@ -59,7 +59,7 @@ const std::vector<table_row> table{
         21, true, reason::with_previous},
     {"with_previous said of a lesson with tasks",
         [](world& w) {
-            w.course.add_rule("lesson", 13, "with_previous");
+            w.course.add_rule("lesson", 13, courses::rule_kind::with_previous);
             pass_lesson(w, 12);
         },
         13, true, reason::with_previous},
@@ -77,40 +77,40 @@ const std::vector<table_row> table{
     // always, on_enrollment
     {"always opens to every account",
         [](world& w) {
-            w.course.add_rule("lesson", 12, "always");
+            w.course.add_rule("lesson", 12, courses::rule_kind::always);
             w.done = {};
         },
         12, true, reason::always},
     {"always needs no Stepik account",
         [](world& w) {
-            w.course.add_rule("lesson", 12, "always");
+            w.course.add_rule("lesson", 12, courses::rule_kind::always);
             w.done = {};
             w.who->stepik_user_id.reset();
         },
         12, true, reason::always},
     {"on_enrollment opens to who is enrolled",
-        [](world& w) { w.course.add_rule("module", 2, "on_enrollment"); }, 23, true, reason::enrolled},
+        [](world& w) { w.course.add_rule("module", 2, courses::rule_kind::on_enrollment); }, 23, true, reason::enrolled},
     {"on_enrollment is closed to others",
         [](world& w) {
-            w.course.add_rule("module", 2, "on_enrollment");
+            w.course.add_rule("module", 2, courses::rule_kind::on_enrollment);
             w.done = {};
         },
         23, false, reason::not_enrolled},
 
     // after_days
     {"after_days is closed before the day",
-        [](world& w) { w.course.add_rule("lesson", 12, "after_days", 5); }, 12, false, reason::too_early},
+        [](world& w) { w.course.add_rule("lesson", 12, courses::rule_kind::after_days, 5); }, 12, false, reason::too_early},
     {"after_days opens on the day",
         [](world& w) {
-            w.course.add_rule("lesson", 12, "after_days", 5);
+            w.course.add_rule("lesson", 12, courses::rule_kind::after_days, 5);
             w.done = enrolled_progress(t0 - 120h);
         },
         12, true, reason::days_passed},
-    {"after 0 days is at once", [](world& w) { w.course.add_rule("lesson", 12, "after_days", 0); }, 12, true,
+    {"after 0 days is at once", [](world& w) { w.course.add_rule("lesson", 12, courses::rule_kind::after_days, 0); }, 12, true,
         reason::days_passed},
     {"after_days does not count for who is not enrolled",
         [](world& w) {
-            w.course.add_rule("lesson", 12, "after_days", 0);
+            w.course.add_rule("lesson", 12, courses::rule_kind::after_days, 0);
             w.done = {};
         },
         12, false, reason::not_enrolled},
@@ -118,7 +118,7 @@ const std::vector<table_row> table{
     // the manual rule, and manual requests
     {"manual waits for the author, passed or not",
         [](world& w) {
-            w.course.add_rule("lesson", 12, "manual");
+            w.course.add_rule("lesson", 12, courses::rule_kind::manual);
             pass_lesson(w, 12);
         },
         12, false, reason::waits_for_author},
@@ -140,38 +140,38 @@ const std::vector<table_row> table{
     // which rule counts
     {"lesson beats module",
         [](world& w) {
-            w.course.add_rule("lesson", 23, "always");
-            w.course.add_rule("module", 2, "manual");
+            w.course.add_rule("lesson", 23, courses::rule_kind::always);
+            w.course.add_rule("module", 2, courses::rule_kind::manual);
         },
         23, true, reason::always},
     {"module beats course",
         [](world& w) {
-            w.course.add_rule("course", sample_course_id, "manual");
-            w.course.add_rule("module", 2, "always");
+            w.course.add_rule("course", sample_course_id, courses::rule_kind::manual);
+            w.course.add_rule("module", 2, courses::rule_kind::always);
         },
         23, true, reason::always},
     {"the course's rule reaches every lesson",
-        [](world& w) { w.course.add_rule("course", sample_course_id, "manual"); }, 11, false,
+        [](world& w) { w.course.add_rule("course", sample_course_id, courses::rule_kind::manual); }, 11, false,
         reason::waits_for_author},
-    {"another module's rule does not", [](world& w) { w.course.add_rule("module", 1, "always"); }, 23, false,
+    {"another module's rule does not", [](world& w) { w.course.add_rule("module", 1, courses::rule_kind::always); }, 23, false,
         reason::not_passed},
 
     // what is unlocked stays unlocked
     {"a changed rule does not close",
         [](world& w) {
-            w.course.add_rule("lesson", 12, "manual");
+            w.course.add_rule("lesson", 12, courses::rule_kind::manual);
             w.held[12] = {true, t0 - 10h};
         },
         12, true, reason::stays_open},
     {"what is not asked for yet follows the rule",
         [](world& w) {
-            w.course.add_rule("lesson", 12, "manual");
+            w.course.add_rule("lesson", 12, courses::rule_kind::manual);
             w.held[12] = {false, t0 - 10h, false};
         },
         12, false, reason::waits_for_author},
     {"what is being asked for stays wanted",
         [](world& w) {
-            w.course.add_rule("lesson", 12, "manual");
+            w.course.add_rule("lesson", 12, courses::rule_kind::manual);
             w.held[12] = {false, t0 - 10h};
         },
         12, true, reason::stays_open},
@@ -320,7 +320,7 @@ const std::vector<table_row> table{
     {"a changed rule closes nothing that was bought",
         [](world& w) {
             require_purchase_since(w);
-            w.course.add_rule("lesson", 12, "manual");
+            w.course.add_rule("lesson", 12, courses::rule_kind::manual);
             w.held[12] = {true, t0 - 1h, false, true};
             w.done.entitlements = {purchase_entitlement(0)};
         },
@@ -381,7 +381,7 @@ const std::vector<table_row> table{
         12, false, reason::left_course},
     {"not even what is open to everybody",
         [](world& w) {
-            w.course.add_rule("course", sample_course_id, "always");
+            w.course.add_rule("course", sample_course_id, courses::rule_kind::always);
             w.done.enrolled->has_left = true;
         },
         12, false, reason::left_course},
@@ -401,7 +401,7 @@ const std::vector<table_row> table{
         [](world& w) { w.done.enrolled->teaches = true; }, 11, false, reason::teaches},
     {"what is open to everybody is open to who teaches",
         [](world& w) {
-            w.course.add_rule("lesson", 12, "always");
+            w.course.add_rule("lesson", 12, courses::rule_kind::always);
             w.done.enrolled->teaches = true;
         },
         12, true, reason::always},

@@ -18,7 +18,7 @@ struct one_lesson
     authored_course course{7};
     student anna;
 
-    explicit one_lesson(const std::string& rule, call_priority named)
+    explicit one_lesson(courses::rule_kind rule, call_priority named)
     {
         course.add_lesson(11, 1, 2);
         course.add_part(11, "MEDIA011", "SUB11");
@@ -75,7 +75,7 @@ struct one_lesson
 
 TEST_CASE("a new pass has fresh priority, even when a sweep found it")
 {
-    one_lesson w("on_pass", call_priority::backfill);
+    one_lesson w(courses::rule_kind::on_pass, call_priority::backfill);
     w.pass_lesson();
     const auto p = w.run_reconcile();
     REQUIRE(p.grants.size() == 1);
@@ -86,7 +86,7 @@ TEST_CASE("a new pass has fresh priority, even when a sweep found it")
 
 TEST_CASE("a newly due after_days lesson has fresh priority, however the student was marked")
 {
-    const one_lesson w("after_days", call_priority::backfill);
+    const one_lesson w(courses::rule_kind::after_days, call_priority::backfill);
     const auto p = w.run_reconcile();
     REQUIRE(p.grants.size() == 1);
     CHECK(p.grants[0].priority == call_priority::fresh);
@@ -94,7 +94,7 @@ TEST_CASE("a newly due after_days lesson has fresh priority, however the student
 
 TEST_CASE("bulk unlocks by a rule are queued behind new passes")
 {
-    const one_lesson w("on_enrollment", call_priority::backfill);
+    const one_lesson w(courses::rule_kind::on_enrollment, call_priority::backfill);
     const auto p = w.run_reconcile();
     REQUIRE(p.grants.size() == 1);
     CHECK(p.grants[0].priority == call_priority::backfill);
@@ -103,7 +103,7 @@ TEST_CASE("bulk unlocks by a rule are queued behind new passes")
 TEST_CASE("a backfill grant gets fresh priority when a new pass needs it")
 {
     for (const auto state : {grant_state::pending, grant_state::failed}) {
-        one_lesson w("on_pass", call_priority::fresh);
+        one_lesson w(courses::rule_kind::on_pass, call_priority::fresh);
         w.given_grant(state, call_priority::backfill);
         w.pass_lesson();
         const auto p = w.run_reconcile();
@@ -112,7 +112,7 @@ TEST_CASE("a backfill grant gets fresh priority when a new pass needs it")
         REQUIRE(p.rescheduled.size() == 1); // its call with it
         CHECK(p.rescheduled[0].priority == call_priority::fresh);
     }
-    one_lesson w("on_pass", call_priority::fresh);
+    one_lesson w(courses::rule_kind::on_pass, call_priority::fresh);
     w.given_grant(grant_state::pending, call_priority::fresh);
     w.pass_lesson();
     CHECK(w.run_reconcile().prioritized.empty());
@@ -120,7 +120,7 @@ TEST_CASE("a backfill grant gets fresh priority when a new pass needs it")
 
 TEST_CASE("a subscription shared by two courses uses the key of the course that has not ended")
 {
-    one_lesson w("on_pass", call_priority::fresh);
+    one_lesson w(courses::rule_kind::on_pass, call_priority::fresh);
     w.course.access_until = now - std::chrono::hours(1);
     authored_course other(8);
     other.add_lesson(21, 1, 2);

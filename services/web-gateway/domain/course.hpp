@@ -47,7 +47,4 @@ struct course_settings
     std::optional<std::string> contact{}; // in the form of domain/catalog/author_contact.hpp
 };
 
-inline constexpr std::array<std::string_view, 6> rule_names{
-    "on_pass", "always", "on_enrollment", "with_previous", "after_days", "manual"};
-
 } // namespace coursegate::web_gateway

@@ -3,6 +3,7 @@
 
 #include "domain/site_namespace.hpp"
 
+#include "coursegate/courses/rule_kind.hpp"
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/site/staff_rights.hpp"
 
@@ -13,7 +14,7 @@ namespace coursegate::web_gateway {
 
 // Only an admin may set `always`: it opens lessons to everybody with an account, and the course's author
 // would see their names and codes.
-void require_rule_permission(const staff_rights& may, const std::string& rule);
+void require_rule_permission(const staff_rights& may, courses::rule_kind rule);
 
 // A staff member, on the site or with an API key.
 struct staff_member

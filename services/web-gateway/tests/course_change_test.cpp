@@ -55,7 +55,7 @@ lessons unlocked_lessons(const std::vector<access_rule>& rules, const student_st
 }
 
 access_rule make_access_rule(
-    const std::string& scope, std::int64_t id, const std::string& name, std::optional<int> days = {})
+    const std::string& scope, std::int64_t id, courses::rule_kind name, std::optional<int> days = {})
 {
     access_rule out;
     out.scope = scope;
@@ -111,45 +111,45 @@ TEST_CASE("which lessons rules unlock, and who gets access when they change")
     CHECK(unlocked_lessons({}, nobody).empty());
     CHECK(unlocked_lessons({}, student).empty());
     CHECK(unlocked_lessons({}, passed_two) == lessons{2, 3}); // 3 has no tasks: with the one before it
-    CHECK(unlocked_lessons({make_access_rule("course", 5, "always")}, nobody) == lessons{1, 2, 3, 4});
-    CHECK(unlocked_lessons({make_access_rule("course", 5, "on_enrollment")}, nobody).empty());
-    CHECK(unlocked_lessons({make_access_rule("course", 5, "on_enrollment")}, student) == lessons{1, 2, 3, 4});
-    CHECK(unlocked_lessons({make_access_rule("course", 5, "manual")}, passed_two).empty());
-    CHECK(unlocked_lessons({make_access_rule("module", 10, "after_days", 2)}, student) == lessons{1, 2, 3});
-    CHECK(unlocked_lessons({make_access_rule("module", 10, "after_days", 3)}, student).empty());
+    CHECK(unlocked_lessons({make_access_rule("course", 5, courses::rule_kind::always)}, nobody) == lessons{1, 2, 3, 4});
+    CHECK(unlocked_lessons({make_access_rule("course", 5, courses::rule_kind::on_enrollment)}, nobody).empty());
+    CHECK(unlocked_lessons({make_access_rule("course", 5, courses::rule_kind::on_enrollment)}, student) == lessons{1, 2, 3, 4});
+    CHECK(unlocked_lessons({make_access_rule("course", 5, courses::rule_kind::manual)}, passed_two).empty());
+    CHECK(unlocked_lessons({make_access_rule("module", 10, courses::rule_kind::after_days, 2)}, student) == lessons{1, 2, 3});
+    CHECK(unlocked_lessons({make_access_rule("module", 10, courses::rule_kind::after_days, 3)}, student).empty());
     // A lesson beats its module, a module the course.
-    CHECK(unlocked_lessons({make_access_rule("course", 5, "always"), make_access_rule("module", 10, "manual"),
-                               make_access_rule("lesson", 1, "always")},
+    CHECK(unlocked_lessons({make_access_rule("course", 5, courses::rule_kind::always), make_access_rule("module", 10, courses::rule_kind::manual),
+                               make_access_rule("lesson", 1, courses::rule_kind::always)},
               nobody) == lessons{1, 3, 4});
     // The first lesson with "with_previous" waits for nothing but enrollment.
-    CHECK(unlocked_lessons({make_access_rule("lesson", 1, "with_previous")}, student) == lessons{1});
-    CHECK(unlocked_lessons({make_access_rule("lesson", 1, "with_previous")}, nobody).empty());
+    CHECK(unlocked_lessons({make_access_rule("lesson", 1, courses::rule_kind::with_previous)}, student) == lessons{1});
+    CHECK(unlocked_lessons({make_access_rule("lesson", 1, courses::rule_kind::with_previous)}, nobody).empty());
     CHECK(unlocked_lessons(
-              {make_access_rule("lesson", 1, "always"), make_access_rule("lesson", 2, "with_previous")},
+              {make_access_rule("lesson", 1, courses::rule_kind::always), make_access_rule("lesson", 2, courses::rule_kind::with_previous)},
               nobody) == lessons{1, 2, 3});
     // on_pass said of a lesson that nobody can pass is obeyed.
-    CHECK(unlocked_lessons({make_access_rule("lesson", 3, "on_pass")}, passed_two) == lessons{2});
+    CHECK(unlocked_lessons({make_access_rule("lesson", 3, courses::rule_kind::on_pass)}, passed_two) == lessons{2});
 
     auto held = student;
     held.lessons[1].granted = true;
-    CHECK(unlocked_lessons({make_access_rule("course", 5, "on_pass")}, held) ==
+    CHECK(unlocked_lessons({make_access_rule("course", 5, courses::rule_kind::on_pass)}, held) ==
           lessons{2, 3}); // stays, and takes the next along
     auto closed = student;
     closed.lessons[1].manual = false;
-    CHECK(unlocked_lessons({make_access_rule("course", 5, "always")}, closed) == lessons{1, 3, 4});
+    CHECK(unlocked_lessons({make_access_rule("course", 5, courses::rule_kind::always)}, closed) == lessons{1, 3, 4});
     CHECK(is_outside_course(nobody));
     CHECK_FALSE(is_outside_course(held));
 
     const auto gains = [](const student_status& who) {
         return newly_unlocked_lessons(sample_course(), terms_with({}),
-            terms_with({make_access_rule("course", 5, "always")}), who, base::now());
+            terms_with({make_access_rule("course", 5, courses::rule_kind::always)}), who, base::now());
     };
     CHECK(gains(passed_two) == std::vector<std::int64_t>{1, 4});
     CHECK(gains(held) == std::vector<std::int64_t>{1, 4});
     CHECK(gains(closed) == std::vector<std::int64_t>{1, 3, 4});
 
     const auto changed = replace_rule(
-        {make_access_rule("course", 5, "manual")}, "course", 5, make_access_rule("course", 5, "always"));
-    CHECK(changed == std::vector<access_rule>{make_access_rule("course", 5, "always")});
+        {make_access_rule("course", 5, courses::rule_kind::manual)}, "course", 5, make_access_rule("course", 5, courses::rule_kind::always));
+    CHECK(changed == std::vector<access_rule>{make_access_rule("course", 5, courses::rule_kind::always)});
     CHECK(replace_rule(changed, "course", 5, std::nullopt).empty());
 }

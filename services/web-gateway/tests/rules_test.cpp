@@ -20,12 +20,12 @@ std::string error_from(F f)
     return "(accepted)";
 }
 
-access_rule make_rule(std::string scope, std::int64_t id, std::string rule)
+access_rule make_rule(std::string scope, std::int64_t id, courses::rule_kind rule)
 {
     access_rule r;
     r.scope = std::move(scope);
     r.scope_id = id;
-    r.rule = std::move(rule);
+    r.rule = rule;
     return r;
 }
 
@@ -57,16 +57,16 @@ TEST_CASE("the narrowest rule governs a lesson")
     l.module_id = 70;
     l.gradable_steps = 3;
     std::vector<access_rule> rules;
-    CHECK(rule_for(l, rules).rule == "on_pass");
+    CHECK(rule_for(l, rules).rule == courses::rule_kind::on_pass);
     CHECK(rule_for(l, rules).scope == "default");
-    rules.push_back(make_rule("course", 5, "always"));
-    CHECK(rule_for(l, rules).rule == "always");
-    rules.push_back(make_rule("module", 71, "manual"));
+    rules.push_back(make_rule("course", 5, courses::rule_kind::always));
+    CHECK(rule_for(l, rules).rule == courses::rule_kind::always);
+    rules.push_back(make_rule("module", 71, courses::rule_kind::manual));
     CHECK(rule_for(l, rules).scope == "course");
-    rules.push_back(make_rule("module", 70, "on_enrollment"));
-    CHECK(rule_for(l, rules).rule == "on_enrollment");
-    rules.push_back(make_rule("lesson", 7, "manual"));
-    CHECK(rule_for(l, rules).rule == "manual");
+    rules.push_back(make_rule("module", 70, courses::rule_kind::on_enrollment));
+    CHECK(rule_for(l, rules).rule == courses::rule_kind::on_enrollment);
+    rules.push_back(make_rule("lesson", 7, courses::rule_kind::manual));
+    CHECK(rule_for(l, rules).rule == courses::rule_kind::manual);
     CHECK(rule_for(l, rules).scope_id == 7);
 }
 
@@ -74,11 +74,11 @@ TEST_CASE("a lesson nobody can pass opens with the one before it unless an autho
 {
     lesson l;
     l.id = 7;
-    CHECK(rule_for(l, {}).rule == "with_previous");
-    CHECK(rule_for(l, {make_rule("lesson", 7, "manual")}).rule == "manual");
-    CHECK(rule_for(l, {make_rule("course", 5, "on_pass")}).rule == "with_previous");
-    CHECK(rule_for(l, {make_rule("course", 5, "always")}).rule == "always");
-    CHECK(rule_for(l, {make_rule("lesson", 7, "on_pass")}).rule == "on_pass");
+    CHECK(rule_for(l, {}).rule == courses::rule_kind::with_previous);
+    CHECK(rule_for(l, {make_rule("lesson", 7, courses::rule_kind::manual)}).rule == courses::rule_kind::manual);
+    CHECK(rule_for(l, {make_rule("course", 5, courses::rule_kind::on_pass)}).rule == courses::rule_kind::with_previous);
+    CHECK(rule_for(l, {make_rule("course", 5, courses::rule_kind::always)}).rule == courses::rule_kind::always);
+    CHECK(rule_for(l, {make_rule("lesson", 7, courses::rule_kind::on_pass)}).rule == courses::rule_kind::on_pass);
 }
 
 TEST_CASE("an author cannot change settings from the environment, but can change the rest")

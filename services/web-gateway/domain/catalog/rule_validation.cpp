@@ -4,8 +4,6 @@
 
 #include "coursegate/site/validation.hpp"
 
-#include <algorithm>
-
 namespace coursegate::web_gateway {
 
 std::int64_t validate_scope(
@@ -24,20 +22,27 @@ std::int64_t validate_scope(
     return validate_id(*scope_id, "scope_id");
 }
 
+courses::rule_kind validate_rule_kind(const std::string& name)
+{
+    if (const auto rule = courses::parse_rule_kind(name))
+        return *rule;
+    std::string names;
+    for (const auto rule : courses::rule_kinds)
+        names += (names.empty() ? "" : ", ") + std::string(to_string(rule));
+    throw invalid("rule", "The rule must be one of " + names + ".");
+}
+
 access_rule validate_rule(std::int64_t course_id, const std::string& scope,
     std::optional<std::int64_t> scope_id, const std::string& rule, std::optional<std::int64_t> days)
 {
     access_rule out;
     out.scope = scope;
     out.scope_id = validate_scope(course_id, scope, scope_id);
-    if (std::find(rule_names.begin(), rule_names.end(), rule) == rule_names.end())
-        throw invalid("rule",
-            "The rule must be one of on_pass, always, on_enrollment, with_previous, after_days, manual.");
-    out.rule = rule;
-    if (rule == "after_days") {
+    out.rule = validate_rule_kind(rule);
+    if (properties_of(out.rule).needs_days) {
         if (!days)
             throw request_error(error_kind::invalid, slug::missing_field,
-                "The rule after_days requires a number of days.", "days");
+                "The rule " + rule + " requires a number of days.", "days");
         out.days = static_cast<int>(validate_range(*days, "days", 0, 3650));
     }
     else if (days)

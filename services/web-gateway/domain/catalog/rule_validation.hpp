@@ -7,6 +7,9 @@
 
 namespace coursegate::web_gateway {
 
+// Throws `request_error` naming rule.
+courses::rule_kind validate_rule_kind(const std::string& name);
+
 // Checks names, scope and days and fills in scope_id for the scope `course`. Throws `request_error` naming scope,
 // scope_id, rule or days. The caller must check that the module or lesson exists.
 access_rule validate_rule(std::int64_t course_id, const std::string& scope,

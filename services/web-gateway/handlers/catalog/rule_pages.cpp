@@ -39,7 +39,7 @@ struct rule_input
     std::string scope_key; // "course", "module:50", "lesson:501"
     std::string scope;
     std::int64_t scope_id = 0;
-    std::string name; // "default", or one of rule_names in domain/course.hpp
+    std::string name; // "default", or the name of a courses::rule_kind
     std::string days;
     std::string reason;
     std::optional<access_rule> rule{};
@@ -62,7 +62,7 @@ rule_input parse_rule_form(form& f, std::int64_t course_id)
     if (out.name == "default")
         return out;
     std::optional<std::int64_t> days;
-    if (out.name == "after_days") // the field is there for every rule; only this one takes it
+    if (properties_of(validate_rule_kind(out.name)).needs_days) // the form always sends the field
         days = validate_number(out.days, "days", 0, 3650);
     out.rule = validate_rule(course_id, out.scope, id, out.name, days);
     return out;
@@ -135,14 +135,10 @@ void add_rule_form_data(nlohmann::json& data, const page_translator& tr, const r
     data["rules"] = nlohmann::json::array();
     data["rules"].push_back(
         select_option("default", tr.text(say("use the inherited rule")), entered.name == "default"));
-    for (const auto name : rule_names) {
-        const std::string value(name);
-        if (value == "always" && !may.changes_all)
-            continue;
-        data["rules"].push_back(select_option(value,
-            value == "after_days" ? tr.text(say("a set number of days after enrollment"))
-                                  : rule_label(tr, value, std::nullopt),
-            entered.name == value));
+    for (const auto rule : courses::rule_kinds) {
+        const std::string name(to_string(rule));
+        if (may.changes_all || !properties_of(rule).is_admin_only)
+            data["rules"].push_back(select_option(name, rule_label(tr, rule, std::nullopt), entered.name == name));
     }
     data["days"] = entered.days;
     data["reason"] = entered.reason;
@@ -235,19 +231,11 @@ std::string_view rule_error_message(const request_error& error)
 
 } // namespace
 
-std::string rule_label(const page_translator& tr, const std::string& rule, const std::optional<int>& days)
+std::string rule_label(const page_translator& tr, courses::rule_kind rule, const std::optional<int>& days)
 {
-    if (rule == "on_pass")
-        return tr.text(say("when the lesson is passed"));
-    if (rule == "always")
-        return tr.text(say("for everyone with an account"));
-    if (rule == "on_enrollment")
-        return tr.text(say("for all enrolled students"));
-    if (rule == "with_previous")
-        return tr.text(say("with the previous lesson"));
-    if (rule == "manual")
-        return tr.text(say("manually only"));
-    return tr.plural(say("{n} day after enrollment"), say("{n} days after enrollment"), days.value_or(0));
+    if (rule == courses::rule_kind::after_days && days)
+        return tr.plural(say("{n} day after enrollment"), say("{n} days after enrollment"), *days);
+    return tr.text(properties_of(rule).label);
 }
 
 async::task<http::response> rules_page(gateway& g, http::request& request, const visitor& who)
@@ -280,8 +268,8 @@ async::task<http::response> rule_form(gateway& g, http::request& request, const 
     std::optional<request_error> wrong;
     try {
         entered = parse_rule_form(f, id);
-        if (saves)
-            require_rule_permission(rights_of(who), entered.name);
+        if (saves && entered.rule)
+            require_rule_permission(rights_of(who), entered.rule->rule);
     }
     catch (const request_error& error) {
         wrong = error;

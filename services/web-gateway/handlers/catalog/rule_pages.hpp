@@ -3,6 +3,7 @@
 
 #include "handlers/middleware/api_auth.hpp"
 
+#include "coursegate/courses/rule_kind.hpp"
 #include "coursegate/site/page_translator.hpp"
 
 #include <optional>
@@ -15,7 +16,7 @@ async::task<http::response> rules_page(gateway& g, http::request& request, const
 async::task<http::response> rule_form(gateway& g, http::request& request, const visitor& who);
 
 // A short label for a rule: "when the lesson is passed".
-std::string rule_label(const page_translator& tr, const std::string& rule, const std::optional<int>& days);
+std::string rule_label(const page_translator& tr, courses::rule_kind rule, const std::optional<int>& days);
 
 // ---- For API clients ----
 

@@ -21,7 +21,7 @@ async::task<http::response> put_rule_route(gateway& g, api_call& c)
     c.by.why = body.optional_reason();
     body.reject_unread_fields();
     const auto rule = validate_rule(course_id, scope, scope_id, name, days);
-    require_rule_permission(c.staff.rights, name);
+    require_rule_permission(c.staff.rights, validate_rule_kind(name));
 
     auto work = [&](db::transaction& tx) {
         put_rule(tx, c.by, require_course(tx, course_id, "course_id"), rule);

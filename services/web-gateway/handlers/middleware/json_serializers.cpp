@@ -39,7 +39,7 @@ nlohmann::json json_of(const access_rule& r)
     nlohmann::json out;
     out["scope"] = r.scope;
     out["scope_id"] = r.scope_id;
-    out["rule"] = r.rule;
+    out["rule"] = to_string(r.rule);
     if (r.days)
         out["days"] = *r.days;
     return out;
@@ -48,7 +48,7 @@ nlohmann::json json_of(const access_rule& r)
 nlohmann::json json_of(const governing_rule& r)
 {
     nlohmann::json out;
-    out["rule"] = r.rule;
+    out["rule"] = to_string(r.rule);
     out["scope"] = r.scope;
     out["scope_id"] = r.scope == "default" ? nlohmann::json() : nlohmann::json(r.scope_id);
     if (r.days)

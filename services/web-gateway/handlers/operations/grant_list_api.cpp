@@ -6,6 +6,7 @@
 #include "storage/people/student_search_and_timeline.hpp"
 #include "storage/stepik_progress.hpp"
 
+#include "coursegate/courses/rule_kind.hpp"
 #include "coursegate/site/pagination.hpp"
 #include "coursegate/site/request_reader.hpp"
 #include "coursegate/site/validation.hpp"
@@ -20,6 +21,7 @@ constexpr auto states =
     std::to_array<std::string_view>({"pending", "requested", "confirmed", "failed", "revoked"});
 constexpr auto causes = std::to_array<std::string_view>(
     {"on_pass", "always", "on_enrollment", "with_previous", "after_days", "manual", "entitled", "backfill"});
+static_assert(causes.size() == courses::rule_kinds.size() + 2, "each access rule is a cause");
 
 // Rejects an unknown course or lesson: an empty list would wrongly say that nobody has a grant there.
 void require_course_and_lesson(db::transaction& tx, const staff_rights& may, const grant_filter& f)

@@ -15,6 +15,7 @@
 #include "storage/event_log/feed.hpp"
 #include "storage/operations/live_grants.hpp"
 
+#include "coursegate/courses/rule_kind.hpp"
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/http/sse.hpp"
 #include "coursegate/site/contact_links.hpp"
@@ -63,6 +64,7 @@ constexpr auto causes = std::to_array<labeled_value>({
     {"entitled", say("entitled to access")},
     {"backfill", say("for earlier progress")},
 });
+static_assert(causes.size() == courses::rule_kinds.size() + 2, "each access rule is a cause");
 
 template <std::size_t N>
 const labeled_value* find_label(const std::array<labeled_value, N>& labels, std::string_view name)

@@ -27,7 +27,7 @@ constexpr db::statement delete_rule{"catalog.delete_rule",
 
 nlohmann::json audit_snapshot(const access_rule& r)
 {
-    nlohmann::json out{{"scope", r.scope}, {"scope_id", r.scope_id}, {"rule", r.rule}};
+    nlohmann::json out{{"scope", r.scope}, {"scope_id", r.scope_id}, {"rule", to_string(r.rule)}};
     if (r.days)
         out["days"] = *r.days;
     return out;
@@ -71,7 +71,7 @@ void put_rule(db::transaction& tx, const actor& by, const course& c, const acces
         [&](const access_rule& r) { return r.scope == rule.scope && r.scope_id == rule.scope_id; });
     if (before != rules.end() && *before == rule)
         return;
-    tx.exec(upsert_rule, c.id, rule.scope, rule.scope_id, rule.rule, rule.days);
+    tx.exec(upsert_rule, c.id, rule.scope, rule.scope_id, std::string(to_string(rule.rule)), rule.days);
     write_audit(tx, by, "rule.set", rule_audit_target(c, rule.scope, rule.scope_id),
         before == rules.end() ? nlohmann::json() : audit_snapshot(*before), audit_snapshot(rule));
     publish_rule_changed(tx, by, c, rule.scope, rule.scope_id);

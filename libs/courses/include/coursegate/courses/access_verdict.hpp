@@ -29,16 +29,6 @@ namespace coursegate::courses {
 
 // --- Input ------------------------------------------------------------------------------------------
 
-enum class rule_kind
-{
-    on_pass,
-    always,
-    on_enrollment,
-    with_previous,
-    after_days,
-    manual,
-};
-
 // The conditions for unlocking a lesson. They are the same for all students, and computed once per course.
 struct unlock_conditions
 {

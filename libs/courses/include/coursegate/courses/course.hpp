@@ -2,6 +2,7 @@
 #pragma once
 
 #include "coursegate/base/clock.hpp"
+#include "coursegate/courses/rule_kind.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -78,7 +79,7 @@ struct access_rule
 {
     std::string scope; // course, module, lesson
     std::int64_t scope_id = 0;
-    std::string rule; // on_pass, always, on_enrollment, with_previous, after_days, manual
+    rule_kind rule = rule_kind::on_pass;
     std::optional<int> days{};
 
     bool operator==(const access_rule&) const = default;
@@ -87,7 +88,7 @@ struct access_rule
 // The rule that governs a lesson: the lesson's own, else its module's, else the course's, else the default.
 struct governing_rule
 {
-    std::string rule;
+    rule_kind rule = rule_kind::on_pass;
     std::string scope; // lesson, module, course, default
     std::int64_t scope_id = 0;
     std::optional<int> days{};
