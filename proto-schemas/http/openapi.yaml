@@ -36,8 +36,8 @@ info:
     * **Dry run.** A write with `"dry_run": true` in its body changes nothing. It returns an error, or 200 and
       `{"dry_run": true, "changes": [{"what", "target", "before", "after"}]}` as the audit log would record it.
       Operations that document the field return more detail. Redriving dead letters supports only its own preview.
-    * **Pagination.** Lists accept `limit` and `cursor` and return `next_cursor`, which is `null` on the last page. A
-      course, its media map and a student's lessons are not paginated.
+    * **Pagination.** A list that accepts `limit` and `cursor` returns `next_cursor`, which is `null` on the last page.
+      A stable list without them is complete, and states its size in `x-bound`. A beta list may gain pagination.
     * **Times** are ISO 8601 in UTC. **IDs** of courses, modules, lessons, steps and students are Stepik IDs. You can
       send a page URL instead of an ID (`"lesson": "https://stepik.org/lesson/1855603/step/1"`), and a Boomstream player
       URL instead of a video code.
@@ -46,8 +46,10 @@ info:
     * **Caching.** Reads return an `ETag` (`Cache-Control: private, no-cache`). Send it in `If-None-Match` to get 304 if
       nothing has changed. A media map update with `If-Match` returns 412 if someone else changed the map first. All
       other responses are `no-store`.
-    * **Compatibility.** From version 1.0.0 on, `/v1` only gains operations, optional request fields, response fields
-      and values of enumerations. Ignore the fields that you do not know, and expect values that you do not know.
+    * **Compatibility.** Operations with `x-stability: stable` cover courses, users, grants, orders, task workers and
+      webhooks. From version 1.0.0 on, they only gain optional request fields, response fields and values of
+      enumerations. Ignore the fields that you do not know, and expect values that you do not know. Operations with
+      `x-stability: beta` may change in any release; the changelog then says how.
 servers:
   - url: http://127.0.0.1:8080
     description: deploy/demo and a web-gateway started with its defaults
@@ -73,6 +75,7 @@ paths:
     get:
       tags: [health]
       operationId: health
+      x-stability: stable
       summary: Check that the HTTP server is up
       description: For readiness, use `/ready` on the admin port.
       security: []
@@ -92,6 +95,7 @@ paths:
     get:
       tags: [own]
       operationId: getOwnAccount
+      x-stability: beta
       x-scope: me
       summary: Get your profile, notification settings and API keys
       security: &by_session_or_key
@@ -138,6 +142,7 @@ paths:
     patch:
       tags: [own]
       operationId: updateOwnAccount
+      x-stability: beta
       x-scope: me
       summary: Update your name, language, time zone and notification settings
       description: >-
@@ -179,6 +184,7 @@ paths:
     get:
       tags: [own]
       operationId: getOwnDashboard
+      x-stability: beta
       x-scope: me
       summary: Get your course dashboard
       description: >-
@@ -289,6 +295,7 @@ paths:
     get:
       tags: [own]
       operationId: streamOwnUpdates
+      x-stability: beta
       x-scope: me
       summary: Subscribe to your updates
       description: >-
@@ -318,6 +325,7 @@ paths:
     get:
       tags: [own]
       operationId: getOwnLesson
+      x-stability: beta
       x-scope: me
       summary: Get a lesson and its access status
       description: >-
@@ -416,6 +424,7 @@ paths:
     post:
       tags: [own]
       operationId: refreshOwnProgress
+      x-stability: beta
       x-scope: me
       summary: Refresh your progress
       description: >-
@@ -468,6 +477,7 @@ paths:
     get:
       tags: [own]
       operationId: listOwnSessions
+      x-stability: beta
       x-scope: me
       summary: List your sessions
       security: *by_session_or_key
@@ -518,6 +528,7 @@ paths:
     delete:
       tags: [own]
       operationId: endOwnSessions
+      x-stability: beta
       x-scope: me
       summary: Sign out everywhere
       description: Also revokes unused sign-in links. API keys stay valid.
@@ -546,6 +557,7 @@ paths:
     delete:
       tags: [own]
       operationId: endOwnSession
+      x-stability: beta
       x-scope: me
       summary: Sign out one device
       security: *by_key
@@ -567,6 +579,7 @@ paths:
     delete:
       tags: [own]
       operationId: revokeOwnKey
+      x-stability: beta
       x-scope: me
       summary: Revoke one of your API keys
       description: This can be the key used for this request.
@@ -578,6 +591,7 @@ paths:
     get:
       tags: [own]
       operationId: exportOwnData
+      x-stability: beta
       x-scope: me
       summary: Export your personal data
       description: The export contains no secrets.
@@ -618,6 +632,7 @@ paths:
     post:
       tags: [own]
       operationId: createOwnSignInLink
+      x-stability: beta
       x-scope: none
       summary: Create a one-time sign-in link for yourself
       description: >-
@@ -649,6 +664,7 @@ paths:
     post:
       tags: [users]
       operationId: linkTelegram
+      x-stability: beta
       x-scope: none
       summary: Link a Telegram account to a verified user
       description: |
@@ -745,6 +761,7 @@ paths:
     post:
       tags: [users]
       operationId: emailTelegramCode
+      x-stability: beta
       x-scope: none
       summary: Email a verification code to a Telegram user
       description: >-
@@ -796,6 +813,7 @@ paths:
     post:
       tags: [users]
       operationId: createTelegramLinkPage
+      x-stability: beta
       x-scope: none
       summary: Create a URL where a signed-in user can link a Telegram account
       description: >-
@@ -847,6 +865,7 @@ paths:
     post:
       tags: [users]
       operationId: createUser
+      x-stability: stable
       x-scope: people
       summary: Create a user
       description: >-
@@ -917,6 +936,7 @@ paths:
     get:
       tags: [users]
       operationId: listUsers
+      x-stability: stable
       x-scope: read
       summary: Search users
       description: The same search as on the Students page.
@@ -969,6 +989,7 @@ paths:
     get:
       tags: [users]
       operationId: getUser
+      x-stability: stable
       x-scope: read
       summary: Get a user
       responses:
@@ -988,6 +1009,7 @@ paths:
     patch:
       tags: [users]
       operationId: updateUser
+      x-stability: stable
       x-scope: people
       summary: Update a user, or link a Stepik account
       description: >-
@@ -1052,6 +1074,7 @@ paths:
     delete:
       tags: [users]
       operationId: deleteUser
+      x-stability: stable
       x-scope: none
       summary: Delete a user
       description: >-
@@ -1118,6 +1141,8 @@ paths:
     get:
       tags: [users]
       operationId: listUserLessons
+      x-stability: stable
+      x-bound: One entry for each lesson of the user's courses.
       x-scope: read
       summary: List a user's lessons and their status
       description: Covers the courses visible to the caller. See `/v1/why` for details of a lesson.
@@ -1171,6 +1196,7 @@ paths:
     post:
       tags: [users]
       operationId: updateLessonAccess
+      x-stability: beta
       x-scope: grants
       summary: Unlock or lock lessons for a user in bulk
       description: >-
@@ -1236,6 +1262,7 @@ paths:
     post:
       tags: [users]
       operationId: undo
+      x-stability: beta
       x-scope: grants
       summary: Undo a bulk unlock or lock
       description: >-
@@ -1278,6 +1305,7 @@ paths:
     get:
       tags: [users]
       operationId: getUserTimeline
+      x-stability: beta
       x-scope: read
       summary: Get a user's timeline
       description: Events in the courses visible to the caller, and actions that concern the user.
@@ -1329,6 +1357,7 @@ paths:
     post:
       tags: [users]
       operationId: rotateCode
+      x-stability: beta
       x-scope: people
       summary: Rotate a user's codes
       description: >-
@@ -1385,6 +1414,7 @@ paths:
     post:
       tags: [users]
       operationId: createSignInLink
+      x-stability: beta
       x-scope: none
       summary: Create a one-time sign-in link for a user
       description: >-
@@ -1431,6 +1461,7 @@ paths:
     get:
       tags: [users]
       operationId: downloadStudents
+      x-stability: beta
       x-scope: read
       summary: Export students and their progress as CSV
       description: >-
@@ -1465,6 +1496,7 @@ paths:
     get:
       tags: [users]
       operationId: getStudentExpiry
+      x-stability: stable
       x-scope: read
       summary: Get a student's access expiry
       responses:
@@ -1479,6 +1511,7 @@ paths:
     put:
       tags: [users]
       operationId: putStudentExpiry
+      x-stability: stable
       x-scope: grants
       summary: Set a student's access expiry
       description: >-
@@ -1511,6 +1544,7 @@ paths:
     delete:
       tags: [users]
       operationId: removeStudentExpiry
+      x-stability: stable
       x-scope: grants
       summary: Remove a student's access expiry
       description: Videos locked by the expiry are unlocked again.
@@ -1544,6 +1578,7 @@ paths:
     post:
       tags: [users]
       operationId: mergeUsers
+      x-stability: beta
       x-scope: none
       summary: Merge another account into this one
       description: >-
@@ -1619,6 +1654,7 @@ paths:
     delete:
       tags: [users]
       operationId: resetSecondFactor
+      x-stability: beta
       x-scope: none
       summary: Reset a user's two-factor authentication
       description: >-
@@ -1650,6 +1686,7 @@ paths:
     get:
       tags: [users]
       operationId: listRoles
+      x-stability: beta
       x-scope: none
       summary: List role assignments
       responses:
@@ -1692,6 +1729,7 @@ paths:
     get:
       tags: [users]
       operationId: listUserRoles
+      x-stability: beta
       x-scope: read
       summary: List a user's roles
       responses:
@@ -1714,6 +1752,7 @@ paths:
     put:
       tags: [users]
       operationId: assignRole
+      x-stability: beta
       x-scope: none
       summary: Assign a role
       description: >-
@@ -1757,6 +1796,7 @@ paths:
     delete:
       tags: [users]
       operationId: removeRole
+      x-stability: beta
       x-scope: none
       summary: Remove a role
       description: Removing a role that the user does not have is not audited.
@@ -1794,6 +1834,7 @@ paths:
     get:
       tags: [users]
       operationId: listImports
+      x-stability: beta
       x-scope: read
       summary: List your student imports
       description: >-
@@ -1842,6 +1883,7 @@ paths:
     post:
       tags: [users]
       operationId: uploadImport
+      x-stability: beta
       x-scope: people
       summary: Preview a student import
       description: >-
@@ -1901,6 +1943,7 @@ paths:
     get:
       tags: [users]
       operationId: getImport
+      x-stability: beta
       x-scope: read
       summary: Get import progress
       parameters: &import_id
@@ -1924,6 +1967,7 @@ paths:
     get:
       tags: [users]
       operationId: listImportRows
+      x-stability: beta
       x-scope: read
       summary: List import rows and their outcomes
       parameters:
@@ -1991,6 +2035,7 @@ paths:
     post:
       tags: [users]
       operationId: startImport
+      x-stability: beta
       x-scope: people
       summary: Start an import
       description: >-
@@ -2015,6 +2060,7 @@ paths:
     post:
       tags: [users]
       operationId: retrieveImportCodes
+      x-stability: beta
       x-scope: people
       summary: Get the generated access codes
       description: Covers rows that had no code. The request is recorded in the audit log.
@@ -2052,6 +2098,7 @@ paths:
     get:
       tags: [courses]
       operationId: listCourses
+      x-stability: stable
       x-scope: read
       summary: List courses and their health
       parameters:
@@ -2126,6 +2173,7 @@ paths:
     get:
       tags: [courses]
       operationId: getCourse
+      x-stability: stable
       x-scope: read
       summary: Get a course
       description: |
@@ -2188,6 +2236,7 @@ paths:
     put:
       tags: [courses]
       operationId: putCourse
+      x-stability: stable
       x-scope: courses
       summary: Connect or update a course
       description: |
@@ -2303,6 +2352,7 @@ paths:
     post:
       tags: [requests]
       operationId: requestSweep
+      x-stability: beta
       x-scope: grants
       summary: Sync a course now
       description: >-
@@ -2341,6 +2391,7 @@ paths:
     get:
       tags: [reports]
       operationId: getSweep
+      x-stability: beta
       x-scope: read
       summary: Get the course sync status
       parameters:
@@ -2375,6 +2426,7 @@ paths:
     post:
       tags: [courses]
       operationId: checkCourseKeys
+      x-stability: beta
       x-scope: courses
       summary: Test a course's Stepik and Boomstream keys
       description: >-
@@ -2417,6 +2469,7 @@ paths:
     get:
       tags: [courses]
       operationId: listVideos
+      x-stability: beta
       x-scope: read
       summary: List the videos in the course's Boomstream subscriptions
       description: >-
@@ -2470,6 +2523,7 @@ paths:
     post:
       tags: [courses]
       operationId: uploadRecording
+      x-stability: beta
       x-scope: courses
       summary: Add a live stream recording to a lesson
       description: >-
@@ -2509,6 +2563,7 @@ paths:
     get:
       tags: [courses]
       operationId: getTeam
+      x-stability: beta
       x-scope: read
       summary: List team members and invitations
       responses:
@@ -2535,6 +2590,7 @@ paths:
     post:
       tags: [courses]
       operationId: inviteToTeam
+      x-stability: beta
       x-scope: courses
       summary: Create a team invitation link
       description: >-
@@ -2581,6 +2637,7 @@ paths:
     delete:
       tags: [courses]
       operationId: revokeTeamInvitation
+      x-stability: beta
       x-scope: courses
       summary: Revoke an invitation, accepted or not
       parameters:
@@ -2617,6 +2674,7 @@ paths:
     put:
       tags: [courses]
       operationId: putTeamMember
+      x-stability: beta
       x-scope: none
       summary: Add a team member, or replace their permissions
       description: >-
@@ -2653,6 +2711,7 @@ paths:
     delete:
       tags: [courses]
       operationId: removeTeamMember
+      x-stability: beta
       x-scope: courses
       summary: Remove a team member
       description: Revokes the member's API keys with scopes that their remaining permissions do not need.
@@ -2689,6 +2748,7 @@ paths:
     get:
       tags: [courses]
       operationId: getSubscriptionStatus
+      x-stability: beta
       x-scope: read
       summary: Get what student codes unlock in Boomstream, and subscription migration progress
       responses:
@@ -2720,6 +2780,7 @@ paths:
     put:
       tags: [courses]
       operationId: migrateSubscription
+      x-stability: beta
       x-scope: courses
       summary: Migrate to a subscription of type single, with a code for each student and video
       description: >-
@@ -2770,6 +2831,7 @@ paths:
     get:
       tags: [courses]
       operationId: getLessonDescription
+      x-stability: beta
       x-scope: read
       summary: Get the description of a lesson
       responses: &lesson_description_responses
@@ -2793,6 +2855,7 @@ paths:
     put:
       tags: [courses]
       operationId: putLessonDescription
+      x-stability: beta
       x-scope: courses
       summary: Set the description of a lesson
       description: It appears below the video, only for those who can watch it.
@@ -2810,6 +2873,7 @@ paths:
     get:
       tags: [courses]
       operationId: getFreeLessons
+      x-stability: beta
       x-scope: read
       summary: List free lessons
       responses:
@@ -2832,6 +2896,7 @@ paths:
     put:
       tags: [courses]
       operationId: putFreeLessons
+      x-stability: beta
       x-scope: courses
       summary: Set free lessons
       description: |
@@ -2891,6 +2956,7 @@ paths:
     put:
       tags: [courses]
       operationId: putSubscription
+      x-stability: beta
       x-scope: courses
       summary: Set the type of a Boomstream subscription
       description: >-
@@ -2950,6 +3016,7 @@ paths:
     put:
       tags: [courses]
       operationId: putLessonMedia
+      x-stability: stable
       x-scope: courses
       summary: Set the videos of a lesson
       description: >-
@@ -3038,6 +3105,7 @@ paths:
     get:
       tags: [courses]
       operationId: getMedia
+      x-stability: stable
       x-scope: read
       summary: Get the media map
       description: Returns the format that `PUT` accepts, with an ETag for `If-Match`. Not paginated.
@@ -3064,6 +3132,7 @@ paths:
     post:
       tags: [courses]
       operationId: updateMedia
+      x-stability: stable
       x-scope: courses
       summary: Set videos in bulk
       description: >-
@@ -3175,6 +3244,7 @@ paths:
     put:
       tags: [courses]
       operationId: replaceMedia
+      x-stability: stable
       x-scope: courses
       summary: Replace the media map
       description: Like `POST`, but removes videos that are not listed. `dry_run` returns the difference.
@@ -3189,6 +3259,7 @@ paths:
     post:
       tags: [help]
       operationId: addFaqEntry
+      x-stability: beta
       x-scope: courses
       summary: Add an FAQ entry
       description: A list holds up to 30 entries. A duplicate returns the existing entry.
@@ -3230,6 +3301,7 @@ paths:
     get:
       tags: [help]
       operationId: listFaqs
+      x-stability: beta
       x-scope: read
       summary: List the FAQs that you can edit
       responses:
@@ -3256,6 +3328,7 @@ paths:
     patch:
       tags: [help]
       operationId: updateFaqEntry
+      x-stability: beta
       x-scope: courses
       summary: Update or move an FAQ entry
       parameters:
@@ -3290,6 +3363,7 @@ paths:
     delete:
       tags: [help]
       operationId: removeFaqEntry
+      x-stability: beta
       x-scope: courses
       summary: Delete an FAQ entry
       parameters:
@@ -3312,6 +3386,7 @@ paths:
     get:
       tags: [help]
       operationId: getQuestion
+      x-stability: beta
       x-scope: read
       summary: Get a support request and its messages
       responses:
@@ -3345,6 +3420,7 @@ paths:
     get:
       tags: [help]
       operationId: listQuestions
+      x-stability: beta
       x-scope: read
       summary: List support requests for your courses
       parameters:
@@ -3374,6 +3450,7 @@ paths:
     post:
       tags: [help]
       operationId: answerQuestion
+      x-stability: beta
       x-scope: people
       summary: Reply to a support request
       description: >-
@@ -3414,6 +3491,7 @@ paths:
     post:
       tags: [help]
       operationId: closeQuestion
+      x-stability: beta
       x-scope: people
       summary: Close a support request without replying
       parameters:
@@ -3448,6 +3526,7 @@ paths:
     get:
       tags: [help]
       operationId: listOwnQuestions
+      x-stability: beta
       x-scope: me
       summary: List your support requests and replies
       security: *by_session_or_key
@@ -3474,6 +3553,7 @@ paths:
     post:
       tags: [help]
       operationId: askQuestion
+      x-stability: beta
       x-scope: me
       summary: Contact support
       description: >-
@@ -3515,6 +3595,7 @@ paths:
     post:
       tags: [help]
       operationId: askQuestionInChat
+      x-stability: beta
       x-scope: none
       summary: Forward a support request from the bot
       description: >-
@@ -3563,6 +3644,7 @@ paths:
     put:
       tags: [courses]
       operationId: putRule
+      x-stability: stable
       x-scope: courses
       summary: Set the access rule of a lesson, module or course
       description: >-
@@ -3613,6 +3695,7 @@ paths:
     delete:
       tags: [courses]
       operationId: removeRule
+      x-stability: stable
       x-scope: courses
       summary: Remove an access rule
       description: The parent rule, or the default, applies again. Emits `access_rule_changed`.
@@ -3643,6 +3726,7 @@ paths:
     get:
       tags: [courses]
       operationId: listFormerStudents
+      x-stability: beta
       x-scope: read
       summary: List students who left the Stepik course but still have access
       description: Videos stay unlocked until access is revoked manually. Returns the 200 most recent students.
@@ -3681,6 +3765,7 @@ paths:
     post:
       tags: [courses]
       operationId: revokeFormerStudents
+      x-stability: beta
       x-scope: grants
       summary: Revoke access for students who left
       description: Locks all their lessons in the course. A POST to `undo` within an hour reverts it.
@@ -3726,6 +3811,7 @@ paths:
     get:
       tags: [courses]
       operationId: previewRule
+      x-stability: beta
       x-scope: read
       summary: Preview an access rule
       description: >-
@@ -3785,6 +3871,7 @@ paths:
     post:
       tags: [requests]
       operationId: requestGrant
+      x-stability: stable
       x-scope: grants
       summary: Manually unlock a lesson for a user
       description: Overrides all rules, and is the only way to restore revoked access. Emits `grant_requested`.
@@ -3829,6 +3916,7 @@ paths:
     get:
       tags: [reports]
       operationId: listGrants
+      x-stability: stable
       x-scope: read
       summary: List grants
       parameters:
@@ -3897,6 +3985,7 @@ paths:
     post:
       tags: [requests]
       operationId: requestRevoke
+      x-stability: stable
       x-scope: grants
       summary: Manually lock a lesson for a user
       description: The lesson stays locked until it is manually unlocked. Emits `grant_revoke_requested`.
@@ -3910,6 +3999,7 @@ paths:
     post:
       tags: [requests]
       operationId: resetDeviceLimit
+      x-stability: beta
       x-scope: grants
       summary: Reset a student's device limit
       description: >-
@@ -3957,6 +4047,7 @@ paths:
     post:
       tags: [requests]
       operationId: requestSync
+      x-stability: stable
       x-scope: grants
       summary: Sync one student now
       description: >-
@@ -4017,6 +4108,7 @@ paths:
     get:
       tags: [problems]
       operationId: listAudits
+      x-stability: beta
       x-scope: read
       summary: List Boomstream reconciliations
       description: Includes requested and daily runs.
@@ -4066,6 +4158,7 @@ paths:
     post:
       tags: [requests]
       operationId: requestAudit
+      x-stability: beta
       x-scope: grants
       summary: Reconcile grants with Boomstream buyers
       description: >-
@@ -4120,6 +4213,7 @@ paths:
     get:
       tags: [requests]
       operationId: getRequest
+      x-stability: stable
       x-scope: read
       summary: Get the status of a request
       description: Requests are kept for 30 days.
@@ -4159,6 +4253,7 @@ paths:
     get:
       tags: [reports]
       operationId: getToday
+      x-stability: beta
       x-scope: read
       summary: Get the Today page
       description: >-
@@ -4223,6 +4318,7 @@ paths:
     get:
       tags: [problems]
       operationId: listProblems
+      x-stability: beta
       x-scope: read
       summary: List problems that need manual action
       description: >-
@@ -4298,6 +4394,7 @@ paths:
     get:
       tags: [courses]
       operationId: getSchool
+      x-stability: beta
       x-scope: none
       summary: Get the school's name, logo and color
       responses:
@@ -4322,6 +4419,7 @@ paths:
     put:
       tags: [courses]
       operationId: putSchool
+      x-stability: beta
       x-scope: none
       summary: Set the school's name, logo and color
       parameters:
@@ -4352,6 +4450,7 @@ paths:
     get:
       tags: [problems]
       operationId: getBoomstreamWrites
+      x-stability: beta
       x-scope: read
       summary: Check whether Boomstream writes are paused
       responses:
@@ -4390,6 +4489,7 @@ paths:
     put:
       tags: [problems]
       operationId: updateBoomstreamWrites
+      x-stability: beta
       x-scope: grants
       summary: Pause or resume Boomstream writes
       description: >-
@@ -4425,6 +4525,7 @@ paths:
     get:
       tags: [problems]
       operationId: listExternalBuyers
+      x-stability: beta
       x-scope: read
       summary: List external Boomstream buyers
       description: >-
@@ -4480,6 +4581,7 @@ paths:
     post:
       tags: [requests]
       operationId: resolveExternalBuyers
+      x-stability: beta
       x-scope: grants
       summary: Import or ignore external buyers
       description: >-
@@ -4543,6 +4645,7 @@ paths:
     get:
       tags: [problems]
       operationId: listFailures
+      x-stability: beta
       x-scope: read
       summary: List failed grants by cause
       description: The affected users are listed by `/v1/grants?state=failed&provider_reason=…`.
@@ -4593,6 +4696,7 @@ paths:
     post:
       tags: [problems]
       operationId: retryFailures
+      x-stability: beta
       x-scope: grants
       summary: Retry all grants that failed with one cause
       description: At most 500 per call, oldest first. Each becomes a request as in `/v1/grants`.
@@ -4648,6 +4752,7 @@ paths:
     get:
       tags: [problems]
       operationId: listDeadLetterQueues
+      x-stability: beta
       x-scope: read
       summary: List dead-letter queues
       description: For ops and admins.
@@ -4685,6 +4790,7 @@ paths:
     get:
       tags: [problems]
       operationId: listDeadLetters
+      x-stability: beta
       x-scope: read
       summary: List the dead letters of a queue
       description: Returns the matches among the first 20,000 messages. This is also a preview of the POST.
@@ -4754,6 +4860,7 @@ paths:
     post:
       tags: [problems]
       operationId: redriveDeadLetters
+      x-stability: beta
       x-scope: grants
       summary: Redrive dead letters
       description: >-
@@ -4818,6 +4925,7 @@ paths:
     get:
       tags: [problems]
       operationId: getRedrive
+      x-stability: beta
       x-scope: read
       summary: Get the results of a redrive
       description: Kept for 30 days.
@@ -4867,6 +4975,7 @@ paths:
     get:
       tags: [reports]
       operationId: getGrantLatency
+      x-stability: beta
       x-scope: read
       summary: Get today's latency from passed lesson to unlocked video
       description: >-
@@ -4913,6 +5022,7 @@ paths:
     get:
       tags: [reports]
       operationId: streamEvents
+      x-stability: beta
       x-scope: read
       summary: Stream events
       description: >-
@@ -4950,6 +5060,7 @@ paths:
     get:
       tags: [reports]
       operationId: getCourseAnalytics
+      x-stability: beta
       x-scope: read
       summary: Get course analytics
       description: >-
@@ -5021,6 +5132,7 @@ paths:
     get:
       tags: [reports]
       operationId: listCourseStudents
+      x-stability: beta
       x-scope: read
       summary: List the students behind a course metric
       parameters:
@@ -5073,6 +5185,7 @@ paths:
     get:
       tags: [reports]
       operationId: listAuditLog
+      x-stability: beta
       x-scope: read
       summary: List audit log entries
       description: Every write by a person or a tool, newest first. Secrets are never recorded.
@@ -5156,6 +5269,7 @@ paths:
     get:
       tags: [reports]
       operationId: why
+      x-stability: beta
       x-scope: read
       summary: Explain why a lesson is locked or unlocked for a student
       description: >-

@@ -11,6 +11,7 @@ paths:
     post:
       tags: [sales]
       operationId: buy
+      x-stability: beta
       x-scope: me
       summary: Create an order and get its payment URL
       description: Orders on behalf of the current user. Send the price shown on the product page. If it has changed, no order is created.
@@ -89,6 +90,7 @@ paths:
     delete:
       tags: [sales]
       operationId: cancelSubscription
+      x-stability: beta
       x-scope: me
       summary: Cancel a subscription of the current user
       description: Access lasts until the paid period ends.
@@ -106,6 +108,7 @@ paths:
     get:
       tags: [sales]
       operationId: listSellers
+      x-stability: beta
       x-scope: sales
       summary: List sellers
       responses:
@@ -129,6 +132,7 @@ paths:
     get:
       tags: [sales]
       operationId: listProducts
+      x-stability: beta
       x-scope: sales
       summary: List products
       parameters:
@@ -157,6 +161,7 @@ paths:
     put:
       tags: [sales]
       operationId: putProduct
+      x-stability: beta
       x-scope: sales
       summary: Create or update a product
       description: Replaces the whole product. Existing orders are not affected.
@@ -233,6 +238,7 @@ paths:
     get:
       tags: [sales]
       operationId: listOwnWaitlistEntries
+      x-stability: beta
       x-scope: me
       summary: List your waitlist entries
       responses:
@@ -258,6 +264,7 @@ paths:
     put:
       tags: [sales]
       operationId: joinWaitlist
+      x-stability: beta
       x-scope: me
       summary: Join the waitlist of a sold-out product
       description: >-
@@ -310,6 +317,7 @@ paths:
     delete:
       tags: [sales]
       operationId: leaveWaitlist
+      x-stability: beta
       x-scope: me
       summary: Leave a waitlist or decline its offer
       responses:
@@ -323,6 +331,7 @@ paths:
     get:
       tags: [sales]
       operationId: getWaitlist
+      x-stability: beta
       x-scope: sales
       summary: Get the waitlist of a product
       parameters:
@@ -367,6 +376,7 @@ paths:
     get:
       tags: [sales]
       operationId: listPromoCodes
+      x-stability: beta
       x-scope: sales
       summary: List promo codes
       parameters:
@@ -395,6 +405,7 @@ paths:
     put:
       tags: [sales]
       operationId: putPromoCode
+      x-stability: beta
       x-scope: sales
       summary: Create or update a promo code
       description: Replaces the whole promo code.
@@ -451,6 +462,7 @@ paths:
     get:
       tags: [sales]
       operationId: listOrders
+      x-stability: stable
       x-scope: sales
       summary: List orders
       parameters:
@@ -481,6 +493,7 @@ paths:
     post:
       tags: [sales]
       operationId: grantProduct
+      x-stability: stable
       x-scope: sales
       summary: Grant a product for free
       description: |
@@ -540,6 +553,7 @@ paths:
     get:
       tags: [sales]
       operationId: getOrder
+      x-stability: stable
       x-scope: sales
       summary: Get an order with its payments and refunds
       responses:
@@ -579,6 +593,7 @@ paths:
     post:
       tags: [sales]
       operationId: refundOrder
+      x-stability: stable
       x-scope: sales
       summary: Refund an order
       description: A full refund revokes access immediately. The money is sent asynchronously, and `refunds` shows its status.
@@ -639,6 +654,7 @@ paths:
     get:
       tags: [sales]
       operationId: listLedger
+      x-stability: beta
       x-scope: sales
       summary: List ledger entries
       description: A double-entry ledger. The entries of each transaction add up to 0.

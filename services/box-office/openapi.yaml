@@ -11,6 +11,7 @@ paths:
     get:
       tags: [wallet]
       operationId: listOwnTickets
+      x-stability: beta
       x-scope: me
       summary: List the tickets you hold or bought
       responses:
@@ -35,6 +36,7 @@ paths:
     post:
       tags: [wallet]
       operationId: createTicketCalendar
+      x-stability: beta
       x-scope: me
       summary: Create a private calendar feed URL for your events
       description: The previous URL stops working.
@@ -56,6 +58,7 @@ paths:
     delete:
       tags: [wallet]
       operationId: deleteTicketCalendar
+      x-stability: beta
       x-scope: me
       summary: Disable your calendar feed
       parameters:
@@ -72,6 +75,7 @@ paths:
     post:
       tags: [ticket-actions]
       operationId: createTicketTransfer
+      x-stability: beta
       x-scope: me
       summary: Create a ticket transfer link
       description: >-
@@ -99,6 +103,7 @@ paths:
     delete:
       tags: [ticket-actions]
       operationId: cancelTicketTransfer
+      x-stability: beta
       x-scope: me
       summary: Cancel a ticket transfer
       parameters:
@@ -115,6 +120,7 @@ paths:
     post:
       tags: [ticket-actions]
       operationId: acceptTicket
+      x-stability: beta
       x-scope: me
       summary: Accept a ticket transfer
       description: >-
@@ -153,6 +159,7 @@ paths:
     put:
       tags: [ticket-actions]
       operationId: setAttendeeName
+      x-stability: beta
       x-scope: me
       summary: Set the attendee name on a ticket
       parameters:
@@ -190,6 +197,7 @@ paths:
     get:
       tags: [ticket-actions]
       operationId: getTicketReturnTerms
+      x-stability: beta
       x-scope: me
       summary: Preview a ticket refund
       parameters:
@@ -210,6 +218,7 @@ paths:
     post:
       tags: [ticket-actions]
       operationId: returnTicket
+      x-stability: beta
       x-scope: me
       summary: Return a ticket or request a refund
       description: >-
@@ -251,6 +260,7 @@ paths:
     get:
       tags: [ticket-actions]
       operationId: listTicketRefundRequests
+      x-stability: beta
       x-scope: sales
       summary: List pending ticket refund requests
       parameters:
@@ -272,6 +282,7 @@ paths:
     post:
       tags: [ticket-actions]
       operationId: resolveTicketRefundRequest
+      x-stability: beta
       x-scope: sales
       summary: Approve a full refund or decline the request
       parameters:
@@ -306,6 +317,7 @@ paths:
     post:
       tags: [ticket-actions]
       operationId: rotateTicketKey
+      x-stability: beta
       x-scope: sales
       summary: Rotate the ticket signing key
       description: >-
@@ -343,6 +355,7 @@ paths:
     get:
       tags: [entrances]
       operationId: listEntrances
+      x-stability: beta
       x-scope: sales
       summary: List the entrances of an event, with its check-in report
       parameters:
@@ -369,6 +382,7 @@ paths:
     post:
       tags: [entrances]
       operationId: createEntrance
+      x-stability: beta
       x-scope: sales
       summary: Create a scanner link
       description: The scanner shows names if the caller may view attendee names.
@@ -417,6 +431,7 @@ paths:
     get:
       tags: [attendance]
       operationId: getShowAnalytics
+      x-stability: beta
       x-scope: sales
       summary: Get event analytics (seats, revenue, sales by source and the funnel)
       parameters:
@@ -479,6 +494,7 @@ paths:
     get:
       tags: [attendance]
       operationId: listAttendees
+      x-stability: beta
       x-scope: sales
       summary: List attendees and no-shows
       parameters:
@@ -538,6 +554,7 @@ paths:
     delete:
       tags: [entrances]
       operationId: revokeEntrance
+      x-stability: beta
       x-scope: sales
       summary: Revoke a scanner link
       description: Its scans stay in the report. Scans that a device has not sent yet are refused.
@@ -559,6 +576,7 @@ paths:
     get:
       tags: [shows]
       operationId: listShows
+      x-stability: beta
       x-scope: sales
       summary: List the events of your courses
       parameters:
@@ -588,6 +606,7 @@ paths:
     get:
       tags: [shows]
       operationId: getShow
+      x-stability: beta
       x-scope: sales
       summary: Get an event with its ticket types and totals
       responses:
@@ -607,6 +626,7 @@ paths:
     put:
       tags: [shows]
       operationId: saveShow
+      x-stability: beta
       x-scope: sales
       summary: Create or update an event
       description: >-
@@ -676,6 +696,7 @@ paths:
     delete:
       tags: [shows]
       operationId: deleteShow
+      x-stability: beta
       x-scope: sales
       summary: Delete a draft
       parameters:
@@ -695,6 +716,7 @@ paths:
     get:
       tags: [shows]
       operationId: getShowCancellation
+      x-stability: beta
       x-scope: sales
       summary: Preview a cancellation, or get its refund progress
       responses:
@@ -714,6 +736,7 @@ paths:
     post:
       tags: [shows]
       operationId: cancelShow
+      x-stability: beta
       x-scope: sales
       summary: Cancel an event, and refund its tickets
       description: Everybody is notified once. A later call can still order the refunds.
@@ -748,6 +771,7 @@ paths:
     get:
       tags: [shows]
       operationId: listSeasonPasses
+      x-stability: beta
       x-scope: sales
       summary: List the season passes of your courses
       description: A season pass admits to all events with tickets for a month or a year.
@@ -772,6 +796,7 @@ paths:
     put:
       tags: [shows]
       operationId: saveSeasonPass
+      x-stability: beta
       x-scope: sales
       summary: Create or update a season pass
       description: The caller chooses the ID. `course_id`, `term` and `covers` never change. Season passes cannot be sold for Stars.
@@ -823,6 +848,7 @@ paths:
     get:
       tags: [shows]
       operationId: listOwnSeasonPasses
+      x-stability: beta
       x-scope: me
       summary: List the season passes you hold or can buy
       description: A `season_id` is the product to order. A holder finds a free ticket type in `/v1/me/shows` where a seat is needed.
@@ -847,6 +873,7 @@ paths:
     get:
       tags: [shows]
       operationId: listOwnShows
+      x-stability: beta
       x-scope: me
       summary: List upcoming events visible to you
       description: A ticket type's `ticket_type_id` is the product to order.

@@ -8,6 +8,7 @@ paths:
     post:
       tags: [tasks]
       operationId: leaseTasks
+      x-stability: stable
       x-scope: tasks
       summary: Lease tasks
       description: >-
@@ -51,6 +52,7 @@ paths:
     post:
       tags: [tasks]
       operationId: extendLease
+      x-stability: stable
       x-scope: tasks
       summary: Extend a lease
       description: Restarts the lease with its original duration.
@@ -93,6 +95,7 @@ paths:
     post:
       tags: [tasks]
       operationId: completeTask
+      x-stability: stable
       x-scope: tasks
       summary: Complete a task
       description: The buyer sees the result. The request is idempotent, so retry it if you get no response.
@@ -114,6 +117,7 @@ paths:
     post:
       tags: [tasks]
       operationId: failTask
+      x-stability: stable
       x-scope: tasks
       summary: Report a failed attempt
       description: >-
@@ -136,6 +140,7 @@ paths:
     get:
       tags: [tasks]
       operationId: listTasks
+      x-stability: stable
       x-scope: tasks
       summary: List tasks in your courses, newest first
       parameters:
@@ -167,6 +172,7 @@ paths:
     get:
       tags: [tasks]
       operationId: getTaskStatistics
+      x-stability: beta
       x-scope: tasks
       summary: Get task statistics
       parameters:
@@ -205,6 +211,7 @@ paths:
     get:
       tags: [tasks]
       operationId: getTask
+      x-stability: stable
       x-scope: tasks
       summary: Get a task
       responses: &one_task
@@ -224,6 +231,7 @@ paths:
     get:
       tags: [tasks]
       operationId: getTaskFile
+      x-stability: stable
       x-scope: tasks
       summary: Download the attachment of a task
       responses:
@@ -242,6 +250,7 @@ paths:
     post:
       tags: [tasks]
       operationId: retryTask
+      x-stability: beta
       x-scope: tasks
       summary: Retry a failed task
       parameters:
@@ -268,6 +277,7 @@ paths:
     post:
       tags: [tasks]
       operationId: cancelTask
+      x-stability: beta
       x-scope: tasks
       summary: Cancel a task
       description: The buyer sees the reason, and the unit is returned to the quota of the day it was used.
@@ -289,6 +299,7 @@ paths:
     get:
       tags: [tasks]
       operationId: listPackages
+      x-stability: beta
       x-scope: tasks
       summary: List packages in your courses
       responses:
@@ -313,6 +324,7 @@ paths:
     put:
       tags: [tasks]
       operationId: putPackage
+      x-stability: beta
       x-scope: tasks
       summary: Create or update a package
       description: To sell a package, include it in a product.
@@ -354,6 +366,7 @@ paths:
     get:
       tags: [tasks]
       operationId: listOwnPackages
+      x-stability: beta
       x-scope: me
       summary: List your purchased packages and remaining daily quota
       responses:
@@ -384,6 +397,7 @@ paths:
     get:
       tags: [tasks]
       operationId: listOwnSubmissions
+      x-stability: beta
       x-scope: me
       summary: List your submissions, newest first
       parameters:
@@ -410,6 +424,7 @@ paths:
     post:
       tags: [tasks]
       operationId: createSubmission
+      x-stability: beta
       x-scope: me
       summary: Create a submission
       description: Uses one unit. Supply your own `task_id` to make retries idempotent. Files can be uploaded only on the website.
@@ -471,6 +486,7 @@ paths:
     get:
       tags: [tasks]
       operationId: leaseLegacyTasks
+      x-stability: stable
       x-scope: tasks
       summary: Lease pending tasks (legacy API)
       description: |
@@ -504,6 +520,7 @@ paths:
     put:
       tags: [tasks]
       operationId: putLegacyTaskStatus
+      x-stability: stable
       x-scope: tasks
       summary: Update the status of a task (legacy API)
       description: '`created`, `sent` and `processing` renew the lease. After `failed` the task is retried according to its package settings.'
@@ -542,6 +559,7 @@ paths:
     get:
       tags: [tasks]
       operationId: getLegacyStatistics
+      x-stability: stable
       x-scope: tasks
       summary: Get user, order and task statistics (legacy API)
       description: Posts are tasks. Team members need the `sales` permission to see orders.

@@ -8,6 +8,7 @@ paths:
     get:
       tags: [guests]
       operationId: listGuests
+      x-stability: beta
       x-scope: grants
       summary: List guests
       responses:
@@ -29,6 +30,7 @@ paths:
     post:
       tags: [guests]
       operationId: inviteGuest
+      x-stability: beta
       x-scope: grants
       summary: Invite a guest
       description: Grants access to the course videos to the current or future user with this email address. Inviting an existing guest updates their end date.
@@ -73,6 +75,7 @@ paths:
     delete:
       tags: [guests]
       operationId: removeGuest
+      x-stability: beta
       x-scope: grants
       summary: Remove a guest
       description: Videos that were unlocked only by this invitation are locked within seconds.
@@ -93,6 +96,7 @@ paths:
     get:
       tags: [guests]
       operationId: listGuestLinks
+      x-stability: beta
       x-scope: grants
       summary: List invite links
       responses:
@@ -115,6 +119,7 @@ paths:
     post:
       tags: [guests]
       operationId: createGuestLink
+      x-stability: beta
       x-scope: grants
       summary: Create an invite link
       description: Anyone who opens `url` and accepts gets access to the course videos. No email is sent. Limited to 200 new links per course in 24 hours.
@@ -165,6 +170,7 @@ paths:
     get:
       tags: [guests]
       operationId: getGuestLink
+      x-stability: beta
       x-scope: grants
       summary: Get an invite link and its guests
       responses:
@@ -200,6 +206,7 @@ paths:
     delete:
       tags: [guests]
       operationId: closeGuestLink
+      x-stability: beta
       x-scope: grants
       summary: Disable an invite link
       description: Existing guests keep their access, and the link remains listed.
@@ -218,6 +225,7 @@ paths:
     delete:
       tags: [guests]
       operationId: removeLinkGuest
+      x-stability: beta
       x-scope: grants
       summary: Remove a guest who joined through a link
       description: The guest still counts toward the usage limit and cannot use this link again.

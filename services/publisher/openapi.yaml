@@ -7,6 +7,7 @@ paths:
     get:
       tags: [posts]
       operationId: listPosts
+      x-stability: beta
       x-scope: sales
       summary: List posts in your courses
       parameters:
@@ -36,6 +37,7 @@ paths:
     post:
       tags: [posts]
       operationId: createPost
+      x-stability: beta
       x-scope: sales
       summary: Create a post
       description: >-
@@ -80,6 +82,7 @@ paths:
     get:
       tags: [posts]
       operationId: getPost
+      x-stability: beta
       x-scope: sales
       summary: Get a post with its preview and validation results
       parameters:
@@ -96,6 +99,7 @@ paths:
     patch:
       tags: [posts]
       operationId: updatePost
+      x-stability: beta
       x-scope: sales
       summary: Update a post
       description: >-
@@ -141,6 +145,7 @@ paths:
     post:
       tags: [posts]
       operationId: approvePost
+      x-stability: beta
       x-scope: sales
       summary: Approve a draft or a held post
       description: >-
@@ -175,6 +180,7 @@ paths:
     post:
       tags: [posts]
       operationId: copyPost
+      x-stability: beta
       x-scope: sales
       summary: Copy a post to the next day as a draft
       parameters:
@@ -193,6 +199,7 @@ paths:
     post:
       tags: [posts]
       operationId: cancelPost
+      x-stability: beta
       x-scope: sales
       summary: Cancel or unpublish a post
       parameters:
@@ -211,6 +218,7 @@ paths:
     get:
       tags: [posts]
       operationId: listPostSubjects
+      x-stability: beta
       x-scope: sales
       summary: List items that a post can promote
       responses:
@@ -239,6 +247,7 @@ paths:
     get:
       tags: [posts]
       operationId: listPostTemplates
+      x-stability: beta
       x-scope: sales
       summary: List post templates
       responses:
@@ -267,6 +276,7 @@ paths:
     get:
       tags: [posts]
       operationId: listPostOutcomes
+      x-stability: beta
       x-scope: sales
       summary: List the delivery status of a post by channel
       parameters:
@@ -288,6 +298,7 @@ paths:
     post:
       tags: [posts]
       operationId: resolvePlacement
+      x-stability: beta
       x-scope: sales
       summary: Retry, confirm or dismiss a delivery
       description: Takes one of the placement's `decisions`; 412 if the placement does not offer it now.
@@ -325,6 +336,7 @@ paths:
     put:
       tags: [posts]
       operationId: setPostPicture
+      x-stability: beta
       x-scope: sales
       summary: Set the poster background
       description: Creates a revision that needs reapproval. 400 if the post is published or cancelled.
@@ -352,6 +364,7 @@ paths:
     delete:
       tags: [posts]
       operationId: removePostPicture
+      x-stability: beta
       x-scope: sales
       summary: Remove the poster background
       description: A post that had a background needs reapproval. 400 if the post is published or cancelled.
@@ -369,6 +382,7 @@ paths:
     get:
       tags: [posts]
       operationId: listPostResults
+      x-stability: beta
       x-scope: sales
       summary: List post analytics
       description: Up to 2,000 posts published or copied within `days`, newest first. Views and reactions are not available to bots.
@@ -397,6 +411,7 @@ paths:
     get:
       tags: [posts]
       operationId: getPostResult
+      x-stability: beta
       x-scope: sales
       summary: Get the analytics of a post, with hourly clicks
       parameters:
@@ -418,6 +433,7 @@ paths:
     post:
       tags: [posts]
       operationId: copyPostText
+      x-stability: beta
       x-scope: sales
       summary: Export a post as plain text for MAX, VK or other platforms
       description: >-
@@ -462,6 +478,7 @@ paths:
     get:
       tags: [posts]
       operationId: previewPost
+      x-stability: beta
       x-scope: sales
       summary: Preview a post as it will appear in Telegram
       description: Everything an approver must review. Approve with the `revision` and `facts_digest` of this response.
@@ -508,6 +525,7 @@ paths:
     get:
       tags: [posts]
       operationId: listDrafts
+      x-stability: beta
       x-scope: sales
       summary: List the AI drafts of a post
       description: The latest ten, pending ones first. A draft is kept for seven days.
@@ -529,6 +547,7 @@ paths:
     post:
       tags: [posts]
       operationId: generateDraft
+      x-stability: beta
       x-scope: sales
       summary: Generate a text or background with AI
       description: Returns immediately; poll the list for the result. 404 if no such model is configured; 409 if the token quota is exhausted or too many drafts are pending.
@@ -563,6 +582,7 @@ paths:
     post:
       tags: [posts]
       operationId: applyDraft
+      x-stability: beta
       x-scope: sales
       summary: Apply a finished draft to the post
       description: The post needs a new approval afterwards.
@@ -601,6 +621,7 @@ paths:
     get:
       tags: [posts]
       operationId: getDraftPicture
+      x-stability: beta
       x-scope: sales
       summary: Get the image of a finished draft
       description: 404 for a draft without an image.

@@ -19,6 +19,7 @@ paths:
     get:
       tags: [gifts]
       operationId: listGiftBots
+      x-stability: beta
       x-scope: gifts
       summary: List the bots whose Stars you may spend, with their catalogs and rules
       description: >-
@@ -44,6 +45,7 @@ paths:
     get:
       tags: [gifts]
       operationId: planGifts
+      x-stability: beta
       x-scope: gifts
       summary: Preview who would receive which gift, and why others would not
       description: >-
@@ -73,6 +75,7 @@ paths:
     get:
       tags: [gifts]
       operationId: listGiftPurchases
+      x-stability: beta
       x-scope: gifts
       summary: List gift purchases and their outcomes
       parameters:
@@ -101,6 +104,7 @@ paths:
     post:
       tags: [gifts]
       operationId: sendGifts
+      x-stability: beta
       x-scope: gifts
       summary: Send gifts; this spends the bot's Stars
       description: >-
@@ -160,6 +164,7 @@ paths:
     post:
       tags: [gifts]
       operationId: skipGifts
+      x-stability: beta
       x-scope: gifts
       summary: Skip pending gifts
       parameters:
@@ -208,6 +213,7 @@ paths:
     get:
       tags: [gifts]
       operationId: listGiftCatalogChanges
+      x-stability: beta
       x-scope: gifts
       summary: List changes to the Telegram gift catalog
       parameters:
@@ -239,6 +245,7 @@ paths:
     put:
       tags: [gifts]
       operationId: saveGiftRule
+      x-stability: beta
       x-scope: gifts
       summary: Create or update a gift rule
       description: >-
@@ -285,6 +292,7 @@ paths:
     delete:
       tags: [gifts]
       operationId: deleteGiftRule
+      x-stability: beta
       x-scope: gifts
       summary: Delete a rule
       parameters:
@@ -302,6 +310,7 @@ paths:
     post:
       tags: [gifts]
       operationId: backtestGiftRule
+      x-stability: beta
       x-scope: gifts
       summary: Estimate the cost of a rule over the last 30 days
       description: >-
@@ -347,6 +356,7 @@ paths:
     put:
       tags: [gifts]
       operationId: watchGifts
+      x-stability: beta
       x-scope: gifts
       summary: Enable or disable notifications about new gifts
       parameters:
@@ -385,6 +395,7 @@ paths:
     get:
       tags: [attempts]
       operationId: listOwnExams
+      x-stability: beta
       x-scope: me
       summary: List the exams you can take or have taken
       responses:
@@ -406,6 +417,7 @@ paths:
     get:
       tags: [attempts]
       operationId: getOwnExam
+      x-stability: beta
       x-scope: me
       summary: Get an exam with your attempts and results
       parameters:
@@ -426,6 +438,7 @@ paths:
     post:
       tags: [attempts]
       operationId: startAttempt
+      x-stability: beta
       x-scope: me
       summary: Start an attempt
       parameters:
@@ -462,6 +475,7 @@ paths:
     get:
       tags: [attempts]
       operationId: getOwnAttempt
+      x-stability: beta
       x-scope: me
       summary: Get your attempt, with its questions while it is in progress
       parameters:
@@ -482,6 +496,7 @@ paths:
     put:
       tags: [attempts]
       operationId: saveAnswer
+      x-stability: beta
       x-scope: me
       summary: Answer a question
       description: >-
@@ -530,6 +545,7 @@ paths:
     post:
       tags: [attempts]
       operationId: submitAttempt
+      x-stability: beta
       x-scope: me
       summary: Submit an attempt
       parameters:
@@ -562,6 +578,7 @@ paths:
     get:
       tags: [certificates]
       operationId: listCertificateTemplates
+      x-stability: beta
       x-scope: rewards
       summary: List the certificate templates of your courses
       description: >-
@@ -586,6 +603,7 @@ paths:
     get:
       tags: [certificates]
       operationId: getCertificateTemplate
+      x-stability: beta
       x-scope: rewards
       summary: Get a template and its eligible students
       responses:
@@ -600,6 +618,7 @@ paths:
     put:
       tags: [certificates]
       operationId: saveCertificateTemplate
+      x-stability: beta
       x-scope: rewards
       summary: Create, update, enable or disable a template
       description: >-
@@ -641,6 +660,7 @@ paths:
     delete:
       tags: [certificates]
       operationId: deleteCertificateTemplate
+      x-stability: beta
       x-scope: rewards
       summary: Delete a disabled template that was never issued or purchased
       parameters:
@@ -660,6 +680,7 @@ paths:
     put:
       tags: [certificates]
       operationId: saveCertificateSignature
+      x-stability: beta
       x-scope: rewards
       summary: Set or remove the signature image
       requestBody:
@@ -685,6 +706,7 @@ paths:
     get:
       tags: [certificates]
       operationId: listCertificates
+      x-stability: beta
       x-scope: rewards
       summary: List issued and pending certificates
       parameters:
@@ -719,6 +741,7 @@ paths:
     get:
       tags: [certificates]
       operationId: getCertificate
+      x-stability: beta
       x-scope: rewards
       summary: Get a certificate
       responses:
@@ -736,6 +759,7 @@ paths:
     put:
       tags: [certificates]
       operationId: renameCertificate
+      x-stability: beta
       x-scope: rewards
       summary: Set or correct the holder's name
       description: >-
@@ -768,6 +792,7 @@ paths:
     post:
       tags: [certificates]
       operationId: revokeCertificate
+      x-stability: beta
       x-scope: rewards
       summary: Revoke a certificate
       parameters:
@@ -798,6 +823,7 @@ paths:
     post:
       tags: [certificates]
       operationId: restoreCertificate
+      x-stability: beta
       x-scope: rewards
       summary: Restore a revoked certificate
       description: >-
@@ -817,6 +843,7 @@ paths:
     get:
       tags: [own-certificates]
       operationId: listOwnCertificates
+      x-stability: beta
       x-scope: me
       summary: List your certificates and remaining requirements
       responses:
@@ -839,6 +866,7 @@ paths:
     patch:
       tags: [own-certificates]
       operationId: updateOwnCertificate
+      x-stability: beta
       x-scope: me
       summary: Update the name or visibility of your certificate
       parameters:
@@ -875,6 +903,7 @@ paths:
     post:
       tags: [signatures]
       operationId: checkCertificate
+      x-stability: beta
       x-scope: rewards
       summary: Verify a signed certificate
       description: Changes nothing. Blanks and line breaks in the JWS are ignored.
@@ -922,6 +951,7 @@ paths:
     get:
       tags: [signatures]
       operationId: listCertificateKeys
+      x-stability: beta
       x-scope: rewards
       summary: List public signing keys
       responses:
@@ -943,6 +973,7 @@ paths:
     post:
       tags: [signatures]
       operationId: rotateCertificateKey
+      x-stability: beta
       x-scope: rewards
       summary: Rotate the certificate signing key
       description: For admins.
@@ -996,6 +1027,7 @@ paths:
     get:
       tags: [exams]
       operationId: listExams
+      x-stability: beta
       x-scope: rewards
       summary: List the exams of your courses
       responses:
@@ -1018,6 +1050,7 @@ paths:
     post:
       tags: [exams]
       operationId: createExam
+      x-stability: beta
       x-scope: rewards
       summary: Create an exam
       description: Omitted settings default to the values in the example response.
@@ -1065,6 +1098,7 @@ paths:
     get:
       tags: [exams]
       operationId: getExam
+      x-stability: beta
       x-scope: rewards
       summary: Get an exam with its questions and their correct answers
       description: Only for those who may change the course.
@@ -1085,6 +1119,7 @@ paths:
     patch:
       tags: [exams]
       operationId: updateExam
+      x-stability: beta
       x-scope: rewards
       summary: Update an exam's title or settings
       description: Attempts in progress and past results are not affected.
@@ -1122,6 +1157,7 @@ paths:
     delete:
       tags: [exams]
       operationId: deleteExam
+      x-stability: beta
       x-scope: rewards
       summary: Delete an exam with its questions and results
       parameters:
@@ -1146,6 +1182,7 @@ paths:
     post:
       tags: [exams]
       operationId: addExamQuestion
+      x-stability: beta
       x-scope: rewards
       summary: Add a question
       parameters:
@@ -1182,6 +1219,7 @@ paths:
     put:
       tags: [exams]
       operationId: updateExamQuestion
+      x-stability: beta
       x-scope: rewards
       summary: Replace a question
       description: Resets its statistics.
@@ -1215,6 +1253,7 @@ paths:
     delete:
       tags: [exams]
       operationId: deleteExamQuestion
+      x-stability: beta
       x-scope: rewards
       summary: Delete a question
       parameters:
@@ -1239,6 +1278,7 @@ paths:
     post:
       tags: [exams]
       operationId: importExamQuestions
+      x-stability: beta
       x-scope: rewards
       summary: Import questions from text
       description: GIFT, numbered questions with options (Aiken too), or a table. Valid questions are added and invalid ones get an error; the same text sent again adds nothing.
@@ -1283,6 +1323,7 @@ paths:
     get:
       tags: [exams]
       operationId: listStepikQuestions
+      x-stability: beta
       x-scope: rewards
       summary: List Stepik steps available for import
       responses:
@@ -1308,6 +1349,7 @@ paths:
     post:
       tags: [exams]
       operationId: loadStepikQuestions
+      x-stability: beta
       x-scope: rewards
       summary: Load the course steps from Stepik
       parameters:
@@ -1327,6 +1369,7 @@ paths:
     post:
       tags: [exams]
       operationId: importStepikQuestions
+      x-stability: beta
       x-scope: rewards
       summary: Import loaded steps as questions
       description: Unsupported and already imported steps are skipped.
@@ -1367,6 +1410,7 @@ paths:
     get:
       tags: [exams]
       operationId: getExamStatistics
+      x-stability: beta
       x-scope: rewards
       summary: Get question statistics
       description: Each person's first answer in the newest 1,000 attempts counts, since the question's last change. Skipped questions count as incorrect.
@@ -1396,6 +1440,7 @@ paths:
     get:
       tags: [exams]
       operationId: listExamParticipants
+      x-stability: beta
       x-scope: rewards
       summary: List exam results by student
       parameters:
@@ -1428,6 +1473,7 @@ paths:
     post:
       tags: [exams]
       operationId: grantExtraAttempt
+      x-stability: beta
       x-scope: rewards
       summary: Grant a student an extra attempt
       description: The student is notified, and need not wait for the end of the pause.
@@ -1460,6 +1506,7 @@ paths:
     get:
       tags: [leaderboards]
       operationId: listOwnLeaderboards
+      x-stability: beta
       x-scope: me
       summary: Get your points and rank on each course leaderboard
       responses:
@@ -1482,6 +1529,7 @@ paths:
     put:
       tags: [leaderboards]
       operationId: updateOwnLeaderboardVisibility
+      x-stability: beta
       x-scope: me
       summary: Leave or rejoin a course leaderboard
       description: A hidden student appears in no response and does not affect other ranks.
@@ -1517,6 +1565,7 @@ paths:
     get:
       tags: [leaderboards]
       operationId: listLeaderboardSettings
+      x-stability: beta
       x-scope: rewards
       summary: List the leaderboard settings of your courses
       responses:
@@ -1539,6 +1588,7 @@ paths:
     put:
       tags: [leaderboards]
       operationId: updateLeaderboardSettings
+      x-stability: beta
       x-scope: rewards
       summary: Enable or disable a course leaderboard
       description: The leaderboard is complete a few seconds after it is enabled.

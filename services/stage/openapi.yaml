@@ -17,6 +17,7 @@ paths:
     get:
       tags: [studio]
       operationId: getStream
+      x-stability: beta
       x-scope: sales
       summary: Get the stream state and encoder statistics
       description: The statistics are at most a few seconds old.
@@ -36,6 +37,7 @@ paths:
     get:
       tags: [studio]
       operationId: getStreamKey
+      x-stability: beta
       x-scope: sales
       summary: Get the server URL and stream key
       description: Requires permission to edit the course. Anyone with the key can stream to the viewers.
@@ -65,6 +67,7 @@ paths:
     post:
       tags: [studio]
       operationId: startStream
+      x-stability: beta
       x-scope: sales
       summary: Go live
       description: >-
@@ -87,6 +90,7 @@ paths:
     post:
       tags: [studio]
       operationId: endStream
+      x-stability: beta
       x-scope: sales
       summary: End a stream
       description: >-
@@ -108,6 +112,7 @@ paths:
     post:
       tags: [studio]
       operationId: reopenStream
+      x-stability: beta
       x-scope: sales
       summary: Reopen a stream
       description: Possible for six hours after the end of the stream or of the show. Generates a new key.
@@ -128,6 +133,7 @@ paths:
     post:
       tags: [studio]
       operationId: resetStreamKey
+      x-stability: beta
       x-scope: sales
       summary: Disconnect the encoder and reset the stream key
       description: A live stream is `away` until an encoder connects with the new key.
@@ -148,6 +154,7 @@ paths:
     get:
       tags: [recordings]
       operationId: getRecording
+      x-stability: beta
       x-scope: sales
       summary: Get the recording status and free disk space
       description: A recording is created automatically when the stream ends.
@@ -164,6 +171,7 @@ paths:
     delete:
       tags: [recordings]
       operationId: deleteRecording
+      x-stability: beta
       x-scope: sales
       summary: Permanently delete a recording
       description: Viewers lose access. A video added to a lesson is kept.
@@ -183,6 +191,7 @@ paths:
     post:
       tags: [recordings]
       operationId: retryRecording
+      x-stability: beta
       x-scope: sales
       summary: Retry processing a failed recording
       description: Changes nothing in any other state.
@@ -202,6 +211,7 @@ paths:
     post:
       tags: [recordings]
       operationId: keepRecording
+      x-stability: beta
       x-scope: sales
       summary: Keep a recording for at least 90 days from now
       description: Viewer access is unchanged.
@@ -221,6 +231,7 @@ paths:
     post:
       tags: [recordings]
       operationId: downloadRecording
+      x-stability: beta
       x-scope: sales
       summary: Get an MP4 download URL
       description: >-
@@ -240,6 +251,7 @@ paths:
     get:
       tags: [recordings]
       operationId: getOwnRecording
+      x-stability: beta
       x-scope: me
       summary: Get your access to a recording
       description: Returns `none` if the show does not exist or you have no ticket.
@@ -258,6 +270,7 @@ paths:
     get:
       tags: [stream-chat]
       operationId: getOwnChat
+      x-stability: beta
       x-scope: me
       summary: Get the live chat
       responses:
@@ -292,6 +305,7 @@ paths:
     post:
       tags: [stream-chat]
       operationId: sendChatMessage
+      x-stability: beta
       x-scope: me
       summary: Send a chat message
       description: >-
@@ -330,6 +344,7 @@ paths:
     post:
       tags: [stream-chat]
       operationId: reactInChat
+      x-stability: beta
       x-scope: me
       summary: Send reactions
       description: A second request within a second returns 409.
@@ -363,6 +378,7 @@ paths:
     get:
       tags: [stream-chat]
       operationId: getChat
+      x-stability: beta
       x-scope: sales
       summary: List all chat messages, including hidden ones, and course bans
       parameters:
@@ -402,6 +418,7 @@ paths:
     put:
       tags: [stream-chat]
       operationId: setChatRules
+      x-stability: beta
       x-scope: sales
       summary: Set slow mode and “questions only”
       parameters:
@@ -433,6 +450,7 @@ paths:
     put:
       tags: [stream-chat]
       operationId: pinChatMessage
+      x-stability: beta
       x-scope: sales
       summary: Pin a staff message above the chat, replacing the previous one
       parameters:
@@ -460,6 +478,7 @@ paths:
     delete:
       tags: [stream-chat]
       operationId: unpinChatMessage
+      x-stability: beta
       x-scope: sales
       summary: Unpin the message
       parameters:
@@ -472,6 +491,7 @@ paths:
     delete:
       tags: [stream-chat]
       operationId: hideChatMessage
+      x-stability: beta
       x-scope: sales
       summary: Hide a message from all viewers
       parameters:
@@ -491,6 +511,7 @@ paths:
     post:
       tags: [stream-chat]
       operationId: banFromChat
+      x-stability: beta
       x-scope: sales
       summary: Ban a message's sender from all chats of the course
       description: The sender's messages in this chat are hidden. The sender can still watch.
@@ -528,6 +549,7 @@ paths:
     delete:
       tags: [stream-chat]
       operationId: liftChatBan
+      x-stability: beta
       x-scope: sales
       summary: Lift a ban
       parameters:
@@ -545,6 +567,7 @@ paths:
     post:
       tags: [stream-tokens]
       operationId: getStreamToken
+      x-stability: beta
       x-scope: me
       summary: Get a playback URL for one device
       description: >-
@@ -583,6 +606,7 @@ paths:
     get:
       tags: [stream-sales]
       operationId: getStreamSales
+      x-stability: beta
       x-scope: sales
       summary: Get the offer, available products and orders of a stream
       parameters:
@@ -604,6 +628,7 @@ paths:
     patch:
       tags: [stream-sales]
       operationId: updateStreamSales
+      x-stability: beta
       x-scope: sales
       summary: Set or remove the offer, or enable or disable tips
       parameters:
@@ -647,6 +672,7 @@ paths:
     get:
       tags: [stream-sales]
       operationId: getOwnStreamOffer
+      x-stability: beta
       x-scope: me
       summary: Get the product card of a stream
       description: A product that would add nothing to what you have is not offered.
@@ -670,6 +696,7 @@ paths:
     post:
       tags: [stream-sales]
       operationId: setTipMessage
+      x-stability: beta
       x-scope: me
       summary: Set the message for a tip
       description: >-
@@ -712,6 +739,7 @@ paths:
     get:
       tags: [stream-analytics]
       operationId: getStreamAnalytics
+      x-stability: beta
       x-scope: sales
       summary: Get stream analytics
       parameters:
@@ -777,6 +805,7 @@ paths:
     get:
       tags: [stream-analytics]
       operationId: listStreamViewers
+      x-stability: beta
       x-scope: sales
       summary: List viewers and their watch time
       parameters:
@@ -820,6 +849,7 @@ paths:
     put:
       tags: [stream-analytics]
       operationId: rateStream
+      x-stability: beta
       x-scope: me
       summary: Rate a stream, or update your rating
       parameters:

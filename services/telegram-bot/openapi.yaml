@@ -12,6 +12,7 @@ paths:
     get:
       tags: [channel members]
       operationId: listOwnChannels
+      x-stability: beta
       x-scope: me
       summary: List your channels
       responses:
@@ -50,6 +51,7 @@ paths:
     get:
       tags: [channel members]
       operationId: listChannelMembers
+      x-stability: beta
       x-scope: sales
       summary: List the known members of a channel
       description: >-
@@ -101,6 +103,7 @@ paths:
     post:
       tags: [channel members]
       operationId: decideOnChannelMembers
+      x-stability: beta
       x-scope: sales
       summary: Set whether members without access are removed
       parameters:
@@ -136,6 +139,7 @@ paths:
     get:
       tags: [messages]
       operationId: listBroadcasts
+      x-stability: beta
       x-scope: read
       summary: List broadcasts in your courses
       parameters:
@@ -162,6 +166,7 @@ paths:
     post:
       tags: [messages]
       operationId: sendBroadcast
+      x-stability: beta
       x-scope: people
       summary: Send a broadcast
       description: >-
@@ -206,6 +211,7 @@ paths:
     post:
       tags: [messages]
       operationId: previewBroadcast
+      x-stability: beta
       x-scope: people
       summary: Preview a broadcast and count its recipients
       requestBody:
@@ -242,6 +248,7 @@ paths:
     get:
       tags: [messages]
       operationId: getBroadcast
+      x-stability: beta
       x-scope: read
       summary: Get a broadcast and its delivery statuses
       parameters:
@@ -296,6 +303,7 @@ paths:
     post:
       tags: [messages]
       operationId: stopBroadcast
+      x-stability: beta
       x-scope: people
       summary: Stop a broadcast
       description: >-
@@ -335,6 +343,7 @@ paths:
     get:
       tags: [messages]
       operationId: listAutomatedMessages
+      x-stability: beta
       x-scope: read
       summary: List the automated messages of a course
       responses:
@@ -360,6 +369,7 @@ paths:
     put:
       tags: [messages]
       operationId: updateAutomatedMessage
+      x-stability: beta
       x-scope: people
       summary: Update, enable or disable an automated message
       description: >-
@@ -392,6 +402,7 @@ paths:
     get:
       tags: [channels]
       operationId: listChannels
+      x-stability: beta
       x-scope: sales
       summary: List channels of your courses and channels you added the bot to
       parameters:
@@ -421,6 +432,7 @@ paths:
     get:
       tags: [channels]
       operationId: getChannel
+      x-stability: beta
       x-scope: sales
       summary: Get a channel
       responses:
@@ -452,6 +464,7 @@ paths:
     patch:
       tags: [channels]
       operationId: updateChannel
+      x-stability: beta
       x-scope: sales
       summary: Set the course of a channel and who has free access
       description: >-
@@ -483,6 +496,7 @@ paths:
     delete:
       tags: [channels]
       operationId: disconnectChannel
+      x-stability: beta
       x-scope: sales
       summary: Disconnect a channel from its course and products
       description: No members are removed. Rejected while the channel has buyers and the bot is active in it.

@@ -8,6 +8,7 @@ paths:
     get:
       tags: [webhooks]
       operationId: listWebhooks
+      x-stability: stable
       x-scope: courses
       summary: List your webhooks
       description: An admin key or the admin token lists all webhooks.
@@ -35,6 +36,7 @@ paths:
     post:
       tags: [webhooks]
       operationId: createWebhook
+      x-stability: stable
       x-scope: courses
       summary: Create a webhook
       description: |
@@ -96,6 +98,7 @@ paths:
     get:
       tags: [webhooks]
       operationId: getWebhook
+      x-stability: stable
       x-scope: courses
       summary: Get a webhook
       responses:
@@ -126,6 +129,7 @@ paths:
     patch:
       tags: [webhooks]
       operationId: updateWebhook
+      x-stability: stable
       x-scope: courses
       summary: Update, pause or resume a webhook
       description: |
@@ -175,6 +179,7 @@ paths:
     delete:
       tags: [webhooks]
       operationId: deleteWebhook
+      x-stability: stable
       x-scope: courses
       summary: Delete a webhook and its log
       parameters:
@@ -197,6 +202,7 @@ paths:
     post:
       tags: [webhooks]
       operationId: rotateWebhookSecret
+      x-stability: stable
       x-scope: courses
       summary: Rotate the signing secret
       description: The secret is returned only in this response. Events are also signed with the previous one for 24 hours.
@@ -236,6 +242,7 @@ paths:
     post:
       tags: [webhooks]
       operationId: testWebhook
+      x-stability: stable
       x-scope: courses
       summary: Send test event
       description: Its type is `webhook_test`. The response appears in the list of deliveries.
@@ -267,6 +274,7 @@ paths:
     get:
       tags: [webhooks]
       operationId: listWebhookDeliveries
+      x-stability: stable
       x-scope: courses
       summary: List deliveries and their responses
       description: Kept for 30 days.
@@ -335,6 +343,7 @@ paths:
     post:
       tags: [webhooks]
       operationId: resendWebhookEvents
+      x-stability: stable
       x-scope: courses
       summary: Resend events
       description: |

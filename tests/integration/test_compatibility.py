@@ -51,6 +51,10 @@ def frozen(tmp_path_factory):
     for path in (path for pattern in COPIED for path in ROOT.glob(pattern)):
         (tree / path.relative_to(ROOT)).parent.mkdir(parents=True, exist_ok=True)
         shutil.copy(path, tree / path.relative_to(ROOT))
+    stable = (tree / API).read_text().replace("x-stability: beta", "x-stability: stable")
+    (tree / API).write_text(stable)
+    assert "GET /v1/guests is a stable list" in lint(tree).stderr
+    (tree / API).write_text(stable.replace("x-stability: stable", "x-stability: stable\n      x-bound: Few."))
     set_version(tree, "1.0.0")
     assert "nothing is released yet" in lint(tree).stdout
     assert "is not frozen" in lint(tree, "--release").stderr
@@ -87,6 +91,7 @@ def test_each_incompatible_change_is_named(tree):
         ("proto-schemas/events/undo_requested.v1.schema.json", '"revoke"]', '"revoke", "skip"]', "`enum`"),
         (API, "  /v1/guest-links:", "  /v1/links:", "GET /v1/guest-links was removed"),
         (API, "operationId: listGuests", "operationId: getGuests", "GET /v1/guests: `operationId`"),
+        (API, "x-stability: stable", "x-stability: beta", "GET /v1/guests is no longer stable"),
         (API, "x-scope: grants", "x-scope: none", "GET /v1/guests no longer accepts the same credentials"),
         (API, "required: [guests]", "required: []", "GET /v1/guests 200.application/json: `required`"),
         (API, "guests: {type: array,", "guests: {nullable: true, type: array,", "200.application/json.guests: `type`"),
@@ -122,6 +127,7 @@ def test_additions_pass_and_must_be_frozen_for_a_release(tree):
     edit(tree, EVENT, '"properties": {', '"properties": {"reason": {"type": "string"},')
     edit(tree, API, COURSE_FIELD, f"{COURSE_FIELD.replace('1}', '0}')}\n                note: {{type: string}}")
     edit(tree, API, "required: [course_id, email]", "required: [email]")
+    edit(tree, "services/stage/openapi.yaml", "  peak_db:", "  loudest_db:")  # a field of a beta operation
     edit(tree, API, "summary: List guests", "summary: List all guests")
     result = lint(tree)
     assert result.returncode == 0, result.stderr
