@@ -109,7 +109,9 @@ def expand_placeholders(text, place, among=None):
                 for daemon, token in setting_by_program("GATEWAY_TOKEN", among).items()
             )
         if match[1] == "daemon_urls":
-            return ",".join(f"{daemon}={place('inner', daemon)}" for daemon in setting_by_program("INTERNAL_PORT", among))
+            return ",".join(
+                f"{daemon}={place('inner', daemon)}" for daemon in setting_by_program("INTERNAL_PORT", among)
+            )
         return place(match[1], match[2])
 
     return re.sub(r"\{([a-z_]+)(?::([A-Za-z0-9_-]+))?\}", one, text)

@@ -37,7 +37,9 @@ class _Forms(html.parser.HTMLParser):
             elif "checked" in a:
                 fields[a["name"]] = a.get("value") or "on"
         elif tag == "button" and a.get("name") == "payment_method" and self.all and self.all[-1][0].endswith("/order"):
-            self.all[-1][1].setdefault("payment_method", a["value"])  # the first payment method, as Enter would choose it
+            self.all[-1][1].setdefault(
+                "payment_method", a["value"]
+            )  # the first payment method, as Enter would choose it
         elif tag == "option" and self._select and ("selected" in a or self._select not in self.all[-1][1]):
             self.all[-1][1][self._select] = a.get("value") or ""
 

@@ -28,8 +28,8 @@ try {
             stripe_at = env.url("STRIPE_URL", "base URL of the Stripe API", std::string(stripe_url));
             crypto_pay_at =
                 env.url("CRYPTO_PAY_URL", "base URL of the Crypto Pay API", std::string(crypto_pay_url));
-            years = static_cast<int>(env.integer(
-                "ORDER_RETENTION_YEARS", "years to retain orders after the buyer account is deleted", 0, 100, 5));
+            years = static_cast<int>(env.integer("ORDER_RETENTION_YEARS",
+                "years to retain orders after the buyer account is deleted", 0, 100, 5));
             env.reject_known_secrets({yookassa_at, stripe_at, crypto_pay_at});
         }};
     auto& db = daemon.database();

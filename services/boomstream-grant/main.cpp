@@ -29,7 +29,8 @@ try {
     daemon.run_periodically(15s, "report", [&] { return grants.report_health(); });
     daemon.run_periodically(15s, "move_old_codes", [&] { return grants.migrate_shared_codes(); });
     daemon.run_periodically(15s, "move_from_groups", [&] { return grants.migrate_from_groups(); });
-    daemon.run_when(video_metadata_is_due, "fetch-video-metadata", [&] { return grants.sync_video_metadata(); });
+    daemon.run_when(
+        video_metadata_is_due, "fetch-video-metadata", [&] { return grants.sync_video_metadata(); });
     daemon.run_periodically(10min, "order_daily_audits", [&] { return grants.request_daily_audits(); });
 
     return daemon.run({grants});

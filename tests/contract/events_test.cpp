@@ -119,8 +119,8 @@ TEST_CASE("every event is published by the source in its example and has a consu
         CHECK(publishers[e.routing_key].contains(c.example.at("source").get<std::string>()));
         // Any daemon may request a notification, write an audit entry, change an entitlement or request a sync. Every
         // other event has a single publisher.
-        static const std::set<std::string> of_many{
-            "notification_requested", "audit_entry_created", "entitlement_changed", "access_rule_changed", "sync_requested"};
+        static const std::set<std::string> of_many{"notification_requested", "audit_entry_created",
+            "entitlement_changed", "access_rule_changed", "sync_requested"};
         if (e.type == "listings_changed") // each daemon publishes its own listings
             CHECK(publishers[e.routing_key] == with_listings);
         else

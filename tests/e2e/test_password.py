@@ -33,9 +33,9 @@ def test_students_set_passwords_and_change_addresses_by_email(world):
         )
         == [("failed", True)],
     )
-    waiting = world.sql("select count(*) from accounts.mail_queue where state = 'waiting' or secret_ciphertext is not null")[
-        0
-    ][0]
+    waiting = world.sql(
+        "select count(*) from accounts.mail_queue where state = 'waiting' or secret_ciphertext is not null"
+    )[0][0]
     assert not waiting, f"{waiting} messages are still pending"
     log = world.log("web-gateway")
     for secret in json.loads(output.splitlines()[-1])["secrets"]:

@@ -310,7 +310,9 @@ def test_renewal_is_refused_where_it_cannot_work(shop):
         assert "refused to save" in shop.visit(AUTHOR).get("/admin/sales/payment-methods/yookassa")
     finally:
         shop.world.control("PUT", "/payments/yookassa", {"recurring": True})
-        shop.visit(AUTHOR).send("/admin/sales/payment-methods/yookassa", "/admin/sales/payment-methods/yookassa", offers_renewal="on")
+        shop.visit(AUTHOR).send(
+            "/admin/sales/payment-methods/yookassa", "/admin/sales/payment-methods/yookassa", offers_renewal="on"
+        )
 
 
 def test_bot_sells_a_subscription_in_the_chat(shop):

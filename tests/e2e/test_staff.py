@@ -93,7 +93,9 @@ def test_admin_helps_a_student_and_redrives_a_message(world, lesson):
     # They fail again on each retry, so every screen has them: two, for different reasons.
     for body in ("not json", "{}"):
         world.publish(QUEUE, body)
-    eventually(30, "the messages are parked", lambda: "2 dead letters in total" in world.ctl("dead-letters", "list").stdout)
+    eventually(
+        30, "the messages are parked", lambda: "2 dead letters in total" in world.ctl("dead-letters", "list").stdout
+    )
     run_node("staff.mjs", world.gateway_url, SCREENSHOTS, lesson, QUEUE)
     redriven = world.sql(
         "select count(*) from accounts.audit_log where what = 'messages.redrive' and why = 'try it once more'"

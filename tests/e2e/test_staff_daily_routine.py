@@ -94,7 +94,10 @@ def add_team(world):
             "POST", "/v1/users", {"email": f"{name}@example.org", "first_name": name.title(), "locale": "en"}
         )["id"]
         world.sql(
-            "insert into accounts.team_members (course_id, user_id, permissions) values (%s, %s, %s)", COURSE, user, permissions
+            "insert into accounts.team_members (course_id, user_id, permissions) values (%s, %s, %s)",
+            COURSE,
+            user,
+            permissions,
         )
 
 

@@ -65,7 +65,10 @@ def school():
         go_live(school, webinar)
         school.tonight = box_office.add_show(school, title="Вечер живого кода с разбором ваших проектов", hours=5)
         box_office.buy(school, owner, school.tonight)
-        school.unlinked_paths += [f"/shop/{webinar['ticket_types'][0]['ticket_type_id']}/waitlist", f"/live/{webinar['show_id']}/chat"]
+        school.unlinked_paths += [
+            f"/shop/{webinar['ticket_types'][0]['ticket_type_id']}/waitlist",
+            f"/live/{webinar['show_id']}/chat",
+        ]
         yield school
         world.assert_no_crashes()
 

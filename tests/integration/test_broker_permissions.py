@@ -68,7 +68,9 @@ def world():
         eval_on_broker(f'rabbit_auth_backend_internal:delete_user(<<"{user}">>, <<"tests">>).')
 
 
-@pytest.mark.parametrize("daemon, awaited", [("stepik-sync", "unrouted"), ("monitor", "web-gateway.event-log.retry.10m")])
+@pytest.mark.parametrize(
+    "daemon, awaited", [("stepik-sync", "unrouted"), ("monitor", "web-gateway.event-log.retry.10m")]
+)
 def test_daemon_has_a_permission_on_all_that_it_inspects(world, daemon, awaited):
     with recording_proxy(world) as proxy:
         url = url_of(world, daemon, proxy.server_address[1])

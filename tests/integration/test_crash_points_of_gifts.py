@@ -38,7 +38,10 @@ class GiftCrashRun(CrashRun):
 
     def settled(self):
         """The author retries until a purchase is in progress; rewards may be down."""
-        if self.gift_scenario.count("rewards.gift_purchases", "state in ('requested', 'unknown', 'done')") < self.passed:
+        if (
+            self.gift_scenario.count("rewards.gift_purchases", "state in ('requested', 'unknown', 'done')")
+            < self.passed
+        ):
             with contextlib.suppress(Failed, OSError, http.client.HTTPException):
                 self.gift_scenario.give()
         return self.gift_scenario.is_settled()

@@ -31,8 +31,12 @@ class PurchaseCrashRun(CrashRun):
     def start(self, daemon, at):
         """The dead daemon's leases on payments and refunds last 45 s more, so this expires them."""
         for held in ("payments", "refunds"):
-            self.world.sql(f"update billing.{held} set next_check_at = now(), claimed_until = null where next_check_at is not null")
-        self.world.sql("update billing.payments set next_reversal_check_at = now() where next_reversal_check_at is not null")
+            self.world.sql(
+                f"update billing.{held} set next_check_at = now(), claimed_until = null where next_check_at is not null"
+            )
+        self.world.sql(
+            "update billing.payments set next_reversal_check_at = now() where next_reversal_check_at is not null"
+        )
         return super().start(daemon, at)
 
     def start_operation(self):

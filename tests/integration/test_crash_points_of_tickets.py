@@ -33,7 +33,9 @@ class TicketCrashRun(CrashRun):
         for schema in ("tickets", "billing"):
             self.world.sql(f"update {schema}.outbox set claimed_until = now() where claimed_until is not null")
         for held in ("payments", "refunds"):
-            self.world.sql(f"update billing.{held} set next_check_at = now(), claimed_until = null where next_check_at is not null")
+            self.world.sql(
+                f"update billing.{held} set next_check_at = now(), claimed_until = null where next_check_at is not null"
+            )
         self.people = add_person(self.school), add_person(self.school)
         return super().start(daemon, at)
 

@@ -291,7 +291,9 @@ def test_the_graduate_has_her_rewards(demo, site):
     )[1]
     assert "Number of questions <strong>5<" in maria.get(exam), f"the exam lacks questions:\n{maria.get(exam)}"
     eventually(
-        60, "the graduate has points", lambda: re.search(r"[1-9][0-9,]+</strong> total points", maria.get("/leaderboard"))
+        60,
+        "the graduate has points",
+        lambda: re.search(r"[1-9][0-9,]+</strong> total points", maria.get("/leaderboard")),
     )
     eventually(120, "a gift waits for the author", lambda: "/admin/gifts?" in author.get("/admin"))
 

@@ -304,7 +304,9 @@ def test_the_api_needs_a_token(world):
 def test_a_poison_message_is_parked_redriven_and_dropped(world):
     """The message is dead-lettered with its reason, the others continue, and a redrive needs confirmation."""
     world.publish("boomstream-grant.passes", "not json")
-    eventually(30, "the message is parked", lambda: "boomstream-grant.passes" in world.ctl("dead-letters", "list").stdout)
+    eventually(
+        30, "the message is parked", lambda: "boomstream-grant.passes" in world.ctl("dead-letters", "list").stdout
+    )
     shown = world.ctl("dead-letters", "show", "boomstream-grant.passes").stdout
     assert "reason" in shown, f"no reason shown: {shown}"
     plan = world.ctl("dead-letters", "redrive", "boomstream-grant.passes").stdout
@@ -320,7 +322,9 @@ def test_a_poison_message_is_parked_redriven_and_dropped(world):
     ], "the API does not report it"
     dead_letter_count = world.gateway("GET", queue)["messages"][0]
     assert dead_letter_count["body"] == "not json", "the API shows something else"
-    watch = world.gateway("POST", queue, {"reason": "once more", "reason_contains": dead_letter_count["reason"]})["watch"]
+    watch = world.gateway("POST", queue, {"reason": "once more", "reason_contains": dead_letter_count["reason"]})[
+        "watch"
+    ]
     eventually(30, "it has failed once more", lambda: world.gateway("GET", watch)["failed_again"] == 1)
     gone = world.ctl("dead-letters", "drop", "boomstream-grant.passes", "--yes", "--reason", "nobody knows it").stdout
     assert "1 dropped" in gone, f"it stays: {gone}"

@@ -82,7 +82,9 @@ class ChatLoadTest:
     def add_instance(self):
         """As after `--scale`: the edge finds a second address for stage, and reloads."""
         port = free_port()
-        self.world.start("stage", "stage-2", **{**self.school.media.for_stage, "MEDIA_CALLBACK_PORT": str(port), "MEDIA_DIR": ""})
+        self.world.start(
+            "stage", "stage-2", **{**self.school.media.for_stage, "MEDIA_CALLBACK_PORT": str(port), "MEDIA_DIR": ""}
+        )
         self.instances.append("stage-2")
         upstreams = self.world.log_dir / "edge.run" / "upstreams.conf"
         upstreams.write_text(upstreams.read_text().replace("\n", f"\n  server 127.0.0.1:{port} max_fails=0;\n", 1))

@@ -82,7 +82,9 @@ def check_unauthorized_encoders(studio, url):
             eventually(60, "a wrong key is refused", stranger.is_refused)
         played = subprocess.run(["ffprobe", "-v", "error", "-show_streams", url], capture_output=True, timeout=60)
         assert played.returncode != 0 and not played.stdout, "RTMP plays the stream"
-        assert studio.history() == states and studio.status()["encoder_statistics"], "a stranger has disturbed the stream"
+        assert (
+            studio.history() == states and studio.status()["encoder_statistics"]
+        ), "a stranger has disturbed the stream"
     check_duration("the encoder dies → away", 1, lambda: studio.wait_for_state("away"))
 
 
@@ -112,7 +114,10 @@ def check_no_false_alarms(school, studio, url):
                 school.world.wait_ready("stage")
             wait(0.5)
             encoder_statistics = studio.status()["encoder_statistics"]
-            assert (encoder_statistics["findings"], encoder_statistics["keyframe_seconds"]) == ([], 1), encoder_statistics
+            assert (encoder_statistics["findings"], encoder_statistics["keyframe_seconds"]) == (
+                [],
+                1,
+            ), encoder_statistics
         assert "#EXTINF:1.7" in (school.media.folder / "hls" / studio.id / "index.m3u8").read_text()
 
 

@@ -12,7 +12,9 @@ from support.world import COURSE, World, call, eventually
 
 def events(world, kind):
     """The data of the logged events, as far as a reader of the log sees them."""
-    query = "select event->'data' from accounts.event_log where type = %s and xid < pg_snapshot_xmin(pg_current_snapshot())"
+    query = (
+        "select event->'data' from accounts.event_log where type = %s and xid < pg_snapshot_xmin(pg_current_snapshot())"
+    )
     return [data for data, in world.sql(query, kind)]
 
 
@@ -42,7 +44,11 @@ def test_modules_catch_up_without_old_notifications_or_false_alarms():
         eventually(60, "they can be disabled", lambda: world.ctl("migrate", "--dry-run", **disable).returncode == 0, 1)
         add_webhook(school)
         api("PUT", f"/v1/leaderboards/{COURSE}", {"is_enabled": True})
-        api("PUT", f"/v1/certificate-templates/{uuid.uuid4()}", {"courses": [COURSE], "signer": "Boris", "is_enabled": True})
+        api(
+            "PUT",
+            f"/v1/certificate-templates/{uuid.uuid4()}",
+            {"courses": [COURSE], "signer": "Boris", "is_enabled": True},
+        )
         (issued,) = eventually(120, "the old passes earn a certificate", lambda: events(world, "certificate_issued"))
         assert issued["user_id"] == earlier["id"]
 

@@ -82,4 +82,6 @@ def test_only_staff_pay_with_test_keys(school, provider):
     for path in ("/admin/sales/orders", f"/admin/sales/ledger?order={order}", "/purchases"):
         assert "(test)" in author.get(path), path
     assert world.gateway("GET", f"/v1/orders/{order}")["is_test"]
-    assert "This is a test order" not in buyer.send(f"/purchases/{forged}", f"/purchases/{forged}/pay", payment_method=provider)
+    assert "This is a test order" not in buyer.send(
+        f"/purchases/{forged}", f"/purchases/{forged}/pay", payment_method=provider
+    )

@@ -74,7 +74,9 @@ def test_certificates_are_issued_promptly_and_verifiable():
             f" at most {seconds[-1]:.2f} s",
             flush=True,
         )
-        eventually(600, "nothing is due", lambda: not world.sql("select 1 from rewards.issuance_queue limit 1"), every=0.5)
+        eventually(
+            600, "nothing is due", lambda: not world.sql("select 1 from rewards.issuance_queue limit 1"), every=0.5
+        )
         count, elapsed = world.sql(
             "select count(*), date_part('epoch', max(issued_at) - min(since)) from rewards.certificates"
             " join rewards.certificate_templates using (template_id) where template_id = %s",

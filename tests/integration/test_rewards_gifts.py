@@ -59,7 +59,9 @@ def test_each_gift_is_paid_once_despite_faults_and_kills(world, gift_scenario):
         if gift_scenario.count("rewards.gift_purchases", "state = 'requested'") < 50:
             with contextlib.suppress(Failed, OSError, http.client.HTTPException):  # rewards may be down
                 gift_scenario.give()
-        if time.monotonic() > next_kill and gift_scenario.count("telegram.gift_calls", "state in ('waiting', 'requested')"):
+        if time.monotonic() > next_kill and gift_scenario.count(
+            "telegram.gift_calls", "state in ('waiting', 'requested')"
+        ):
             world.kill_and_restart(PROCESSES[world.kills % len(PROCESSES)])
             next_kill = time.monotonic() + rng.uniform(2, 6)
         world.sql(
@@ -82,7 +84,9 @@ def test_each_gift_is_paid_once_despite_faults_and_kills(world, gift_scenario):
         " from telegram.gift_calls where state = 'done'",
         MOVED,
     )[0]
-    absent, soonest = world.sql(f"select count(*), min({elapsed}) from telegram.gift_calls where state = 'not_completed'")[0]
+    absent, soonest = world.sql(
+        f"select count(*), min({elapsed}) from telegram.gift_calls where state = 'not_completed'"
+    )[0]
     print(
         f"{GIFTS} gifts received = done = {spent} Stars, after {world.kills} kills and these faults (SEED={SEED}):"
         f" {hits}\n"

@@ -38,7 +38,8 @@ def full_cache_digest(world):
     eventually(
         120,
         "the cache is full",
-        lambda: world.sql("select count(*) from rewards.leaderboard_entries where points = %s", POINTS)[0][0] == STUDENTS,
+        lambda: world.sql("select count(*) from rewards.leaderboard_entries where points = %s", POINTS)[0][0]
+        == STUDENTS,
         0.1,
     )
     return world.sql(

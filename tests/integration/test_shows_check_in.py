@@ -52,7 +52,9 @@ def test_check_in_reads_every_code_and_reports_duplicates():
         )
         report = check_in_report(world, show)
         listed = sorted(
-            double["number"] for double in report["duplicates"] if {double["entrance"], double["first_entrance"]} == {"A", "B"}
+            double["number"]
+            for double in report["duplicates"]
+            if {double["entrance"], double["first_entrance"]} == {"A", "B"}
         )
         print(
             f"{sum(map(len, queues))} scans merged: {report['checked_in']} came in,"

@@ -23,14 +23,23 @@ def slowest_change(school, show):
         update_show(
             school,
             show,
-            ticket_types=[{"ticket_type_id": kind["ticket_type_id"], "title": kind["title"], "currency": "RUB", "amount": str(price)}],
+            ticket_types=[
+                {
+                    "ticket_type_id": kind["ticket_type_id"],
+                    "title": kind["title"],
+                    "currency": "RUB",
+                    "amount": str(price),
+                }
+            ],
         )
         started_at = time.monotonic()
         eventually(
             120,
             "billing has the price",
             lambda: school.world.sql(
-                "select 1 from billing.prices where product_id = %s and amount = %s", kind["ticket_type_id"], price * 100
+                "select 1 from billing.prices where product_id = %s and amount = %s",
+                kind["ticket_type_id"],
+                price * 100,
             ),
             0.01,
         )

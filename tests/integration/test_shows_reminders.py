@@ -48,9 +48,9 @@ def test_each_student_is_reminded_once_despite_kills():
         eventually(
             600,
             "telegram-bot has every reminder",
-            lambda: world.sql("select count(*) from telegram.notification_requests where starts_with(fact, 'show_reminder/')")[
-                0
-            ][0]
+            lambda: world.sql(
+                "select count(*) from telegram.notification_requests where starts_with(fact, 'show_reminder/')"
+            )[0][0]
             == admitted,
             every=0.5,
         )

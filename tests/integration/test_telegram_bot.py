@@ -32,7 +32,9 @@ def check_unlock_notification(world, phone, stepik_id, lesson, title):
     eventually(
         60,
         "the notification is in the ledger",
-        lambda: world.sql("select 1 from telegram.v_notifications where lesson_id = %s and notified_at is not null", lesson),
+        lambda: world.sql(
+            "select 1 from telegram.v_notifications where lesson_id = %s and notified_at is not null", lesson
+        ),
     )
 
 

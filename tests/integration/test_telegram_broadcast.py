@@ -74,7 +74,10 @@ def check_deliveries(world, readers, blocked):
         e["chat"] for e in ledger["entries"] if e["deed"] == "sent" and MESSAGE in e["text"] and e["chat"] in readers
     )
     unconfirmed = {
-        chat for chat, in world.sql("select chat_id from telegram.messages where priority = 2 and unconfirmed_at is not null")
+        chat
+        for chat, in world.sql(
+            "select chat_id from telegram.messages where priority = 2 and unconfirmed_at is not null"
+        )
     }
     twice = [chat for chat, n in got.items() if n > 1]
     lost = readers - set(blocked) - set(got) - unconfirmed

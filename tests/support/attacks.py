@@ -336,7 +336,9 @@ def progress_checks(target):
 def grants_and_revokes(target):
     """An author unlocks and locks one lesson, which costs calls to Boomstream."""
     body = {"user": target.student_email, "course": target.course, "lesson": target.lesson, "reason": "A test"}
-    grant, revoke = (repeated_call(target, target.author_key, "POST", p, body) for p in ("/v1/grants", "/v1/revocations"))
+    grant, revoke = (
+        repeated_call(target, target.author_key, "POST", p, body) for p in ("/v1/grants", "/v1/revocations")
+    )
     return lambda: (grant(), revoke())[1]
 
 

@@ -110,7 +110,9 @@ class BotCrawler:
         ((failure,),) = eventually(120, f"the bot has handled {what}", lambda: sql(handled, chat, last), every=0.02)
         self.after_turn(what)
         assert failure is None, what
-        unsent = "select 1 from telegram.messages where chat_id = %s and priority = 0 and state in ('waiting', 'sending')"
+        unsent = (
+            "select 1 from telegram.messages where chat_id = %s and priority = 0 and state in ('waiting', 'sending')"
+        )
         eventually(60, f"the bot has responded to {what}", lambda: not sql(unsent, chat), every=0.02)
         self._messages = self.phone.messages()
         changed = [message for message in self._messages if message not in before]

@@ -70,7 +70,8 @@ def add_show(school, ticket_types=(("Партер", "500", None),), hours=72, **
             "venue": "Москва, Тверская, 7",
             "state": "announced",
             "ticket_types": [
-                {"title": title, "currency": "RUB", "amount": price, "capacity": capacity} for title, price, capacity in ticket_types
+                {"title": title, "currency": "RUB", "amount": price, "capacity": capacity}
+                for title, price, capacity in ticket_types
             ],
             **changes,
         },
@@ -160,12 +161,25 @@ def update_show(school, show, **changes):
     """Saves `show`, a response of the API, with these changes. Returns the new response."""
     kept = {
         name: show[name]
-        for name in ("course_id", "title", "starts_at", "ends_at", "time_zone", "is_online", "venue", "capacity", "state")
+        for name in (
+            "course_id",
+            "title",
+            "starts_at",
+            "ends_at",
+            "time_zone",
+            "is_online",
+            "venue",
+            "capacity",
+            "state",
+        )
     }
     ticket_types = [
-        {name: kind[name] for name in ("ticket_type_id", "title", "currency", "amount", "capacity")} for kind in show["ticket_types"]
+        {name: kind[name] for name in ("ticket_type_id", "title", "currency", "amount", "capacity")}
+        for kind in show["ticket_types"]
     ]
-    return school.world.gateway("PUT", f"/v1/shows/{show['show_id']}", {**kept, "ticket_types": ticket_types, **changes})
+    return school.world.gateway(
+        "PUT", f"/v1/shows/{show['show_id']}", {**kept, "ticket_types": ticket_types, **changes}
+    )
 
 
 def receipts_of(school, order_id):

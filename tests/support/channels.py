@@ -26,7 +26,9 @@ def link_telegram(school, account, starts=True):
     """Links a new person on Telegram to the account ({"id": …}) and returns the Phone. With `starts`, the person sends /start."""
     phone = new_telegram_user(school, account.get("first_name") or "Somebody")
     school.world.sql(
-        "update accounts.users set telegram_id = %s, telegram_verified_at = now() where id = %s", phone.id, account["id"]
+        "update accounts.users set telegram_id = %s, telegram_verified_at = now() where id = %s",
+        phone.id,
+        account["id"],
     )
     if starts:
         phone.send("/start")
@@ -80,7 +82,12 @@ def connect_channel(school, owner=None, course=COURSE, with_course=False, shows=
 def set_status(school, chat, person, status, by=None, permissions=None):
     """`by` (the owner, if left out) makes the person or bot an "administrator", a "member", "left" or "kicked" (banned)."""
     _control(
-        school, "PUT", f"chats/{chat}/members/{_id(person)}", status=status, by=_id(by), permissions=permissions and list(permissions)
+        school,
+        "PUT",
+        f"chats/{chat}/members/{_id(person)}",
+        status=status,
+        by=_id(by),
+        permissions=permissions and list(permissions),
     )
 
 

@@ -201,7 +201,9 @@ def draft_and_approve(school, show, channel_id, response, is_stubborn):
     )
     if draft["state"] == "ready":
         world.gateway(
-            "POST", f"/v1/posts/{post['post_id']}/approve", {**accept_draft(world, post, draft), "confirms_warnings": True}
+            "POST",
+            f"/v1/posts/{post['post_id']}/approve",
+            {**accept_draft(world, post, draft), "confirms_warnings": True},
         )
     return draft["failure"] or ("at once" if draft["calls"] == 1 else "corrected")
 

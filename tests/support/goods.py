@@ -7,7 +7,14 @@ from support.world import COURSE, call
 
 DESIGN = {"courses": [COURSE], "language": "en", "signer": "Boris"}
 PACKAGE = {"course_id": COURSE, "title": "Reviews", "submissions_per_day": 2}
-SEASON = {"course_id": COURSE, "title": "Season", "term": "month", "currency": "RUB", "amount": "900", "is_enabled": False}
+SEASON = {
+    "course_id": COURSE,
+    "title": "Season",
+    "term": "month",
+    "currency": "RUB",
+    "amount": "900",
+    "is_enabled": False,
+}
 
 
 def product_body(roubles="500", **content):

@@ -50,7 +50,9 @@ class LargeSchool:
         self.students.grow_to(students)
         self._add_rows_around_students()
         self._start_daemons()
-        eventually(120, "the stuck students are noted", lambda: self.world.sql("table accounts.at_risk_students limit 1"))
+        eventually(
+            120, "the stuck students are noted", lambda: self.world.sql("table accounts.at_risk_students limit 1")
+        )
 
     def promote_student(self, role):
         """Makes a student an "owner" or "administrator", who then sees both kinds of screens. Returns the Telegram
@@ -107,7 +109,11 @@ class LargeSchool:
 
         ids["exam"], ids["exam_question"] = add_exam(api, COURSE)
         api("PUT", f"/v1/leaderboards/{COURSE}", {"is_enabled": True})
-        api("PUT", f"/v1/certificate-templates/{ids['design']}", {"courses": [COURSE], "signer": "Boris", "is_enabled": True})
+        api(
+            "PUT",
+            f"/v1/certificate-templates/{ids['design']}",
+            {"courses": [COURSE], "signer": "Boris", "is_enabled": True},
+        )
         eventually(60, "the bot has read its gifts", lambda: world.sql("select 1 from telegram.gift_lists"))
         api("PUT", f"/v1/gifts/rules/{ids['gift_rule']}", {"occasion": "certificate"})
         api("PUT", f"/v1/packages/{ids['package']}", {**in_course, "title": "Reviews"})

@@ -74,7 +74,9 @@ class PurchaseScenario:
         ).groups()
         email = re.search(r'name="email"[^>]* value="([^"]*)"', page)[1]
         page = retry_until_response(
-            lambda: buyer.get(f"/shop/{product}/order", {**fields, "payment_method": payment_method, "email": email, "code": ""})
+            lambda: buyer.get(
+                f"/shop/{product}/order", {**fields, "payment_method": payment_method, "email": email, "code": ""}
+            )
         )
         order = re.search(r"/purchases/([0-9a-f-]{36})", page)[1]
         self.payment_methods[order] = payment_method.split()[0]
@@ -98,7 +100,9 @@ class PurchaseScenario:
             buyer, _ = self.orders.get(order, (None, 0))
             if buyer:
                 try:
-                    buyer.send(f"/purchases/{order}", f"/purchases/{order}/pay", payment_method=self.payment_methods[order])
+                    buyer.send(
+                        f"/purchases/{order}", f"/purchases/{order}/pay", payment_method=self.payment_methods[order]
+                    )
                 except (*CONNECTION_ERRORS, Refused):  # down, or already paid; the next poll will show
                     pass
 

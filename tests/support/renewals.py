@@ -184,7 +184,8 @@ class RenewalShop:
         currency, regular = PRICES[who.provider]
         path, payment_method = f"/shop/{product or self.product}", f"{who.provider} {currency} {price or regular}"
         return re.search(
-            r"/purchases/([0-9a-f-]{36})", self.visit(who.email).send(path, f"{path}/order", payment_method=payment_method, **fields)
+            r"/purchases/([0-9a-f-]{36})",
+            self.visit(who.email).send(path, f"{path}/order", payment_method=payment_method, **fields),
         )[1]
 
     def pay(self, who, order):

@@ -27,7 +27,9 @@ def other_readers(world):
 
     member = add_account()
     world.sql(
-        "insert into accounts.team_members (course_id, user_id, permissions) values (%s, %s, '{}')", COURSE, member["id"]
+        "insert into accounts.team_members (course_id, user_id, permissions) values (%s, %s, '{}')",
+        COURSE,
+        member["id"],
     )
     visitor = world.visitor(member["email"])
     for right in RIGHTS:

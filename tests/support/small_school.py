@@ -100,7 +100,9 @@ def add_order(school):
     box_office.seller(school)
     ((product,),) = school.world.sql("select product_id::text from billing.products")
     school.ids["product"] = product
-    school.sign_in("administrator").send(f"/shop/{product}", f"/shop/{product}/order", payment_method="yookassa RUB 500000")
+    school.sign_in("administrator").send(
+        f"/shop/{product}", f"/shop/{product}/order", payment_method="yookassa RUB 500000"
+    )
     box_office.pay(school, school.world.sql("select order_id::text from billing.orders")[0][0])
 
 

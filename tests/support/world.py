@@ -579,7 +579,10 @@ class World:
 
     def grant_calls(self):
         """Calls of addbuyer, without the two of each address trial."""
-        return self.calls("boomstream", "addbuyer") - 2 * self.sql("select count(*) from access.duplicate_email_probes")[0][0]
+        return (
+            self.calls("boomstream", "addbuyer")
+            - 2 * self.sql("select count(*) from access.duplicate_email_probes")[0][0]
+        )
 
     def metric(self, instance, name):
         """Sum of a metric over its labels, from the instance's admin port."""
@@ -700,4 +703,6 @@ class World:
         state = json.loads(self.ctl("status", "--json", check=False).stdout)
         dead_letter_count = {q["name"]: q["dead_letter_count"] for q in state["queues"] if q["dead_letter_count"]}
         if dead_letter_count:
-            raise Failed(f"dead_letter_count messages: {dead_letter_count}\n{self.ctl('dead', 'list', check=False).stdout}")
+            raise Failed(
+                f"dead_letter_count messages: {dead_letter_count}\n{self.ctl('dead', 'list', check=False).stdout}"
+            )

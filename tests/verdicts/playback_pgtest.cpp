@@ -60,8 +60,8 @@ public:
                 if (random_below(3) == 0)
                     co_await skip_waits();
                 if (random_below(3) != 0) // otherwise the next step races with this one's plan
-                    co_await until(
-                        "planned", [this] { return query_number("select count(*) from access.reconcile_queue") == 0; });
+                    co_await until("planned",
+                        [this] { return query_number("select count(*) from access.reconcile_queue") == 0; });
                 check_open_videos_play();
             }
             co_await wait_until_idle();

@@ -119,7 +119,8 @@ public:
       union all select from access.students where recheck_at is not null
       union all select from access.duplicate_email_probes where due_at is not null
       union all select from access.v_group_migrations
-      union all select from access.buyers where due_at is not null or request_deadline is not null) work)") == 0;
+      union all select from access.buyers where due_at is not null or request_deadline is not null) work)") ==
+                   0;
         });
     }
 

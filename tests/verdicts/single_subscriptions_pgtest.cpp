@@ -22,7 +22,8 @@ struct single_course : sandboxed_course
     async::task<void> wait_for_address_trial()
     {
         co_await pass_time_until("the trial", [this] {
-            return query_number("select count(*) from access.duplicate_email_probes where due_at is null") > 0;
+            return query_number("select count(*) from access.duplicate_email_probes where due_at is null") >
+                   0;
         });
     }
 
@@ -92,7 +93,8 @@ TEST_CASE("subscriptions with one video each share one trial")
     c.attach_video(12, c.video_code(2), "SINGLE2");
     c.run_with_sandbox([&] {
         return c.until("both results", [&] {
-            return c.query_number("select count(*) from access.duplicate_email_probes where shares_address") == 2;
+            return c.query_number(
+                       "select count(*) from access.duplicate_email_probes where shares_address") == 2;
         });
     });
     CHECK(c.calls["addbuyer"] == 2);
@@ -124,8 +126,8 @@ TEST_CASE("a grant is confirmed only when all its videos have buyers, and stays 
         REQUIRE(c.boomstream_project().detach_media("SINGLE1", c.video_code(1)).has_value());
         co_await c.record_and_deliver_pass(101, 11);
         co_await c.wait_until_idle();
-        CHECK(
-            c.query_value("select detail from access.v_problems where kind = 'refused'") == "Media not found");
+        CHECK(c.query_value("select detail from access.v_problems where kind = 'refused'") ==
+              "Media not found");
         CHECK(c.count_events("grant_issued") == 0);
         c.check_own_codes(0);
 

@@ -295,7 +295,9 @@ private:
         courses::access_rule r;
         r.scope = pick_random<std::string>({"course", "module", "lesson"});
         r.scope_id = r.scope == "course" ? 7 : r.scope == "module" ? 10 * (1 + id % 2) : id;
-        r.rule = pick_random<courses::rule_kind>({courses::rule_kind::on_pass, courses::rule_kind::always, courses::rule_kind::on_enrollment, courses::rule_kind::with_previous, courses::rule_kind::after_days, courses::rule_kind::manual});
+        r.rule = pick_random<courses::rule_kind>({courses::rule_kind::on_pass, courses::rule_kind::always,
+            courses::rule_kind::on_enrollment, courses::rule_kind::with_previous,
+            courses::rule_kind::after_days, courses::rule_kind::manual});
         if (r.rule == courses::rule_kind::after_days)
             r.days = *rc::gen::inRange(0, 4);
         const auto params = *rc::gen::inRange(0, 4) == 0 ? std::nullopt : std::optional(r);
@@ -403,7 +405,8 @@ private:
     // The preview of the current rules for an author who had locked everything.
     lesson_ids unlocked_in_preview() const
     {
-        const auto closed = unlock_conditions_of(structure_, {{"course", 7, courses::rule_kind::manual, {}}}, media_);
+        const auto closed =
+            unlock_conditions_of(structure_, {{"course", 7, courses::rule_kind::manual, {}}}, media_);
         const auto open = unlock_conditions_of(structure_, rules_, media_);
         const auto who = student_status_of(who_, student_course_state());
         const auto gains = web_gateway::newly_unlocked_lessons(course_, closed, open, who, now_);

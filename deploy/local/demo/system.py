@@ -69,7 +69,8 @@ class System:
             if self.ports[program] != wanted:
                 print_line(f"port {wanted} ({program}) is in use; using {self.ports[program]} instead")
         self.inner_ports = {
-            program: reserve_port(int(wanted)) for program, wanted in services.setting_by_program("INTERNAL_PORT").items()
+            program: reserve_port(int(wanted))
+            for program, wanted in services.setting_by_program("INTERNAL_PORT").items()
         }
         self.media = Media(folder, self.secret("MEDIA_TOKEN"))
         self.daemons = []

@@ -158,7 +158,8 @@ void worker::on_connection_lost(const std::string& why, const std::exception_ptr
     }
     // Log the first failure as a warning, and further attempts during the outage at debug level.
     log::write(was_connected || backoff_.failures() == 0 ? log::level::warning : log::level::debug,
-        "no connection to RabbitMQ", {{"role", role_}, {"reason", why}, {"attempt_count", backoff_.failures() + 1}});
+        "no connection to RabbitMQ",
+        {{"role", role_}, {"reason", why}, {"attempt_count", backoff_.failures() + 1}});
     changed_.set();
 }
 

@@ -104,7 +104,8 @@ TEST_CASE("handled messages are recorded, but for a leaves_traces queue only red
         int attempt_count = 0;
         received.on<events::lesson_passed>("work", "test.on_lesson_passed",
             [&](const events::lesson_passed&, events::message_context&) -> async::task<events::verdict> {
-                co_return ++attempt_count == 1 ? events::verdict::dead_letter("not yet") : events::verdict::ack();
+                co_return ++attempt_count == 1 ? events::verdict::dead_letter("not yet")
+                                               : events::verdict::ack();
             });
         consumer reader(f.loop.get_executor(), f.settings, f.wanted, received, *f.out,
             [&](std::string queue, std::string id) -> async::task<void> {

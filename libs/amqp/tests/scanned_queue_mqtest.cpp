@@ -79,7 +79,8 @@ TEST_CASE("unrouted events keep their routing key and publisher when their queue
 {
     fixture f;
     const auto unrouted = f.name("unrouted");
-    redeclare_quorum_queue(f, unrouted, {{"x-max-length", std::int64_t{10'000}}, {"x-overflow", "drop-head"}});
+    redeclare_quorum_queue(
+        f, unrouted, {{"x-max-length", std::int64_t{10'000}}, {"x-overflow", "drop-head"}});
     connect_to_any(f.settings, "test")->bind(unrouted, unrouted, "*.*");
     send_lettered(f, f.name("events"), "wanted.v1", "a");
     send_lettered(f, f.name("events"), "unwanted.v1", "b");

@@ -21,8 +21,8 @@ governing_rule rule_for(const lesson& l, const std::vector<access_rule>& rules)
     // on_pass for a course or module means "each when it is passed", which can't be meant for a lesson without tasks.
     // Set on the lesson itself, it applies.
     const bool set_on_lesson = found != rules.end() && found->scope == "lesson";
-    const bool by_default =
-        found == rules.end() || (found->rule == rule_kind::on_pass && l.gradable_steps == 0 && !set_on_lesson);
+    const bool by_default = found == rules.end() ||
+                            (found->rule == rule_kind::on_pass && l.gradable_steps == 0 && !set_on_lesson);
     if (by_default) {
         out.rule = l.gradable_steps == 0 ? rule_kind::with_previous : rule_kind::on_pass;
         out.scope = "default";

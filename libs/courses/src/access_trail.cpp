@@ -127,9 +127,9 @@ std::string_view to_string(stage s)
             {stage::purchase_required, "purchase_required"}, {stage::steps_missing, "steps_missing"},
             {stage::waits_for_days, "waits_for_days"}, {stage::waits_for_previous, "waits_for_previous"},
             {stage::waits_for_author, "waits_for_author"}, {stage::cannot_be_passed, "cannot_be_passed"},
-            {stage::not_in_course, "not_in_course"}, {stage::pending, "pending"}, {stage::requested, "requested"},
-            {stage::retrying, "retrying"}, {stage::needs_author, "needs_author"},
-            {stage::being_decided, "being_decided"}}}};
+            {stage::not_in_course, "not_in_course"}, {stage::pending, "pending"},
+            {stage::requested, "requested"}, {stage::retrying, "retrying"},
+            {stage::needs_author, "needs_author"}, {stage::being_decided, "being_decided"}}}};
     return all.name_of(s);
 }
 

@@ -156,7 +156,8 @@ TEST_CASE("a lesson is at exactly one stage")
             stage::waits_for_author},
         {"the rule is always", [](access_trail& t) { t.rule = {rule_kind::always, "lesson", 7, {}}; },
             stage::being_decided},
-        {"the rule is on_enrollment", [](access_trail& t) { t.rule = {rule_kind::on_enrollment, "lesson", 7, {}}; },
+        {"the rule is on_enrollment",
+            [](access_trail& t) { t.rule = {rule_kind::on_enrollment, "lesson", 7, {}}; },
             stage::being_decided},
         {"some days have to go by",
             [](access_trail& t) {
@@ -171,7 +172,8 @@ TEST_CASE("a lesson is at exactly one stage")
             },
             stage::being_decided},
         {"it opens with the one before it",
-            [](access_trail& t) { t.rule = {rule_kind::with_previous, "lesson", 7, {}}; }, stage::waits_for_previous},
+            [](access_trail& t) { t.rule = {rule_kind::with_previous, "lesson", 7, {}}; },
+            stage::waits_for_previous},
         {"the one before it is open, or on its way",
             [](access_trail& t) {
                 t.rule = {rule_kind::with_previous, "lesson", 7, {}};
@@ -535,7 +537,8 @@ TEST_CASE("a pending grant explains that Boomstream is not responding")
     auto t = make_trail();
     add_grant(t, "pending");
     t.provider->ok = false;
-    CHECK(explain("en", t, stage::pending).sentence.find("Boomstream is not responding") != std::string::npos);
+    CHECK(
+        explain("en", t, stage::pending).sentence.find("Boomstream is not responding") != std::string::npos);
 }
 
 TEST_CASE("a title with braces is shown as it is")

@@ -243,9 +243,9 @@ async::task<void> queue::record_result(const queued_email& l, const result& done
         tx.exec(clear_text, l.id);
         if (hooks_.on_finished)
             then = hooks_.on_finished(tx, l,
-                state == "sent"     ? final_status::sent
+                state == "sent"          ? final_status::sent
                 : state == "unconfirmed" ? final_status::unconfirmed
-                                    : final_status::failed);
+                                         : final_status::failed);
         return state;
     };
     const auto state = co_await transact_with_retry(db_, body);

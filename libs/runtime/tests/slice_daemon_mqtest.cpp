@@ -93,11 +93,12 @@ TEST_CASE("accounts are merged and erased even if their event was lost", "[with-
     testkit::database data;
     const testkit::broker broker{slices::topology_of(slice)};
     const auto first = base::new_uuid(), second = base::new_uuid();
-    const auto add = [&](const base::uuid& id, const std::string& deleted_at, const std::string& merged_into) {
+    const auto add = [&](const base::uuid& id, const std::string& deleted_at,
+                         const std::string& merged_into) {
         const auto text = base::to_string(id);
-        data.owner().execute_plain("insert into accounts.users (id, email, deleted_at, merged_into) values ('" +
-                                   text + "', '" + text + "@example.org', " + deleted_at + ", " + merged_into +
-                                   ")");
+        data.owner().execute_plain(
+            "insert into accounts.users (id, email, deleted_at, merged_into) values ('" + text + "', '" +
+            text + "@example.org', " + deleted_at + ", " + merged_into + ")");
     };
     add(base::new_uuid(), "null", "null");
     add(second, "now() - interval '40 days'", "null"); // only the merged account leads to this one

@@ -30,10 +30,11 @@ constexpr db::statement select_stored_bytes{"site.select_stored_bytes", R"(
     select coalesce(sum(400 + coalesce(octet_length(response_ciphertext), 0)), 0)::bigint as bytes from idempotency_keys
     where who = $1 and created_at >= now() - interval '24 hours')"};
 
-constexpr db::statement save_response{
-    "site.save_response", "update idempotency_keys set status = $3, response_ciphertext = $4 where who = $1 and key = $2"};
+constexpr db::statement save_response{"site.save_response",
+    "update idempotency_keys set status = $3, response_ciphertext = $4 where who = $1 and key = $2"};
 
-constexpr db::statement delete_key{"site.delete_key", "delete from idempotency_keys where who = $1 and key = $2"};
+constexpr db::statement delete_key{
+    "site.delete_key", "delete from idempotency_keys where who = $1 and key = $2"};
 
 constexpr db::statement purge_responses{"site.purge_responses", R"(
     delete from idempotency_keys where (who, key) in (select who, key from idempotency_keys

@@ -165,8 +165,8 @@ inner_settings with_host(inner_settings s, const std::string& host)
 inner_settings read_inner_settings(runtime::environment& env)
 {
     inner_settings out;
-    out.port = static_cast<int>(
-        env.integer("INTERNAL_PORT", "port for page and API requests forwarded by web-gateway", 0, 65'535, 0));
+    out.port = static_cast<int>(env.integer(
+        "INTERNAL_PORT", "port for page and API requests forwarded by web-gateway", 0, 65'535, 0));
     out.token = env.secret("GATEWAY_TOKEN", "token that this daemon shares with web-gateway");
     return out;
 }
@@ -194,12 +194,13 @@ inner_server::inner_server(
     : inner_server(d.executor(), slices::find(d.configuration().service),
           with_host(std::move(s), d.configuration().admin_host), p, std::move(table))
 {
-    d.run_periodically(std::chrono::hours(1), "purge-idempotency-keys", [&db = d.database()]() -> async::task<void> {
-        auto forget = [](db::transaction& tx) { return purge_idempotency_keys(tx, purge_batch_size); };
-        int forgotten = purge_batch_size;
-        while (forgotten == purge_batch_size)
-            forgotten = co_await db.transact(forget);
-    });
+    d.run_periodically(
+        std::chrono::hours(1), "purge-idempotency-keys", [&db = d.database()]() -> async::task<void> {
+            auto forget = [](db::transaction& tx) { return purge_idempotency_keys(tx, purge_batch_size); };
+            int forgotten = purge_batch_size;
+            while (forgotten == purge_batch_size)
+                forgotten = co_await db.transact(forget);
+        });
 }
 
 inner_server::inner_server(async::executor ex, const slices::slice& declared, inner_settings s,

@@ -53,7 +53,7 @@ struct provider_account
     std::string provider;    // "yookassa"
     nlohmann::json settings; // not secret; strings: {"shop_id": "…", "tax_system": "2", "vat_code": "1"}
     base::secret secret;
-    std::string webhook_token;      // part of the URL to which the provider posts its webhooks
+    std::string webhook_token;     // part of the URL to which the provider posts its webhooks
     base::secret webhook_secret{}; // signs webhooks, if the provider has a separate secret for that
     account_mode mode{};
     base::time_point checked_at{}; // when these keys were saved
@@ -108,7 +108,7 @@ struct payment_response
     std::optional<money> amount{}; // the provider's figure; compared with ours before we credit anything
     std::string reference{};       // compared, too
     std::optional<money> fee{};
-    std::string detail{};  // the provider's reason for a failure; contains no secret
+    std::string detail{};     // the provider's reason for a failure; contains no secret
     std::string last_error{}; // set if the provider rejects the account's keys; shown to the seller
     std::optional<base::time_point> next_poll_at{}; // max(): don't poll, we will be notified
     bool is_test = false;                           // the provider marks this payment as a test

@@ -22,8 +22,8 @@ price_result apply_promo_code(const money& price, const promo_terms& c, int quan
         return {order_error::code_sold_out, price};
     const money cheaper{price.parts / (discounts_one_item_only(c) ? quantity : 1), price.currency};
     const auto others = price.parts - cheaper.parts;
-    return {
-        std::nullopt, {others + base::discounted_price(cheaper, c.percent, c.amount_off).parts, price.currency}};
+    return {std::nullopt,
+        {others + base::discounted_price(cheaper, c.percent, c.amount_off).parts, price.currency}};
 }
 
 } // namespace coursegate::billing

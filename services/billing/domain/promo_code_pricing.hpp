@@ -26,7 +26,7 @@ enum class order_error
     code_not_for_this,
     code_leaves_too_little, // no payment method accepts the reduced price
     bought_already,         // the buyer already owns the contents for at least as long
-    quantity_too_large,        // above the quantity limit per order or per person
+    quantity_too_large,     // above the quantity limit per order or per person
     another_order,          // the order id belongs to another product or another buyer
     too_many_codes,         // too many wrong codes within an hour
     too_many_orders,
@@ -39,7 +39,7 @@ enum class order_error
 struct promo_terms
 {
     int percent = 0;                         // the discount is either a percentage,
-    std::optional<money> amount_off{};             // or a fixed amount, valid for its currency only
+    std::optional<money> amount_off{};       // or a fixed amount, valid for its currency only
     bool is_for_it = true;                   // the code applies to this product
     bool counts = true;                      // the code is enabled and has not expired
     std::optional<std::int64_t> left_over{}; // uses left; nothing: unlimited

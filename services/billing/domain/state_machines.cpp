@@ -11,9 +11,10 @@ namespace {
 constexpr base::enum_names<order_state, 5> order_states{
     {{{order_state::open, "open"}, {order_state::paid, "paid"}, {order_state::expired, "expired"},
         {order_state::cancelled, "cancelled"}, {order_state::refunded, "refunded"}}}};
-constexpr base::enum_names<payment_state, 6> payment_states{{{{payment_state::pending, "pending"},
-    {payment_state::requested, "requested"}, {payment_state::open, "open"}, {payment_state::succeeded, "succeeded"},
-    {payment_state::cancelled, "cancelled"}, {payment_state::failed, "failed"}}}};
+constexpr base::enum_names<payment_state, 6> payment_states{
+    {{{payment_state::pending, "pending"}, {payment_state::requested, "requested"},
+        {payment_state::open, "open"}, {payment_state::succeeded, "succeeded"},
+        {payment_state::cancelled, "cancelled"}, {payment_state::failed, "failed"}}}};
 constexpr base::enum_names<refund_state, 4> refund_states{{{{refund_state::decided, "decided"},
     {refund_state::sent, "sent"}, {refund_state::returned, "returned"}, {refund_state::stuck, "stuck"}}}};
 constexpr base::enum_names<dispute_state, 3> dispute_states{

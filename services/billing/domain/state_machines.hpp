@@ -28,9 +28,9 @@ std::optional<order_state> next_state(order_state s, order_trigger n);
 
 enum class payment_state
 {
-    pending, // the row exists; we have not called the provider yet
-    requested,  // we have called the provider, and the outcome is unknown
-    open,   // the provider has created the payment and waits for the buyer
+    pending,   // the row exists; we have not called the provider yet
+    requested, // we have called the provider, and the outcome is unknown
+    open,      // the provider has created the payment and waits for the buyer
     succeeded,
     cancelled, // the provider accepts no more money for this payment
     failed,    // the provider never created the payment

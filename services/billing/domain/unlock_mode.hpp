@@ -15,7 +15,7 @@ enum class unlock_mode
     no_videos, // only other daemons' goods
     at_once,
     on_progress, // each video by its lesson's rule; only in paywalled courses
-    mixed,      // `on_progress` in its paywalled courses, `at_once` in the others
+    mixed,       // `on_progress` in its paywalled courses, `at_once` in the others
 };
 std::string_view to_string(unlock_mode o);
 std::optional<unlock_mode> parse_unlock_mode(std::string_view word);

@@ -16,14 +16,14 @@ struct order_paid
     std::int64_t number = 0; // the order number that people see
     base::uuid product_id{};
     std::string title;
-    base::uuid user_id{};                   // the account at Coursegate
-    std::int64_t course_id = 0;             // Stepik's id; of several courses, the first
-    std::string total;                      // "1500.00"
-    std::string currency;                   // "RUB", "XTR" for Telegram's Stars
-    std::optional<std::string> code{};      // a promo code
-    std::optional<std::int64_t> quantity{}; // `total` is the price of all items; nothing: one
-    std::optional<std::string> tracking_tag{};   // the ?from= tag in the buyer's link
-    std::optional<std::string> mode{};      // "live", or "test" if no real money has moved
+    base::uuid user_id{};                      // the account at Coursegate
+    std::int64_t course_id = 0;                // Stepik's id; of several courses, the first
+    std::string total;                         // "1500.00"
+    std::string currency;                      // "RUB", "XTR" for Telegram's Stars
+    std::optional<std::string> code{};         // a promo code
+    std::optional<std::int64_t> quantity{};    // `total` is the price of all items; nothing: one
+    std::optional<std::string> tracking_tag{}; // the ?from= tag in the buyer's link
+    std::optional<std::string> mode{};         // "live", or "test" if no real money has moved
 
     // "user/<uuid>"
     std::string subject() const { return events::subject_of_user(user_id); }

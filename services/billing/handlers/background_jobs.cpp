@@ -104,8 +104,8 @@ void start_timers(runtime::slice_daemon& daemon, int years)
     });
     daemon.run_periodically(10min, "notify-sellers",
         [&db]() -> async::task<void> { co_await db.transact(send_daily_sales_digests); });
-    daemon.run_periodically(
-        1h, "purge-code-attempts", [&db]() -> async::task<void> { co_await db.autocommit(purge_promo_attempts); });
+    daemon.run_periodically(1h, "purge-code-attempts",
+        [&db]() -> async::task<void> { co_await db.autocommit(purge_promo_attempts); });
     daemon.run_periodically(
         1h, "purge-lookups", [&db]() -> async::task<void> { co_await db.autocommit(purge_gift_lookups); });
     daemon.run_periodically(1h, "purge-networks", [&db] {

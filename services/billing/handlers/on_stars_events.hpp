@@ -4,8 +4,8 @@
 
 #include "storage/star_charges.hpp"
 
-#include "coursegate/events/stars_request_completed.hpp"
 #include "coursegate/events/stars_paid.hpp"
+#include "coursegate/events/stars_request_completed.hpp"
 #include "coursegate/events/subscriptions.hpp"
 
 namespace coursegate::billing {
@@ -30,7 +30,8 @@ struct on_stars_request_completed
 {
     db::pool& db;
 
-    async::task<events::verdict> operator()(const events::stars_request_completed& e, events::message_context&) const
+    async::task<events::verdict> operator()(
+        const events::stars_request_completed& e, events::message_context&) const
     {
         const auto body = [&](db::transaction& tx) { schedule_stars_poll(tx, e.payment_id); };
         co_await db.transact(body);

@@ -86,8 +86,8 @@ constexpr db::statement select_code{"billing.code_to_use", R"(
             from billing.orders_of_person($2) o where o.code_id = c.code_id and o.holds_redemption) held) uses
     where p.product_id = $1 and c.code = $3)"};
 
-constexpr db::statement select_is_full{
-    "billing.is_code_full", "select from billing.promo_codes where code_id = $1 and taken >= max_redemptions"};
+constexpr db::statement select_is_full{"billing.is_code_full",
+    "select from billing.promo_codes where code_id = $1 and taken >= max_redemptions"};
 
 // Ends the payment window of one order that has held a use for too long; expire_orders() closes that order. Only a
 // buyer with fewer unpaid orders takes a use over, so hoarders can't take it back. The code is locked already, and
@@ -134,7 +134,7 @@ struct product_offer
     bool has_open_amount = false;
     base::uuid seller_id{};
     std::optional<std::int64_t> price; // in the buyer's currency
-    int max_quantity = 1;               // by the limits of an order and of a person
+    int max_quantity = 1;              // by the limits of an order and of a person
     std::optional<int>
         seats{};       // that the buyer can order; nothing: unlimited. Not set by load_product_offer()
     std::string terms; // JSON

@@ -114,12 +114,14 @@ std::string format_amount_for_buyer(db::transaction& tx, const order& o, std::in
     return format_money_for_user(tx, o.user_id, {parts, o.total.currency});
 }
 
-events::notification_requested order_notification(events::sender from, const order& o, const std::string& what,
-    std::string_view heading, std::string_view text, std::map<std::string, std::string> values)
+events::notification_requested order_notification(events::sender from, const order& o,
+    const std::string& what, std::string_view heading, std::string_view text,
+    std::map<std::string, std::string> values)
 {
     values.emplace("title", title_with_quantity(o.title, o.quantity));
     const auto id = base::to_string(o.order_id);
-    events::notification_requested n(from, o.user_id, "order/" + id + "/" + what, heading, text, std::move(values));
+    events::notification_requested n(
+        from, o.user_id, "order/" + id + "/" + what, heading, text, std::move(values));
     n.topic = events::topics::purchases;
     n.set_link("/purchases/" + id, say("View purchase"));
     return n;
@@ -177,12 +179,13 @@ events::notification_requested purchase_notification(
 }
 
 // A custom amount grants no access, so it has its own notification.
-events::notification_requested custom_amount_notification(db::transaction& tx, const order& o, std::int64_t course_id)
+events::notification_requested custom_amount_notification(
+    db::transaction& tx, const order& o, std::int64_t course_id)
 {
-    auto n =
-        order_notification(events::sender::course_if(o.is_complimentary, course_id), o, "paid", say("Thank you!"),
-            say("We received your payment of {amount} for “{title}”. Your receipt is on the purchase page."),
-            {{"amount", format_amount_for_buyer(tx, o, o.total.parts)}});
+    auto n = order_notification(events::sender::course_if(o.is_complimentary, course_id), o, "paid",
+        say("Thank you!"),
+        say("We received your payment of {amount} for “{title}”. Your receipt is on the purchase page."),
+        {{"amount", format_amount_for_buyer(tx, o, o.total.parts)}});
     n.course_id = course_id;
     return n;
 }

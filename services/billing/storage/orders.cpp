@@ -12,7 +12,8 @@ namespace coursegate::billing {
 
 BOOST_DESCRIBE_STRUCT(order, (),
     (order_id, number, seller_id, product_id, user_id, email, title, term, created_at, expires_at, paid_at,
-        begins_at, ends_at, holds_seats, quantity, returned, withheld, tracking_tag, is_test, subscription_id))
+        begins_at, ends_at, holds_seats, quantity, returned, withheld, tracking_tag, is_test,
+        subscription_id))
 
 namespace {
 
@@ -72,8 +73,8 @@ constexpr db::statement free_uses{"billing.release_uses", R"(
     update billing.promo_codes c set taken = taken - f.uses
     from (select code_id, count(*) as uses from freed group by code_id) f where c.code_id = f.code_id)"};
 
-constexpr db::statement select_locale{
-    "billing.locale_of_user", "select locale, time_zone from accounts.v_notification_settings where user_id = $1"};
+constexpr db::statement select_locale{"billing.locale_of_user",
+    "select locale, time_zone from accounts.v_notification_settings where user_id = $1"};
 
 std::vector<order> read_orders(const pqxx::result& rows)
 {

@@ -43,11 +43,11 @@ struct order
     std::optional<base::time_point> begins_at{};
     std::optional<base::time_point> ends_at{};
     unlock_mode opens = unlock_mode::no_videos; // the product's mode when it was ordered
-    bool holds_seats = false;                  // seats are limited, so `expires_at` is never extended
+    bool holds_seats = false;                   // seats are limited, so `expires_at` is never extended
     int quantity = 1;                           // the prices are those of all items together
     int returned = 0;                           // items that were refunded one by one
     std::int64_t withheld = 0;        // the amount of their price that the seller kept, in minor units
-    std::string tracking_tag{};            // the ?from= tag; empty: none
+    std::string tracking_tag{};       // the ?from= tag; empty: none
     bool is_test = false;             // paid with test money or, while unpaid, last sent to a test account
     bool has_renewal_consent = false; // the buyer has agreed to automatic renewal
     std::optional<base::uuid> subscription_id{};
@@ -97,7 +97,7 @@ struct order_input
     std::optional<money> expected{};
     std::string payment_method{}; // the payment method ("yookassa"); empty: the buyer chooses later
     int quantity = 1;             // items; `expected` is the price of all of them
-    std::string tracking_tag{};        // as site::normalize_source_tag() returns it
+    std::string tracking_tag{};   // as site::normalize_source_tag() returns it
     bool is_offer =
         false; // a waitlist offer: takes the seats reserved for the waitlist, and stays open even if free
     std::optional<std::string> network{}; // as buyer_network() returns it

@@ -77,8 +77,8 @@ struct product
     bool unlocks_lessons() const; // false: the product has only other daemons' goods
 };
 // Its columns, and members of the API's response.
-BOOST_DESCRIBE_STRUCT(
-    product, (), (product_id, seller_id, title, description, until, state, capacity, shares_capacity_with, seats_left))
+BOOST_DESCRIBE_STRUCT(product, (),
+    (product_id, seller_id, title, description, until, state, capacity, shares_capacity_with, seats_left))
 
 // The newest first; without those that are restricted or have a custom amount.
 std::vector<product> list_seller_products(db::transaction& tx, const base::uuid& seller_id);
@@ -98,8 +98,8 @@ struct promo_code
 {
     base::uuid code_id{};
     base::uuid seller_id{};
-    std::string code;            // normalized by normalize_promo_code() (domain/promo_code_pricing.hpp)
-    int percent = 0;             // the discount is either a percentage,
+    std::string code;                  // normalized by normalize_promo_code() (domain/promo_code_pricing.hpp)
+    int percent = 0;                   // the discount is either a percentage,
     std::optional<money> amount_off{}; // or a fixed amount, valid for its currency only
     std::optional<base::uuid> product_id{};
     std::optional<int> max_redemptions{};
@@ -109,8 +109,8 @@ struct promo_code
     bool is_enabled = true;
 };
 // Its columns, and members of the API's response.
-BOOST_DESCRIBE_STRUCT(
-    promo_code, (), (code_id, seller_id, code, product_id, max_redemptions, max_per_person, until, taken, is_enabled))
+BOOST_DESCRIBE_STRUCT(promo_code, (),
+    (code_id, seller_id, code, product_id, max_redemptions, max_per_person, until, taken, is_enabled))
 
 std::vector<promo_code> list_promo_codes(
     db::transaction& tx, const base::uuid& seller_id); // the newest first

@@ -18,8 +18,8 @@ constexpr db::statement upsert_attempt{"billing.upsert_attempt", R"(
 constexpr db::statement update_attempt{"billing.update_attempt",
     "update billing.promo_code_attempts set wrong = wrong - 1 where user_id = $1 and wrong > 0"};
 
-constexpr db::statement delete_attempts{
-    "billing.delete_attempts", "delete from billing.promo_code_attempts where since <= now() - interval '1 hour'"};
+constexpr db::statement delete_attempts{"billing.delete_attempts",
+    "delete from billing.promo_code_attempts where since <= now() - interval '1 hour'"};
 
 } // namespace
 

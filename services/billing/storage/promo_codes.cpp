@@ -61,9 +61,9 @@ promo_code validate_promo_code(db::transaction& tx, promo_code c)
     if (length < 3 || length > 32 || !std::ranges::all_of(c.code, fits))
         throw validation_error("code", say("Use 3 to 32 letters, digits or hyphens, for example SPRING-20."));
     if (c.amount_off ? c.amount_off->parts <= 0 : c.percent < 1 || c.percent > 100)
-        throw validation_error(
-            c.amount_off ? "amount_off.amount" : "percent", c.amount_off ? say("Enter a discount amount greater than 0.")
-                                                       : say("Enter a discount percentage from 1 to 100."));
+        throw validation_error(c.amount_off ? "amount_off.amount" : "percent",
+            c.amount_off ? say("Enter a discount amount greater than 0.")
+                         : say("Enter a discount percentage from 1 to 100."));
     if (c.max_redemptions && (*c.max_redemptions < 1 || *c.max_redemptions < c.taken))
         throw validation_error("max_redemptions",
             say("The usage limit must be at least 1 and no lower than the current number of uses ({n})."),
@@ -84,7 +84,8 @@ nlohmann::json promo_code_audit_json(const promo_code& c)
 {
     nlohmann::json out{{"code", c.code}, {"is_enabled", c.is_enabled}, {"max_per_person", c.max_per_person}};
     if (c.amount_off)
-        out["amount_off"] = to_decimal_string(*c.amount_off) + " " + std::string(to_string(c.amount_off->currency));
+        out["amount_off"] =
+            to_decimal_string(*c.amount_off) + " " + std::string(to_string(c.amount_off->currency));
     else
         out["percent"] = c.percent;
     if (c.product_id)
@@ -130,7 +131,8 @@ void save_promo_code(db::transaction& tx, const site::actor& by, const promo_cod
     if (c.until && *c.until <= base::now() && !(before && before->until == c.until))
         throw validation_error("until", say("The end date of a promo code cannot be in the past."));
     const auto amount = c.amount_off ? std::optional(c.amount_off->parts) : std::nullopt;
-    const auto in = c.amount_off ? std::optional(std::string(to_string(c.amount_off->currency))) : std::nullopt;
+    const auto in =
+        c.amount_off ? std::optional(std::string(to_string(c.amount_off->currency))) : std::nullopt;
     const auto percent = c.amount_off ? std::nullopt : std::optional(c.percent);
     tx.exec(upsert_code, c.code_id, c.seller_id, c.code, percent, amount, in, c.product_id, c.max_redemptions,
         c.max_per_person, c.until, c.is_enabled);

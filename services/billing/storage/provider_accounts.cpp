@@ -162,8 +162,8 @@ void save_provider_account(
         return s.empty() ? db::param(nullptr)
                          : db::bytea_param(keys.encrypt(encryption_context(column, row), s));
     };
-    tx.exec(upsert_account, a.account_id, a.seller_id, a.provider, t.is_enabled, a.settings.dump(), currencies,
-        t.payment_window.count(), sealed("secret_ciphertext", a.secret), a.webhook_token,
+    tx.exec(upsert_account, a.account_id, a.seller_id, a.provider, t.is_enabled, a.settings.dump(),
+        currencies, t.payment_window.count(), sealed("secret_ciphertext", a.secret), a.webhook_token,
         sealed("webhook_secret_ciphertext", a.webhook_secret), a.mode.is_test, a.mode.issues_receipts,
         std::string(t.offers_renewal ? "on" : "off"));
     site::write_audit(tx, service, by, "payment_account.save",
@@ -197,7 +197,8 @@ void save_account_mode(db::transaction& tx, const provider_account& a, const acc
         tx.exec(update_mode, a.account_id, a.checked_at, mode.is_test, mode.issues_receipts);
 }
 
-void record_credentials_error(db::transaction& tx, const base::uuid& account_id, const std::string& last_error)
+void record_credentials_error(
+    db::transaction& tx, const base::uuid& account_id, const std::string& last_error)
 {
     tx.exec(update_trouble, account_id, last_error);
 }

@@ -49,7 +49,7 @@ struct seller_account
     bool is_enabled = true;
     std::string renewal;      // "on", "off", or "rejected" by the provider
     std::string webhook_path; // relative to the site's URL; the seller enters it at the provider
-    std::string last_error;      // the provider's error; empty: none
+    std::string last_error;   // the provider's error; empty: none
     std::optional<base::time_point> checked_at{};  // when the account last passed the test
     std::optional<base::time_point> compared_at{}; // with the provider's own list; nothing: not yet
     account_mode mode{};
@@ -86,7 +86,8 @@ std::optional<provider_account> find_account_by_webhook(db::transaction& tx, con
 void save_account_mode(db::transaction& tx, const provider_account& a, const account_mode& mode);
 
 // Records that the provider rejects the account's keys; an empty `last_error` records that they work again.
-void record_credentials_error(db::transaction& tx, const base::uuid& account_id, const std::string& last_error);
+void record_credentials_error(
+    db::transaction& tx, const base::uuid& account_id, const std::string& last_error);
 
 // Stops offering automatic renewal with this account, until the seller enables it again.
 void record_renewal_rejected(db::transaction& tx, const base::uuid& account_id);

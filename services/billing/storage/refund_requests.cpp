@@ -75,7 +75,8 @@ refund_request_status load_refund_request(db::transaction& tx, const order& o)
         return out;
     out.left = o.total;
     out.left.parts -= o.withheld;
-    const auto requested_at = found.empty() ? base::now() : db::get<base::time_point>(found[0], "requested_at");
+    const auto requested_at =
+        found.empty() ? base::now() : db::get<base::time_point>(found[0], "requested_at");
     bool has_refund_since = false;
     for (const auto& r : list_order_refunds(tx, o.order_id))
         if (!r.is_automatic && r.amount.currency == o.total.currency) {

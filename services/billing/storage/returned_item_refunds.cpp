@@ -42,8 +42,8 @@ void refund_items(db::transaction& tx, const site::actor& by, const base::uuid& 
     const auto o = load_order_for_update(tx, order_id);
     const int left = o.state == order_state::paid ? o.quantity - o.returned : 0;
     if (quantity < 1 || quantity > left)
-        throw validation_error(
-            "unit_count", texts::say("Items that can still be refunded: {n}."), {{"n", std::to_string(left)}});
+        throw validation_error("unit_count", texts::say("Items that can still be refunded: {n}."),
+            {{"n", std::to_string(left)}});
     const auto because = site::cause_of(by);
     const auto amount = refund_prorated_share(tx, by, o, quantity, percent, reason);
     const auto counted = tx.exec(count_returned, order_id, quantity);

@@ -15,16 +15,16 @@ namespace {
 
 using texts::say;
 
-constexpr db::statement select_frequency{
-    "billing.select_frequency", "select how from billing.sale_notification_settings where seller_id = $1 and user_id = $2"};
+constexpr db::statement select_frequency{"billing.select_frequency",
+    "select how from billing.sale_notification_settings where seller_id = $1 and user_id = $2"};
 
 constexpr db::statement upsert_frequency{"billing.upsert_frequency", R"(
     insert into billing.sale_notification_settings (seller_id, user_id, how) values ($1, $2, $3)
     on conflict (seller_id, user_id) do update set how = excluded.how, notified_until = now()
     where sale_notification_settings.how <> excluded.how)"};
 
-constexpr db::statement delete_frequency{
-    "billing.delete_frequency", "delete from billing.sale_notification_settings where seller_id = $1 and user_id = $2"};
+constexpr db::statement delete_frequency{"billing.delete_frequency",
+    "delete from billing.sale_notification_settings where seller_id = $1 and user_id = $2"};
 
 // Here and below: a person is notified only while they work in the shop.
 constexpr db::statement select_order_recipients{"billing.select_order_recipients", R"(

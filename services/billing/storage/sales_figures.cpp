@@ -62,7 +62,8 @@ constexpr db::statement select_recent_sales{"billing.recent_sales", R"(
 
 } // namespace
 
-order_source find_order_source(db::transaction& tx, const base::uuid& seller_id, const std::string& tracking_tag)
+order_source find_order_source(
+    db::transaction& tx, const base::uuid& seller_id, const std::string& tracking_tag)
 {
     if (tracking_tag.empty())
         return {};

@@ -23,7 +23,8 @@ struct order_source
     std::optional<base::time_point> happens_at{};
 };
 // Only the seller's own posts and events have a title: anybody can put any tag into a link.
-order_source find_order_source(db::transaction& tx, const base::uuid& seller_id, const std::string& tracking_tag);
+order_source find_order_source(
+    db::transaction& tx, const base::uuid& seller_id, const std::string& tracking_tag);
 
 struct sales_totals
 {

@@ -7,7 +7,8 @@
 namespace coursegate::billing {
 
 BOOST_DESCRIBE_STRUCT(ledger_entry_view, (),
-    (entry_id, transaction_key, account, provider, order_id, title, email, at, quantity, tracking_tag, is_test))
+    (entry_id, transaction_key, account, provider, order_id, title, email, at, quantity, tracking_tag,
+        is_test))
 
 namespace {
 

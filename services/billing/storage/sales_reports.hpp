@@ -40,7 +40,7 @@ struct ledger_entry_view
     std::string email;
     base::time_point at{};
     std::optional<int> quantity{}; // items bought or refunded; none for a partial refund of an amount
-    std::string tracking_tag{};         // of the order
+    std::string tracking_tag{};    // of the order
     bool is_test = false;          // the order
 };
 // The newest first; `below`: only entries with a smaller entry_id.

@@ -20,7 +20,7 @@ struct sold_course
     std::int64_t course_id = 0;
     std::string title;
     std::optional<base::time_point> purchase_required_since{}; // nothing: the course needs no purchase
-    std::vector<std::int64_t> free_lessons{};           // need no purchase; their rules still apply
+    std::vector<std::int64_t> free_lessons{};                  // need no purchase; their rules still apply
 };
 
 struct seller

@@ -36,7 +36,7 @@ std::vector<content_view> load_product_contents(db::transaction& tx, const std::
 struct item_description
 {
     std::string description; // what a buyer gets, and what else is required
-    std::string note;  // a note for this person; empty: none
+    std::string note;        // a note for this person; empty: none
 };
 std::vector<item_description> load_item_descriptions(
     db::transaction& tx, const base::uuid& product_id, const base::uuid& user_id);

@@ -227,7 +227,8 @@ void authorize_and_save_product(
                 say("This price makes the product free or nearly free. Ask the shop owner for permission."));
         // A percentage for all products takes the same share of any price, as its maker meant.
         const auto gives_away = [&](const promo_code& c) {
-            return c.is_enabled && (!c.until || *c.until > base::now()) && discounts_over_half(c, now, price) &&
+            return c.is_enabled && (!c.until || *c.until > base::now()) &&
+                   discounts_over_half(c, now, price) &&
                    (c.amount_off ? is_cheaper : c.product_id && is_more);
         };
         if (!may_discount && std::ranges::any_of(codes, gives_away))

@@ -26,7 +26,7 @@ struct product_of_course
     base::uuid product_id{};
     std::string title;
     bool on_progress = false; // in another paywalled course
-    std::int64_t buyers = 0; // people with an active purchase
+    std::int64_t buyers = 0;  // people with an active purchase
 };
 // The products on sale that unlock lessons of the course, the oldest first.
 std::vector<product_of_course> products_of_course(db::transaction& tx, std::int64_t course_id);

@@ -25,14 +25,15 @@ struct waitlist_entry
     std::string title;
     int quantity = 1;
     base::time_point joined_at{};
-    int expired_offers = 0;                     // offers that were not taken in time
+    int expired_offers = 0;                 // offers that were not taken in time
     std::optional<int> waitlist_position{}; // from 1
-    std::optional<int> seats_left{};   // of the product; nothing: its limit is gone
+    std::optional<int> seats_left{};        // of the product; nothing: its limit is gone
     std::optional<base::uuid> order_id{};
     std::optional<base::time_point> offered_until{};
 };
 BOOST_DESCRIBE_STRUCT(waitlist_entry, (),
-    (product_id, title, quantity, joined_at, expired_offers, waitlist_position, seats_left, order_id, offered_until))
+    (product_id, title, quantity, joined_at, expired_offers, waitlist_position, seats_left, order_id,
+        offered_until))
 
 // The oldest first; with `product_id`, at most one.
 std::vector<waitlist_entry> list_waitlist_entries(
@@ -42,7 +43,7 @@ std::vector<waitlist_entry> list_waitlist_entries(
 struct waitlist_status
 {
     int people = 0;                            // on the waitlist
-    int max_quantity = 0;                       // that the person may request
+    int max_quantity = 0;                      // that the person may request
     int free_pieces = 0;                       // that the person can order at once, at most `max_quantity`
     std::optional<base::uuid> open_order_id{}; // the person's unpaid order of the product
     std::optional<waitlist_entry> entry{};
@@ -56,7 +57,7 @@ struct waitlist_input
     base::uuid user_id{};
     int quantity = 1;
     billing::currency currency = billing::currency::rub;
-    std::string tracking_tag{};                // as site::normalize_source_tag() returns it
+    std::string tracking_tag{};           // as site::normalize_source_tag() returns it
     std::optional<std::string> network{}; // as buyer_network() returns it
 };
 // Puts the person at the end of the waitlist; a person on the waitlist keeps the position and changes the quantity.
@@ -80,8 +81,8 @@ struct waitlist_member
     std::optional<std::string> reason{};
     base::uuid user_id{}; // not in the API
 };
-BOOST_DESCRIBE_STRUCT(
-    waitlist_member, (), (email, quantity, joined_at, expired_offers, waitlist_position, order_id, offered_until, reason))
+BOOST_DESCRIBE_STRUCT(waitlist_member, (),
+    (email, quantity, joined_at, expired_offers, waitlist_position, order_id, offered_until, reason))
 
 // For the seller: the offers, then the waitlist.
 std::vector<waitlist_member> list_waitlist_members(db::transaction& tx, const base::uuid& product_id);

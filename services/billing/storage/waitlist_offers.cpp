@@ -31,8 +31,8 @@ constexpr db::statement requeue_lapsed{"billing.requeue_lapsed_offers", R"(
     returning w.*, (select title from billing.products where product_id = w.product_id),
       (select min(course_id) from billing.product_contents where product_id = w.product_id) as course_id)"};
 
-constexpr db::statement delete_dropped_entry{
-    "billing.delete_dropped_entry", "delete from billing.waitlist_entries where product_id = $1 and user_id = $2"};
+constexpr db::statement delete_dropped_entry{"billing.delete_dropped_entry",
+    "delete from billing.waitlist_entries where product_id = $1 and user_id = $2"};
 
 constexpr db::statement select_first_due{"billing.select_first_due", R"(
     with due as (select * from billing.due_waitlist_entries(null)),
@@ -200,7 +200,8 @@ bool close_ended_waitlists(db::transaction& tx)
 
 } // namespace
 
-const db::due_condition waitlist_has_entries{std::chrono::seconds(1), "exists (select from billing.waitlist_entries)"};
+const db::due_condition waitlist_has_entries{
+    std::chrono::seconds(1), "exists (select from billing.waitlist_entries)"};
 
 bool process_waitlists(db::transaction& tx)
 {

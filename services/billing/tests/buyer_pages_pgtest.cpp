@@ -49,8 +49,9 @@ public:
     std::string submit_checkout(const std::string& page, const std::string& code = "")
     {
         const auto response = gateway.post(anna, "/shop/" + base::to_string(product) + "/order",
-            {{"once", form_field_value(page, "once")}, {"payment_method", form_field_value(page, "payment_method")},
-                {"email", "anna@example.org"}, {"code", code}, {"opens", form_field_value(page, "opens")}});
+            {{"once", form_field_value(page, "once")},
+                {"payment_method", form_field_value(page, "payment_method")}, {"email", "anna@example.org"},
+                {"code", code}, {"opens", form_field_value(page, "opens")}});
         CHECK(response.status == 303);
         return response.headers.get("Location").value_or("");
     }
@@ -126,8 +127,9 @@ TEST_CASE(
     const auto setup_path =
         "/profile/sign-in-methods?needed=1&next=%2Fpurchases%2F" + purchase.substr(purchase.rfind('/') + 1);
     for (const std::string method : {"yookassa", "transfer", "crypto_pay USDT 20"})
-        CHECK(s.gateway.post(s.anna, purchase + "/pay", {{"payment_method", method}}).headers.get("Location") ==
-              setup_path);
+        CHECK(
+            s.gateway.post(s.anna, purchase + "/pay", {{"payment_method", method}}).headers.get("Location") ==
+            setup_path);
     for (const auto& path : {to, purchase, purchase + "?again=1"})
         CHECK(s.gateway.get(s.anna, path).headers.get("Location") == setup_path);
     CHECK(s.query_value("select count(*) from billing.payments") == "1");
@@ -172,8 +174,9 @@ TEST_CASE(
     CHECK(page_contains(before, "All videos unlock immediately."));
     s.sql("update billing.seller_courses set purchase_required_since = now()");
     const auto asked = s.gateway.post(s.anna, path + "/order",
-        {{"once", s.form_field_value(before, "once")}, {"payment_method", s.form_field_value(before, "payment_method")},
-            {"email", "anna@example.org"}, {"opens", s.form_field_value(before, "opens")}});
+        {{"once", s.form_field_value(before, "once")},
+            {"payment_method", s.form_field_value(before, "payment_method")}, {"email", "anna@example.org"},
+            {"opens", s.form_field_value(before, "opens")}});
     const std::string sentence = "Videos unlock one by one as lessons are passed on Stepik.";
     CHECK(asked.status == 422);
     CHECK(page_contains(asked.text, "The seller has changed how videos unlock."));
@@ -184,8 +187,9 @@ TEST_CASE(
     s.sql("update billing.products set on_progress = false"); // the order keeps its unlock mode
     s.fake_api.simulate_payment(s.last_provider_payment_id());
     s.poll_payments();
-    const auto notification = s.query_value("select body from billing.outbox where type = 'notification_requested'"
-                                            " and body::json->'data'->>'fact' like 'order/%/paid'");
+    const auto notification =
+        s.query_value("select body from billing.outbox where type = 'notification_requested'"
+                      " and body::json->'data'->>'fact' like 'order/%/paid'");
     CHECK(page_contains(notification, "Payment successful. {how}"));
     CHECK(page_contains(notification, "Видео открываются по одному")); // in the language of the account
     const auto receipt = testkit::text_of_pdf(s.get_page(to.substr(0, to.find('?')) + "/receipt"));
@@ -213,7 +217,8 @@ TEST_CASE("a promo code shows the discounted price before payment, and an invali
 
     // Entered and not applied: nobody pays a price that they have not seen.
     const auto unseen = s.gateway.post(s.anna, path + "/order",
-        {{"once", "y"}, {"payment_method", "yookassa RUB 150000"}, {"email", "anna@example.org"}, {"code", "spring"}});
+        {{"once", "y"}, {"payment_method", "yookassa RUB 150000"}, {"email", "anna@example.org"},
+            {"code", "spring"}});
     CHECK(unseen.status == 303);
     CHECK(page_contains(s.follow_redirect(unseen).text, "Buy for 1,200"));
 }
@@ -277,8 +282,8 @@ TEST_CASE("no URL places an order, and a buyer's choice survives sign-in and a s
     CHECK(s.query_value("select count(*) from billing.orders") == "0");
 
     s.gateway.post(s.anna, path + "/order",
-        {{"once", "x"}, {"payment_method", "crypto_pay USDT 20000000"}, {"lesson", s.form_field_value(page, "lesson")},
-            {"wants_offers", "on"}});
+        {{"once", "x"}, {"payment_method", "crypto_pay USDT 20000000"},
+            {"lesson", s.form_field_value(page, "lesson")}, {"wants_offers", "on"}});
     const auto to = s.submit_checkout(s.get_page(path)); // in a tab that knows no lesson
     s.fake_api.simulate_payment(s.last_provider_payment_id());
     s.poll_payments();
@@ -462,10 +467,10 @@ TEST_CASE(
 {
     storefront_fixture s;
     s.enable_stripe();
-    CHECK(
-        s.form_field_value(s.get_page("/shop?course=5"), "payment_method").ends_with(" USD 2000")); // she reads English
-    const auto to =
-        s.submit_checkout(s.get_page("/shop/" + base::to_string(s.product) + "?payment_method=yookassa%20RUB%20150000"));
+    CHECK(s.form_field_value(s.get_page("/shop?course=5"), "payment_method")
+            .ends_with(" USD 2000")); // she reads English
+    const auto to = s.submit_checkout(
+        s.get_page("/shop/" + base::to_string(s.product) + "?payment_method=yookassa%20RUB%20150000"));
     const auto purchase = to.substr(0, to.find('?'));
     const auto card = s.last_provider_payment_id();
     CHECK(page_contains(s.get_page_after_poll(purchase), "Not paid yet"));
@@ -520,7 +525,8 @@ TEST_CASE("a payment method is not offered outside its limits or when it is disa
     s.sql("update billing.provider_accounts set is_enabled = provider = 'yookassa'");
     CHECK(page_contains(s.get_page(path + "?code=ALMOST"), "below the minimum for every payment method"));
     const auto forged = s.gateway.post(s.anna, path + "/order",
-        {{"once", "x"}, {"payment_method", "yookassa RUB 50"}, {"email", "anna@example.org"}, {"code", "ALMOST"}});
+        {{"once", "x"}, {"payment_method", "yookassa RUB 50"}, {"email", "anna@example.org"},
+            {"code", "ALMOST"}});
     CHECK(forged.status >= 400);
     CHECK(s.query_value("select count(*) from billing.payments") == "0");
 }
@@ -554,8 +560,8 @@ TEST_CASE("a failed payment shows why and can be retried; a partial payment asks
     first["cancellation_details"] = {{"party", "payment_network"}, {"reason", "insufficient_funds"}};
     const auto refused = s.get_page_after_poll(purchase);
     CHECK(page_contains(refused, "The card has insufficient funds."));
-    const auto again =
-        s.gateway.post(s.anna, purchase + "/pay", {{"payment_method", s.form_field_value(refused, "payment_method")}});
+    const auto again = s.gateway.post(
+        s.anna, purchase + "/pay", {{"payment_method", s.form_field_value(refused, "payment_method")}});
     CHECK(again.headers.get("Location") == to);
     CHECK(s.fake_api.payments.size() == 2);
 
@@ -588,7 +594,8 @@ TEST_CASE(
     };
     const auto box_has = [&](std::string_view text) {
         return page_contains(
-            s.get_page("/shop/" + base::to_string(s.product) + "?payment_method=yookassa%20RUB%20150000"), text);
+            s.get_page("/shop/" + base::to_string(s.product) + "?payment_method=yookassa%20RUB%20150000"),
+            text);
     };
     const auto is_promoted = [&] { return page_contains(s.get_page("/shop"), "1,500"); };
     CHECK_FALSE(box_has("You already have"));

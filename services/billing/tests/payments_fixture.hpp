@@ -159,7 +159,8 @@ public:
             return query_value(
                        "select count(*) from billing.provider_accounts where compared_until is null or compared_until < '" +
                        began + "'") == "0" &&
-                   query_value("select count(*) from billing.payments where next_check_at is not null") == "0";
+                   query_value("select count(*) from billing.payments where next_check_at is not null") ==
+                       "0";
         });
         CHECK(
             query_value(

@@ -64,9 +64,10 @@ struct hall_with_aliases : shop_fixture
     }
     void pass_minutes(int n)
     {
-        sql(fmt::format("update billing.orders set created_at = created_at - interval '{0} min',"
-                        " expires_at = expires_at - interval '{0} min';"
-                        "update billing.waitlist_entries set offered_until = offered_until - interval '{0} min'",
+        sql(fmt::format(
+            "update billing.orders set created_at = created_at - interval '{0} min',"
+            " expires_at = expires_at - interval '{0} min';"
+            "update billing.waitlist_entries set offered_until = offered_until - interval '{0} min'",
             n));
         transact([](db::transaction& tx) { return expire_orders(tx, 100); });
         while (transact(process_waitlists)) {

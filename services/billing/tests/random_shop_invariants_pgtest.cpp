@@ -81,9 +81,11 @@ public:
         CHECK(has_no_rows(
             "select from billing.promo_codes c where taken > max_redemptions or taken <>"
             " (select count(*) from billing.orders o where o.code_id = c.code_id and holds_redemption)"));
-        CHECK(has_no_rows("select from billing.orders o join billing.promo_codes c using (code_id) where holds_redemption"
-                          " group by c.code_id, user_id having count(*) > max(max_per_person)"));
-        CHECK(has_no_rows("select from billing.orders where holds_redemption and state not in ('open', 'paid')"));
+        CHECK(has_no_rows(
+            "select from billing.orders o join billing.promo_codes c using (code_id) where holds_redemption"
+            " group by c.code_id, user_id having count(*) > max(max_per_person)"));
+        CHECK(has_no_rows(
+            "select from billing.orders where holds_redemption and state not in ('open', 'paid')"));
         // Entitlements match paid orders exactly.
         const std::string due =
             "select o.order_id, o.user_id, s.lesson_id, o.ends_at from billing.orders o"

@@ -63,7 +63,9 @@ struct reversals_fixture : tests::payments_fixture
         run_worker_until([&] {
             return query_value("select count(*) from billing.refunds where state in ('decided', 'sent')") ==
                        "0" &&
-                   query_value("select count(*) from billing.payments where next_reversal_check_at is not null") == "0";
+                   query_value(
+                       "select count(*) from billing.payments where next_reversal_check_at is not null") ==
+                       "0";
         });
     }
     std::string refunded_amount(const sale& s, const std::string& in_state = "returned")

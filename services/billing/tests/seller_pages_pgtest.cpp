@@ -147,9 +147,9 @@ TEST_CASE(
     const auto second = buys();
     CHECK(o.get_page(o.author, "").find("Duplicate purchase") == std::string::npos);
     const auto stays = o.query_value("select user_id from billing.orders order by number limit 1");
-    o.sql("update accounts.users set deleted_at = now(), merged_into = '" + stays + "' where id <> '" + stays +
-          "' and id in (select user_id from billing.orders); update billing.orders set user_id = '" + stays +
-          "'; update billing.entitlements set user_id = '" + stays + "'");
+    o.sql("update accounts.users set deleted_at = now(), merged_into = '" + stays + "' where id <> '" +
+          stays + "' and id in (select user_id from billing.orders); update billing.orders set user_id = '" +
+          stays + "'; update billing.entitlements set user_id = '" + stays + "'");
     CHECK(page_has(o.get_page(o.author, ""), "Duplicate purchase: orders"));
     o.sql(
         "insert into accounts.lesson_views (course_id, lesson_id, user_id, plays_of_stayed, plays_of_joined) values"
@@ -399,8 +399,8 @@ TEST_CASE("a seller must choose each tax setting, and enables Crypto Pay below i
         CHECK(o.post_sales_form(o.author, "/payment-methods/crypto_pay", token) == 303);
     CHECK(is_enabled() == "false");
     CHECK(page_has(o.get_page(o.author, "/payment-methods/crypto_pay"), "Russian law prohibits"));
-    CHECK(
-        o.post_sales_form(o.author, "/payment-methods/crypto_pay/state", {{"seller", seller}, {"state", "on"}}) == 303);
+    CHECK(o.post_sales_form(
+              o.author, "/payment-methods/crypto_pay/state", {{"seller", seller}, {"state", "on"}}) == 303);
     CHECK(o.post_sales_form(o.author, "/payment-methods/crypto_pay", token) == 303);
     CHECK(is_enabled() == "true");
 }
@@ -456,8 +456,8 @@ TEST_CASE("shop staff are notified of each paid order, or get an evening digest"
         return o.query_value("select count(*) from billing.outbox where body like '%\"sale%'");
     };
     const auto wants = [&](const std::string& how) {
-        CHECK(o.post_sales_form(
-                  o.author, "/notifications", {{"seller", base::to_string(o.seller)}, {"notifications", how}}) == 303);
+        CHECK(o.post_sales_form(o.author, "/notifications",
+                  {{"seller", base::to_string(o.seller)}, {"notifications", how}}) == 303);
     };
     const auto pays = [&] {
         const auto order = o.add_order();
@@ -644,7 +644,8 @@ TEST_CASE("a team member sells in the owner's shop, and gives away only what the
     CHECK(page_has(o.get_page(with("large_codes"), order), "SECRET"));
     const seller_fixture::fields refund{{"once", o.new_id()}, {"amount", "100"}, {"reason", "requested"}};
     CHECK(o.post_sales_form(member, order + "/refund", refund) == 403);
-    CHECK(api(member, "POST", "/v1" + order + "/refund", R"({"amount": "100", "reason": "requested"})") == 403);
+    CHECK(
+        api(member, "POST", "/v1" + order + "/refund", R"({"amount": "100", "reason": "requested"})") == 403);
     CHECK(o.post_sales_form(testkit::team_member(o, 5, {"refunds"}), order + "/refund", refund) == 404);
     CHECK(o.post_sales_form(with("refunds"), order + "/refund", refund) == 303);
 

@@ -83,7 +83,8 @@ TEST_CASE("a Stars invoice that is paid twice grants access, and the second paym
     t.pay_invoice(p, "second");
     t.run_worker_until([&] {
         return t.query_order_state(p.order_id) == "paid" &&
-               t.query_value("select count(*) from billing.outbox where type = 'stars_refund_requested'") == "1";
+               t.query_value("select count(*) from billing.outbox where type = 'stars_refund_requested'") ==
+                   "1";
     });
     CHECK(t.ledger_balance("provider", "XTR") == "500");
 

@@ -21,15 +21,15 @@ struct local_buyer
     bool settled = false;
     base::time_point ends_at{};            // when the course's access ends
     std::optional<int> activations_left{}; // the last value seen
-    std::optional<int> max_activations{}; // the highest value ever seen
+    std::optional<int> max_activations{};  // the highest value ever seen
 };
 
 enum class finding_kind
 {
-    missing,   // our buyer is live, but Boomstream does not list it
-    extra,     // Boomstream lists a buyer that we don't have, or have deleted
+    missing,      // our buyer is live, but Boomstream does not list it
+    extra,        // Boomstream lists a buyer that we don't have, or have deleted
     wrong_expiry, // the buyer's access at Boomstream ends earlier than the course
-    used_up,   // the buyer has spent all activations: the student can't watch on another device
+    used_up,      // the buyer has spent all activations: the student can't watch on another device
 };
 std::string_view to_string(finding_kind k);
 

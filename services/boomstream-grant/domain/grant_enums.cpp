@@ -8,9 +8,9 @@ namespace coursegate::boomstream_grant {
 
 namespace {
 
-constexpr base::enum_names<grant_state, 5> grant_states{
-    {{{grant_state::pending, "pending"}, {grant_state::requested, "requested"}, {grant_state::confirmed, "confirmed"},
-        {grant_state::failed, "failed"}, {grant_state::revoked, "revoked"}}}};
+constexpr base::enum_names<grant_state, 5> grant_states{{{{grant_state::pending, "pending"},
+    {grant_state::requested, "requested"}, {grant_state::confirmed, "confirmed"},
+    {grant_state::failed, "failed"}, {grant_state::revoked, "revoked"}}}};
 
 constexpr base::enum_names<call_priority, 2> priority_names{
     {{{call_priority::fresh, "fresh"}, {call_priority::backfill, "backfill"}}}};

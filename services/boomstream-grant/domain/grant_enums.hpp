@@ -20,8 +20,8 @@ using namespace boomstream; // its dates, messages and lists, and its client
 // wanted → asked → confirmed → revoked; asked → failed → wanted. See grant_transitions.hpp for all transitions.
 enum class grant_state
 {
-    pending,    // planned, not sent to Boomstream yet
-    requested,     // committed before the call; the outcome is unknown until the response is read
+    pending,   // planned, not sent to Boomstream yet
+    requested, // committed before the call; the outcome is unknown until the response is read
     confirmed, // Boomstream's response was read and checked
     failed,    // Boomstream rejected; retried at next_attempt_at, or waits for manual action without one
     revoked,   // closed manually; only a new manual grant reopens it
@@ -51,11 +51,11 @@ enum class cause
 // A student at Boomstream: one row per (student, subscription, scope) that is not gone.
 enum class buyer_state
 {
-    pending,  // to be added
-    requested,   // addbuyer is in flight, or its outcome is unknown
-    live,    // exists at Boomstream
-    closing, // to be deleted, or deletebuyer is in flight
-    gone,    // no longer exists at Boomstream
+    pending,   // to be added
+    requested, // addbuyer is in flight, or its outcome is unknown
+    live,      // exists at Boomstream
+    closing,   // to be deleted, or deletebuyer is in flight
+    gone,      // no longer exists at Boomstream
 };
 
 std::string_view to_string(grant_state v);

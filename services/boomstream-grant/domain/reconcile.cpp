@@ -118,7 +118,8 @@ void planner::plan_course(const course_settings& course)
         auto [it, first] = held.try_emplace(g.lesson_id, existing_access{false, g.queued_at, false});
         it->second.confirmed = it->second.confirmed || g.state == grant_state::confirmed;
         // A grant whose revoke was undone counts as unlocked: it is unlocked, or is being reopened.
-        if ((undone && !undone->grant) || g.state == grant_state::confirmed || g.state == grant_state::requested)
+        if ((undone && !undone->grant) || g.state == grant_state::confirmed ||
+            g.state == grant_state::requested)
             (g.entitled_by.empty() ? it->second.is_asked : it->second.is_entitlement_only) = true;
         if (g.state == grant_state::confirmed || g.state == grant_state::requested)
             it->second.grants.emplace(g.subscription, g.covers);

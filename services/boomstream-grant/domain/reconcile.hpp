@@ -94,7 +94,7 @@ struct student
     std::vector<buyer> buyers; // without gone buyers
     std::vector<grant_request> requests;
     std::map<std::pair<std::int64_t, std::int64_t>, published_verdict> decisions; // by (course, lesson)
-    std::optional<base::time_point> recheck_at;                                // as stored by the last run
+    std::optional<base::time_point> recheck_at;                                   // as stored by the last run
 };
 
 // --- Planned changes ---

@@ -1,10 +1,10 @@
 #include "handlers/on_requests.hpp"
 
 #include "coursegate/events/audit_requested.hpp"
+#include "coursegate/events/buyer_import_requested.hpp"
 #include "coursegate/events/device_reset_requested.hpp"
 #include "coursegate/events/grant_requested.hpp"
 #include "coursegate/events/grant_revoke_requested.hpp"
-#include "coursegate/events/buyer_import_requested.hpp"
 #include "coursegate/events/undo_requested.hpp"
 #include "coursegate/metrics/metrics.hpp"
 #include "coursegate/outbox/outbox.hpp"
@@ -222,8 +222,9 @@ struct on_buyer_import_requested
         const bool is_known = co_await db.transact(body);
         if (!is_known)
             co_return reject_unrecorded_request();
-        context.log.info("external buyer resolved", {{"request_id", e.request_id}, {"course_id", e.course_id},
-                                                        {"resolution", e.resolution}, {"refused", skip_reason}});
+        context.log.info(
+            "external buyer resolved", {{"request_id", e.request_id}, {"course_id", e.course_id},
+                                           {"resolution", e.resolution}, {"refused", skip_reason}});
         co_return events::verdict::ack();
     }
 };

@@ -193,10 +193,10 @@ async::task<void> workers::run_audit(audit_start a)
     const int daily = settings_.daily_audit_budget;
     auto finish = [&a, &end, daily](db::transaction& tx) { finish_audit(tx, a.request, end, daily); };
     co_await db_.transact(finish);
-    log::info(
-        "audit finished", {{"course_id", a.request.course_id}, {"dry_run", a.request.dry_run},
-                              {"missing", end.missing}, {"extra", end.extra}, {"wrong_expiry", end.wrong_expiry},
-                              {"repaired", end.repaired}, {"failed", end.failed.value_or("")}});
+    log::info("audit finished",
+        {{"course_id", a.request.course_id}, {"dry_run", a.request.dry_run}, {"missing", end.missing},
+            {"extra", end.extra}, {"wrong_expiry", end.wrong_expiry}, {"repaired", end.repaired},
+            {"failed", end.failed.value_or("")}});
 }
 
 } // namespace coursegate::boomstream_grant

@@ -99,7 +99,8 @@ std::vector<unknown_device_limit> claim_unknown_device_limits(db::transaction& t
         buyer.subscription = get<std::string>(row, "subscription_code");
         buyer.media = get<std::string>(row, "boom_media");
         buyer.email = get<bool>(row, "alias") ? alias_email(id) : get<std::string>(row, "email");
-        if (auto hash = decrypt_access_code(keys, id, db::get_bytes(row, "hash_ciphertext")); hash.has_value())
+        if (auto hash = decrypt_access_code(keys, id, db::get_bytes(row, "hash_ciphertext"));
+            hash.has_value())
             buyer.hash = std::move(*hash);
         const auto course = std::find_if(courses.begin(), courses.end(),
             [&](const course_row& c) { return c.course_id == one.course_id; });

@@ -69,8 +69,8 @@ constexpr db::statement insert_moves{"access.insert_moved_buyers", R"(
     from unnest($1::uuid[], $2::uuid[], $3::bytea[], $4::bytea[]) as t (buyer_id, old_id, box, hmac)
     join buyers o on o.buyer_id = t.old_id where o.state = 'live')"};
 
-constexpr db::statement mark_running{
-    "access.mark_running", "update code_migrations set state = 'going', since = now() where state = 'trying'"};
+constexpr db::statement mark_running{"access.mark_running",
+    "update code_migrations set state = 'going', since = now() where state = 'trying'"};
 
 constexpr db::statement record_stopped{"access.record_stopped", R"(
     update code_migrations set state = 'stopped', detail = $2, since = now(),

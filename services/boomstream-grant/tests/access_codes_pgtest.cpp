@@ -55,8 +55,8 @@ struct two_authors : world
     {
         static constexpr db::statement all{"test.live_buyers",
             "select buyer_id, subscription_code from access.buyers where user_id = $1 and state = 'live'"};
-        static constexpr db::statement set{
-            "test.share_code", "update access.buyers set hash_ciphertext = $2, hash_hmac = $3 where buyer_id = $1"};
+        static constexpr db::statement set{"test.share_code",
+            "update access.buyers set hash_ciphertext = $2, hash_hmac = $3 where buyer_id = $1"};
         const auto email = base::to_string(user) + "@example.org";
         stub.labels.erase(email);
         owner().transact([&](db::transaction& tx) {
@@ -165,8 +165,9 @@ TEST_CASE("a shared code is migrated starting with one buyer, and deleted once t
         CHECK(w.query_number("select count(*) from access.v_buyer_hashes") == 4);
         CHECK(w.query_number("select count(*) from access.v_waiting_calls") == 0);
 
-        w.sql("insert into accounts.lesson_views (course_id, lesson_id, user_id, last_at) values (247644, 12, '" +
-              base::to_string(w.anna) + "', now() + interval '1 minute')");
+        w.sql(
+            "insert into accounts.lesson_views (course_id, lesson_id, user_id, last_at) values (247644, 12, '" +
+            base::to_string(w.anna) + "', now() + interval '1 minute')");
         co_await w.run_migration_step();
         co_await w.until("watched", [&] { return !w.stub.has_buyer("SUB12", shared); });
         CHECK(w.stub.has_buyer("SUB11", shared));

@@ -63,8 +63,8 @@ TEST_CASE("Boomstream gets a student's own expiry, and nothing unlocks after it 
         co_await w.deliver(changed);
         co_await w.until("its new end", [&] { return !end_of("SUB11").starts_with("2090") && w.is_idle(); });
         co_await w.until("the end has come", [&] {
-            return w.query_number("select count(*) from accounts.student_expiries where access_until < now()") ==
-                   1;
+            return w.query_number(
+                       "select count(*) from accounts.student_expiries where access_until < now()") == 1;
         });
         co_await w.daemons[0]->grants.enqueue_due_students();
         co_await w.until("the end, without an event", [&] { return ended() == 2 && w.is_idle(); });
@@ -271,8 +271,9 @@ TEST_CASE("an unsent grant is withdrawn when nothing unlocks its lesson any more
     w.run_scenario([&]() -> async::task<void> {
         co_await w.record_and_deliver_pass(101, 11);
         co_await w.wait_for_grant_state(anna, 11, "pending");
-        w.sql("update learning.enrollments set left_at = now();"
-              "insert into access.reconcile_queue (user_id, priority) select id, 'fresh' from accounts.users");
+        w.sql(
+            "update learning.enrollments set left_at = now();"
+            "insert into access.reconcile_queue (user_id, priority) select id, 'fresh' from accounts.users");
         co_await w.until(
             "taken back", [&] { return w.grant_states_of(anna, 11) == "(none)" && w.is_idle(); });
         CHECK(w.decision_reason(anna, 11) == "left_course");

@@ -28,7 +28,8 @@ const std::vector<table_row> table{
     {"passing another lesson does not open it", [](world& w) { pass_lesson(w, 12); }, 13, false,
         reason::not_passed},
     {"on_pass said of a lesson without tasks never opens it",
-        [](world& w) { w.course.add_rule("lesson", 11, courses::rule_kind::on_pass); }, 11, false, reason::cannot_be_passed},
+        [](world& w) { w.course.add_rule("lesson", 11, courses::rule_kind::on_pass); }, 11, false,
+        reason::cannot_be_passed},
     {"on_pass said of the course leaves theory with the lesson before it",
         [](world& w) {
             w.course.add_rule("course", sample_course_id, courses::rule_kind::on_pass);
@@ -89,7 +90,8 @@ const std::vector<table_row> table{
         },
         12, true, reason::always},
     {"on_enrollment opens to who is enrolled",
-        [](world& w) { w.course.add_rule("module", 2, courses::rule_kind::on_enrollment); }, 23, true, reason::enrolled},
+        [](world& w) { w.course.add_rule("module", 2, courses::rule_kind::on_enrollment); }, 23, true,
+        reason::enrolled},
     {"on_enrollment is closed to others",
         [](world& w) {
             w.course.add_rule("module", 2, courses::rule_kind::on_enrollment);
@@ -99,14 +101,16 @@ const std::vector<table_row> table{
 
     // after_days
     {"after_days is closed before the day",
-        [](world& w) { w.course.add_rule("lesson", 12, courses::rule_kind::after_days, 5); }, 12, false, reason::too_early},
+        [](world& w) { w.course.add_rule("lesson", 12, courses::rule_kind::after_days, 5); }, 12, false,
+        reason::too_early},
     {"after_days opens on the day",
         [](world& w) {
             w.course.add_rule("lesson", 12, courses::rule_kind::after_days, 5);
             w.done = enrolled_progress(t0 - 120h);
         },
         12, true, reason::days_passed},
-    {"after 0 days is at once", [](world& w) { w.course.add_rule("lesson", 12, courses::rule_kind::after_days, 0); }, 12, true,
+    {"after 0 days is at once",
+        [](world& w) { w.course.add_rule("lesson", 12, courses::rule_kind::after_days, 0); }, 12, true,
         reason::days_passed},
     {"after_days does not count for who is not enrolled",
         [](world& w) {
@@ -151,9 +155,10 @@ const std::vector<table_row> table{
         },
         23, true, reason::always},
     {"the course's rule reaches every lesson",
-        [](world& w) { w.course.add_rule("course", sample_course_id, courses::rule_kind::manual); }, 11, false,
-        reason::waits_for_author},
-    {"another module's rule does not", [](world& w) { w.course.add_rule("module", 1, courses::rule_kind::always); }, 23, false,
+        [](world& w) { w.course.add_rule("course", sample_course_id, courses::rule_kind::manual); }, 11,
+        false, reason::waits_for_author},
+    {"another module's rule does not",
+        [](world& w) { w.course.add_rule("module", 1, courses::rule_kind::always); }, 23, false,
         reason::not_passed},
 
     // what is unlocked stays unlocked

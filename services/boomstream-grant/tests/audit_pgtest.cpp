@@ -223,8 +223,9 @@ TEST_CASE("a daily audit that failed is retried after an hour")
 {
     world w;
     set_up_course(w);
-    w.sql("update catalog.courses set connected_at = now() - interval '2 days', boomstream_api_key_ciphertext = "
-          "'\\x00'");
+    w.sql(
+        "update catalog.courses set connected_at = now() - interval '2 days', boomstream_api_key_ciphertext = "
+        "'\\x00'");
     w.run_scenario([&]() -> async::task<void> {
         co_await w.daemons[0]->grants.request_daily_audits();
         co_await w.until("failed", [&] {

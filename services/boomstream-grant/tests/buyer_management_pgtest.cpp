@@ -1,6 +1,6 @@
 // Buyer management: device limits, paused writes and external buyers.
-#include "coursegate/events/device_reset_requested.hpp"
 #include "coursegate/events/buyer_import_requested.hpp"
+#include "coursegate/events/device_reset_requested.hpp"
 #include "fixture.hpp"
 
 using namespace coursegate;
@@ -65,7 +65,8 @@ struct school : world
         e.course_id = course_id;
         e.resolution = std::move(action);
         if (e.resolution != "leave") {
-            e.buyer_id = query_value("select external_buyer_id from access.v_external_buyers order by email limit 1");
+            e.buyer_id =
+                query_value("select external_buyer_id from access.v_external_buyers order by email limit 1");
             e.user_id = base::to_string(ann);
         }
         e.actor = "anna";
@@ -79,7 +80,10 @@ struct school : world
         return query_value(
             "select state from access.v_buyer_requests where request_id = '" + base::to_string(id) + "'");
     }
-    int count_at_device_limit() { return query_number("select count(*) from access.v_exhausted_activations"); }
+    int count_at_device_limit()
+    {
+        return query_number("select count(*) from access.v_exhausted_activations");
+    }
     std::string email_of(const base::uuid& user) { return base::to_string(user) + "@example.org"; }
     stub_boomstream::stored_buyer& remote_buyer(const std::string& code)
     {
@@ -201,7 +205,8 @@ TEST_CASE("an external buyer is listed and left unchanged until it is imported")
     s.remote_buyer("888888888").email = "zoe@example.net";
     s.run_scenario([&]() -> async::task<void> {
         co_await s.run_audit();
-        CHECK(s.query_number("select buyers from access.v_audit_findings where kind = 'external_buyers'") == 2);
+        CHECK(
+            s.query_number("select buyers from access.v_audit_findings where kind = 'external_buyers'") == 2);
         CHECK(s.stub.count_changes() == 0);
 
         // What the student could watch stays unlocked, now by their own code.

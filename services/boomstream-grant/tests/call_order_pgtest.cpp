@@ -95,7 +95,8 @@ TEST_CASE("a student who waits at a lesson goes before the backlog, even with an
               "Boomstream requests for this lesson were prioritized.");
     });
     CHECK(w.call_positions("subscription_code = 'SUB12'") == "1");
-    CHECK(w.query_value("select priority from access.buyers where subscription_code = 'SBXGROUP'") == "backfill");
+    CHECK(w.query_value("select priority from access.buyers where subscription_code = 'SBXGROUP'") ==
+          "backfill");
 }
 
 TEST_CASE("an idle fresh queue leaves its permits to the backfill with one database connection", "[queue]")

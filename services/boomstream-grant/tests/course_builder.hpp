@@ -43,7 +43,8 @@ struct authored_course : course_settings
         parts.push_back(std::move(p));
     }
 
-    void add_rule(std::string scope, std::int64_t scope_id, courses::rule_kind rule, std::optional<int> days = {})
+    void add_rule(
+        std::string scope, std::int64_t scope_id, courses::rule_kind rule, std::optional<int> days = {})
     {
         courses::access_rule r;
         r.scope = std::move(scope);

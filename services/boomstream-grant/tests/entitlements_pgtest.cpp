@@ -86,8 +86,8 @@ TEST_CASE(
     w.run_scenario([&]() -> async::task<void> {
         co_await w.buy("11");
         co_await w.wait_for_grant_state(w.anna, 11, "confirmed");
-        CHECK(
-            w.query_value("select cause || priority || entitled_by from access.v_grants") == "entitledfreshshop");
+        CHECK(w.query_value("select cause || priority || entitled_by from access.v_grants") ==
+              "entitledfreshshop");
         CHECK(w.decision_reason(w.anna, 11) == "entitled");
         CHECK(w.grant_states_of(w.anna, 12) == "(none)");
 
@@ -167,8 +167,8 @@ TEST_CASE("in a paid course a pass unlocks a purchased lesson while the purchase
         co_await w.buy("null", true);
         co_await w.wait_for_grant_state(w.anna, 11, "confirmed");
         CHECK(w.decision_reason(w.anna, 11) == "passed");
-        CHECK(
-            w.query_value("select cause || priority || entitled_by from access.v_grants") == "on_passfreshshop");
+        CHECK(w.query_value("select cause || priority || entitled_by from access.v_grants") ==
+              "on_passfreshshop");
         CHECK(w.decision_reason(w.anna, 12) == "not_passed");
         co_await w.request_manual_change(w.anna, 12, true);
         co_await w.wait_for_grant_state(w.anna, 12, "confirmed");
@@ -201,8 +201,7 @@ TEST_CASE("an expired purchase locks its lesson without an event")
         co_await w.until("its end is noted", [&] {
             return w.query_number("select count(*) from access.students where recheck_at > now()") == 1;
         });
-        w.sql(
-            "update shop.v_entitlements set until = now(); update access.students set recheck_at = now()");
+        w.sql("update shop.v_entitlements set until = now(); update access.students set recheck_at = now()");
         co_await w.daemons[0]->grants.enqueue_due_students();
         co_await w.wait_for_grant_state(w.anna, 11, "revoked");
     });

@@ -82,9 +82,10 @@ TEST_CASE_METHOD(failing_world, "which four-minute-old calls are reported as a p
     CHECK(fault_with("priority = 'fresh', ends_at = created_at").empty());
     CHECK(fault_with("misses = 1").empty());
     CHECK(fault_with("misses = 3") == "grants_failing");
+    CHECK(fault_with("priority = 'fresh', misses = 1, due_at = now() + interval '6 minutes'") ==
+          "grants_failing");
     CHECK(
-        fault_with("priority = 'fresh', misses = 1, due_at = now() + interval '6 minutes'") == "grants_failing");
-    CHECK(fault_with("state = 'requested', due_at = null, request_deadline = created_at") == "grants_failing");
+        fault_with("state = 'requested', due_at = null, request_deadline = created_at") == "grants_failing");
     CHECK(fault_with("failures = 1, due_at = null") == "grants_failing");
     CHECK(fault_with("state = 'live', extend = true, failures = 3") == "revocations_failing");
 

@@ -148,7 +148,8 @@ public:
         boomstream_api_key_ciphertext, default_subscription)
     values ($1, 'a course', 'admin', 'x', 'x', $2, nullif($3, '')))"};
         const auto row = std::to_string(id);
-        const auto box = keys.encrypt({"catalog.courses", "boomstream_api_key_ciphertext", row}, base::secret(key));
+        const auto box =
+            keys.encrypt({"catalog.courses", "boomstream_api_key_ciphertext", row}, base::secret(key));
         owner().transact(
             [&](db::transaction& tx) { tx.exec(insert, id, db::bytea_param(box), default_subscription); });
         sql("insert into learning.stepik_modules (course_id, module_id, position, title) values (" + row +
@@ -161,7 +162,8 @@ public:
             "update catalog.courses set boomstream_api_key_ciphertext = $2, updated_at = now() "
             "where course_id = $1"};
         const auto row = std::to_string(id);
-        const auto box = keys.encrypt({"catalog.courses", "boomstream_api_key_ciphertext", row}, base::secret(key));
+        const auto box =
+            keys.encrypt({"catalog.courses", "boomstream_api_key_ciphertext", row}, base::secret(key));
         owner().transact([&](db::transaction& tx) { tx.exec(update, id, db::bytea_param(box)); });
     }
 
@@ -450,7 +452,8 @@ public:
         co_await until("an unknown outcome", [this] {
             return query_number(
                        "select count(*) from access.buyers"
-                       " where request_deadline is not null and reason is not null and read_from is null") == 1;
+                       " where request_deadline is not null and reason is not null and read_from is null") ==
+                   1;
         });
     }
 

@@ -235,9 +235,9 @@ TEST_CASE("after_days unlocks on its day")
         e.seen_at = base::now();
         co_await w.deliver(e);
         co_await w.until("too early", [&] { return w.decision_reason(anna, 11) == "too_early"; });
-        CHECK(w.query_number(
-                  "select count(*) from access.students where recheck_at > now() + interval '20 hours'") ==
-              1);
+        CHECK(
+            w.query_number(
+                "select count(*) from access.students where recheck_at > now() + interval '20 hours'") == 1);
         w.sql("update learning.enrollments set date_joined = now() - interval '3 days';"
               "update access.students set recheck_at = now()");
         co_await w.daemons[0]->grants.enqueue_due_students();
@@ -330,16 +330,18 @@ TEST_CASE("fresh passes go before a backlog")
         co_await w.until("all are named and looked at",
             [&] { return w.query_number("select count(*) from access.grants") == backlog + 1; });
         // In one statement, since the backlog drains meanwhile.
-        CHECK(w.query_number("select waiting_backfill + (select count(*) from access.grants where state = "
-                             "'confirmed' and priority = 'backfill') from access.v_provider_health") == backlog);
+        CHECK(w.query_number(
+                  "select waiting_backfill + (select count(*) from access.grants where state = "
+                  "'confirmed' and priority = 'backfill') from access.v_provider_health") == backlog);
         co_await w.until("all", [&] { return w.stub.count_buyers("SUB11") == backlog + 1; }, 60s);
     });
     CHECK(w.stub.calls["addbuyer"] == backlog + 1);
     // Checks the order of calls, so the test's timing does not matter.
-    CHECK(w.query_number(
-              "select count(*) from access.grants where priority = 'backfill' and requested_at > (select requested_at "
-              "from access.grants where user_id = '" +
-              base::to_string(anna) + "')") > 0);
+    CHECK(
+        w.query_number(
+            "select count(*) from access.grants where priority = 'backfill' and requested_at > (select requested_at "
+            "from access.grants where user_id = '" +
+            base::to_string(anna) + "')") > 0);
 }
 
 TEST_CASE("the rate of calls is shared by all instances")
@@ -356,7 +358,8 @@ TEST_CASE("the rate of calls is shared by all instances")
     w.run_scenario(
         [&]() -> async::task<void> {
             const auto began = std::chrono::steady_clock::now();
-            w.sql("insert into access.reconcile_queue (user_id, priority) select id, 'fresh' from accounts.users");
+            w.sql(
+                "insert into access.reconcile_queue (user_id, priority) select id, 'fresh' from accounts.users");
             co_await w.until("all", [&] { return w.stub.count_buyers("SUB11") == 30; }, 60s);
             const std::chrono::duration<double> took = std::chrono::steady_clock::now() - began;
             CHECK(took.count() > 1.2); // 30 calls at 20 a second, a few of them at once

@@ -59,8 +59,8 @@ TEST_CASE("enum values round-trip through their strings")
 {
     for (const auto v : {call_priority::fresh, call_priority::backfill})
         CHECK(parse_priority(to_string(v)) == v);
-    for (const auto v :
-        {buyer_state::pending, buyer_state::requested, buyer_state::live, buyer_state::closing, buyer_state::gone})
+    for (const auto v : {buyer_state::pending, buyer_state::requested, buyer_state::live,
+             buyer_state::closing, buyer_state::gone})
         CHECK(parse_buyer_state(to_string(v)) == v);
     CHECK_THROWS_AS(parse_grant_state("open"), std::invalid_argument);
 }

@@ -104,7 +104,8 @@ TEST_CASE("a migration starts with one verified buyer, and stops when Boomstream
         };
         const std::function<bool()> quiet = [&] { return c.is_idle(); };
         const std::function<bool()> is_reported = [&] {
-            return c.query_number("select count(*) from access.v_problems where kind = 'migration_stopped'") == 1;
+            return c.query_number(
+                       "select count(*) from access.v_problems where kind = 'migration_stopped'") == 1;
         };
         // Whatever the clock does, no call is retried, and everybody keeps watching.
         const auto stays_stopped = [&](int calls) -> async::task<void> {

@@ -159,8 +159,8 @@ TEST_CASE("a call interrupted by a crash is retried when its claim expires")
         const int before = w.stub.calls["addbuyer"];
         w.run_scenario([&]() -> async::task<void> {
             co_await w.deliver(world::pass_event(101, 11), "boomstream-grant.passes");
-            co_await w.until(
-                "looked at", [&] { return w.query_number("select count(*) from access.reconcile_queue") == 0; });
+            co_await w.until("looked at",
+                [&] { return w.query_number("select count(*) from access.reconcile_queue") == 0; });
             CHECK(w.grant_states_of(anna, 11) ==
                   "requested"); // nobody touches it while it may still be in progress
             CHECK(w.stub.calls["addbuyer"] == before);

@@ -39,8 +39,8 @@ TEST_CASE("reconcile_order makes an order's tickets match what billing has sold"
             {"a missing ticket", issued + "delete from tickets.tickets where nth = 1", reconcile, "(made)",
                 both_valid},
             {"a season has no tickets",
-                "update tickets.ticket_types set show_id = null, season = 'year', season_of = 'course'", reconcile,
-                "", ""},
+                "update tickets.ticket_types set show_id = null, season = 'year', season_of = 'course'",
+                reconcile, "", ""},
             {"a partial refund takes the last ticket", one_refunded, reconcile, "(returned)",
                 "(valid,) (returned,billing)"},
             {"a transferred ticket stays", one_refunded + change(2, "holder_id = gen_random_uuid()"),
@@ -50,8 +50,9 @@ TEST_CASE("reconcile_order makes an order's tickets match what billing has sold"
                 "(returned)", second_stays},
             {"a ticket with a refund request goes first", one_refunded + change(1, "request = 'requested'"),
                 reconcile, "(returned)", second_stays},
-            {"an offered ticket stays", one_refunded + change(2, "transfer_token_hash = 'x', offered_at = now()"),
-                reconcile, "(returned)", second_stays},
+            {"an offered ticket stays",
+                one_refunded + change(2, "transfer_token_hash = 'x', offered_at = now()"), reconcile,
+                "(returned)", second_stays},
             {"a companion's ticket stays", one_refunded + change(2, "holder_name = 'Boris'"), reconcile,
                 "(returned)", second_stays},
             {"the refund of a returned ticket takes no other",
@@ -90,10 +91,11 @@ TEST_CASE("record_scan stores a scan once and reports any objection", "[entrance
     s.sql("update tickets.shows set starts_at = now(), ends_at = now() + interval '2 hours'");
 
     // Each entrance uses one scan id, so its second scan is a retry. `admitted` is the device's own decision.
-    const auto scan = [](const std::string& entrance, const std::string& admitted = "null", int hours_ago = 0) {
+    const auto scan = [](const std::string& entrance, const std::string& admitted = "null",
+                          int hours_ago = 0) {
         const auto id = "md5('" + entrance + "')::uuid";
-        return "select rejection_reason, first_entrance from tickets.record_scan(" + id + ", " + id + ", 1, 1, " +
-               admitted + ", now() - interval '1 hour' * " + std::to_string(hours_ago) + ")";
+        return "select rejection_reason, first_entrance from tickets.record_scan(" + id + ", " + id +
+               ", 1, 1, " + admitted + ", now() - interval '1 hour' * " + std::to_string(hours_ago) + ")";
     };
     const std::string returned = "update tickets.tickets set state = 'returned';";
     const std::string closed_an_hour_ago =
@@ -114,7 +116,8 @@ TEST_CASE("record_scan stores a scan once and reports any objection", "[entrance
             {"a device follows an objection", returned + scan("A", "true"), scan("A", "false"), "(returned,)",
                 "(A,f,returned)"},
             {"a valid entry cannot be undone", scan("A"), scan("A", "false"), "(,)", "(A,t,)"},
-            {"a door of another show", "update tickets.entrances set show_id = " + other_show, scan("A"), "", ""},
+            {"a door of another show", "update tickets.entrances set show_id = " + other_show, scan("A"), "",
+                ""},
             {"a scan after closing", closed_an_hour_ago, scan("A"), "", ""},
             {"an offline scan from before closing", closed_an_hour_ago, scan("A", "true", 2), "(,)",
                 "(A,t,)"},
@@ -140,10 +143,11 @@ TEST_CASE("a ticket admits once on each of the venue's days", "[entrance]")
 {
     school s;
     s.add_show();
-    s.sql("insert into tickets.tickets (ticket_id, show_id, ticket_type_id, order_id, nth)"
-          " select gen_random_uuid(), show_id, ticket_type_id, gen_random_uuid(), 1 from tickets.ticket_types;"
-          "insert into tickets.entrances (entrance_id, show_id, title, secret_hash, shows_names)"
-          " select md5('A')::uuid, show_id, 'A', 'a', false from tickets.shows");
+    s.sql(
+        "insert into tickets.tickets (ticket_id, show_id, ticket_type_id, order_id, nth)"
+        " select gen_random_uuid(), show_id, ticket_type_id, gen_random_uuid(), 1 from tickets.ticket_types;"
+        "insert into tickets.entrances (entrance_id, show_id, title, secret_hash, shows_names)"
+        " select md5('A')::uuid, show_id, 'A', 'a', false from tickets.shows");
     // In Sydney, midnight in UTC is late in the morning, and 6 April 2025 had 25 hours.
     const auto local = [](const std::string& time) { return "'2025-04-" + time + " Australia/Sydney'"; };
     const auto lasts = [&](const std::string& from, const std::string& until) {

@@ -116,8 +116,8 @@ field_values parse_arguments(const usage& u, const arguments& args)
 // Integers and booleans become JSON values, except in fields that the API takes as text.
 nlohmann::json parse_field_value(const std::string& field, const std::string& text)
 {
-    const bool is_text = field == "phone" || field == "reason" || field == "message_to_student" || field == "from" ||
-                         field.ends_with("_name");
+    const bool is_text = field == "phone" || field == "reason" || field == "message_to_student" ||
+                         field == "from" || field.ends_with("_name");
     const auto value = is_text ? nlohmann::json() : nlohmann::json::parse(text, nullptr, false);
     return value.is_number_integer() || value.is_boolean() ? value : nlohmann::json(text);
 }

@@ -200,7 +200,8 @@ void check_broker(diagnostics& x, const amqp::settings& broker)
     for (const auto& q : topology.queues)
         dead += inspector.queue_depth(broker.prefix + "." + q.name + ".dead").value_or(0);
     if (dead > 0)
-        x.add_finding(fmt::format("{} dead letters", dead), "coursegate-ctl dead-letters list", "deadletters");
+        x.add_finding(
+            fmt::format("{} dead letters", dead), "coursegate-ctl dead-letters list", "deadletters");
     const auto unrouted = broker.prefix + ".unrouted";
     if (const auto n = inspector.queue_depth(unrouted).value_or(0);
         n > 0 &&
@@ -380,8 +381,8 @@ void check_site(diagnostics& x)
         {"openssl", "s_client", "-connect", name + port, "-servername", name}, {}, std::chrono::seconds(15));
     const auto two_weeks = run_program({"openssl", "x509", "-noout", "-checkend", "1209600"}, seen.output);
     if (two_weeks.output.find("will expire") != std::string::npos)
-        x.add_finding(
-            "TLS certificate expires within two weeks", "journalctl -u caddy -n 50", "tlscertificateexpiring");
+        x.add_finding("TLS certificate expires within two weeks", "journalctl -u caddy -n 50",
+            "tlscertificateexpiring");
 }
 
 void check_bot(diagnostics& x)
@@ -422,8 +423,7 @@ void check_machine(diagnostics& x)
     }
     if (has_systemd() && has_program("timedatectl") &&
         run_program({"timedatectl", "show", "-p", "NTPSynchronized", "--value"}).output.starts_with("no"))
-        x.add_finding(
-            "system clock is not synchronized", "systemctl restart systemd-timesyncd", "clockskew");
+        x.add_finding("system clock is not synchronized", "systemctl restart systemd-timesyncd", "clockskew");
 }
 
 void print_findings(const diagnostics& x)

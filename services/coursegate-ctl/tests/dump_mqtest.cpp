@@ -55,8 +55,8 @@ TEST_CASE("a dump from an earlier version is restored byte for byte, and migrate
     const auto keys = make_keyring('k');
     testkit::database old(false);
     db::migrate(old.owner(), earlier_migrations());
-    const auto box =
-        base::to_hex(keys.encrypt({"accounts.users", "boom_code_ciphertext", "x"}, base::secret{"123456789"}));
+    const auto box = base::to_hex(
+        keys.encrypt({"accounts.users", "boom_code_ciphertext", "x"}, base::secret{"123456789"}));
     old.owner().transact([&](db::transaction& tx) {
         tx.exec_script(R"(
             insert into accounts.users (id, email, first_name, created_at) values
@@ -85,8 +85,10 @@ TEST_CASE("a dump from an earlier version is restored byte for byte, and migrate
     CHECK(dump_to_string(owner) == dump);
     // Restored events are visible to log readers, and new events come after them. Readers wait for older open
     // transactions (xmin), possibly another test's on this server, so the ids must be below the server's latest.
-    CHECK(fresh.query_number(
-              "select count(*) from accounts.event_log where xid < pg_snapshot_xmax(pg_current_snapshot())") == 3);
+    CHECK(
+        fresh.query_number(
+            "select count(*) from accounts.event_log where xid < pg_snapshot_xmax(pg_current_snapshot())") ==
+        3);
     owner.execute_plain(
         "insert into accounts.event_log (event_id, event, type) values (gen_random_uuid(), '{}', 'x')");
     CHECK(fresh.query_number("select max(seq) from accounts.event_log") == 4);

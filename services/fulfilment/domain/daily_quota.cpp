@@ -80,7 +80,8 @@ buyer_day current_quota_day(base::time_point now, const std::optional<buyer_day>
     return today;
 }
 
-quota compute_quota(std::vector<purchase> bought, int submissions_per_day, base::time_point now, const buyer_day& day)
+quota compute_quota(
+    std::vector<purchase> bought, int submissions_per_day, base::time_point now, const buyer_day& day)
 {
     quota out;
     auto ends_first = end_of_time;

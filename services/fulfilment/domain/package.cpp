@@ -45,9 +45,8 @@ site::request_error missing_field_error(const std::string& field)
 
 std::string_view file_too_large_text(const package& p)
 {
-    return p.link_types.empty()
-               ? say("The file is larger than 5 MB. Compress it or upload only part of it.")
-               : say("The file is larger than 5 MB. Compress it, or send a link.");
+    return p.link_types.empty() ? say("The file is larger than 5 MB. Compress it or upload only part of it.")
+                                : say("The file is larger than 5 MB. Compress it, or send a link.");
 }
 
 package validate_input(package p)
@@ -78,9 +77,8 @@ package validate_input(package p)
 
 submission validate_input(submission w, const package& p)
 {
-    w.address = p.link_types.empty() || w.address.empty()
-                    ? std::string()
-                    : validate_link(w.address, p.link_types, "address");
+    w.address = p.link_types.empty() || w.address.empty() ? std::string()
+                                                          : validate_link(w.address, p.link_types, "address");
     if (!p.accepts_file)
         w.file_name.clear();
     if (w.file_name.empty())

@@ -35,11 +35,11 @@ struct package
     std::vector<std::string> ranges{};
 
     std::vector<link_type> link_types{}; // allowed kinds of link; empty: the form asks for no link
-    bool accepts_file = false;                // instead of the link, or in addition
+    bool accepts_file = false;           // instead of the link, or in addition
     std::vector<custom_field> fields{};
 
     std::chrono::seconds lease{std::chrono::hours(1)}; // how long a worker may hold a task
-    int max_attempts = 3;                                // after so many failures a task is a dead letter
+    int max_attempts = 3;                              // after so many failures a task is a dead letter
     std::chrono::seconds retry_delay{
         std::chrono::minutes(1)};              // delay after the first failure (retry_delay_after())
     std::optional<std::chrono::seconds> due{}; // a task's deadline, counted from its creation

@@ -31,7 +31,7 @@ enum class task_trigger
     extended,
     done,
     attempt_failed, // the lease ended without a result, and the task may be retried
-    abandoned,       // the lease ended without a result, and there is no retry
+    abandoned,      // the lease ended without a result, and there is no retry
     cancelled,
     requeued, // by staff; resets the count of attempts
     resumed,  // a result has come for the last lease, which had run out

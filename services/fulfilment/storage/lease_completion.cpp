@@ -17,8 +17,8 @@
 namespace coursegate::fulfilment {
 
 BOOST_DESCRIBE_STRUCT(locked_task, (),
-    (task_id, number, package_id, course_id, title, user_id, attempt_count, max_attempts, retry_seconds, token,
-        worker_id, is_started))
+    (task_id, number, package_id, course_id, title, user_id, attempt_count, max_attempts, retry_seconds,
+        token, worker_id, is_started))
 
 namespace {
 
@@ -47,8 +47,8 @@ constexpr db::statement write_end{"fulfilment.end_lease", R"(
 constexpr db::statement delete_cancelled_file{
     "fulfilment.delete_cancelled_file", "delete from fulfilment.files where task_id = $1"};
 
-events::notification_requested task_notification(const locked_task& t, const lease_end& e, const std::string& what,
-    std::string_view heading, std::string_view text, const char* place)
+events::notification_requested task_notification(const locked_task& t, const lease_end& e,
+    const std::string& what, std::string_view heading, std::string_view text, const char* place)
 {
     events::notification_requested out(events::sender::reply(), t.user_id,
         "task/" + base::to_string(t.task_id) + "/" + what, heading, text, {{"title", t.title}});

@@ -74,8 +74,8 @@ nlohmann::json package_audit_json(const package& p)
     nlohmann::json out{{"title", p.title}, {"description", p.description}, {"category", p.category},
         {"submissions_per_day", p.submissions_per_day}, {"features", p.features}, {"ranges", p.ranges},
         {"link_types", link_type_strings(p)}, {"accepts_file", p.accepts_file},
-        {"fields", custom_fields_json(p)}, {"lease_seconds", p.lease.count()}, {"max_attempts", p.max_attempts},
-        {"retry_seconds", p.retry_delay.count()}};
+        {"fields", custom_fields_json(p)}, {"lease_seconds", p.lease.count()},
+        {"max_attempts", p.max_attempts}, {"retry_seconds", p.retry_delay.count()}};
     out["due_seconds"] = p.due ? nlohmann::json(p.due->count()) : nlohmann::json();
     return out;
 }
@@ -145,7 +145,8 @@ package save_package(db::transaction& tx, const site::actor& by, const site::vis
         const auto old = read_package(found[0]);
         site::require_can_edit(may, old.course_id, "course_id");
         require_sold_quota_kept(tx, old, p);
-        if (p.submissions_per_day > old.submissions_per_day && !tx.exec(select_free_package, p.package_id).empty())
+        if (p.submissions_per_day > old.submissions_per_day &&
+            !tx.exec(select_free_package, p.package_id).empty())
             site::require_free_access(who, p.course_id, "submissions_per_day");
         before = package_audit_json(old);
     }
@@ -159,9 +160,9 @@ package save_package(db::transaction& tx, const site::actor& by, const site::vis
     if (before == after)
         return p;
     const auto due = p.due ? std::optional(p.due->count()) : std::nullopt;
-    tx.exec(upsert_package, p.package_id, p.course_id, p.title, p.description, p.category, p.submissions_per_day,
-        p.features, p.ranges, link_type_strings(p), p.accepts_file, custom_fields_json(p).dump(),
-        p.lease.count(), p.max_attempts, p.retry_delay.count(), due);
+    tx.exec(upsert_package, p.package_id, p.course_id, p.title, p.description, p.category,
+        p.submissions_per_day, p.features, p.ranges, link_type_strings(p), p.accepts_file,
+        custom_fields_json(p).dump(), p.lease.count(), p.max_attempts, p.retry_delay.count(), due);
     site::write_audit(tx, service, by, found.empty() ? "package.create" : "package.change",
         "course/" + std::to_string(p.course_id) + "/package/" + base::to_string(p.package_id), before, after);
     return p;

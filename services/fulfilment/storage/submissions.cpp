@@ -95,8 +95,8 @@ quota effective_quota(
         return q;
     const auto attempt_count =
         db::get<std::int64_t>(tx.exec(count_tries, who.user_id, p.package_id, day.date)[0], "attempt_count");
-    return cap_by_attempts_left(
-        q, static_cast<int>(attempts_per_unit * std::max(q.a_day, p.submissions_per_day) - attempt_count), day);
+    return cap_by_attempts_left(q,
+        static_cast<int>(attempts_per_unit * std::max(q.a_day, p.submissions_per_day) - attempt_count), day);
 }
 
 // Call after the new task was inserted, under the lock of lock_day.
@@ -104,7 +104,8 @@ void check_attempt_limit(db::transaction& tx, const buyer& who, const base::uuid
     const buyer_day& day, int submissions_per_day)
 {
     const auto limit = attempts_per_unit * submissions_per_day;
-    if (db::get<std::int64_t>(tx.exec(count_tries, who.user_id, package_id, day.date)[0], "attempt_count") <= limit)
+    if (db::get<std::int64_t>(tx.exec(count_tries, who.user_id, package_id, day.date)[0], "attempt_count") <=
+        limit)
         return;
     const input::error_message why{
         std::string(texts::say(
@@ -176,9 +177,10 @@ submission_result create_submission(db::transaction& tx, const site::actor& by, 
     bool is_new = false;
     if (out.left.next_order_id) {
         const auto due = p->due ? std::optional(static_cast<double>(p->due->count())) : std::nullopt;
-        is_new = !tx.exec(insert_task, params.task_id, p->package_id, *out.left.next_order_id, who.user_id,
-                        day.date, content.address, content.comment, nlohmann::json(content.fields).dump(), due)
-                      .empty();
+        is_new =
+            !tx.exec(insert_task, params.task_id, p->package_id, *out.left.next_order_id, who.user_id,
+                   day.date, content.address, content.comment, nlohmann::json(content.fields).dump(), due)
+                 .empty();
     }
     if (is_new) {
         check_attempt_limit(tx, who, p->package_id, day, std::max(out.left.a_day, p->submissions_per_day));

@@ -14,8 +14,8 @@ namespace coursegate::fulfilment {
 
 BOOST_DESCRIBE_STRUCT(task, (),
     (task_id, number, package_id, course_id, title, category, user_id, address, comment, file, attempt_count,
-        created_at, available_at, due_at, ended_at, token, worker_id, worker, leased_until, is_started, lesson_id,
-        lesson_title, reply_to))
+        created_at, available_at, due_at, ended_at, token, worker_id, worker, leased_until, is_started,
+        lesson_id, lesson_title, reply_to))
 BOOST_DESCRIBE_STRUCT(past_lease, (), (worker, leased_at, ended_at, outcome, result))
 
 namespace {

@@ -37,7 +37,7 @@ struct task
     task_state state = task_state::waiting;
     int attempt_count = 0; // leases that ended without a result
     base::time_point created_at{};
-    base::time_point available_at{};               // for a waiting task: when it may be leased
+    base::time_point available_at{};          // for a waiting task: when it may be leased
     std::optional<base::time_point> due_at{}; // when it should be done
     std::optional<base::time_point> ended_at{};
     std::string

@@ -91,8 +91,8 @@ TEST_CASE("a worker leases a task, extends the lease and reports the result; ano
     api_fixture w;
     w.add_tasks(2);
     const auto reviewer = w.add_api_client();
-    const auto given = w.call_api(
-        reviewer, "POST", "/v1/tasks/lease", "/v1/tasks/lease", 200, {{"max_tasks", 1}, {"worker", "reviewer-1"}});
+    const auto given = w.call_api(reviewer, "POST", "/v1/tasks/lease", "/v1/tasks/lease", 200,
+        {{"max_tasks", 1}, {"worker", "reviewer-1"}});
     REQUIRE(given["tasks"].size() == 1);
     const auto task = given["tasks"][0];
     w.post_report(reviewer, task, "extend", 200);
@@ -101,8 +101,8 @@ TEST_CASE("a worker leases a task, extends the lease and reports the result; ano
     w.post_report(reviewer, task, "complete", 200, {{"result", "good"}});
     CHECK(w.post_report(reviewer, task, "complete", 409, {{"result", "better"}})["error"] == "task_state");
 
-    const auto other =
-        w.call_api(reviewer, "POST", "/v1/tasks/lease", "/v1/tasks/lease", 200, {{"max_tasks", 5}})["tasks"][0];
+    const auto other = w.call_api(
+        reviewer, "POST", "/v1/tasks/lease", "/v1/tasks/lease", 200, {{"max_tasks", 5}})["tasks"][0];
     w.post_report(reviewer, other, "fail", 200, {{"reason", "no access"}, {"again", false}});
     const auto one = "/v1/tasks/" + other["task_id"].get<std::string>();
     CHECK(w.call_api(w.clara, "GET", one, "/v1/tasks/{task_id}", 200)["result"] == "no access");
@@ -180,8 +180,8 @@ TEST_CASE("legacy workers list tasks and report each of their statuses")
         const auto got = w.gateway.call(old, "PUT", "/api/tasks/" + id + "/status", body);
         return std::to_string(got.status) + " " +
                w.query_value(
-                   "select state || ' ' || left(result, 60) from fulfilment.task_rows where task_id = '" + id +
-                   "'");
+                   "select state || ' ' || left(result, 60) from fulfilment.task_rows where task_id = '" +
+                   id + "'");
     };
     CHECK(put(0, R"({"status": "created"})") == "200 leased ");
     CHECK(put(1, R"({"status": "sent", "external_task_id": 7})") == "200 leased ");
@@ -235,11 +235,12 @@ TEST_CASE(
         "insert into rewards.exams values (gen_random_uuid(), 6, 'Final', 1, 10, 70, 1, 0);"
         "insert into rewards.certificate_templates (template_id, courses, language, title, text, signer, signer_role, is_sold)"
         " select gen_random_uuid(), '{6}', 'en', '', '', '', '', is_sold from unnest('{t, f}'::bool[]) is_sold");
-    for (const auto* const item :
-        {"select exam_id from rewards.exams", "select template_id from rewards.certificate_templates where is_sold",
-            "select template_id from rewards.certificate_templates where not is_sold"})
+    for (const auto* const item : {"select exam_id from rewards.exams",
+             "select template_id from rewards.certificate_templates where is_sold",
+             "select template_id from rewards.certificate_templates where not is_sold"})
         CHECK(w.call_api(w.clara, "PUT", "/v1/packages/" + w.query_value(item), "/v1/packages/{package_id}",
-                  409, {{"course_id", 5}, {"title", "Mine"}, {"submissions_per_day", 2}})["field"] == "package_id");
+                  409, {{"course_id", 5}, {"title", "Mine"}, {"submissions_per_day", 2}})["field"] ==
+              "package_id");
 }
 
 TEST_CASE("a buyer's API client uses units, and sees when the next one is available")

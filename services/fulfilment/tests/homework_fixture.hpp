@@ -123,10 +123,11 @@ public:
     void advance_time(const std::string& interval)
     {
         const auto by = " - interval '" + interval + "'";
-        sql("update fulfilment.tasks set created_at = created_at" + by + ", available_at = available_at" + by +
-            ", due_at = due_at" + by + ", leased_at = leased_at" + by + ", leased_until = leased_until" + by +
-            ", ended_at = ended_at" + by + ";update fulfilment.lease_results set leased_at = leased_at" + by +
-            ", ended_at = ended_at" + by + ";update fulfilment.workers set last_seen_at = last_seen_at" + by);
+        sql("update fulfilment.tasks set created_at = created_at" + by + ", available_at = available_at" +
+            by + ", due_at = due_at" + by + ", leased_at = leased_at" + by + ", leased_until = leased_until" +
+            by + ", ended_at = ended_at" + by + ";update fulfilment.lease_results set leased_at = leased_at" +
+            by + ", ended_at = ended_at" + by + ";update fulfilment.workers set last_seen_at = last_seen_at" +
+            by);
     }
 
     std::string count_outbox_events(const std::string& type)

@@ -136,7 +136,8 @@ TEST_CASE("homework belongs to a lesson, and its buyer can reply to the feedback
     const auto sent =
         o.redirect_target(send(o.anna, {{"address", "github.com/anna/loops"}, {"lesson", "501"}}));
     const auto first = o.query_value("select task_id from fulfilment.tasks");
-    CHECK(send(o.anna, {{"reply_to", first}, {"comment", "Well?"}}).status == 400); // there is no feedback yet
+    CHECK(
+        send(o.anna, {{"reply_to", first}, {"comment", "Well?"}}).status == 400); // there is no feedback yet
 
     const auto taken = o.lease_tasks_as(o.wanda).at(0);
     CHECK(taken.lesson_id == 501);
@@ -205,9 +206,9 @@ TEST_CASE("an author creates a package, and sees which number is invalid", "[pag
 {
     pages_fixture o;
     const auto path = "/admin/work/packages/" + o.uuid_text(base::new_uuid());
-    testkit::fake_gateway::fields entered{{"course", "5"}, {"title", "Consultation"}, {"submissions_per_day", "0"},
-        {"lease_minutes", "60"}, {"max_attempts", "3"}, {"needed_fields", "Group\r\nTopic"},
-        {"kind-any", "on"}};
+    testkit::fake_gateway::fields entered{{"course", "5"}, {"title", "Consultation"},
+        {"submissions_per_day", "0"}, {"lease_minutes", "60"}, {"max_attempts", "3"},
+        {"needed_fields", "Group\r\nTopic"}, {"kind-any", "on"}};
     const auto wrong = o.gateway.post(o.clara, path, entered);
     CHECK(wrong.status == 422);
     CHECK_THAT(wrong.text, Contains("“0”: enter a number from 1 to 1000.") && Contains("Topic</textarea>"));
@@ -225,7 +226,8 @@ TEST_CASE("a member with the homework permission is notified of a submission, an
     const auto seller = testkit::team_member(o, 5, {"sales"});
     const auto notified = [&](const std::string& later) {
         o.advance_time(later);
-        o.sql("update fulfilment.backlog_notifications set notified_at = notified_at - interval '" + later + "'");
+        o.sql("update fulfilment.backlog_notifications set notified_at = notified_at - interval '" + later +
+              "'");
         o.transact(notify_pending_reviews);
         return o.query_value(
             "select count(*) from fulfilment.outbox where body like '%Homework is awaiting review%'");

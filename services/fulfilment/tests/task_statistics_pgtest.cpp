@@ -194,7 +194,8 @@ void check_random_statistics(unsigned count)
         INFO("seed " << seed);
         const auto now = base::now();
         const random_history past(seed, w.reviews, other, now);
-        w.sql("truncate fulfilment.tasks, fulfilment.lease_results, fulfilment.workers cascade;" + past.sql());
+        w.sql(
+            "truncate fulfilment.tasks, fulfilment.lease_results, fulfilment.workers cascade;" + past.sql());
         check_statistics(w, past, site::all_rights(), now);
         check_statistics(w, past, clara, now);
     }

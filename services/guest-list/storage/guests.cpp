@@ -152,8 +152,8 @@ void notify_access_granted(db::transaction& tx, const base::uuid& user_id, std::
     using texts::say;
     const auto found = tx.exec(select_title, course_id);
     const auto title = found.empty() ? std::string() : db::get<std::string>(found[0], "title");
-    events::notification_requested n(events::sender::course(course_id), user_id, notification_dedup_key(course_id),
-        say("You have guest access to “{course}”"),
+    events::notification_requested n(events::sender::course(course_id), user_id,
+        notification_dedup_key(course_id), say("You have guest access to “{course}”"),
         say("All its videos are unlocked, regardless of your progress on Stepik."),
         {{"course", course_title_or_id(course_id, title)}});
     n.set_link("/invitations", say("View invitation"));
@@ -168,8 +168,8 @@ void notify_pending_invitation(db::transaction& tx, const base::uuid& user_id, s
     using texts::say;
     const auto found = tx.exec(select_title, course_id);
     const auto title = found.empty() ? std::string() : db::get<std::string>(found[0], "title");
-    events::notification_requested asks(events::sender::course(course_id), user_id, notification_dedup_key(course_id),
-        say("You are invited to “{course}”"),
+    events::notification_requested asks(events::sender::course(course_id), user_id,
+        notification_dedup_key(course_id), say("You are invited to “{course}”"),
         say("If you accept, the course videos are unlocked and the author can see your name."),
         {{"course", course_title_or_id(course_id, title)}});
     asks.set_link("/invitations", say("View invitation"));

@@ -128,7 +128,8 @@ public:
         const runtime::account_hooks hooks{.merge = transfer_invitations,
             .erase = delete_user_invitations,
             .changed = match_user_invitations};
-        const auto to = merged_into.empty() ? std::nullopt : std::optional(base::parse_uuid(merged_into).value());
+        const auto to =
+            merged_into.empty() ? std::nullopt : std::optional(base::parse_uuid(merged_into).value());
         auto body = [&](db::transaction& tx) {
             runtime::apply_hooks(tx, hooks, base::parse_uuid(user_id).value(), to);
         };
@@ -178,7 +179,8 @@ TEST_CASE("a guest has access until the author removes them, and is notified onc
     CHECK(o.count_events("audit_entry_created") == "2"); // the audit log outlives deleted accounts
     CHECK(
         o.query_value(
-            "select count(*) from guests.outbox where type = 'audit_entry_created' and body ilike '%anna@%'") == "0");
+            "select count(*) from guests.outbox where type = 'audit_entry_created' and body ilike '%anna@%'") ==
+        "0");
 
     const auto page = o.gateway.get(o.clara, "/admin/guests");
     CHECK(page.text.find("anna@example.org") != page.text.npos);
@@ -222,7 +224,8 @@ TEST_CASE("an invitation does not reveal accounts: it is pending until accepted 
             o.gateway.call(o.clara, "POST", "/v1/guests", R"({"course_id": 5, "email": ")" + email + "\"}");
         CHECK(nlohmann::json::parse(made.text).at("has_account") == false);
     }
-    CHECK(o.query_value("select string_agg(type, ' ') from guests.outbox") == "audit_entry_created audit_entry_created");
+    CHECK(o.query_value("select string_agg(type, ' ') from guests.outbox") ==
+          "audit_entry_created audit_entry_created");
     CHECK(o.query_value("select count(*) from guests.outbox where body like '%" + id + "%'") == "0");
     o.run_matching_timer();
     o.run_matching_timer();

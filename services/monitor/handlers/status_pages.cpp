@@ -112,8 +112,9 @@ nlohmann::json canary_json(
     out["when"] = tr.text(say("{ago}, took {took}"),
         {{"ago", tr.time_ago(last->ended_at)}, {"took", format_seconds(last->seconds, ctx, tr)}});
     out["look"] = last->component.empty() ? "open" : "failed";
-    out["state"] = last->component.empty() ? tr.text(say("check passed"))
-                                           : tr.text(say("failed at: {component}"), {{"component", last->component}});
+    out["state"] = last->component.empty()
+                       ? tr.text(say("check passed"))
+                       : tr.text(say("failed at: {component}"), {{"component", last->component}});
     out["detail"] = last->detail;
     return out;
 }

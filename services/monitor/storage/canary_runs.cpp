@@ -166,8 +166,9 @@ std::optional<canary_result> find_last_canary_result(db::transaction& tx)
     const auto found = tx.exec(select_last);
     if (found.empty())
         return std::nullopt;
-    return canary_result{db::get<std::string>(found[0], "component"), db::get<std::string>(found[0], "detail"),
-        db::get<base::time_point>(found[0], "ended_at"), db::get<double>(found[0], "seconds")};
+    return canary_result{db::get<std::string>(found[0], "component"),
+        db::get<std::string>(found[0], "detail"), db::get<base::time_point>(found[0], "ended_at"),
+        db::get<double>(found[0], "seconds")};
 }
 
 } // namespace coursegate::monitor

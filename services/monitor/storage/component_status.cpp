@@ -60,8 +60,8 @@ constexpr db::statement select_latency{"monitor.read_pace", R"(
 
 constexpr db::statement delete_old_videos{"monitor.delete_old_videos",
     "delete from monitor.grant_timings where confirmed_at < now() - interval '30 days'"};
-constexpr db::statement delete_old_rounds{
-    "monitor.delete_old_rounds", "delete from monitor.canary_runs where started_at < now() - interval '30 days'"};
+constexpr db::statement delete_old_rounds{"monitor.delete_old_rounds",
+    "delete from monitor.canary_runs where started_at < now() - interval '30 days'"};
 constexpr db::statement delete_old_outages{
     "monitor.delete_old_outages", "delete from monitor.outages where ended_at < now() - interval '30 days'"};
 // After a day the student has been reconciled many times, so the lost event no longer matters.

@@ -49,7 +49,9 @@ public:
     }
     void enable_design_as_staff(const base::uuid& template_id, bool notifies_past_graduates)
     {
-        transact([&](db::transaction& tx) { enable_design(tx, staff_actor(), template_id, notifies_past_graduates); });
+        transact([&](db::transaction& tx) {
+            enable_design(tx, staff_actor(), template_id, notifies_past_graduates);
+        });
     }
     certificate rename_holder(const certificate& c, name_editor who, const std::string& name)
     {
@@ -69,8 +71,8 @@ public:
     }
     void delete_account(const student& who, const std::string& merged_into = "null")
     {
-        sql("update accounts.users set deleted_at = now(), stepik_user_id = null, merged_into = " + merged_into +
-            " where id = " + sql_quoted(who.user_id));
+        sql("update accounts.users set deleted_at = now(), stepik_user_id = null, merged_into = " +
+            merged_into + " where id = " + sql_quoted(who.user_id));
     }
     void deliver_account_event(const student& who)
     {
@@ -157,7 +159,8 @@ TEST_CASE("enabling a design issues certificates to past graduates, as forecast"
         " missing_steps, passed_before, backfill) select 6, n, l, true, 1, 1, '{}', now(), true"
         " from generate_series(1, 150) n, generate_series(61, 63) l");
     s.enable_design_as_staff(s.add_design("is_enabled = false, courses = '{6}'"), true);
-    CHECK(s.query_number("select date_part('epoch', max(since) - min(since))::int from rewards.issuance_queue") == 10);
+    CHECK(s.query_number(
+              "select date_part('epoch', max(since) - min(since))::int from rewards.issuance_queue") == 10);
     for (const int lesson : {61, 62, 63})
         s.pass_lesson(anna, lesson);
     s.transact([&](db::transaction& tx) { process_issuance_batch(tx, make_signing_context(s.ctx), 1); });
@@ -312,7 +315,8 @@ TEST_CASE(
     CHECK(s.verification_result(reissued) == "withdrawn");
     CHECK(s.gateway.get(s.anonymous_visitor(), file).status == 410);
     CHECK(s.revocation_list().size() == 6); // Anna's four, and the twin's and Boris's under the stolen key
-    CHECK(s.query_number("select count(*) from rewards.certificate_versions where paper ->> 'name' like 'Anna%'") == 0);
+    CHECK(s.query_number(
+              "select count(*) from rewards.certificate_versions where paper ->> 'name' like 'Anna%'") == 0);
 }
 
 TEST_CASE("a revocation by staff survives erasure, unlinking and merging", "[issuing]")

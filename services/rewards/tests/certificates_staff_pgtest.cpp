@@ -80,7 +80,8 @@ TEST_CASE(
     CHECK(s.count_issued() == 0);
     CHECK(s.submit_design_form(s.clara, {{"counted", "2"}, {"tells", "on"}}).status == 303);
     CHECK(s.count_issued() == 2);
-    CHECK(s.query_number("select count(*) from rewards.outbox where type like '%notification_requested%'") >= 2);
+    CHECK(s.query_number("select count(*) from rewards.outbox where type like '%notification_requested%'") >=
+          2);
     CHECK(s.query_number("select count(*) from rewards.v_today where kind = 'certificate_issued'") == 2);
     const auto audited = s.count_events("audit_entry_created");
     CHECK(s.submit_design_form(s.clara, {{"what", "on"}}).status == 303);
@@ -100,8 +101,8 @@ TEST_CASE(
     CHECK(s.gateway.post(s.clara, s.page + "/off", {}).status == 303);
     s.call_api(s.clara, "DELETE", s.api, 409);
     s.sql("update learning.stepik_lessons set gradable_steps = 0 where course_id = 6");
-    CHECK_THAT(
-        s.gateway.get(s.clara, "/admin/rewards/new-template").text, Contains("“Course 6” cannot be completed"));
+    CHECK_THAT(s.gateway.get(s.clara, "/admin/rewards/new-template").text,
+        Contains("“Course 6” cannot be completed"));
 
     const auto other = "/v1/certificate-templates/" + base::to_string(base::new_uuid());
     CHECK(s.call_api(s.clara, "PUT", other, 200,
@@ -178,8 +179,9 @@ TEST_CASE("the staff find, correct and revoke the certificates of their own cour
           "exam_id");
     // A design with the id of Clara's exam would let the rival sell its attempts.
     s.sql("update rewards.exams set exam_id = gen_random_uuid()");
-    s.call_api(rival, "PUT", "/v1/certificate-templates/" + s.query_value("select exam_id from rewards.exams"),
-        409, R"({"courses": [6], "is_sold": true})");
+    s.call_api(rival, "PUT",
+        "/v1/certificate-templates/" + s.query_value("select exam_id from rewards.exams"), 409,
+        R"({"courses": [6], "is_sold": true})");
     auto support = school::anonymous_visitor();
     support.user_id = base::new_uuid();
     support.roles = {"support"};

@@ -178,8 +178,8 @@ TEST_CASE("an exam is failed, bought again and passed, and no correct answer lea
     h.gateway.post(anna, h.page + "/start", {{"after", ""}}); // the form of the first attempt, sent again
     CHECK(h.start_blocker(anna) == "none");
     const auto second = h.begin_attempt(anna);
-    CHECK(
-        h.query_number("select count(*) from rewards.exam_attempts where order_id = " + h.sql_quoted(order)) == 1);
+    CHECK(h.query_number(
+              "select count(*) from rewards.exam_attempts where order_id = " + h.sql_quoted(order)) == 1);
     h.sql("update billing.test_goods set quantity = 4, returned = 1");
     CHECK(h.call_api(anna, "GET", h.page)["attempts_left"] == 2);
     h.send_answer(anna, second, 0, "barley");

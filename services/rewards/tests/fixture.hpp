@@ -123,7 +123,8 @@ public:
             ", '{5}', 'en', 'Python from scratch', 'finished the course', 'Clara Author', 'Teacher', true,"
             " now() - interval '1 day')");
         if (!changes.empty())
-            sql("update rewards.certificate_templates set " + changes + " where template_id = " + sql_quoted(id));
+            sql("update rewards.certificate_templates set " + changes +
+                " where template_id = " + sql_quoted(id));
         return id;
     }
     // A paid order, and its event. Returns the order's id.

@@ -81,7 +81,8 @@ TEST_CASE("the planner names each reason with the values that it compared, at th
     for (const auto& [arrange, expected] : table) {
         planner_fixture g;
         arrange(g);
-        const auto why = plan_gifts(g.w, g.spent, {g.r}, {g.o}).decisions.at(0).skip_reason.value_or(reason{});
+        const auto why =
+            plan_gifts(g.w, g.spent, {g.r}, {g.o}).decisions.at(0).skip_reason.value_or(reason{});
         CAPTURE(expected.code, why.code);
         CHECK(why == expected);
         CHECK((why.code.empty() || std::ranges::count(reason_codes(), why.code) == 1));
@@ -158,7 +159,8 @@ TEST_CASE("in 10,000 random scenarios no plan exceeds a limit, and the same inpu
             errors += !served.insert(d.occasion).second ||
                       open > w.balance.value_or(0) - (r.requires_approval ? 0 : w.reserve) ||
                       today > w.max_stars_per_day || rule_today > r.max_stars_per_day.value_or(999) ||
-                      rule_all > r.max_total_stars.value_or(999) || of_person > r.max_gifts_per_person.value_or(999) ||
+                      rule_all > r.max_total_stars.value_or(999) ||
+                      of_person > r.max_gifts_per_person.value_or(999) ||
                       of_gift > d.chosen_gift->remaining.value_or(999) ||
                       d.chosen_gift->stars > r.stars_to.value_or(999);
         }
@@ -181,8 +183,8 @@ TEST_CASE("a backtest uses historical prices, and catches up on gifts delayed by
     const std::vector occasions{completion_occasion(1, noon - 721h), completion_occasion(2, noon - 600h),
         completion_occasion(3, noon - 600h), completion_occasion(4, noon - 50h),
         completion_occasion(5, noon - 1h)};
-    const auto past =
-        run_backtest({.gift_id = "heart", .max_stars_per_day = 25, .since = noon}, occasions, history, 500, noon);
+    const auto past = run_backtest(
+        {.gift_id = "heart", .max_stars_per_day = 25, .since = noon}, occasions, history, 500, noon);
     CHECK(std::vector{past.occasions, past.gifts, past.stars} == std::vector<std::int64_t>{4, 3, 55});
     CHECK(past.not_given.at(0).why.code == "gone");
 }

@@ -87,7 +87,8 @@ TEST_CASE("a manual gift is sent once per student, at the displayed price, from 
     s.add_graduate(true, "now() - interval '31 days'");
     const auto veteran = s.add_graduate(); // found by the course's first sweep
     s.sql("update learning.lesson_progress set backfill = true where stepik_user_id = " +
-          std::to_string(veteran.stepik_user_id) + "; update rewards.certificates set is_past_graduate = true");
+          std::to_string(veteran.stepik_user_id) +
+          "; update rewards.certificates set is_past_graduate = true");
     s.run_gift_worker();
     CHECK(s.query_number(
               "select sum(amount) from rewards.v_today where kind = 'gift_finishers' and courses = '{5}'") ==

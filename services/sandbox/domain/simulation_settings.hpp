@@ -57,7 +57,7 @@ struct settings
     // YooKassa, Stripe and Crypto Pay
     std::string yookassa_refunds = "succeeded"; // succeeded | pending (until POST …/settle) | canceled
     std::string stripe_refunds = "succeeded";   // succeeded | pending | failed
-    int webhook_retry_ms = 1000;      // first delay before retrying a webhook that got no 200; it then doubles
+    int webhook_retry_ms = 1000; // first delay before retrying a webhook that got no 200; it then doubles
     int crypto_pay_webhook_attempts = 5; // YooKassa retries for 24 hours, Stripe for 3 days
 };
 

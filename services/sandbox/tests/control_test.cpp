@@ -248,7 +248,8 @@ TEST_CASE("passing by lesson, by step and many at once")
     CHECK(one.value["steps"] == 12);
     CHECK(one.value["lessons"] == json::array({twelve_steps}));
     CHECK(one.value["at"] == "2026-01-02T03:04:05.678000Z");
-    const auto step = p.call_control("POST", "pass", {{"user", users[1]}, {"step", 7679036}, {"attempt_count", 2}});
+    const auto step =
+        p.call_control("POST", "pass", {{"user", users[1]}, {"step", 7679036}, {"attempt_count", 2}});
     CHECK(step.value["steps"] == 1);
     CHECK(step.value["lessons"].empty());
     const auto many =

@@ -205,8 +205,8 @@ bool ran_out_of_resources(const process_result& run)
 
 concat_result concat_failure(const process_result& run)
 {
-    return {
-        ran_out_of_disk(run) ? "storage_full" : "broken", fmt::format("exit code {}: {}", run.status, run.errors)};
+    return {ran_out_of_disk(run) ? "storage_full" : "broken",
+        fmt::format("exit code {}: {}", run.status, run.errors)};
 }
 
 // Processor time follows the input's size, because a few bytes can claim to be hours of video.

@@ -30,8 +30,8 @@ stage_settings read_stage_settings(runtime::environment& env)
 {
     stage_settings s;
     s.inner = site::read_inner_settings(env);
-    s.gate_port = static_cast<int>(
-        env.integer("MEDIA_CALLBACK_PORT", "port for callbacks from the origin and edge servers", 0, 65'535, 8103));
+    s.gate_port = static_cast<int>(env.integer(
+        "MEDIA_CALLBACK_PORT", "port for callbacks from the origin and edge servers", 0, 65'535, 8103));
     s.media_token = env.secret("MEDIA_TOKEN", "secret shared by stage and the origin and edge servers");
     s.devices_per_ticket = static_cast<int>(env.integer("DEVICES_PER_TICKET",
         "maximum number of devices that can watch a live stream at once per ticket", 1, 10, 1));

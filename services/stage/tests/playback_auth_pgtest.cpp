@@ -194,8 +194,8 @@ TEST_CASE("devices that play at the same time use a ticket each", "[gate]")
             {"two devices are allowed per ticket", insert_viewing_sql("devices_per_ticket = 2") + laptop,
                 play, "(t)", "(1)"},
             {"the second device has left",
-                phone + laptop + play + "; delete from stage.viewing_sessions where token_hash <> 'old'", play, "(t)",
-                "(2)"},
+                phone + laptop + play + "; delete from stage.viewing_sessions where token_hash <> 'old'",
+                play, "(t)", "(2)"},
             {"a recording", phone + laptop + end_stream_sql("1 h"), edge_request_sql("recording"), "(t)",
                 "(2)"},
         });

@@ -53,7 +53,7 @@ struct connection_facts
     int unreadable_lessons = 0;
     int skipped_rows = 0;                  // of the last successful sweep
     std::vector<absent_step> absent_steps; // in the structure, in no student's grades
-    int unconfirmed_absences = 0;              // students who vanished from the gradebook together
+    int unconfirmed_absences = 0;          // students who vanished from the gradebook together
 };
 
 struct problem

@@ -58,7 +58,7 @@ async::task<token_source::failure> token_source::read_with_token(
     if (known.is_enrolled)
         out.row = stored_row_of(known);
     const bool trusts_enrollment = known.is_enrolled && !known.is_teacher &&
-                                  known.enrollment_checked_at > known.loaded_at - max_enrollment_age_;
+                                   known.enrollment_checked_at > known.loaded_at - max_enrollment_age_;
     failure error;
     if (!trusts_enrollment)
         error = co_await read_enrollment(student, out, l);

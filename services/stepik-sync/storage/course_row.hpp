@@ -15,7 +15,7 @@ struct course_row
     std::int64_t course_id = 0;
     bool is_connected = false; // false: paused, or not in the catalogue at all
     std::string client_id;
-    std::string secret_ciphertext;              // encrypted, see base::keyring
+    std::string secret_ciphertext;       // encrypted, see base::keyring
     std::chrono::seconds sweep_every{0}; // 0: use the daemon's setting
     base::time_point as_of{};            // when its author changed it last
 };

@@ -36,7 +36,7 @@ struct planned_poll
 struct polling_demand
 {
     polling_budget budget;
-    std::vector<course_demand> courses;       // sorted by id
+    std::vector<course_demand> courses;        // sorted by id
     std::map<enrollment_key, double> idle_for; // of each student in `courses`
 };
 

@@ -41,7 +41,7 @@ struct progress_snapshot
     student_context context;
     std::optional<grade_row> row; // nullopt: not enrolled, or is_unreadable; its raw `results` are empty
     base::result<grade_results> results = grade_results{};
-    bool is_unreadable = false;         // the response had a row that could not be understood
+    bool is_unreadable = false;          // the response had a row that could not be understood
     bool has_checked_enrollment = false; // with a token: `row` says what Stepik said, and not what was stored
     std::chrono::steady_clock::time_point last_byte_at{};
 

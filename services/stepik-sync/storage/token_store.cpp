@@ -130,7 +130,8 @@ async::task<void> token_store::discard_tokens_and_notify(const stored_tokens& to
         for (const auto& row :
             tx.exec(discard_tokens, tokens.stepik_user_id, tokens.connection_id, tokens.refreshes))
         {
-            events::notification_requested notification(events::sender::reply(), db::get<base::uuid>(row, "user_id"),
+            events::notification_requested notification(events::sender::reply(),
+                db::get<base::uuid>(row, "user_id"),
                 "stepik-connection/" + base::to_string(tokens.connection_id),
                 texts::say("Reconnect your Stepik account"),
                 texts::say(

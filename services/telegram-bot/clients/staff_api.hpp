@@ -44,7 +44,7 @@ struct today_summary
 struct failure_group
 {
     std::int64_t course_id = 0;
-    std::string reason;      // Boomstream's response; may be empty
+    std::string reason;               // Boomstream's response; may be empty
     bool needs_manual_action = false; // false: retried automatically
     std::int64_t videos = 0;
     std::int64_t people = 0;

@@ -39,7 +39,8 @@ void subscribe_and_schedule(runtime::slice_daemon& daemon, bot_context& ctx, tel
     runtime::register_account_hooks(daemon, {.merge = join, .erase = forget, .changed = greet});
 
     using namespace std::chrono_literals;
-    daemon.run_when(sign_in_alert_exists, "send_security_alerts", [&ctx] { return notify_sign_in_changes(ctx); });
+    daemon.run_when(
+        sign_in_alert_exists, "send_security_alerts", [&ctx] { return notify_sign_in_changes(ctx); });
     daemon.run_periodically(15s, "watch_incidents", [&ctx] { return watch_incidents(ctx); });
     daemon.run_periodically(15s, "measure-backlog", [&ctx] { return update_backlog_metrics(ctx); });
     daemon.run_periodically(1min, "send_automated_messages", [&ctx] { return send_automated_messages(ctx); });

@@ -50,8 +50,8 @@ void save_automated_message(db::transaction& tx, const site::actor& by, const au
     const auto before = audit_log_json(load_automated_message(tx, a.course_id, a.who));
     if (before == audit_log_json(a))
         return;
-    tx.exec(upsert_automatic, a.course_id, audience_kind_name(a.who), a.is_enabled, a.subject, a.text, a.is_offer,
-        a.changed_by);
+    tx.exec(upsert_automatic, a.course_id, audience_kind_name(a.who), a.is_enabled, a.subject, a.text,
+        a.is_offer, a.changed_by);
     const auto target =
         "course/" + std::to_string(a.course_id) + "/automatic-letter/" + audience_kind_name(a.who);
     site::write_audit(tx, "telegram-bot", by, "broadcast.automate", target, before, audit_log_json(a));

@@ -29,7 +29,7 @@ struct recipient_counts
     int by_email = 0;
     int unreachable =
         0; // no address, notifications off, no consent to offers, or the sender is blocked: never distinguished
-    int limited = 0;     // over daily_cold_message_limit
+    int limited = 0;         // over daily_cold_message_limit
     int notified_before = 0; // have had a message for the same trigger
 
     int reachable() const { return by_telegram + by_email; }
@@ -43,7 +43,7 @@ struct recipient
     std::string bot; // empty: by email
     std::int64_t chat_id = 0;
     std::optional<base::uuid> email_id{}; // by email: the id for the mail queue
-    std::optional<base::uuid> token{};     // for the unsubscribe link; nullopt in a preview
+    std::optional<base::uuid> token{};    // for the unsubscribe link; nullopt in a preview
     std::string locale;
     std::string time_zone;
     std::optional<int> quiet_from{}, quiet_to{}; // minutes since midnight, by the clock of `time_zone`

@@ -38,7 +38,7 @@ struct broadcast
 
     std::optional<base::time_point> send_at{}; // nullopt: at once
 
-    std::string state = "draft";  // scheduled, accepted, sending, stopping, done, stopped
+    std::string state = "draft";       // scheduled, accepted, sending, stopping, done, stopped
     bool has_lost_permissions = false; // it was stopped because its writer may no longer send it
     int recipients = 0;
     int queued = 0;      // the first N recipients are in a queue or were skipped

@@ -31,14 +31,14 @@ struct channel_view
     // "administrator"; "removed"; or "held": somebody outside the course has added the bot again.
     std::string bot_status;
     std::vector<std::string> missing_permissions{}; // of "post", "invite" and "restrict"
-    bool is_sellable = false;                     // the channel can be sold now
+    bool is_sellable = false;                       // the channel can be sold now
     bool with_course = false;
     std::vector<std::string> show_ids{};
     std::int64_t buyers = 0;
 };
 BOOST_DESCRIBE_STRUCT(channel_view, (),
-    (channel_id, bot, kind, title, username, course_id, bot_status, missing_permissions, is_sellable, with_course,
-        show_ids, buyers))
+    (channel_id, bot, kind, title, username, course_id, bot_status, missing_permissions, is_sellable,
+        with_course, show_ids, buyers))
 
 // ---- Updates from Telegram ----
 

@@ -25,7 +25,7 @@ struct incident
     std::string kind;           // the problem's kind
     base::time_point started_at{};
     base::time_point recovered_at{}; // when the problem went away; only for an ended incident
-    int report_count = 0;                  // the number of messages and edits, including this one
+    int report_count = 0;            // the number of messages and edits, including this one
 };
 
 // Compares the problems of this moment, one for each course and kind, with the open incidents.

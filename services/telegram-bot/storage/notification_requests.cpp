@@ -75,7 +75,8 @@ std::vector<notification_request> list_pending_requests(db::transaction& tx, con
     return out;
 }
 
-std::optional<events::notification_requested> find_request_of(db::transaction& tx, const base::uuid& notification_id)
+std::optional<events::notification_requested> find_request_of(
+    db::transaction& tx, const base::uuid& notification_id)
 {
     const auto rows = tx.exec(select_request_of, notification_id);
     return rows.empty() ? std::nullopt : std::optional(read_requested_event(rows[0]));
@@ -86,7 +87,8 @@ void erase_abandoned_requests(db::transaction& tx)
     tx.exec(erase_abandoned);
 }
 
-void drop_notification_request(db::transaction& tx, const events::notification_requested& what, const std::string& why)
+void drop_notification_request(
+    db::transaction& tx, const events::notification_requested& what, const std::string& why)
 {
     tx.exec(update_dropped, what.user_id, what.fact, why);
 }

@@ -28,7 +28,8 @@ void link_request_to_notification(
     db::transaction& tx, const events::notification_requested& what, const base::uuid& notification_id);
 
 // The request behind a notification that has not ended yet; nullopt if there is none.
-std::optional<events::notification_requested> find_request_of(db::transaction& tx, const base::uuid& notification_id);
+std::optional<events::notification_requested> find_request_of(
+    db::transaction& tx, const base::uuid& notification_id);
 // Erases the texts and files of emails that left the queue without an outcome, because SMTP_URL was removed.
 void erase_abandoned_requests(db::transaction& tx);
 

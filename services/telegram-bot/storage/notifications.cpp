@@ -147,8 +147,8 @@ std::vector<notification_delays> publish_sent_events(
 
 } // namespace
 
-const db::due_condition subscriber_is_scheduled{
-    std::chrono::seconds(2), "(select min(due_at) from telegram.notification_recipients) <= now() + interval '2 seconds'"};
+const db::due_condition subscriber_is_scheduled{std::chrono::seconds(2),
+    "(select min(due_at) from telegram.notification_recipients) <= now() + interval '2 seconds'"};
 
 const db::due_condition notification_awaits_outcome{std::chrono::seconds(2),
     "exists (select from telegram.notifications where channel = 'telegram' and state = 'waiting')"};
@@ -300,9 +300,9 @@ std::optional<std::string> find_recipient_email(db::transaction& tx, const base:
 std::vector<notification_delays> record_email_outcome(
     db::transaction& tx, const base::uuid& notification_id, mail::final_status how)
 {
-    const auto* const state = how == mail::final_status::sent     ? "sent"
+    const auto* const state = how == mail::final_status::sent          ? "sent"
                               : how == mail::final_status::unconfirmed ? "unconfirmed"
-                                                                  : "failed";
+                                                                       : "failed";
     tx.exec(update_email_outcome, notification_id, state);
     erase_request_texts(tx, {notification_id});
     if (how != mail::final_status::sent)

@@ -146,7 +146,8 @@ std::optional<std::string> decrypt_message_secret(const base::keyring* keys, con
 {
     if (secret_ciphertext.empty())
         return body;
-    const auto address = keys == nullptr ? std::nullopt : decrypt_secret(*keys, bot + "/" + key, secret_ciphertext);
+    const auto address =
+        keys == nullptr ? std::nullopt : decrypt_secret(*keys, bot + "/" + key, secret_ciphertext);
     const auto mark = nlohmann::json(placeholder_url).dump();
     const auto at = body.find(mark);
     if (!address || at == body.npos)

@@ -7,8 +7,8 @@
 
 namespace coursegate::telegram_bot {
 
-BOOST_DESCRIBE_STRUCT(
-    outgoing_message, (), (id, chat_id, priority, body, edits, by_key, resend_if_unconfirmed, attempt_count, was_unsure))
+BOOST_DESCRIBE_STRUCT(outgoing_message, (),
+    (id, chat_id, priority, body, edits, by_key, resend_if_unconfirmed, attempt_count, was_unsure))
 
 namespace {
 
@@ -207,7 +207,8 @@ claimed_batch claim_due_messages(db::transaction& tx, const std::string& bot, co
             out.messages.back().secret_ciphertext = std::move(box);
         }
     }
-    std::ranges::sort(out.messages, {}, [](const outgoing_message& m) { return std::pair(m.priority, m.id); });
+    std::ranges::sort(
+        out.messages, {}, [](const outgoing_message& m) { return std::pair(m.priority, m.id); });
 
     if (!out.messages.empty() && of_bot.interval.count() > 0) {
         auto slot = ahead;

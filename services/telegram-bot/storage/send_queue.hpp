@@ -29,7 +29,7 @@ struct outgoing_message
     bool was_unsure = false;            // an earlier try may have arrived
     std::chrono::microseconds after{0}; // delay until its slot in the bot's rate limit
     std::string key{};                  // our key; set only with a secret_ciphertext
-    std::string secret_ciphertext{};           // see decrypt_message_secret
+    std::string secret_ciphertext{};    // see decrypt_message_secret
 };
 
 struct claimed_batch

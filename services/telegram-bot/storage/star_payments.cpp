@@ -1,8 +1,8 @@
 #include "storage/star_payments.hpp"
 
 #include "coursegate/db/transaction.hpp"
-#include "coursegate/events/stars_request_completed.hpp"
 #include "coursegate/events/stars_paid.hpp"
+#include "coursegate/events/stars_request_completed.hpp"
 #include "coursegate/outbox/outbox.hpp"
 
 namespace coursegate::telegram_bot {
@@ -33,7 +33,8 @@ void add_star_payment(db::transaction& tx, const star_payment& p)
 void record_star_refund(db::transaction& tx, const std::string& charge_id)
 {
     for (const auto& r : tx.exec(update_returned, charge_id))
-        outbox::add(tx, "telegram-bot", events::stars_request_completed{db::get<base::uuid>(r, "payment_id")});
+        outbox::add(
+            tx, "telegram-bot", events::stars_request_completed{db::get<base::uuid>(r, "payment_id")});
 }
 
 void record_payer_cancellation(db::transaction& tx, const base::uuid& payment_id, std::int64_t telegram_id)

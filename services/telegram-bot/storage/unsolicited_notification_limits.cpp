@@ -25,8 +25,8 @@ constexpr db::statement select_senders{"telegram.senders_of", R"(
       as is_student)"};
 
 // One lock for all senders: such notifications are rare, and several locks could deadlock.
-constexpr db::statement lock_counts{
-    "telegram.lock_counts", "select pg_advisory_xact_lock(hashtextextended('telegram.unsolicited_notifications', 0))"};
+constexpr db::statement lock_counts{"telegram.lock_counts",
+    "select pg_advisory_xact_lock(hashtextextended('telegram.unsolicited_notifications', 0))"};
 
 constexpr db::statement select_sender_status{"telegram.select_sender_status", R"(
     select (select token from telegram.unsolicited_notifications where user_id = $1 and fact = $2) as token,
@@ -70,7 +70,8 @@ bool is_follow_up(const unsolicited_notification& n, const pqxx::row& status)
 
 } // namespace
 
-std::optional<unsolicited_notification> as_unsolicited(db::transaction& tx, const events::notification_requested& n)
+std::optional<unsolicited_notification> as_unsolicited(
+    db::transaction& tx, const events::notification_requested& n)
 {
     if (n.sender_course_id)
         return unsolicited_notification{n.user_id, n.fact, *n.sender_course_id, unsolicited_kind::offer};

@@ -114,8 +114,8 @@ std::vector<pending_update> claim_pending_updates(db::transaction& tx, const std
     for (const auto& r : tx.exec(claim_updates, claim_owner, bots, after.bot, after.chat_id, limit,
              update_claim_duration.count()))
         out.push_back({db::get<std::string>(r, "bot"), db::get<std::int64_t>(r, "update_id"),
-            db::get<std::int64_t>(r, "chat_id"), db::get<std::string>(r, "body"), db::get<int>(r, "attempt_count"),
-            db::get<base::time_point>(r, "received_at")});
+            db::get<std::int64_t>(r, "chat_id"), db::get<std::string>(r, "body"),
+            db::get<int>(r, "attempt_count"), db::get<base::time_point>(r, "received_at")});
     std::ranges::sort(out, {}, [](const pending_update& u) { return std::tie(u.bot, u.chat_id, u.id); });
     return out;
 }

@@ -69,8 +69,8 @@ TEST_CASE("an author previews a broadcast, and each student gets it once")
         CHECK(w.query_value("select string_agg(body::json->'data'->>'what', ',') from telegram.outbox"
                             " where type = 'audit_entry_created'") == "broadcast.send");
         // One has blocked the bot meanwhile, one can't be reached for another reason.
-        const bool began = co_await testkit::eventually_async(
-            10s, [&] { return w.query_number("select count(*) from telegram.messages where priority = 2") > 1; });
+        const bool began = co_await testkit::eventually_async(10s,
+            [&] { return w.query_number("select count(*) from telegram.messages where priority = 2") > 1; });
         REQUIRE(began);
         CHECK(w.query_value("select body from telegram.messages where priority = 2 limit 1")
                   .find("new&lt;/b&gt; lesson") != std::string::npos);
@@ -90,9 +90,11 @@ TEST_CASE("an author previews a broadcast, and each student gets it once")
             w.query_value("select concat_ws(' ', recipients, sent, gone, failed) from telegram.broadcasts") ==
             "200 194 1 1");
         CHECK(w.query_number("select count(*) from telegram.messages where priority = 2") == 196);
-        CHECK(w.query_number("select count(distinct chat_id) from telegram.messages where priority = 2") == 196);
+        CHECK(w.query_number("select count(distinct chat_id) from telegram.messages where priority = 2") ==
+              196);
         CHECK(
-            w.query_number("select count(*) from telegram.messages where priority = 2 and resend_if_unconfirmed") == 0);
+            w.query_number(
+                "select count(*) from telegram.messages where priority = 2 and resend_if_unconfirmed") == 0);
         CHECK(
             w.query_value(
                 "select string_agg(chat_id::text, ' ') from telegram.messages where not_before > now() + interval '1 hour'") ==
@@ -163,8 +165,8 @@ TEST_CASE("a broadcast that is stopped sends nothing more")
     update telegram.messages set state = 'sending' where id in (select id from telegram.messages where
         priority = 2 and state = 'waiting' order by id limit 2))");
         co_await w.press_button(author, staff_fixture::button_data(in_progress, "Stop"));
-        CHECK(w.query_number("select count(*) from telegram.messages where priority = 2 and state = 'waiting'") ==
-              0);
+        CHECK(w.query_number(
+                  "select count(*) from telegram.messages where priority = 2 and state = 'waiting'") == 0);
         // The two in flight cannot be cancelled. One arrives and is counted; the other is rate limited and not
         // retried.
         w.sql("update telegram.messages set state = 'sent', done_at = now() where id ="
@@ -175,8 +177,9 @@ TEST_CASE("a broadcast that is stopped sends nothing more")
         CHECK(stopped);
         co_await b.stop();
         CHECK(w.query_number("select sent from telegram.broadcasts") == 21);
-        CHECK(w.query_number("select count(*) from telegram.messages where priority = 2 and state in ('waiting', "
-                             "'sending')") == 0);
+        CHECK(w.query_number(
+                  "select count(*) from telegram.messages where priority = 2 and state in ('waiting', "
+                  "'sending')") == 0);
     });
 }
 
@@ -476,9 +479,10 @@ TEST_CASE("an automated message is sent once for each trigger, within the daily 
         is_enabled = true;
         co_await w.pool.transact(switch_all);
         co_await poll_again("select 1");
-        CHECK(w.query_number(
-                  "select count(*) from telegram.automated_messages where body is null and subject is null") ==
-              3);
+        CHECK(
+            w.query_number(
+                "select count(*) from telegram.automated_messages where body is null and subject is null") ==
+            3);
         CHECK(std::vector{sent_to("stuck"), sent_to("away"), sent_to("finishing")} ==
               std::vector<std::int64_t>{10, 50, 0});
         co_await poll_again("update telegram.broadcasts set started_at = now() - interval '25 hours'");
@@ -494,7 +498,8 @@ TEST_CASE("an automated message is sent once for each trigger, within the daily 
                 .value();
         auto leave = [&](db::transaction& tx) { erase_recipient(tx, leaver); };
         co_await w.pool.transact(leave);
-        for (const std::string table : {"v_personal_data", "automated_message_deliveries", "unsolicited_notifications", "mail_queue"})
+        for (const std::string table :
+            {"v_personal_data", "automated_message_deliveries", "unsolicited_notifications", "mail_queue"})
             CHECK(w.query_number("select count(*) from telegram." + table + " where user_id = '" +
                                  base::to_string(leaver) + "'") == 0);
     });

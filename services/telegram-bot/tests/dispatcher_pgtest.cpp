@@ -112,7 +112,8 @@ TEST_CASE("an unavailable dependency is waited for, and the user is notified onc
     p.add_instance(w);
     p.run_scenario([&]() -> async::task<void> {
         p.send_text_as_user(ann, "/miss");
-        co_await p.wait_until([&] { return p.query_number("select max(attempt_count) from telegram.updates") > 5; });
+        co_await p.wait_until(
+            [&] { return p.query_number("select max(attempt_count) from telegram.updates") > 5; });
         p.sql("update telegram.updates set received_at = received_at - interval '1 hour'");
         co_await p.wait_until([&] { return p.received_texts(ann).size() == 2; });
         const auto received = p.received_texts(ann);

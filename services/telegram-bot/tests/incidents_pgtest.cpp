@@ -18,8 +18,8 @@ std::int64_t count_messages(staff_fixture& w, const std::string& where = "true")
 void advance_time(staff_fixture& w, const std::string& interval)
 {
     const auto older = " - interval '" + interval + "'";
-    w.sql("update telegram.incidents set started_at = started_at" + older + ", notified_at = notified_at" + older +
-          ", recovered_at = recovered_at" + older);
+    w.sql("update telegram.incidents set started_at = started_at" + older + ", notified_at = notified_at" +
+          older + ", recovered_at = recovered_at" + older);
 }
 
 } // namespace

@@ -83,7 +83,8 @@ public:
             "', 'x', 'confirmed', 'on_pass', '" + priority + "', now())");
     }
 
-    void deliver_grant_event(const base::uuid& who, std::int64_t lesson, const std::string& priority = "fresh")
+    void deliver_grant_event(
+        const base::uuid& who, std::int64_t lesson, const std::string& priority = "fresh")
     {
         events::grant_issued e;
         e.grant_id = base::new_uuid();
@@ -111,8 +112,9 @@ public:
     {
         const auto i = " - interval '" + std::to_string(s.count()) + " s'";
         sql("update telegram.unlocked_lessons set known_at = known_at" + i +
-            ";update telegram.notification_recipients set due_at = due_at" + i + ", notified_at = notified_at" + i +
-            ";update telegram.mail_queue set due_at = due_at" + i + ", created_at = created_at" + i);
+            ";update telegram.notification_recipients set due_at = due_at" + i +
+            ", notified_at = notified_at" + i + ";update telegram.mail_queue set due_at = due_at" + i +
+            ", created_at = created_at" + i);
     }
 
     // Notifies all due students, as an instance does.

@@ -312,7 +312,8 @@ TEST_CASE("a notification waits for the end of quiet hours unless it is urgent",
     urgent.urgent = true;
     d.request_notification(urgent);
     CHECK(d.count_rows("telegram.messages where quiet_until is null") == 1);
-    d.sql("update telegram.notification_requests set payload = replace(payload, '\"until\":\"20', '\"until\":\"19')");
+    d.sql(
+        "update telegram.notification_requests set payload = replace(payload, '\"until\":\"20', '\"until\":\"19')");
     d.end_quiet_hours();
     CHECK(d.count_messages() == 2);
     CHECK(d.query_value("select dropped from telegram.notification_requests where fact = 'stream/1'") ==
@@ -325,8 +326,9 @@ TEST_CASE("an expired notification is sent neither by Telegram nor by email", "[
     auto n = d.make_event();
     n.until = base::now() + 1h;
     d.request_notification(n);
-    d.sql("update telegram.messages set until = now() - interval '1 second';"
-          "update telegram.notification_requests set payload = replace(payload, '\"until\":\"20', '\"until\":\"19')");
+    d.sql(
+        "update telegram.messages set until = now() - interval '1 second';"
+        "update telegram.notification_requests set payload = replace(payload, '\"until\":\"20', '\"until\":\"19')");
     d.run_on_loop([&]() -> async::task<void> {
         auto body = [](db::transaction& tx) {
             apply_quiet_hours_and_expiry(tx);
@@ -536,9 +538,10 @@ TEST_CASE("a notification with a course obeys blocks, limits and quiet hours by 
     }
     SECTION("48 others were notified today")
     {
-        d.sql("insert into telegram.unsolicited_notifications (user_id, fact, course_id, senders, is_offer, is_counted)"
-              " select gen_random_uuid(), 'f', 5, '{user/" +
-              author + "}', true, true from generate_series(1, 48)");
+        d.sql(
+            "insert into telegram.unsolicited_notifications (user_id, fact, course_id, senders, is_offer, is_counted)"
+            " select gen_random_uuid(), 'f', 5, '{user/" +
+            author + "}', true, true from generate_series(1, 48)");
     }
     SECTION("it is night")
     {
@@ -593,9 +596,10 @@ TEST_CASE("a guest hears of a cancellation although the sender has reached the d
         d.sql("insert into accounts.blocked_senders values ('" + base::to_string(d.anna) + "', 'course/5')");
         cancellations = 0;
     }
-    d.sql("insert into telegram.unsolicited_notifications (user_id, fact, course_id, senders, is_offer, is_counted)"
-          " select gen_random_uuid(), 'f', 5, '{user/" +
-          author + "}', true, true from generate_series(1, 50)");
+    d.sql(
+        "insert into telegram.unsolicited_notifications (user_id, fact, course_id, senders, is_offer, is_counted)"
+        " select gen_random_uuid(), 'f', 5, '{user/" +
+        author + "}', true, true from generate_series(1, 50)");
     CHECK(count_delivered(events::sender::course_update(5, false), "/moved") == updates);
     CHECK(count_delivered(events::sender::course_update(5, false), "/cancelled") == cancellations);
 }
@@ -622,9 +626,10 @@ TEST_CASE("an author's students are notified of gifts beyond the daily limit", "
     request_fixture d;
     const auto bob = base::to_string(d.add_student(901));
     d.sql("insert into accounts.user_roles (user_id, role, course_id) values ('" + bob + "', 'author', 5)");
-    d.sql("insert into telegram.unsolicited_notifications (user_id, fact, course_id, senders, is_offer, is_counted)"
-          " select gen_random_uuid(), 'f', 5, '{user/" +
-          bob + "}', true, true from generate_series(1, " + std::to_string(daily_unsolicited_limit) + ")");
+    d.sql(
+        "insert into telegram.unsolicited_notifications (user_id, fact, course_id, senders, is_offer, is_counted)"
+        " select gen_random_uuid(), 'f', 5, '{user/" +
+        bob + "}', true, true from generate_series(1, " + std::to_string(daily_unsolicited_limit) + ")");
     const auto offer = [&](const char* fact) {
         auto n = d.make_event(fact);
         n.sender_course_id = 5;

@@ -77,7 +77,8 @@ TEST_CASE("duplicate events produce one notification, which is reported to other
         CHECK_THAT(staff.peek(dead, 1).at(0).reason(), Catch::StartsWith("heading: "));
         s.sql("update telegram.messages set state = 'sent', done_at = now()");
         const bool notified = co_await testkit::eventually_async(30s, [&] {
-            return s.count_rows("telegram.v_notifications") == students && s.count_rows("telegram.outbox") == 0;
+            return s.count_rows("telegram.v_notifications") == students &&
+                   s.count_rows("telegram.outbox") == 0;
         });
         CHECK(notified);
 

@@ -41,7 +41,8 @@ TEST_CASE("an unlocked video is announced once, however often its grants and eve
     CHECK(s.count_rows("telegram.v_notifications") == 0);
 
     s.simulate_send_outcome("sent");
-    CHECK(s.query_value("select lesson_id || ' ' || channel from telegram.v_notifications") == "501 telegram");
+    CHECK(
+        s.query_value("select lesson_id || ' ' || channel from telegram.v_notifications") == "501 telegram");
     REQUIRE(s.count_rows("telegram.outbox where type = 'notification_sent'") == 1);
     const auto event = nlohmann::json::parse(s.query_value("select body from telegram.outbox"));
     CHECK(event["data"]["user_id"] == base::to_string(s.anna));
@@ -317,9 +318,10 @@ TEST_CASE("notifications are held during quiet hours and sent together afterward
     s.advance_time(61s);
     s.notify_due_students();
     CHECK(s.count_rows("telegram.messages") == 0);
-    CHECK(s.count_rows(
-              "telegram.notification_recipients where due_at between now() + interval '118 min' and now() + interval '121 "
-              "min'") == 1);
+    CHECK(
+        s.count_rows(
+            "telegram.notification_recipients where due_at between now() + interval '118 min' and now() + interval '121 "
+            "min'") == 1);
     s.sql("update accounts.users set quiet_to = (now() at time zone 'Asia/Tokyo' - interval '1 hour')::time");
     s.advance_time(2h + 1min);
     s.notify_due_students();
@@ -448,8 +450,10 @@ TEST_CASE("one student who can't be notified does not keep the others waiting")
         CHECK(notified);
         co_await sender.stop();
     });
-    CHECK(s.query_value("select user_id from telegram.notification_recipients where due_at > now() + interval '40 s'") ==
-          base::to_string(boris));
+    CHECK(
+        s.query_value(
+            "select user_id from telegram.notification_recipients where due_at > now() + interval '40 s'") ==
+        base::to_string(boris));
 }
 
 TEST_CASE("the account owner is notified immediately and once when staff create a sign-in link")

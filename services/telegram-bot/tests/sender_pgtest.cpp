@@ -136,8 +136,9 @@ TEST_CASE("a message that may have arrived is marked, and repeated only where th
     drain_send_queue(p);
     CHECK(p.received_texts(ann) == text_list{"notice", "notice"});
     CHECK(p.received_texts(bob) == text_list{"cast"});
-    CHECK(p.query_value("select string_agg(key || ' ' || state, ', ' order by key) from telegram.messages"
-                        " where unconfirmed_at is not null") == "cast unconfirmed, lost unconfirmed, notice sent");
+    CHECK(p.query_value(
+              "select string_agg(key || ' ' || state, ', ' order by key) from telegram.messages"
+              " where unconfirmed_at is not null") == "cast unconfirmed, lost unconfirmed, notice sent");
 }
 
 TEST_CASE("a message that may have arrived twice is not sent a third time")

@@ -26,8 +26,8 @@ void stub_responses(staff_fixture& w)
              "since": "2026-01-02T03:04:05Z", "next_attempt_at": null},
             {"course_id": 6, "provider_reason": "", "needs_manual_action": false, "grants": 1, "people": 1,
              "since": "2026-01-02T03:04:05Z", "next_attempt_at": "2026-01-02T04:04:05Z"}]})");
-    w.responses["GET /v1/dead-letters"] =
-        nlohmann::json::parse(R"({"queues": [{"queue": "boomstream-grant.passes", "dead_letter_count": 2}]})");
+    w.responses["GET /v1/dead-letters"] = nlohmann::json::parse(
+        R"({"queues": [{"queue": "boomstream-grant.passes", "dead_letter_count": 2}]})");
     const auto student = nlohmann::json::parse(R"({"id": ")" + anna + R"(", "email": "anna@example.org",
         "first_name": "Anna", "last_name": "<K>", "stepik_user_id": 900, "telegram_id": null, "role": "student",
         "locale": "ru", "has_boom_code": true, "code_version": 1, "created_at": "2026-01-02T03:04:05Z",

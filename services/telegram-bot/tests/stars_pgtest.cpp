@@ -49,7 +49,8 @@ struct payment_fixture : sandbox_fixture
     // The link, once the bot has made it.
     async::task<std::string> create_invoice(instance& by, const char* payment)
     {
-        const events::stars_invoice_requested event{base::parse_uuid(payment).value(), "main", "Drawing", 250};
+        const events::stars_invoice_requested event{
+            base::parse_uuid(payment).value(), "main", "Drawing", 250};
         const auto done = co_await deliver_event<on_stars_invoice_requested>(by, event);
         CHECK(done.what() == events::verdict::kind::ack);
         co_return query_value(

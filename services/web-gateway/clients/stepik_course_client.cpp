@@ -133,8 +133,9 @@ std::optional<credential_problem> classify_gradebook_error(
                                  : credential_problem::grade_book_not_visible;
     if (response->status == 429)
         return credential_problem::stepik_busy;
-    return parse_list_response(response, "course-grades") ? std::nullopt
-                                                          : std::optional(credential_problem::stepik_unavailable);
+    return parse_list_response(response, "course-grades")
+               ? std::nullopt
+               : std::optional(credential_problem::stepik_unavailable);
 }
 
 } // namespace

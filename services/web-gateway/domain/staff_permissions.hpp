@@ -3,8 +3,8 @@
 
 #include "domain/site_namespace.hpp"
 
-#include "coursegate/courses/rule_kind.hpp"
 #include "coursegate/base/uuid.hpp"
+#include "coursegate/courses/rule_kind.hpp"
 #include "coursegate/site/staff_rights.hpp"
 
 #include <optional>

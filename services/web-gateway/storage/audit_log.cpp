@@ -67,8 +67,8 @@ void audit_download(db::transaction& tx, const actor& by, std::string_view what,
         write_audit(tx, by, what, target, nullptr, after);
 }
 
-void write_remote_audit(db::transaction& tx, const std::string& message_id, const events::audit_entry_created& e,
-    const std::string& daemon)
+void write_remote_audit(db::transaction& tx, const std::string& message_id,
+    const events::audit_entry_created& e, const std::string& daemon)
 {
     if (outbox::is_first_delivery(tx, "web_gateway.on_audit_entry_created", message_id))
         tx.exec(insert_remote_audit, e.who, e.on_behalf_of, e.what, e.target, e.before, e.after, e.why,

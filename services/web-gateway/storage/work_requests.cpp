@@ -4,11 +4,11 @@
 
 #include "coursegate/db/rows.hpp"
 #include "coursegate/events/audit_requested.hpp"
+#include "coursegate/events/buyer_import_requested.hpp"
 #include "coursegate/events/device_reset_requested.hpp"
 #include "coursegate/events/grant_requested.hpp"
 #include "coursegate/events/grant_revoke_requested.hpp"
 #include "coursegate/events/sync_requested.hpp"
-#include "coursegate/events/buyer_import_requested.hpp"
 #include "coursegate/outbox/outbox.hpp"
 
 #include <nlohmann/json.hpp>

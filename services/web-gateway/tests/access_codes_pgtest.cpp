@@ -177,8 +177,8 @@ TEST_CASE("a code alone cannot sign in to an account with a role or with courses
         auto b = s.new_browser();
         CHECK(s.sign_in("stepik", b, "900").header("Location") == "/login");
         CHECK(sign_in_by_code(b, "123456789").status == 303);
-        CHECK(s.g.query_value("select stepik_verified_at is not null from accounts.users where id = '" + anna +
-                              "'") == "t");
+        CHECK(s.g.query_value("select stepik_verified_at is not null from accounts.users where id = '" +
+                              anna + "'") == "t");
         CHECK(s.sign_in("stepik", b, "900").header("Location") == (has_role ? "/admin" : "/dashboard"));
     }
 }

@@ -140,9 +140,10 @@ TEST_CASE("the grant list has all timestamps, filters and pagination, and author
     s.g.sql("update fixture.v_grants set provider_reason = 'user <not> found', cause = 'manual' where state "
             "= 'failed'");
     const auto boriss = s.add_grant(s.boris, 6, 501, "confirmed", "3 days");
-    s.g.sql("insert into fixture.v_notifications select user_id, course_id, lesson_id, 'telegram', confirmed_at + "
-            "interval '17 s' from fixture.v_grants where grant_id = '" +
-            annas + "'");
+    s.g.sql(
+        "insert into fixture.v_notifications select user_id, course_id, lesson_id, 'telegram', confirmed_at + "
+        "interval '17 s' from fixture.v_grants where grant_id = '" +
+        annas + "'");
     const auto all = s.support.get("/admin/grants");
     REQUIRE(all.status == 200);
     const auto row = grant_row_html(all, annas);

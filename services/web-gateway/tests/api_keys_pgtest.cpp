@@ -473,8 +473,8 @@ TEST_CASE("the example of every write works, and is done once under its Idempote
         o.call_with_key(annas, "POST", "/v1/me/questions", R"({"course_id": 5, "text": "When?"})");
     // What changes nothing, what needs a broker (test_first_grant.py), and what needs something to take back or an
     // account beside this one, a recording (tests/e2e/live) or Boomstream, and has tests of its own.
-    const std::set<std::string> elsewhere{
-        "checkCourseKeys", "redriveDeadLetters", "undo", "mergeUsers", "uploadRecording", "migrateSubscription"};
+    const std::set<std::string> elsewhere{"checkCourseKeys", "redriveDeadLetters", "undo", "mergeUsers",
+        "uploadRecording", "migrateSubscription"};
     const auto replace = [](std::string text, const std::string& what, const std::string& value) {
         for (auto at = text.find(what); at != text.npos; at = text.find(what, at + value.size()))
             text.replace(at, what.size(), value);
@@ -529,8 +529,9 @@ TEST_CASE("the example of every write works, and is done once under its Idempote
                 once.emplace_back("X-Actor", o.anna);
             }
             if (name == "resetSecondFactor")
-                o.g.sql("insert into accounts.second_factors (user_id, secret_ciphertext, confirmed_at) values ('" +
-                        o.anna + "', 'x', now())");
+                o.g.sql(
+                    "insert into accounts.second_factors (user_id, secret_ciphertext, confirmed_at) values ('" +
+                    o.anna + "', 'x', now())");
             const auto first = o.call_with_key(key, method, target, body, once);
             INFO(method << " " << target << " " << body << " -> " << first.status << " " << first.text);
             CHECK(first.status < 300);
@@ -570,11 +571,12 @@ TEST_CASE("a stream by a key shows its owner's courses, and ends when the key do
     api_keys_fixture o;
     const auto key = o.create_api_key(o.clara, {"read"});
     const auto append = [&](int course) {
-        o.g.sql("insert into accounts.event_log (event_id, type, course_id, event) select id, 'grant_issued', " +
-                std::to_string(course) +
-                ", jsonb_build_object('id', id, 'type', 'grant_issued', 'data', "
-                "jsonb_build_object('course_id', " +
-                std::to_string(course) + ")) from gen_random_uuid() as id; NOTIFY feed");
+        o.g.sql(
+            "insert into accounts.event_log (event_id, type, course_id, event) select id, 'grant_issued', " +
+            std::to_string(course) +
+            ", jsonb_build_object('id', id, 'type', 'grant_issued', 'data', "
+            "jsonb_build_object('course_id', " +
+            std::to_string(course) + ")) from gen_random_uuid() as id; NOTIFY feed");
     };
     auto watch = [&]() -> async::task<void> {
         sse_client stream(o.g.executor(), o.g.port());

@@ -288,8 +288,8 @@ TEST_CASE("notes are audited, exported, merged and erased", "[contacts][with-all
 
     c.sign_in();
     CHECK(c.b.get("/profile/data").contains("Pays late"));
-    c.g.sql(
-        "update accounts.sessions set delegated_by = 'user/" + c.clara_id + "' where user_id = '" + c.anna + "'");
+    c.g.sql("update accounts.sessions set delegated_by = 'user/" + c.clara_id + "' where user_id = '" +
+            c.anna + "'");
     const auto by_clara = c.b.get("/profile/data");
     CHECK((by_clara.contains("staff_notes") && !by_clara.contains("Pays late")));
 

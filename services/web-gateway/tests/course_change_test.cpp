@@ -92,7 +92,8 @@ TEST_CASE("invalid credentials block saving, unverified ones need confirmation, 
     CHECK(may_be_saved({}, false));
     CHECK(may_be_saved({f::learners_not_visible}, false));
     CHECK_FALSE(may_be_saved({f::stepik_unavailable}, false));
-    CHECK(may_be_saved({f::stepik_unavailable, f::boomstream_unclear, f::stepik_busy, f::boomstream_unavailable}, true));
+    CHECK(may_be_saved(
+        {f::stepik_unavailable, f::boomstream_unclear, f::stepik_busy, f::boomstream_unavailable}, true));
     for (const auto wrong : {f::wrong_secret, f::course_not_found, f::grade_book_not_visible,
              f::wrong_api_key, f::subscription_not_found})
         CHECK_FALSE(may_be_saved({wrong}, true));
@@ -111,24 +112,33 @@ TEST_CASE("which lessons rules unlock, and who gets access when they change")
     CHECK(unlocked_lessons({}, nobody).empty());
     CHECK(unlocked_lessons({}, student).empty());
     CHECK(unlocked_lessons({}, passed_two) == lessons{2, 3}); // 3 has no tasks: with the one before it
-    CHECK(unlocked_lessons({make_access_rule("course", 5, courses::rule_kind::always)}, nobody) == lessons{1, 2, 3, 4});
-    CHECK(unlocked_lessons({make_access_rule("course", 5, courses::rule_kind::on_enrollment)}, nobody).empty());
-    CHECK(unlocked_lessons({make_access_rule("course", 5, courses::rule_kind::on_enrollment)}, student) == lessons{1, 2, 3, 4});
+    CHECK(unlocked_lessons({make_access_rule("course", 5, courses::rule_kind::always)}, nobody) ==
+          lessons{1, 2, 3, 4});
+    CHECK(
+        unlocked_lessons({make_access_rule("course", 5, courses::rule_kind::on_enrollment)}, nobody).empty());
+    CHECK(unlocked_lessons({make_access_rule("course", 5, courses::rule_kind::on_enrollment)}, student) ==
+          lessons{1, 2, 3, 4});
     CHECK(unlocked_lessons({make_access_rule("course", 5, courses::rule_kind::manual)}, passed_two).empty());
-    CHECK(unlocked_lessons({make_access_rule("module", 10, courses::rule_kind::after_days, 2)}, student) == lessons{1, 2, 3});
-    CHECK(unlocked_lessons({make_access_rule("module", 10, courses::rule_kind::after_days, 3)}, student).empty());
+    CHECK(unlocked_lessons({make_access_rule("module", 10, courses::rule_kind::after_days, 2)}, student) ==
+          lessons{1, 2, 3});
+    CHECK(unlocked_lessons({make_access_rule("module", 10, courses::rule_kind::after_days, 3)}, student)
+            .empty());
     // A lesson beats its module, a module the course.
-    CHECK(unlocked_lessons({make_access_rule("course", 5, courses::rule_kind::always), make_access_rule("module", 10, courses::rule_kind::manual),
+    CHECK(unlocked_lessons({make_access_rule("course", 5, courses::rule_kind::always),
+                               make_access_rule("module", 10, courses::rule_kind::manual),
                                make_access_rule("lesson", 1, courses::rule_kind::always)},
               nobody) == lessons{1, 3, 4});
     // The first lesson with "with_previous" waits for nothing but enrollment.
-    CHECK(unlocked_lessons({make_access_rule("lesson", 1, courses::rule_kind::with_previous)}, student) == lessons{1});
-    CHECK(unlocked_lessons({make_access_rule("lesson", 1, courses::rule_kind::with_previous)}, nobody).empty());
-    CHECK(unlocked_lessons(
-              {make_access_rule("lesson", 1, courses::rule_kind::always), make_access_rule("lesson", 2, courses::rule_kind::with_previous)},
+    CHECK(unlocked_lessons({make_access_rule("lesson", 1, courses::rule_kind::with_previous)}, student) ==
+          lessons{1});
+    CHECK(
+        unlocked_lessons({make_access_rule("lesson", 1, courses::rule_kind::with_previous)}, nobody).empty());
+    CHECK(unlocked_lessons({make_access_rule("lesson", 1, courses::rule_kind::always),
+                               make_access_rule("lesson", 2, courses::rule_kind::with_previous)},
               nobody) == lessons{1, 2, 3});
     // on_pass said of a lesson that nobody can pass is obeyed.
-    CHECK(unlocked_lessons({make_access_rule("lesson", 3, courses::rule_kind::on_pass)}, passed_two) == lessons{2});
+    CHECK(unlocked_lessons({make_access_rule("lesson", 3, courses::rule_kind::on_pass)}, passed_two) ==
+          lessons{2});
 
     auto held = student;
     held.lessons[1].granted = true;
@@ -136,7 +146,8 @@ TEST_CASE("which lessons rules unlock, and who gets access when they change")
           lessons{2, 3}); // stays, and takes the next along
     auto closed = student;
     closed.lessons[1].manual = false;
-    CHECK(unlocked_lessons({make_access_rule("course", 5, courses::rule_kind::always)}, closed) == lessons{1, 3, 4});
+    CHECK(unlocked_lessons({make_access_rule("course", 5, courses::rule_kind::always)}, closed) ==
+          lessons{1, 3, 4});
     CHECK(is_outside_course(nobody));
     CHECK_FALSE(is_outside_course(held));
 
@@ -148,8 +159,8 @@ TEST_CASE("which lessons rules unlock, and who gets access when they change")
     CHECK(gains(held) == std::vector<std::int64_t>{1, 4});
     CHECK(gains(closed) == std::vector<std::int64_t>{1, 3, 4});
 
-    const auto changed = replace_rule(
-        {make_access_rule("course", 5, courses::rule_kind::manual)}, "course", 5, make_access_rule("course", 5, courses::rule_kind::always));
+    const auto changed = replace_rule({make_access_rule("course", 5, courses::rule_kind::manual)}, "course",
+        5, make_access_rule("course", 5, courses::rule_kind::always));
     CHECK(changed == std::vector<access_rule>{make_access_rule("course", 5, courses::rule_kind::always)});
     CHECK(replace_rule(changed, "course", 5, std::nullopt).empty());
 }

@@ -550,8 +550,8 @@ TEST_CASE("the impact of a rule is previewed before it is saved")
     CHECK(gains.at("/outsiders") == "1");
     CHECK(gains.size("/people") == 2);
     CHECK_FALSE(has(gains.text, "clara@example.net"));
-    CHECK(o.call_with_key(key, "GET", "/v1/courses/5/rule-preview?scope=course&rule=after_days").error_summary() ==
-          "400 missing_field days");
+    CHECK(o.call_with_key(key, "GET", "/v1/courses/5/rule-preview?scope=course&rule=after_days")
+              .error_summary() == "400 missing_field days");
     CHECK(o.submit_rule_form("look", "module:51", "after_days", "2")
             .contains("1 person would get access immediately."));
     CHECK(

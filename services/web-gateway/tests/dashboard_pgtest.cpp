@@ -189,8 +189,9 @@ TEST_CASE("passed and watched have marks of their own, and a module counts the c
     classroom c;
     c.sign_in();
     const auto watch = [&](int lesson) {
-        c.g.sql("insert into accounts.playback_positions (user_id, course_id, lesson_id, part, ended_at) values ('" +
-                c.anna + "', 5, " + std::to_string(lesson) + ", 1, now())");
+        c.g.sql(
+            "insert into accounts.playback_positions (user_id, course_id, lesson_id, part, ended_at) values ('" +
+            c.anna + "', 5, " + std::to_string(lesson) + ", 1, now())");
     };
     const auto marks = [&](int lesson) {
         const auto line = lesson_html(c.dashboard(), lesson);

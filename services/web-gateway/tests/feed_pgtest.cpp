@@ -100,8 +100,8 @@ TEST_CASE("an event of an unknown type is kept too")
     auto list = lesson_passed_event(2);
     list.data = "[1, 2]";
     CHECK(r.deliver({e, list}) == std::vector<std::string>{"ack", "ack"});
-    CHECK(r.query_value("select count(*) from accounts.event_log where course_id is null and user_id is null") ==
-          "2");
+    CHECK(r.query_value(
+              "select count(*) from accounts.event_log where course_id is null and user_id is null") == "2");
 }
 
 TEST_CASE("a message delivered again is one row")

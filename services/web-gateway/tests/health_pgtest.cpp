@@ -70,7 +70,8 @@ TEST_CASE("failed grants are grouped by cause, with the affected students")
 TEST_CASE("the device limit is shown to the student and staff, and one button raises it")
 {
     classroom c;
-    c.g.sql("insert into fixture.v_exhausted_activations values ('" + c.anna + "', 5, 'SAAAAAAAA', now(), false)");
+    c.g.sql("insert into fixture.v_exhausted_activations values ('" + c.anna +
+            "', 5, 'SAAAAAAAA', now(), false)");
     c.sign_in();
     const auto lesson = c.b.get("/lessons/501?course=5");
     CHECK(lesson.contains("It plays only on devices you have already used"));
@@ -118,8 +119,8 @@ TEST_CASE("operators pause Boomstream updates, and everybody sees when, by whom 
     const auto form = [&](const std::string& what) {
         return fields{{"csrf", c.b.csrf()}, {"what", what}, {"reason", "they move"}};
     };
-    CHECK(
-        c.b.post("/admin/problems/writes", form("pause")).header("Location") == "/admin/problems?done=writes");
+    CHECK(c.b.post("/admin/problems/writes", form("pause")).header("Location") ==
+          "/admin/problems?done=writes");
     CHECK(c.g.last_audit().at("/what") == "boomstream.pause");
     CHECK(c.g.last_audit().at("/why") == "they move");
     const auto page = c.b.get("/admin/problems");
@@ -163,8 +164,8 @@ TEST_CASE("an author can import or ignore external buyers only for their own stu
     CHECK(page.contains("Hello")); // what it opens
 
     const auto csrf = page.hidden_field("csrf");
-    c.b.post("/admin/problems/buyers",
-        {{"csrf", csrf}, {"course", "5"}, {"resolution", "keep"}, {"what", "take"}, {"reason", "paid before"}});
+    c.b.post("/admin/problems/buyers", {{"csrf", csrf}, {"course", "5"}, {"resolution", "keep"},
+                                           {"what", "take"}, {"reason", "paid before"}});
     CHECK(c.g.count_events("buyer_import_requested") == 1); // the other account is none of this author's
     const auto event = c.g.last_event("buyer_import_requested");
     CHECK(event.at("/data/user_id") == c.anna);
@@ -178,8 +179,8 @@ TEST_CASE("an author can import or ignore external buyers only for their own stu
     CHECK(c.call_with_key(key, "POST", one,
                R"({"resolution": "rules", "buyer": "00000000-0000-7000-8000-000000000002", "reason": "x"})")
               .error_summary() == "404 user_not_found buyer");
-    CHECK(
-        c.call_with_key(key, "POST", one, R"({"resolution": "leave", "reason": "theirs"})").size("/requests") == 1);
+    CHECK(c.call_with_key(key, "POST", one, R"({"resolution": "leave", "reason": "theirs"})")
+              .size("/requests") == 1);
     CHECK(c.g.last_event("buyer_import_requested").at("/data/resolution") == "leave");
 }
 
@@ -240,7 +241,8 @@ TEST_CASE("an API client lists failures by cause and retries them")
     CHECK(first.at("/failures/0/provider_reason") == "user <not> found");
     CHECK(c.call_with_key(key, "GET", "/v1/grants?state=failed&provider_reason=user%20%3Cnot%3E%20found")
               .size("/grants") == 2);
-    const std::string cause = R"({"course": 5, "provider_reason": "user <not> found", "needs_manual_action": true)";
+    const std::string cause =
+        R"({"course": 5, "provider_reason": "user <not> found", "needs_manual_action": true)";
     const auto before = c.g.database_snapshot();
     CHECK(c.call_with_key(key, "POST", "/v1/failures/retry", cause + "}").error_summary() ==
           "400 missing_field reason");
@@ -279,7 +281,7 @@ TEST_CASE("an author sees and fixes problems only in their own courses", "[with-
     CHECK(c.b.get("/admin/problems/dead-letters").status == 503);
     const auto before = c.g.database_snapshot();
     CHECK(c.b.post("/admin/problems/failures", {{"csrf", csrf}, {"course", "5"}, {"for", "person"},
-                                                  {"cause", "user <not> found"}, {"reason", "mine"}})
+                                                   {"cause", "user <not> found"}, {"reason", "mine"}})
               .status == 404);
     CHECK(c.b.post("/admin/problems/audits",
                  {{"csrf", csrf}, {"course", "5"}, {"what", "look"}, {"reason", "mine"}})

@@ -115,8 +115,9 @@ TEST_CASE("a video resumes at the student's position, and completion is recorded
     const auto next = c.open_player();
     CHECK(c.report_playback(next, 0, 0) == "215");
     c.report_playback(next, 400, 750);
-    CHECK(c.g.query_value("select played || ' ' || (ended_at is not null) from accounts.playback_positions") ==
-          "430 true");
+    CHECK(
+        c.g.query_value("select played || ' ' || (ended_at is not null) from accounts.playback_positions") ==
+        "430 true");
     CHECK(c.report_playback(next, 400, 750) == "0");
     const auto numbers = c.g.call("GET", "/v1/courses/5/analytics");
     CHECK(numbers.at("/lessons/0/watched") == "1");

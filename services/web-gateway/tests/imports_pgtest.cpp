@@ -557,5 +557,6 @@ TEST_CASE("only the operator declares imported IDs verified")
     CHECK(o.g.count_rows("accounts.users where telegram_id is not null or google_sub is not null") == 0);
     // One transaction has written the account and its expiry.
     CHECK(o.g.count_rows(
-              "accounts.student_expiries e join accounts.users u on u.id = e.user_id and u.xmin = e.xmin") == 1);
+              "accounts.student_expiries e join accounts.users u on u.id = e.user_id and u.xmin = e.xmin") ==
+          1);
 }

@@ -268,7 +268,8 @@ TEST_CASE("a stalled player is diagnosed once, and the page shows the result")
             c.anna + "', 5, 'done', '', now())");
     CHECK(c.b.post(frame, {}).contains("You have access to this video, but the player failed to start."));
     const auto use_up = [&] {
-        c.g.sql("insert into fixture.v_exhausted_activations values ('" + c.anna + "', 5, 'SAAAAAAAA', now(), false)");
+        c.g.sql("insert into fixture.v_exhausted_activations values ('" + c.anna +
+                "', 5, 'SAAAAAAAA', now(), false)");
     };
     use_up();
     const auto reported = c.b.post(frame, {});

@@ -198,8 +198,9 @@ TEST_CASE("online students are published to other daemons")
         CHECK(c.g.count_rows("accounts.v_online_students") == 0);
         sse_client stream(c.g.executor(), c.g.port());
         co_await c.open_quiet_stream(stream, "/dashboard/updates", c.cookie_header());
-        const bool is_notified = co_await testkit::eventually_async(
-            20s, [&] { return c.g.query_value("select stepik_user_id from accounts.v_online_students") == "900"; });
+        const bool is_notified = co_await testkit::eventually_async(20s, [&] {
+            return c.g.query_value("select stepik_user_id from accounts.v_online_students") == "900";
+        });
         CHECK(is_notified);
         stream.close();
     };

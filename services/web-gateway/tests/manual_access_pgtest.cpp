@@ -85,7 +85,8 @@ TEST_CASE("an internal note never appears in the student's pages, API responses 
     c.g.sql("delete from fixture.v_requests; delete from fixture.v_lesson_decision");
     REQUIRE(c.clara
                 .post(c.student_path("/lessons"),
-                    c.action_form("close", {{"lesson-501", "on"}, {"message_to_student", " Please write to me "}}))
+                    c.action_form(
+                        "close", {{"lesson-501", "on"}, {"message_to_student", " Please write to me "}}))
                 .status == 303);
     c.publish_closed(501);
     CHECK(reported("cheated") == std::vector<std::string>());
@@ -186,9 +187,10 @@ TEST_CASE("an author sees unenrolled students who still have access, and revokes
     const auto key = c.create_api_key(c.claras_id, {"read", "grants"});
     CHECK(c.call_with_key(key, "GET", "/v1/courses/5/former-students").at("/people") == "[]");
     c.g.sql("update accounts.requests set requested_at = now() - interval '2 minutes'");
-    CHECK(c.call_with_key(key, "GET", "/v1/courses/5/former-students").at("/people/0/lessons") == "[501,502]");
-    CHECK(c.call_with_key(key, "POST", "/v1/courses/5/former-students", R"({"reason": "refunded"})").at("/lessons") ==
-          "2");
+    CHECK(
+        c.call_with_key(key, "GET", "/v1/courses/5/former-students").at("/people/0/lessons") == "[501,502]");
+    CHECK(c.call_with_key(key, "POST", "/v1/courses/5/former-students", R"({"reason": "refunded"})")
+              .at("/lessons") == "2");
 }
 
 TEST_CASE("students see how to contact the author")

@@ -278,7 +278,8 @@ TEST_CASE("a new user's launch creates one account, and offers to link an existi
     CHECK_FALSE(c.post_init_data(make_init_data()).contains("start=link"));
     CHECK(c.g.count_rows("accounts.v_new_telegram_links") == 0); // the bot has nothing to say to a sign-up
 
-    c.g.sql("update accounts.users set telegram_id = null, telegram_verified_at = null where telegram_id = 99");
+    c.g.sql(
+        "update accounts.users set telegram_id = null, telegram_verified_at = null where telegram_id = 99");
     CHECK(c.post_init_data(data).status == 403);
     CHECK(c.g.count_rows("accounts.users where telegram_id = 99") == 0);
 }
@@ -388,7 +389,8 @@ TEST_CASE("the Mini App shows the student's pages, and its forms do what the sit
     fields quiet{{"csrf", ""}, {"quiet_from", "22:00"}, {"quiet_to", ""}};
     CHECK(c.post(token, "/app/profile/notifications", quiet).contains("id=\"quiet-wrong\""));
     quiet.back().second = "07:30";
-    CHECK(c.post(token, "/app/profile/notifications", quiet).header("Location") == "/profile?saved=notifications");
+    CHECK(c.post(token, "/app/profile/notifications", quiet).header("Location") ==
+          "/profile?saved=notifications");
     CHECK(c.get(token, "/app/parts/profile").contains("value=\"07:30\""));
     CHECK(c.get(token, "/app/parts/finished/5").contains("Your results will appear here"));
     CHECK(c.post(token, "/app/profile", {{"language", "uk"}}).status == 204);

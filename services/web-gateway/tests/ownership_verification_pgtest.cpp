@@ -190,8 +190,8 @@ TEST_CASE("author-issued credentials stop working once the owner signs in by any
     auto reader = s.new_browser();
     CHECK(s.try_email_sign_in(reader, email) == by_address);
     CHECK(s.request_email_token(email, "/login/password/email").empty() == !by_address);
-    CHECK(s.g.query_value("select by_email from accounts.v_notification_settings where user_id = '" + trap + "'") ==
-          (by_address ? "t" : "f"));
+    CHECK(s.g.query_value("select by_email from accounts.v_notification_settings where user_id = '" + trap +
+                          "'") == (by_address ? "t" : "f"));
     if (method == "phone") { // if the address is hers after all
         s.verify_email(vera, email);
         CHECK(s.try_email_sign_in(bob, email));
@@ -213,7 +213,8 @@ TEST_CASE("an author is signed out of an account when its owner verifies any ide
         REQUIRE(s.link("google", bob, "bob").status == 303);
     CHECK(s.link_via_bot(shares_phone).error_summary() ==
           "404 proof_not_found phone"); // no proof claims it any more
-    s.g.sql("insert into accounts.lesson_views (course_id, lesson_id, user_id) values (6, 501, '" + trap + "')");
+    s.g.sql(
+        "insert into accounts.lesson_views (course_id, lesson_id, user_id) values (6, 501, '" + trap + "')");
 
     auto vera = s.new_browser();
     REQUIRE(s.try_sign_in_link(vera, s.sign_in_link_from_bob(trap)));
@@ -500,7 +501,8 @@ TEST_CASE("an owner can sign in whether the address is only unverified, verified
         {"telegram", ", telegram_id = 71, telegram_verified_at = now()" + proved, true},
         {"google-same", ", google_sub = 'g-same', google_email = email" + proved, true},
         {"self-made",
-            ", created_by = 'sign-in/stepik', stepik_user_id = 906, stepik_verified_at = now()" + proved, true},
+            ", created_by = 'sign-in/stepik', stepik_user_id = 906, stepik_verified_at = now()" + proved,
+            true},
         {"role", ", created_by = 'admin-token', telegram_id = 74, telegram_verified_at = now()", true},
         {"google", ", google_sub = 'g-bob'" + closed, false},
         {"stepik", ", stepik_user_id = 900, stepik_verified_at = now()" + closed, false},

@@ -372,8 +372,8 @@ TEST_CASE("a failed email is retried by one gateway at a time, and eventually dr
     // The gateway that sent it died: two minutes later any gateway may claim it.
     m.g.sql("update accounts.mail_queue set due_at = now()");
     m.g.send_email(); // there is no mail server
-    CHECK(
-        m.g.count_rows("accounts.mail_queue where state = 'waiting' and attempt_count = 2 and due_at > now()") == 1);
+    CHECK(m.g.count_rows(
+              "accounts.mail_queue where state = 'waiting' and attempt_count = 2 and due_at > now()") == 1);
     CHECK(m.g.count_rows("accounts.mail_queue l where problem like '%anna%'") == 0);
     m.g.sql("update accounts.mail_queue set due_at = now(), until = now()");
     m.g.send_email();

@@ -73,14 +73,15 @@ TEST_CASE("users edit their notification settings, and other slices read them")
     const auto before = c.g.database_snapshot();
     for (const auto& [from, to] : fields{{"22:00", ""}, {"", "07:00"}, {"24:00", "07:00"}, {"22:60", "07:00"},
              {"2200", "07:00"}, {"07:00", "07:00"}})
-        CHECK(c.b.post("/profile/notifications", {{"csrf", csrf}, {"quiet_from", from}, {"quiet_to", to}}).status ==
-              422);
+        CHECK(c.b.post("/profile/notifications", {{"csrf", csrf}, {"quiet_from", from}, {"quiet_to", to}})
+                  .status == 422);
     CHECK(c.g.database_snapshot() == before);
     const fields half{{"csrf", csrf}, {"quiet_from", "21:15"}, {"quiet_to", ""}};
     const auto refused = c.b.post("/profile/notifications", half);
     CHECK(refused.contains("value=\"21:15\" aria-invalid=\"true\"")); // what was typed is still there
     CHECK(refused.contains("id=\"quiet-wrong\">Enter both a start time and an end time."));
-    CHECK(c.b.post("/profile/notifications", {{"csrf", csrf}, {"quiet_from", ""}, {"quiet_to", ""}}).status == 303);
+    CHECK(c.b.post("/profile/notifications", {{"csrf", csrf}, {"quiet_from", ""}, {"quiet_to", ""}}).status ==
+          303);
     CHECK(published() == "f f UTC");
 }
 
@@ -164,8 +165,9 @@ TEST_CASE("the profile API offers the same actions as the profile pages", "[with
     CHECK(changed.at("/last_name") == "K");
     CHECK(changed.at("/notifications/by_email") == "true");
     CHECK(changed.at("/notifications/quiet_from") == "22:00");
-    CHECK(c.g.count_rows("accounts.audit_log where what in ('user.change', 'user.notifications') and api_key_id ="
-                         " (select key_id from accounts.api_keys)") == 2);
+    CHECK(c.g.count_rows(
+              "accounts.audit_log where what in ('user.change', 'user.notifications') and api_key_id ="
+              " (select key_id from accounts.api_keys)") == 2);
     // The page shows current zone names, and city names for major cities.
     for (const auto& [zone, shown] : fields{{"Europe/Kiev", "Kyiv"}, {"Europe/Amsterdam", "Europe/Amsterdam"},
              {"US/Pacific", "America/Los_Angeles"}, {"Etc/GMT+3", "Etc/GMT+3"},
@@ -189,8 +191,9 @@ TEST_CASE("the profile API offers the same actions as the profile pages", "[with
             c.call_with_key(key, "PATCH", "/v1/me", params).error_summary() == "400 invalid_value " + field);
     CHECK(c.call_with_key(key, "PATCH", "/v1/me", R"({"email": "x@example.org"})").error_summary() ==
           "400 unknown_field email");
-    CHECK(c.call_with_key(key, "PATCH", "/v1/me", R"({"notifications": {"by_mail": true}})").error_summary() ==
-          "400 unknown_field notifications.by_mail");
+    CHECK(
+        c.call_with_key(key, "PATCH", "/v1/me", R"({"notifications": {"by_mail": true}})").error_summary() ==
+        "400 unknown_field notifications.by_mail");
     // Cookies may be sent by any site's form.
     CHECK(c.b.send("PATCH", "/v1/me", R"({"last_name": "X"})").status == 401);
     CHECK(c.b.send("DELETE", "/v1/me/sessions", "").status == 401);

@@ -138,7 +138,8 @@ TEST_CASE("a sign-in method change is reported at once, and changes soon after a
     CHECK(make_key("third") == 200);
     CHECK(
         c.g.count_rows(
-            "accounts.security_alerts where notified_at is null and due_at > now() + interval '9 minutes'") == 1);
+            "accounts.security_alerts where notified_at is null and due_at > now() + interval '9 minutes'") ==
+        1);
     c.g.sql("update accounts.security_alerts set due_at = now()");
     CHECK(next_security_alert(c.g) == "API key created: third\n");
     CHECK(next_security_alert(c.g).empty());

@@ -75,10 +75,14 @@ TEST_CASE("a lesson nobody can pass opens with the one before it unless an autho
     lesson l;
     l.id = 7;
     CHECK(rule_for(l, {}).rule == courses::rule_kind::with_previous);
-    CHECK(rule_for(l, {make_rule("lesson", 7, courses::rule_kind::manual)}).rule == courses::rule_kind::manual);
-    CHECK(rule_for(l, {make_rule("course", 5, courses::rule_kind::on_pass)}).rule == courses::rule_kind::with_previous);
-    CHECK(rule_for(l, {make_rule("course", 5, courses::rule_kind::always)}).rule == courses::rule_kind::always);
-    CHECK(rule_for(l, {make_rule("lesson", 7, courses::rule_kind::on_pass)}).rule == courses::rule_kind::on_pass);
+    CHECK(
+        rule_for(l, {make_rule("lesson", 7, courses::rule_kind::manual)}).rule == courses::rule_kind::manual);
+    CHECK(rule_for(l, {make_rule("course", 5, courses::rule_kind::on_pass)}).rule ==
+          courses::rule_kind::with_previous);
+    CHECK(
+        rule_for(l, {make_rule("course", 5, courses::rule_kind::always)}).rule == courses::rule_kind::always);
+    CHECK(rule_for(l, {make_rule("lesson", 7, courses::rule_kind::on_pass)}).rule ==
+          courses::rule_kind::on_pass);
 }
 
 TEST_CASE("an author cannot change settings from the environment, but can change the rest")
@@ -97,8 +101,8 @@ TEST_CASE("an author cannot change settings from the environment, but can change
     CHECK(error_from([&] { reject_env_overrides(desired, given); }) == "(accepted)");
 
     given.boomstream_api_key = std::optional(base::secret("theirs"));
-    CHECK(error_from([&] { reject_env_overrides(desired, given); }) ==
-          "set_by_environment boomstream_api_key");
+    CHECK(
+        error_from([&] { reject_env_overrides(desired, given); }) == "set_by_environment boomstream_api_key");
     desired.boomstream_api_key.reset();
     given.default_subscription = std::optional<std::string>("THEIRS");
     CHECK(error_from([&] { reject_env_overrides(desired, given); }) ==
@@ -107,6 +111,5 @@ TEST_CASE("an author cannot change settings from the environment, but can change
     CHECK(error_from([&] { reject_env_overrides(desired, given); }) ==
           "set_by_environment stepik_client_secret");
     desired.stepik_client_id = "other";
-    CHECK(
-        error_from([&] { reject_env_overrides(desired, given); }) == "set_by_environment stepik_client_id");
+    CHECK(error_from([&] { reject_env_overrides(desired, given); }) == "set_by_environment stepik_client_id");
 }

@@ -398,10 +398,10 @@ std::string running_gateway::database_snapshot()
 {
     std::string out;
     for (const auto* table : {"accounts.users", "accounts.audit_log", "accounts.requests", "accounts.outbox",
-             "accounts.idempotency_keys", "accounts.user_roles", "accounts.sessions", "accounts.sign_in_failures",
-             "accounts.play_links", "accounts.sign_in_links", "accounts.email_links",
-             "accounts.telegram_links", "accounts.telegram_codes", "catalog.courses", "catalog.subscriptions",
-             "catalog.lesson_media", "catalog.access_rules", "accounts.team_members",
+             "accounts.idempotency_keys", "accounts.user_roles", "accounts.sessions",
+             "accounts.sign_in_failures", "accounts.play_links", "accounts.sign_in_links",
+             "accounts.email_links", "accounts.telegram_links", "accounts.telegram_codes", "catalog.courses",
+             "catalog.subscriptions", "catalog.lesson_media", "catalog.access_rules", "accounts.team_members",
              "accounts.seller_permissions", "accounts.team_invitations"})
         out += query_value(
             std::string("select coalesce(string_agg(t::text, E'\\n' order by t::text), '') from ") + table +

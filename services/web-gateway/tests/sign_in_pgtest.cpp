@@ -135,7 +135,8 @@ TEST_CASE("the first browser sets the language and the time zone, until the pers
     g.sql("update accounts.users set time_zone = 'UTC', time_zone_known = false");
     b.cookies["zone"] = "../../etc/passwd";
     REQUIRE(
-        b.post("/profile/notifications", {{"csrf", b.csrf()}, {"quiet_from", ""}, {"quiet_to", ""}}).status == 303);
+        b.post("/profile/notifications", {{"csrf", b.csrf()}, {"quiet_from", ""}, {"quiet_to", ""}}).status ==
+        303);
     CHECK(settings() == "en UTC");
     b.cookies["zone"] = "Europe/Kiev";
     REQUIRE(b.post("/profile/notifications",

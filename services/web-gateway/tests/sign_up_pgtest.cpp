@@ -97,8 +97,8 @@ TEST_CASE("an address alone makes an account, claims one or signs in, and the pa
     CHECK(pages[1] == pages[0]);
     CHECK(pages[2] == pages[0]);
     CHECK(owners == std::vector<std::string>{owners[0], noted, owners[0]});
-    CHECK(
-        s.g.count_rows("accounts.users where email_verified_at is not null and first_code_hmac is null") == 2);
+    CHECK(s.g.count_rows("accounts.users where email_verified_at is not null and first_code_hmac is null") ==
+          2);
 
     auto b = s.new_browser();
     const auto ended = s.receive_email(b, "fresh@example.org");
@@ -201,8 +201,8 @@ TEST_CASE("the sign-in page says what is being bought, and no detour forgets it"
 
     s.add_account("anna@example.org", "123456789");
     const auto page = b.get("/login/password/email?next=" + base::percent_encode(product_path));
-    b.post("/login/password/email", {{"csrf", page.hidden_field("csrf")},
-                                         {"next", page.hidden_field("next")}, {"email", "anna@example.org"}});
+    b.post("/login/password/email", {{"csrf", page.hidden_field("csrf")}, {"next", page.hidden_field("next")},
+                                        {"email", "anna@example.org"}});
     CHECK(s.new_browser()
             .get("/login/password/set?token=" + s.g.take_email().value().token)
             .contains("action=\"/login/password/set?next=" + base::percent_encode(product_path) + "\""));

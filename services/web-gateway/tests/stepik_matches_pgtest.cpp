@@ -60,7 +60,8 @@ TEST_CASE_METHOD(roster, "a Stepik user matched by email is linked once, and an 
     CHECK(simulate_email_match(900).empty()); // the message again
     CHECK(simulate_email_match(901).empty()); // another course knows somebody else by it
     CHECK(linked_stepik_id() == "900");
-    CHECK(query_value("select outcome || ' ' || stepik_user_id from accounts.stepik_matches") == "linked 900");
+    CHECK(
+        query_value("select outcome || ' ' || stepik_user_id from accounts.stepik_matches") == "linked 900");
 }
 
 TEST_CASE_METHOD(roster, "an event links an account only if stepik-sync has recorded the match")

@@ -317,7 +317,8 @@ TEST_CASE("a sign-in stores the Stepik tokens encrypted, for as long as the acco
     auto b = s.new_browser();
     s.sign_in("stepik", b, "900");
     const auto id = s.session_user_id(b);
-    REQUIRE(s.g.count_rows("accounts.v_stepik_tokens where position('of-900' in access_token_ciphertext) = 0") == 1);
+    REQUIRE(s.g.count_rows(
+                "accounts.v_stepik_tokens where position('of-900' in access_token_ciphertext) = 0") == 1);
 
     SECTION("unlinking deletes them")
     {

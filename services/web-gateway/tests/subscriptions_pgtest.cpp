@@ -207,7 +207,8 @@ TEST_CASE("a student watches in the group until each video has its own code")
     CHECK(page.text.find("777</strong>") < page.text.find("888</strong>"));
     CHECK_FALSE(page.contains("999</strong>"));
 
-    c.g.sql("insert into fixture.v_exhausted_activations values ('" + c.anna + "', 5, 'SINGLE', now(), false, 'BBBBBBBB')");
+    c.g.sql("insert into fixture.v_exhausted_activations values ('" + c.anna +
+            "', 5, 'SINGLE', now(), false, 'BBBBBBBB')");
     CHECK_FALSE(has(lesson_html(c.dashboard(), 501), "device"));
     c.g.sql("update fixture.v_exhausted_activations set boom_media = 'EEEEEEEE'");
     CHECK(has(lesson_html(c.dashboard(), 501), "device"));

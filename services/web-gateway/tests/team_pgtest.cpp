@@ -110,8 +110,8 @@ TEST_CASE("a link lets one person apply, and permissions begin when the owner co
                own_key = t.create_api_key(t.olga, {"me"});
     CHECK(t.call_with_key(key, "PUT", "/v1/courses/5", R"({"title": "New"})").status == 200);
     CHECK(t.call_with_key(key, "PUT", "/v1/courses/5", R"({"boomstream_api_key": "mine"})").status == 403);
-    CHECK(t.call_with_key(key, "GET", "/v1/courses/5/rule-preview?scope=course&rule=on_enrollment").at("/people") ==
-          "[]");
+    CHECK(t.call_with_key(key, "GET", "/v1/courses/5/rule-preview?scope=course&rule=on_enrollment")
+              .at("/people") == "[]");
     CHECK(t.submit_form(t.curator, "/admin/courses/5/team/leave").contains("You have left the team"));
     CHECK(t.call_with_key(key, "GET", "/v1/courses").status == 401);
     CHECK(t.call_with_key(own_key, "GET", "/v1/me").status == 200);
@@ -169,7 +169,8 @@ TEST_CASE(
                            R"({"email": "boss@example.net"})")
                           .at("/id");
     t.put_member(made, 5, R"("homework")");
-    CHECK(t.g.count_rows("accounts.users where email_sign_in_disabled_at is not null and id = '" + made + "'") == 1);
+    CHECK(t.g.count_rows(
+              "accounts.users where email_sign_in_disabled_at is not null and id = '" + made + "'") == 1);
     t.g.sql("update accounts.users set google_sub = 'of-clara' where id = '" + made + "'");
     t.assign_role(made, R"({"role": "admin"})");
     CHECK(t.g.count_rows("accounts.users where google_sub = 'of-clara'") == 0);

@@ -170,8 +170,8 @@ TEST_CASE("a profile link opened in Telegram links that account, once")
     CHECK(w.g.database_snapshot().find(token) == std::string::npos);
     CHECK(w.post_telegram_link(42, "token", old).error_summary() == "404 proof_not_found token");
 
-    w.g.sql("update accounts.users set telegram_id = 66, telegram_verified_at = now() where id = '" + w.boris +
-            "'");
+    w.g.sql("update accounts.users set telegram_id = 66, telegram_verified_at = now() where id = '" +
+            w.boris + "'");
     const auto before = w.g.database_snapshot();
     CHECK(w.post_telegram_link(66, "token", token).error_summary() ==
           "409 duplicate telegram_id"); // Boris opened it

@@ -137,7 +137,8 @@ TEST_CASE(
     const auto bar_of = [&](browser& b) {
         s.g.run([&] { return refresh_menu_state(s.g.wiring()); });
         const auto page = b.get("/admin").text;
-        CHECK(page.find("href=\"/admin/problems\"") != std::string::npos); // in the bar, or among the settings
+        CHECK(
+            page.find("href=\"/admin/problems\"") != std::string::npos); // in the bar, or among the settings
         return page.substr(0, page.find("</nav>"));
     };
     CHECK(bar_of(s.boris).find("/admin/work") != std::string::npos);
@@ -217,7 +218,8 @@ TEST_CASE("the setup checklist is shown until it is completed or dismissed")
     const fields nothing{{"csrf", s.boris.csrf()}};
     CHECK(s.boris.post("/admin/courses/6/setup-checklist", nothing).status == 404);
     for (int times = 0; times < 2; ++times)
-        CHECK(s.boris.post("/admin/courses/5/setup-checklist", nothing).header("Location") == "/admin/courses/5");
+        CHECK(s.boris.post("/admin/courses/5/setup-checklist", nothing).header("Location") ==
+              "/admin/courses/5");
     CHECK_FALSE(s.boris.get("/admin/courses/5").contains("to go</h2>"));
     CHECK_FALSE(s.boris.get("/admin").contains("to go</h2>"));
     CHECK(s.g.count_rows("accounts.audit_log where what = 'course.first_steps'") == 1);

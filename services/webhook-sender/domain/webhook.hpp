@@ -91,8 +91,8 @@ inline constexpr std::chrono::hours webhook_retry_period{72};
 // The time of the next attempt after `attempt_count` failed attempts, the first of them at `first`. The delay grows from
 // seconds to hours, and is at least `asked_for` (Retry-After), but the last attempt comes three days after `first`.
 // Nothing: the delivery is given up.
-std::optional<base::time_point> next_attempt_time(int attempt_count, base::time_point first, base::time_point now,
-    std::chrono::milliseconds asked_for = std::chrono::milliseconds(0));
+std::optional<base::time_point> next_attempt_time(int attempt_count, base::time_point first,
+    base::time_point now, std::chrono::milliseconds asked_for = std::chrono::milliseconds(0));
 
 // ---- The receiver's response ----
 

@@ -86,10 +86,10 @@ delivery_attempt outcome_of(const due_delivery& d, base::result<http::client_res
 
 void record_attempt_metric(const delivery_attempt& t)
 {
-    const auto* how = t.is_delivered  ? "delivered"
-                      : t.is_gone     ? "gone"
+    const auto* how = t.is_delivered      ? "delivered"
+                      : t.is_gone         ? "gone"
                       : t.next_attempt_at ? "failed"
-                                      : "abandoned";
+                                          : "abandoned";
     metrics::get_counter(
         "coursegate_webhook_attempts_total", "Webhook delivery attempts, by outcome", {{"outcome", how}})
         .increment();

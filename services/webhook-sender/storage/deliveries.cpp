@@ -15,11 +15,11 @@
 
 namespace coursegate::webhook_sender {
 
-BOOST_DESCRIBE_STRUCT(
-    due_delivery, (), (delivery_id, event_id, type, course_id, ordering_key, body, attempt_count, first_attempt_at))
+BOOST_DESCRIBE_STRUCT(due_delivery, (),
+    (delivery_id, event_id, type, course_id, ordering_key, body, attempt_count, first_attempt_at))
 BOOST_DESCRIBE_STRUCT(webhook_delivery, (),
-    (delivery_id, event_id, type, body, state, attempt_count, created_at, last_attempt_at, next_attempt_at, status, answer,
-        problem, duration_ms))
+    (delivery_id, event_id, type, body, state, attempt_count, created_at, last_attempt_at, next_attempt_at,
+        status, answer, problem, duration_ms))
 
 namespace {
 
@@ -169,8 +169,8 @@ std::string audit_target(const webhook& w)
 }
 
 // The caller must have locked the rows of these webhooks.
-void schedule_next_deliveries(
-    db::transaction& tx, const std::vector<base::uuid>& webhooks, const std::vector<std::string>& ordering_key)
+void schedule_next_deliveries(db::transaction& tx, const std::vector<base::uuid>& webhooks,
+    const std::vector<std::string>& ordering_key)
 {
     tx.exec(schedule_first_waiting, webhooks, ordering_key);
 }
@@ -292,8 +292,8 @@ void record_attempt(
     if (found.empty())
         return; // deleted meanwhile
     const auto state = t.is_delivered ? "delivered" : t.next_attempt_at ? "waiting" : "abandoned";
-    const auto tried = tx.exec(update_tried, d.delivery_id, d.attempt_count, state, t.next_attempt_at, t.status,
-        t.response_body, t.problem, t.took.count());
+    const auto tried = tx.exec(update_tried, d.delivery_id, d.attempt_count, state, t.next_attempt_at,
+        t.status, t.response_body, t.problem, t.took.count());
     if (tried.empty())
         return;
     schedule_next_deliveries(tx, {w.webhook_id}, {d.ordering_key});

@@ -42,7 +42,7 @@ struct new_delivery
     base::uuid event_id{};
     std::string type;
     std::optional<std::int64_t> course_id{}; // nothing: a test
-    std::string ordering_key;                       // deliveries with the same value are sent in order
+    std::string ordering_key;                // deliveries with the same value are sent in order
     std::string body;
 };
 void add_deliveries(db::transaction& tx, const std::vector<new_delivery>& news);
@@ -78,7 +78,7 @@ inline constexpr int max_in_flight = 4; // concurrent attempts per webhook, acro
 struct delivery_attempt
 {
     bool is_delivered = false;
-    bool is_gone = false;                          // 410: disables the webhook
+    bool is_gone = false;                              // 410: disables the webhook
     std::optional<base::time_point> next_attempt_at{}; // nothing, and not delivered: given up
     std::optional<int> status{};
     std::string response_body;

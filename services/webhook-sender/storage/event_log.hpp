@@ -30,7 +30,7 @@ struct logged_event
     std::string type;
     std::optional<std::int64_t> course_id{};
     std::string ordering_key; // "student/<Stepik id>", else "user/<id>", else "course/<id>"
-    std::string body;  // JSON on one line: the event's data, event_id, time, type
+    std::string body;         // JSON on one line: the event's data, event_id, time, type
 };
 
 struct log_page

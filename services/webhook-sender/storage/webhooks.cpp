@@ -281,8 +281,8 @@ webhook replace_webhook_secret(db::transaction& tx, const base::keyring& keys, c
 {
     const auto w = load_for_update(tx, who, webhook_id);
     // A ciphertext is bound to its column, so the previous secret is encrypted again.
-    const auto previous = decrypt_webhook_secret(
-        keys, webhook_id, "secret_ciphertext", db::get_bytes(tx.exec(select_secret, webhook_id)[0], "secret_ciphertext"));
+    const auto previous = decrypt_webhook_secret(keys, webhook_id, "secret_ciphertext",
+        db::get_bytes(tx.exec(select_secret, webhook_id)[0], "secret_ciphertext"));
     tx.exec(update_secret, webhook_id, encrypted_param(keys, webhook_id, "secret_ciphertext", secret),
         old_secret_ttl.count(), encrypted_param(keys, webhook_id, "old_secret_ciphertext", previous));
     write_audit(tx, service, by, "webhook.secret", webhook_audit_target(webhook_id, w.settings.course_id),

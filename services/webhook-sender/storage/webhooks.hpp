@@ -31,8 +31,8 @@ struct webhook
 {
     base::uuid webhook_id{};
     webhook_settings settings;
-    std::string owner;                        // the owner's email; empty: the admin token
-    std::string state;                        // active, paused, off
+    std::string owner;                            // the owner's email; empty: the admin token
+    std::string state;                            // active, paused, off
     std::optional<std::string> disabled_reason{}; // gone, failing
     std::optional<base::time_point> failing_since{};
     std::optional<base::time_point> old_secret_until{};

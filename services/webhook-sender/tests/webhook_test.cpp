@@ -46,7 +46,8 @@ TEST_CASE("an event is tried for three days, soon at first and then every few ho
     const auto first = *base::parse_iso8601("2026-01-02T12:00:00Z");
     auto now = first;
     int attempt_count = 1;
-    for (auto next = next_attempt_time(attempt_count, first, now); next; next = next_attempt_time(attempt_count, first, now))
+    for (auto next = next_attempt_time(attempt_count, first, now); next;
+        next = next_attempt_time(attempt_count, first, now))
     {
         CHECK(*next > now);
         CHECK(*next - now <= 4h);

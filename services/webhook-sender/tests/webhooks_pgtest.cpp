@@ -123,7 +123,8 @@ TEST_CASE("no event is skipped or overtaken where the numbers of transactions ge
     o.create_by_api(o.endpoint);
     const auto first = o.log_event(900);
     const auto second = o.log_event(900);
-    o.sql("update accounts.event_log set xid = (case event_id when '" + first + "' then '9' else '10' end)::xid8");
+    o.sql("update accounts.event_log set xid = (case event_id when '" + first +
+          "' then '9' else '10' end)::xid8");
     o.sql("update webhooks.event_log_cursor set xid = '0', seq = 0");
     o.sql("insert into accounts.event_log (xid, event_id, type, event)" // more than one page
           " select '10', gen_random_uuid(), 'other', '{}' from generate_series(1, 500)");
@@ -157,7 +158,8 @@ TEST_CASE("an event whose sender died before the response was recorded is sent a
     o.endpoint.respond = [](const test_endpoint::request&) { return 200; };
     running_sender now(o);
     // half a minute later
-    o.sql("update webhooks.deliveries set due_at = now(), claimed_until = now() where claimed_until is not null");
+    o.sql(
+        "update webhooks.deliveries set due_at = now(), claimed_until = now() where claimed_until is not null");
     now.run_until([&] { return o.count_deliveries("state = 'delivered'") == 2; });
     CHECK(ids_of(o.endpoint.requests) == std::vector{event, event, next});
 }
@@ -191,7 +193,8 @@ TEST_CASE("410 disables a webhook at once, and missed events are resent after re
         o.log_event(901); // nobody listens any more
         now.run_until([&] {
             return o.count_rows(
-                       "accounts.event_log f, webhooks.event_log_cursor p where (f.xid, f.seq) > (p.xid, p.seq)") == 0;
+                       "accounts.event_log f, webhooks.event_log_cursor p where (f.xid, f.seq) > (p.xid, p.seq)") ==
+                   0;
         });
     }
     CHECK(ids_of(o.endpoint.requests) == std::vector{gone});

@@ -36,7 +36,9 @@ def put_show(world, show, ticket_types, expect=(200,), **changes):
         name: show[name]
         for name in ("course_id", "title", "starts_at", "ends_at", "time_zone", "venue", "capacity", "state", "is_live")
     }
-    return world.gateway("PUT", f"/v1/shows/{show['show_id']}", {**kept, "ticket_types": ticket_types, **changes}, expect=expect)
+    return world.gateway(
+        "PUT", f"/v1/shows/{show['show_id']}", {**kept, "ticket_types": ticket_types, **changes}, expect=expect
+    )
 
 
 def record_watch_time(world, show, person, first, last):
@@ -109,9 +111,9 @@ def test_sold_ticket_keeps_what_it_admits_to(school):
     assert "is_live" in error_of(changed(1, amount="1"), is_live=False)
     assert "Stars" in error_of([{**ticket_types[2], "currency": "XTR"}])
     put_show(world, show, [{**ticket_types[1], "currency": "XTR", "amount": "50"}])
-    assert world.sql("select is_in_person from tickets.v_listings where item_id = %s", show["ticket_types"][1]["ticket_type_id"]) == [
-        (False,)
-    ]
+    assert world.sql(
+        "select is_in_person from tickets.v_listings where item_id = %s", show["ticket_types"][1]["ticket_type_id"]
+    ) == [(False,)]
     put_show(world, show, ticket_types, recording_days=3)  # no ticket with the show's days is sold
 
 
@@ -198,9 +200,9 @@ def test_watching_uses_one_ticket_and_goes_on_past_the_scheduled_end(school, sho
         re.findall(r"/tickets/([\w-]+)/(?:return|transfer)", anna.get("/tickets")) == [tickets[1]] * 2
     ), "watching uses one of two tickets"
     assert "уже смотрели" in anna.get(f"/tickets/{tickets[0]}/return")
-    assert world.sql("select count(*) from billing.v_used_goods where item_id = %s", show["ticket_types"][0]["ticket_type_id"]) == [
-        (1,)
-    ]
+    assert world.sql(
+        "select count(*) from billing.v_used_goods where item_id = %s", show["ticket_types"][0]["ticket_type_id"]
+    ) == [(1,)]
     assert (
         world.gateway("GET", f"/v1/shows/{show['show_id']}/attendees")["absent"] == 2
     )  # the second ticket, and the fourth person
@@ -272,7 +274,12 @@ def check_author_reports(school, show, people):
         0
     ] and numbers["peak"] == 3
     money = {"orders": 1, "sales": [{"currency": "RUB", "amount": "5000.00"}], "tip": []}
-    assert numbers["revenue_totals"] == numbers["minutes"][21]["revenue_totals"] == numbers["offers"][0]["revenue_totals"] == money, numbers
+    assert (
+        numbers["revenue_totals"]
+        == numbers["minutes"][21]["revenue_totals"]
+        == numbers["offers"][0]["revenue_totals"]
+        == money
+    ), numbers
     assert (numbers["offers"][0]["viewers"], numbers["stars"]) == (2, [0, 1, 0, 1, 0]), numbers
     assert [row[2:] for row in parse_csv(author.get(f"{studio}/analytics/csv"))[19:22]] == [
         ["2", "", "0", "0.00", "0.00"],
@@ -306,7 +313,9 @@ def check_author_reports(school, show, people):
 
     member = add_person(school)
     world.sql(
-        "insert into accounts.team_members (course_id, user_id, permissions) values (%s, %s, '{exports}')", COURSE, member.id
+        "insert into accounts.team_members (course_id, user_id, permissions) values (%s, %s, '{exports}')",
+        COURSE,
+        member.id,
     )
     assert all(expect_rejection(lambda: member.get(page)) for page in (f"{studio}/analytics", attendees))
     world.sql("update accounts.team_members set permissions = '{students}' where user_id = %s", member.id)

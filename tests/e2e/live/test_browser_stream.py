@@ -72,9 +72,9 @@ def test_repeated_missing_and_foreign_chunks(school, author):
     assert send_chunk(author, show, filming, 1, 0) == "replaced", "the first page's next take"
     assert send_chunk(author, show, other, 0, 2) == "lost", "a gap"
     assert expect_rejection(send_chunk, author, show, other, 1, 0, kind="application/vnd.apple.mpegurl")
-    assert school.world.sql("select browser_stream_id::text, take from stage.ingest_sessions where show_id = %s", show["show_id"]) == [
-        (other, 0)
-    ], "takes"
+    assert school.world.sql(
+        "select browser_stream_id::text, take from stage.ingest_sessions where show_id = %s", show["show_id"]
+    ) == [(other, 0)], "takes"
 
 
 def test_only_one_ffmpeg_runs_for_a_show(school, author):
@@ -88,7 +88,10 @@ def test_only_one_ffmpeg_runs_for_a_show(school, author):
         eventually(
             120,
             "the take is claimed",
-            lambda: world.sql("select 1 from stage.ingest_sessions where browser_stream_id = %s and claimed_since is not null", filming),
+            lambda: world.sql(
+                "select 1 from stage.ingest_sessions where browser_stream_id = %s and claimed_since is not null",
+                filming,
+            ),
         )
 
     begin_take()

@@ -231,7 +231,9 @@ def test_names_lead_to_contacts_only_for_staff_who_see_students(school):
     link = f"{page}?sender={number}"
     assert link in school.seller.get(page) and anna.email in school.seller.get(link)
     world.sql(
-        "insert into accounts.team_members (course_id, user_id, permissions) values (%s, %s, '{sales}')", COURSE, member.id
+        "insert into accounts.team_members (course_id, user_id, permissions) values (%s, %s, '{sales}')",
+        COURSE,
+        member.id,
     )
     for person in (anna, member):
         assert link not in person.get(page) and " 404 " in expect_rejection(person.get, link)

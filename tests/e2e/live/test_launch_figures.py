@@ -92,7 +92,9 @@ def launch(school, publisher):
         )
 
     def place_order(person, source):
-        page = person.send(f"/shop/{product}?from={source}", f"/shop/{product}/order", payment_method="yookassa RUB 200000")
+        page = person.send(
+            f"/shop/{product}?from={source}", f"/shop/{product}/order", payment_method="yookassa RUB 200000"
+        )
         return re.search(r"/purchases/([0-9a-f-]{36})", page)[1]
 
     kept, refunded, _unpaid = (place_order(person, f"live-{show['number']}") for person in people[:3])
@@ -150,7 +152,9 @@ def test_money_needs_the_sales_right(school, launch):
     world.sql(
         "insert into accounts.user_roles (user_id, role, course_id) values (%s, 'author', %s)", rival.id, COURSE + 1
     )
-    world.sql("insert into accounts.team_members (course_id, user_id, permissions) values (%s, %s, '{}')", COURSE, member.id)
+    world.sql(
+        "insert into accounts.team_members (course_id, user_id, permissions) values (%s, %s, '{}')", COURSE, member.id
+    )
     reports = (launch["overview"], f"{launch['overview']}/live/analytics", launch["post"]["path"])
 
     def shown_to(person, path):

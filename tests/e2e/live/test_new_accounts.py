@@ -147,7 +147,9 @@ def test_locked_lessons_expiries_and_blocks_follow_the_person(school, way):
     lesson = world.lessons()[0][0]
     locked = "select lesson_id from access.v_lesson_decision where user_id = %s and reason = 'locked_manually'"
     link(world, old, "stepik", number)
-    world.gateway("POST", "/v1/revocations", {"user": old.id, "course": COURSE, "lesson": lesson, "reason": "shared it"})
+    world.gateway(
+        "POST", "/v1/revocations", {"user": old.id, "course": COURSE, "lesson": lesson, "reason": "shared it"}
+    )
     eventually(60, "the lesson is locked", lambda: world.sql(locked, old.id))
     world.sql("insert into accounts.student_expiries values (%s, %s, now())", old.id, COURSE)
     world.sql("insert into accounts.blocked_senders values (%s, %s)", reader.id, f"user/{old.id}")

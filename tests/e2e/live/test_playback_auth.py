@@ -134,10 +134,13 @@ def test_copied_token_is_refused(g, anna, on_air):
     g.change(
         anna, "refused_at = refused_at + interval '1 hour'"
     )  # however slow the machine is, the rejection is recent
-    viewings = g.world.sql("select viewing_id from stage.viewing_sessions where user_id = %s and ended is null", anna.id)
+    viewings = g.world.sql(
+        "select viewing_id from stage.viewing_sessions where user_id = %s and ended is null", anna.id
+    )
     renewed = g.ask(anna, token=own.token)["token"]
     assert (
-        g.world.sql("select viewing_id from stage.viewing_sessions where user_id = %s and ended is null", anna.id) == viewings
+        g.world.sql("select viewing_id from stage.viewing_sessions where user_id = %s and ended is null", anna.id)
+        == viewings
     )
     addresses = ("2001:db8::1", "203.0.113.1", "2001:db8::2", "2001:db8:1::1", "203.0.113.2")
     assert [g.viewer(renewed, address).status() for address in addresses] == [200, 200, 200, 403, 403]

@@ -64,7 +64,10 @@ def test_page_of_a_cancelled_ended_or_missed_stream(school):
     assert all("отменено" in person.get(f"/live/{few['show_id']}") for person in (visitor, seller(school)))
 
     show = add_live_show(school, ticket_types=(("С записью", "0", None), ("Без записи", "500", None)), minutes=600)
-    world.sql("update tickets.ticket_types set recording_days = 0 where ticket_type_id = %s", show["ticket_types"][1]["ticket_type_id"])
+    world.sql(
+        "update tickets.ticket_types set recording_days = 0 where ticket_type_id = %s",
+        show["ticket_types"][1]["ticket_type_id"],
+    )
     buy(school, visitor := add_person(school), show)
 
     def on_sale(state):

@@ -208,7 +208,10 @@ def expire(school, show, holder):
 def test_recording_is_joined_watched_put_into_a_lesson_and_deleted(school):
     world, then, lesson = school.world, int(time.time()) - 200, school.lessons[-1]
     show = add_live_show(school, ticket_types=(("С записью", "500", None), ("Без записи", "0", None)))
-    world.sql("update tickets.ticket_types set recording_days = 0 where ticket_type_id = %s", show["ticket_types"][1]["ticket_type_id"])
+    world.sql(
+        "update tickets.ticket_types set recording_days = 0 where ticket_type_id = %s",
+        show["ticket_types"][1]["ticket_type_id"],
+    )
     holder, other = add_person(school), add_person(school)
     buy(school, holder, show)
     buy(school, other, show, kind=1)

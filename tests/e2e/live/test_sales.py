@@ -80,7 +80,9 @@ class LiveSale:
         return post_order(
             person,
             self.item,
-            re.search(f'name="payment_method" value="({provider} [^"]+)"', self.write(person, amount, currency, **fields))[1],
+            re.search(
+                f'name="payment_method" value="({provider} [^"]+)"', self.write(person, amount, currency, **fields)
+            )[1],
         )
 
     def messages(self, order):
@@ -92,7 +94,9 @@ class LiveSale:
     def buy_and_lower_price(self, person):
         """The person buys the product from the stream's card. Afterwards it costs 990.50 roubles."""
         page = person.send(
-            f"/shop/{self.product}?from={self.source}", f"/shop/{self.product}/order", payment_method="yookassa RUB 150000"
+            f"/shop/{self.product}?from={self.source}",
+            f"/shop/{self.product}/order",
+            payment_method="yookassa RUB 150000",
         )
         box_office.pay(self.school, re.search(r"/purchases/([0-9a-f-]{36})", page)[1])
         self.world.sql(
@@ -168,7 +172,9 @@ def offer_in_studio(e, person, **fields):
 
 
 def codes_of(e):
-    return e.world.sql("select code, percent from billing.promo_codes where product_id = %s order by created_at", e.product)
+    return e.world.sql(
+        "select code, percent from billing.promo_codes where product_id = %s order by created_at", e.product
+    )
 
 
 def test_discount_is_created_once_and_billing_enforces_it(e, anna, boris):
@@ -185,7 +191,10 @@ def test_discount_is_created_once_and_billing_enforces_it(e, anna, boris):
     page = html.unescape(anna.get(e.page))
     assert re.search(r"data-price>1\s005\s₽.*data-regular-price>1\s500\s₽.*Скидка закончится [\w ]+ в \d", page, re.S)
     link = re.search(r'data-buy href="([^"]+)"', page)[1]
-    assert discount["code"] in re.search(r'href="/login\?next=[^"]+payment_method[^"]+"', Visitor(world.gateway_url).get(link))[0]
+    assert (
+        discount["code"]
+        in re.search(r'href="/login\?next=[^"]+payment_method[^"]+"', Visitor(world.gateway_url).get(link))[0]
+    )
     paid = anna.send(link, f"/shop/{e.product}/order", payment_method="yookassa RUB 100500")
     box_office.pay(e.school, re.search(r"/purchases/([0-9a-f-]{36})", paid)[1])
     assert [order["amount"] for order in world.gateway("GET", e.api)["orders"]] == ["1005.00"]
@@ -203,7 +212,9 @@ def test_discounts_need_the_rights_of_promo_codes(e):
     for name, amount_off, unit in (("SMALL", "50", "percent"), ("LARGE", "800", "RUB"), ("FREE", "1499", "RUB")):
         code = f"{name}-{e.source}".upper()
         ids[code] = box_office.add_promo_code(e.school, code, amount_off, unit, e.product)
-    world.sql("insert into accounts.team_members (course_id, user_id, permissions) values (%s, %s, '{}')", COURSE, member.id)
+    world.sql(
+        "insert into accounts.team_members (course_id, user_id, permissions) values (%s, %s, '{}')", COURSE, member.id
+    )
     for permissions, visible, allowed, refused in (
         ("{sales}", 1, "50", {"51": "половины", "0": "от 1 до 100"}),
         ("{sales,free_access}", 1, "50", {"100": "половины"}),

@@ -75,7 +75,9 @@ def test_only_staff_who_sell_the_course_see_the_key(school, studio, address):
     support, member = box_office.add_person(school), box_office.add_person(school)
     world.gateway("PUT", f"/v1/users/{support.id}/roles", {"role": "support"})
     world.sql(
-        "insert into accounts.team_members (course_id, user_id, permissions) values (%s, %s, '{sales}')", COURSE, member.id
+        "insert into accounts.team_members (course_id, user_id, permissions) values (%s, %s, '{sales}')",
+        COURSE,
+        member.id,
     )
     page = world.visitor(support.email).get(studio.page)
     assert "Репетиция" in page and key not in page and "/live/start" not in page

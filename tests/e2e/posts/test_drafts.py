@@ -125,7 +125,9 @@ def test_draft_is_requested_corrected_and_taken_without_javascript(school, post,
     ), "the page of an open draft does not reload, or would lose the instructions"
     (draft,) = world.gateway("GET", f"/v1/posts/{post['post_id']}/drafts")["drafts"]
     eventually(120, "the page shows a retry", lambda: "Спрашиваем нейросеть ещё раз" in author.get(page))
-    assert request_draft(world, post, draft["prompt"])["draft_id"] == draft["draft_id"], "a double click makes two drafts"
+    assert (
+        request_draft(world, post, draft["prompt"])["draft_id"] == draft["draft_id"]
+    ), "a double click makes two drafts"
 
     typed = world.gateway(
         "PATCH",

@@ -209,7 +209,9 @@ def test_other_authors_and_team_members_stay_within_their_rights(school, show, c
 
     _, foreign = connect_channel(school, course=372, title="Чужой канал")
     world.sql(
-        "insert into accounts.team_members (course_id, user_id, permissions) values (%s, %s, '{sales}')", COURSE, member.id
+        "insert into accounts.team_members (course_id, user_id, permissions) values (%s, %s, '{sales}')",
+        COURSE,
+        member.id,
     )
     forgotten = add_post(school, [channel], show, approve=False)
     assert forgotten["path"] in member.get("/admin/posts?from=2001-01-01")

@@ -54,7 +54,9 @@ def test_products_and_promo_codes(school, team):
     team.needs_free_access("percent", "PUT", code_path, {**code, "percent": 100})
     assert "FRIEND" not in str(team.member("GET", "/v1/promo-codes", None))
     assert "FRIEND" in str(team.trusted("GET", "/v1/promo-codes", None))
-    team.needs_free_access("amount_off.amount", "PUT", code_path, {**code, "amount_off": {"currency": "RUB", "amount": "4999"}})
+    team.needs_free_access(
+        "amount_off.amount", "PUT", code_path, {**code, "amount_off": {"currency": "RUB", "amount": "4999"}}
+    )
     assert "FRIEND" not in str(team.member("GET", "/v1/promo-codes", None))
     team.allows("PUT", code_path, {**code, "amount_off": {"currency": "RUB", "amount": "3000"}})
     assert "FRIEND" in str(team.member("GET", "/v1/promo-codes", None))
@@ -139,4 +141,6 @@ def test_homework_package(school, team):
     package = create(school.world, "packages", PACKAGE)
     team.allows("PUT", f"/v1/packages/{package}", {**PACKAGE, "submissions_per_day": 3})
     team.needs_free_access("prices", "PUT", f"/v1/products/{uuid.uuid4()}", product_body("0", item_id=package))
-    team.needs_free_access("submissions_per_day", "PUT", f"/v1/packages/{package}", {**PACKAGE, "submissions_per_day": 4})
+    team.needs_free_access(
+        "submissions_per_day", "PUT", f"/v1/packages/{package}", {**PACKAGE, "submissions_per_day": 4}
+    )

@@ -20,7 +20,9 @@ class FastClub(PrivateChannel):
 
     def sweep(self):
         """Sweeps now, lets the pauses of calls pass, and wakes the bot by an update."""
-        self.world.sql("update telegram.channel_invite_links set sweep_due_at = '-infinity' where channel_id = %s", self.id)
+        self.world.sql(
+            "update telegram.channel_invite_links set sweep_due_at = '-infinity' where channel_id = %s", self.id
+        )
         self.world.sql("select telegram.sweep_channels()")
         self.world.sql(
             "update telegram.channel_members set due_at = now() where channel_id = %s and attempt_count > 0 and claimed_at is null"
@@ -39,11 +41,14 @@ class FastClub(PrivateChannel):
 
     def settle(self):
         """Returns when a sweep has seen the present permissions, and the bot has done all that followed."""
-        self.world.sql("update telegram.channel_invite_links set sweep_due_at = '-infinity' where channel_id = %s", self.id)
+        self.world.sql(
+            "update telegram.channel_invite_links set sweep_due_at = '-infinity' where channel_id = %s", self.id
+        )
         self.until(
             "the bot has nothing left to do",
             lambda: self.world.sql(
-                "select from telegram.channel_invite_links where channel_id = %s and sweep_due_at > '-infinity'", self.id
+                "select from telegram.channel_invite_links where channel_id = %s and sweep_due_at > '-infinity'",
+                self.id,
             )
             and not self.rows("due_at is not null"),
         )
@@ -267,7 +272,8 @@ def test_author_decides_about_people_whom_the_bot_did_not_let_in(school):
 
     api = f"/v1/channels/{club.id}"
     world.sql(
-        "update telegram.channel_invite_links set count_due_at = now(), member_count = null where channel_id = %s", club.id
+        "update telegram.channel_invite_links set count_due_at = now(), member_count = null where channel_id = %s",
+        club.id,
     )
     listed = club.until(
         "the rest is counted",
@@ -295,7 +301,8 @@ def test_revoked_invite_link_is_replaced(club, member):
     tg.revoke_link_as_owner(club.school, club.chat, old)
     club.settle()
     club.world.sql(
-        "update telegram.channel_invite_links set link_checked_at = now() - interval '1 minute' where channel_id = %s", club.id
+        "update telegram.channel_invite_links set link_checked_at = now() - interval '1 minute' where channel_id = %s",
+        club.id,
     )
 
     def has_new_link():
@@ -341,7 +348,9 @@ def test_membership_follows_access_to_the_course(school):
     club.join(*people)
     world.control("PUT", f"/students/{leaves.user}", {"enrolled": False})
     sync_until("the student has left on Stepik", "left_at is not null", leaves)
-    world.sql("insert into accounts.student_expiries select unnest(%s::uuid[]), %s, now()", [ended.id, author.id], COURSE)
+    world.sql(
+        "insert into accounts.student_expiries select unnest(%s::uuid[]), %s, now()", [ended.id, author.id], COURSE
+    )
     world.gateway(
         "POST",
         "/v1/revocations",
@@ -364,7 +373,9 @@ def test_returned_ticket_removes_but_mass_removal_needs_confirmation(school):
     show = add_show(school, ticket_types=(("Entry", "0", None),), is_online=True, venue="")
     club = FastClub(school, title="Hall", kind="supergroup", shows=[show["show_id"]])
     returns, staff, *guests = people = [club.person(has_it=False, starts=n == 0) for n in range(13)]
-    world.sql("insert into accounts.team_members (course_id, user_id, permissions) values (%s, %s, '{}')", COURSE, staff.id)
+    world.sql(
+        "insert into accounts.team_members (course_id, user_id, permissions) values (%s, %s, '{}')", COURSE, staff.id
+    )
     (ticket,), *_ = [buy(school, person, show) for person in (returns, *guests)]
     club.join(*people)
     returns.send(f"/tickets/{ticket}/return", f"/tickets/{ticket}/return")

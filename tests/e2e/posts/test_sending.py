@@ -352,7 +352,8 @@ def scheduled_time_is_missed(c):
 
 def bot_was_offline(c):
     c.world.sql(
-        "insert into telegram.post_rate_limits (channel_id, closed_until) values (%s, now() + interval '1 day')", c.channel
+        "insert into telegram.post_rate_limits (channel_id, closed_until) values (%s, now() + interval '1 day')",
+        c.channel,
     )
     c.plan(if_late="ask")
     yield
@@ -413,7 +414,10 @@ def waiting_channel_is_skipped(c):
     )
     yield
     c.assert_notified(f"post_waits/{c.post}/%")
-    assert "Пост вышел не во всех каналах" in c.page() and c.world.gateway("GET", f"/v1/posts/{c.post}/preview")["is_published"]
+    assert (
+        "Пост вышел не во всех каналах" in c.page()
+        and c.world.gateway("GET", f"/v1/posts/{c.post}/preview")["is_published"]
+    )
     c.press("dismiss")
     assert c.world.gateway("GET", f"/v1/posts/{c.post}")["state"] == "done" and "Пропущен по вашему решению" in c.page()
     assert c.messages() and not late.messages()

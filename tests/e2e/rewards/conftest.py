@@ -18,4 +18,6 @@ def school():
 def clean_up(school):
     yield
     school.world.control("DELETE", "/faults")  # the sandbox also lists used-up faults, which the next test would count
-    school.world.sql("update rewards.certificate_templates set is_enabled = false")  # or the next test's students would earn these, too
+    school.world.sql(
+        "update rewards.certificate_templates set is_enabled = false"
+    )  # or the next test's students would earn these, too

@@ -38,7 +38,9 @@ def test_exam_with_and_without_javascript_and_in_the_mini_app(school):
     world.sql("drop function rewards.hurry() cascade")
     results = [
         right
-        for right, in world.sql("select correct_count from rewards.exam_attempts where exam_id = %s order by started_at", exam)
+        for right, in world.sql(
+            "select correct_count from rewards.exam_attempts where exam_id = %s order by started_at", exam
+        )
     ]
     assert results == [2, 1, 4], f"right answers without JavaScript, in the Mini App and with the script: {results}"
     eventually(120, "the certificate is issued", lambda: world.sql(state, student["id"], exam) == [("issued",)])

@@ -25,7 +25,9 @@ def test_leaderboard_hides_names_and_follows_passes(school):
         return (
             len(
                 found := world.sql(
-                    "select points from rewards.leaderboard_entries where user_id in (%s, %s)", leader["id"], student["id"]
+                    "select points from rewards.leaderboard_entries where user_id in (%s, %s)",
+                    leader["id"],
+                    student["id"],
                 )
             )
             == 2

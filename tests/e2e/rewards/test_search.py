@@ -11,7 +11,9 @@ def test_a_certificate_and_an_exam_result_are_found(school):
     author = world.visitor(school.add_author(f"author-{uuid.uuid4().hex[:8]}@example.org")["email"])
     school.finish(student)
     design = str(uuid.uuid4())
-    world.gateway("PUT", f"/v1/certificate-templates/{design}", {"courses": [COURSE], "signer": "Boris", "is_enabled": True})
+    world.gateway(
+        "PUT", f"/v1/certificate-templates/{design}", {"courses": [COURSE], "signer": "Boris", "is_enabled": True}
+    )
     issued = (
         "select certificate_id::text, code from rewards.certificates"
         " where user_id = %s and template_id = %s and state = 'issued'"

@@ -21,7 +21,10 @@ FREE = (("Вход", "0", None),)
 def add_member(school, permissions):
     member = add_person(school)
     school.world.sql(
-        "insert into accounts.team_members (course_id, user_id, permissions) values (%s, %s, %s)", COURSE, member.id, permissions
+        "insert into accounts.team_members (course_id, user_id, permissions) values (%s, %s, %s)",
+        COURSE,
+        member.id,
+        permissions,
     )
     return member
 
@@ -86,7 +89,9 @@ def test_filters_combine_and_check_in_follows_the_rights(school):
     ):
         page = html.unescape(author.get(f"{path}?{query}"))
         assert names_on(page) == names
-        assert re.search(rf'/admin/new-message\?audience={terms.replace("ID", show["show_id"])}">[^<]*\(1\)', page), query
+        assert re.search(
+            rf'/admin/new-message\?audience={terms.replace("ID", show["show_id"])}">[^<]*\(1\)', page
+        ), query
     assert f'href="/admin/students/{people[0].id}"' in html.unescape(author.get(path))
 
     curator, cashier, rival = add_member(school, "{students}"), add_member(school, "{sales}"), add_rival(school)

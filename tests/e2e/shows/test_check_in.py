@@ -140,7 +140,8 @@ def test_scanner_link_is_limited_in_what_it_sends_and_reads(school, show, link, 
 
     def stored():
         return world.sql(
-            "select count(*) from tickets.scans join tickets.entrances using (entrance_id) where show_id = %s", show["show_id"]
+            "select count(*) from tickets.scans join tickets.entrances using (entrance_id) where show_id = %s",
+            show["show_id"],
         )[0][0]
 
     def allowed(path):
@@ -170,7 +171,9 @@ def test_scanner_link_is_limited_in_what_it_sends_and_reads(school, show, link, 
     ]
     assert upload_scans(world, link, *[scan(codes["slow"]) for _ in range(201)]) == 400
     assert (
-        upload_scans(world, link, scan("x" * 70_000)) == upload_scans(world, "/entrance/unknown", scan("x" * 5000)) == 413
+        upload_scans(world, link, scan("x" * 70_000))
+        == upload_scans(world, "/entrance/unknown", scan("x" * 5000))
+        == 413
     )
     assert upload_scans(world, "/entrance/unknown", scan(codes["slow"])) == 404 and stored() == before
     assert (
@@ -250,7 +253,9 @@ def test_names_need_the_right_to_see_students(school, show, link, earlier_check_
     assert {ticket[2] for ticket in call(world.gateway_url, "GET", f"{own}/list")[1]["tickets"]} == {""}
     entrances = f"/v1/shows/{show['show_id']}/entrances"
     assert world.gateway("POST", entrances, {"title": "Без имён"}, expect=(400,))["field"] == "title"
-    world.gateway("DELETE", f"{entrances}/{world.gateway('GET', entrances)['entrances'][-1]['entrance_id']}", expect=(204,))
+    world.gateway(
+        "DELETE", f"{entrances}/{world.gateway('GET', entrances)['entrances'][-1]['entrance_id']}", expect=(204,)
+    )
     assert upload_scans(world, own, scan("x")) == 404
 
 

@@ -148,7 +148,9 @@ def test_seller_who_issues_receipts_is_reminded_of_the_second(school):
     set_up_provider(school, "stripe", receipts="seller")
     show = add_show(school)
     kind = show["ticket_types"][0]["ticket_type_id"]
-    show = update_show(school, show, ticket_types=[{"ticket_type_id": kind, "title": "Вход", "currency": "EUR", "amount": "12"}])
+    show = update_show(
+        school, show, ticket_types=[{"ticket_type_id": kind, "title": "Вход", "currency": "EUR", "amount": "12"}]
+    )
     eventually(
         120,
         "the price is in euros",
@@ -170,7 +172,9 @@ def test_stars_pay_only_for_online_shows(school):
     set_up_provider(school, "stars", receipts="nobody")
     show = add_show(school, is_online=True)
     kind = show["ticket_types"][0]["ticket_type_id"]
-    show = update_show(school, show, ticket_types=[{"ticket_type_id": kind, "title": "Вход", "currency": "XTR", "amount": "50"}])
+    show = update_show(
+        school, show, ticket_types=[{"ticket_type_id": kind, "title": "Вход", "currency": "XTR", "amount": "50"}]
+    )
     eventually(
         120,
         "the price is in Stars",
@@ -208,15 +212,18 @@ def test_season_ticket_admits_until_it_is_refunded(school):
     for field, value in (("currency", "XTR"), ("term", "year"), ("amount", "0")):
         assert world.gateway("PUT", url, {**same, "amount": "1500", field: value}, expect=(400,))["field"] == field
     assert (
-        world.gateway("PUT", f"/v1/season-passes/{hall['ticket_types'][0]['ticket_type_id']}", same, expect=(409,))["field"] == "season_id"
+        world.gateway("PUT", f"/v1/season-passes/{hall['ticket_types'][0]['ticket_type_id']}", same, expect=(409,))[
+            "field"
+        ]
+        == "season_id"
     )
     eventually(120, "the season is offered", lambda: path in holder.get("/events"))
     assert path in holder.get(hall["path"]) and path not in holder.get(later["path"])
 
     def pass_of(show):
-        return world.sql("select ticket_type_id::text from tickets.ticket_types where show_id = %s and is_pass", show["show_id"])[0][
-            0
-        ]
+        return world.sql(
+            "select ticket_type_id::text from tickets.ticket_types where show_id = %s and is_pass", show["show_id"]
+        )[0][0]
 
     bought = extract_order_id(holder.send(path, f"{path}/order", payment_method="yookassa RUB 150000"))
     pay(school, bought)
@@ -254,7 +261,12 @@ def test_season_ticket_admits_until_it_is_refunded(school):
 def test_students_take_the_limited_seats_of_a_course_show(school):
     world = school.world
     show = add_show(
-        school, ticket_types=(), audience="course", is_online=True, join_url="https://meet.example.org/class", capacity=1
+        school,
+        ticket_types=(),
+        audience="course",
+        is_online=True,
+        join_url="https://meet.example.org/class",
+        capacity=1,
     )
     students = [school.enrol(locale="ru") for _ in range(2)]
     for student in students:

@@ -25,7 +25,9 @@ def refunds_of(world, order):
 
 
 def refund_units(world, order, unit_count, expect=(200,)):
-    return world.gateway("POST", f"/v1/orders/{order}/refund", {"unit_count": unit_count, "reason": "заболел"}, expect=expect)
+    return world.gateway(
+        "POST", f"/v1/orders/{order}/refund", {"unit_count": unit_count, "reason": "заболел"}, expect=expect
+    )
 
 
 @contextlib.contextmanager
@@ -98,9 +100,15 @@ def test_refunds_of_uneven_shares_add_up(school, attempt_count):
     )
     page, form = f"/shop/{attempt_count}?quantity=3&from=%3Dvk", f"/shop/{attempt_count}/order"
     for quantity in ("0", "11", "два"):
-        assert ": 400" in expect_rejection(buyer.send, page, form, payment_method="yookassa RUB 89900", quantity=quantity)
-    order = re.search(r"/purchases/([0-9a-f-]{36})", buyer.send(page, form, payment_method="yookassa RUB 89900", code="RUBLE"))[1]
-    assert refund_units(world, order, 1, expect=(400,))["field"] == "unit_count", "an unpaid order has nothing to give back"
+        assert ": 400" in expect_rejection(
+            buyer.send, page, form, payment_method="yookassa RUB 89900", quantity=quantity
+        )
+    order = re.search(
+        r"/purchases/([0-9a-f-]{36})", buyer.send(page, form, payment_method="yookassa RUB 89900", code="RUBLE")
+    )[1]
+    assert (
+        refund_units(world, order, 1, expect=(400,))["field"] == "unit_count"
+    ), "an unpaid order has nothing to give back"
     pay(school, order)
     ((event,),) = eventually(
         120,

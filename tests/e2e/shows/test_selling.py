@@ -116,7 +116,11 @@ def test_changes_and_cancellation_reach_buyers_and_the_waitlist(school):
     phone.wait_for_message("New venue", f"at {at_venue:%H:%M} (Moscow, UTC+3)", "Арбат", limit=120)
     edit_show(author, show, **{"ticket_types[0].remove": "on"})
     now = world.gateway("GET", f"/v1/shows/{show['show_id']}")
-    assert ([kind["is_enabled"] for kind in now["ticket_types"]], now["sold"], now["sequence"]) == ([False, True], 2, 1), now
+    assert ([kind["is_enabled"] for kind in now["ticket_types"]], now["sold"], now["sequence"]) == (
+        [False, True],
+        2,
+        1,
+    ), now
     assert now["income"] == [{"currency": "RUB", "amount": "1000.00"}], now
     assert "Партер" not in add_person(school).get(show["path"]) and ">Ваш билет<" in buyer.get(show["path"])
 
@@ -199,7 +203,10 @@ def test_api_refuses_a_taken_id_and_an_unknown_version(school, free):
         "venue": "x",
         "ticket_types": [{"title": "x", "currency": "RUB", "amount": "1"}],
     }
-    assert world.gateway("PUT", f"/v1/shows/{free['ticket_types'][0]['ticket_type_id']}", taken, expect=(409,))["field"] == "show_id"
+    assert (
+        world.gateway("PUT", f"/v1/shows/{free['ticket_types'][0]['ticket_type_id']}", taken, expect=(409,))["field"]
+        == "show_id"
+    )
     world.gateway("PUT", f"/v1/shows/{uuid.uuid4()}", {**taken, "version": 3}, expect=(412,))
 
 
@@ -213,6 +220,6 @@ def test_author_announces_and_stranger_orders_in_the_browser(school):
         bot=BOT_TOKEN,
         telegram=add_telegram(school, add_person(school)).id,
     )
-    assert school.world.sql("select quantity, tracking_tag, total from billing.orders where user_id = %s", buyer.id) == [
-        (2, "poster", 60000)
-    ]
+    assert school.world.sql(
+        "select quantity, tracking_tag, total from billing.orders where user_id = %s", buyer.id
+    ) == [(2, "poster", 60000)]

@@ -31,7 +31,9 @@ def assert_notified(world, person, what):
         120,
         f"the person is notified: {what}",
         lambda: world.sql(
-            "select 1 from telegram.notification_requests where user_id = %s and fact like %s", person.id, f"%waiting/%/{what}"
+            "select 1 from telegram.notification_requests where user_id = %s and fact like %s",
+            person.id,
+            f"%waiting/%/{what}",
         ),
     )
 
@@ -97,7 +99,8 @@ def test_waitlist_offers_seats_once_enough_are_free(school):
     family.send(f"/purchases/{offer}", f"/purchases/{offer}/pay")
     pay(school, offer)
     assert [
-        one["waitlist_position"] for one in call(world.gateway_url, "GET", "/v1/me/waitlist", None, key)[1]["waitlist_entries"]
+        one["waitlist_position"]
+        for one in call(world.gateway_url, "GET", "/v1/me/waitlist", None, key)[1]["waitlist_entries"]
     ] == [1]
     assert world.sql(
         "select data ->> 'quantity' from accounts.v_personal_data where user_id = %s and data ? 'waits_for'", program.id

@@ -506,7 +506,9 @@ nlohmann::json product_page_data(const context& ctx, const site::page_translator
     data["listed_title"] = v.what.listed_title;
     if (v.waitlist && v.what.is_purchasable())
         data["line"] = waitlist_form_json(tr,
-            {.product_id = v.what.product_id, .quantity = entered.quantity, .tracking_tag = entered.tracking_tag},
+            {.product_id = v.what.product_id,
+                .quantity = entered.quantity,
+                .tracking_tag = entered.tracking_tag},
             *v.waitlist);
     data["is_by_piece"] = v.what.is_sold_per_unit;
     data["story"] = landing_page_json(tr, v.landing, v.parts.empty() ? std::string() : v.parts.front().cover);

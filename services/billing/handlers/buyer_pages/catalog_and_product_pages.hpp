@@ -41,9 +41,9 @@ struct checkout_fields
     bool wants_offers = false;
     bool wants_renewal = false;
     int quantity = 1;
-    std::string tracking_tag{};  // the ?from= tag
-    std::string amount{};   // as entered; only a product with a custom amount reads it
-    std::string currency{}; // of `amount`: "RUB"
+    std::string tracking_tag{}; // the ?from= tag
+    std::string amount{};       // as entered; only a product with a custom amount reads it
+    std::string currency{};     // of `amount`: "RUB"
     bool is_box_only = false;
     std::optional<std::string> full_name{}; // nothing: the form did not ask for it
 };

@@ -278,10 +278,10 @@ status_message purchase_status_message(
         if (v.order.begins_at && *v.order.begins_at > tr.now())
             return {tr.text(say("Paid")),
                 tr.text(say("Your renewal starts on {day}."), {{"day", tr.format_day(*v.order.begins_at)}})};
-        return {tr.text(v.order.is_complimentary      ? say("A gift for you")
-                        : v.order.is_free()   ? say("Order confirmed")
-                        : v.has_open_amount() ? say("Payment received. Thank you!")
-                                              : say("Payment successful")),
+        return {tr.text(v.order.is_complimentary ? say("A gift for you")
+                        : v.order.is_free()      ? say("Order confirmed")
+                        : v.has_open_amount()    ? say("Payment received. Thank you!")
+                                                 : say("Payment successful")),
             access_instructions(tr, v)};
     case purchase_status::access_expired:
         if (v.subscribed && !v.subscribed->is_cancelled())

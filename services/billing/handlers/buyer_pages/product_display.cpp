@@ -153,8 +153,9 @@ nlohmann::json item_links_json(const site::page_translator& tr, const std::vecto
     auto out = nlohmann::json::array();
     for (const auto& p : parts)
         if (!p.path.empty())
-            out.push_back({{"what", p.part}, {"action_path", p.path}, {"confirmation_path", p.confirmation_path},
-                {"action_label", p.action_label.empty() ? std::string() : tr.text(p.action_label)}});
+            out.push_back(
+                {{"what", p.part}, {"action_path", p.path}, {"confirmation_path", p.confirmation_path},
+                    {"action_label", p.action_label.empty() ? std::string() : tr.text(p.action_label)}});
     return out;
 }
 
@@ -177,7 +178,8 @@ std::string payment_method_label(
     auto method = payment_method_label(tr, provider);
     if (std::ranges::count(in_test_mode, provider) == 0)
         return method;
-    return tr.text(say("{payment_method}. Test mode: only staff see this payment method."), {{"payment_method", method}});
+    return tr.text(say("{payment_method}. Test mode: only staff see this payment method."),
+        {{"payment_method", method}});
 }
 
 std::string with_test_suffix(const site::page_translator& tr, const std::string& text, bool is_test)

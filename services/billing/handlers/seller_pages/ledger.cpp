@@ -185,9 +185,9 @@ async::task<http::response> export_ledger_csv(const context& ctx, http::request&
             const bool is_in = r.amount.parts > 0; // a spreadsheet would read a leading minus as a formula
             const auto amount =
                 format_csv_amount({is_in ? r.amount.parts : -r.amount.parts, r.amount.currency}, tr);
-            out.rows +=
-                csv.format_row({site::format_date_time(r.at, tr.seen_by), std::to_string(r.order_number),
-                    r.title, r.email, with_test_suffix(tr, transaction_label(tr, r.transaction_key), r.is_test),
+            out.rows += csv.format_row(
+                {site::format_date_time(r.at, tr.seen_by), std::to_string(r.order_number), r.title, r.email,
+                    with_test_suffix(tr, transaction_label(tr, r.transaction_key), r.is_test),
                     tr.provider_label(r.provider), is_in ? amount : std::string(),
                     is_in ? std::string() : amount, std::string(to_string(r.amount.currency)),
                     r.quantity ? std::to_string(*r.quantity) : std::string(), r.tracking_tag});

@@ -111,8 +111,8 @@ struct order_presenter : shop_translator
         for (const auto& p : w.payments) {
             const auto method = with_test_suffix(*this, provider_label(p.provider), p.is_test);
             add(p.created_at, text(say("Checkout started: {payment_method}"), {{"payment_method", method}}));
-            add(p.succeeded_at,
-                text(say("Paid {total}: {payment_method}"), {{"total", money_text(p.amount)}, {"payment_method", method}}));
+            add(p.succeeded_at, text(say("Paid {total}: {payment_method}"),
+                                    {{"total", money_text(p.amount)}, {"payment_method", method}}));
         }
         add(o.begins_at,
             text(requires_passed_lessons(o.opens) ? say("Access started") : say("Content unlocked")));

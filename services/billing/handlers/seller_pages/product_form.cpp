@@ -48,7 +48,8 @@ struct product_fields
     std::map<currency, std::string> prices{};
     std::set<std::string> opens{}; // "247644.0.17": course, module, lesson; "247644.0.0.<item>"
 };
-BOOST_DESCRIBE_STRUCT(product_fields, (), (title, description, term, days, until, capacity, shares_capacity_with))
+BOOST_DESCRIBE_STRUCT(
+    product_fields, (), (title, description, term, days, until, capacity, shares_capacity_with))
 
 std::string content_key(const content& c)
 {
@@ -347,9 +348,10 @@ async::task<http::response> render_product_form(const context& ctx, const visito
     data["is_owner"] = f.shops.is_owner();
     data["shop_name"] = f.shops.current().name;
     add_form_error(data, error,
-        {"title", "contents", "prices", "days", "until", "description", "opens", "capacity", "shares_capacity_with"});
-    data["can_pass"] = std::ranges::any_of(
-        f.shops.current().courses, [](const sold_course& c) { return c.purchase_required_since.has_value(); });
+        {"title", "contents", "prices", "days", "until", "description", "opens", "capacity",
+            "shares_capacity_with"});
+    data["can_pass"] = std::ranges::any_of(f.shops.current().courses,
+        [](const sold_course& c) { return c.purchase_required_since.has_value(); });
     for (const auto o : {unlock_mode::at_once, unlock_mode::on_progress})
         data["openings"].push_back({{"value", std::string(to_string(o))}, {"text", unlock_mode_text(tr, o)},
             {"chosen", (entered.opening == "on_progress") == requires_passed_lessons(o)}});

@@ -120,7 +120,8 @@ async::task<http::response> products_page(const context& ctx, http::request& req
     data["any_for_everybody"] = !std::ranges::all_of(
         shops.current().courses, [](const auto& c) { return c.purchase_required_since.has_value(); });
     for (const auto& c : shops.current().courses) {
-        nlohmann::json one{{"course_title", c.title}, {"is_for_buyers", c.purchase_required_since.has_value()},
+        nlohmann::json one{{"course_title", c.title},
+            {"is_for_buyers", c.purchase_required_since.has_value()},
             {"path", std::string(sales_path) + "/courses/" + std::to_string(c.course_id)}};
         if (c.purchase_required_since) {
             one["may_free"] = site::rights_of(who, right::free_access).can_edit(c.course_id);

@@ -25,15 +25,18 @@ using texts::say;
 // The form's fields as entered, to fill the form in again after an error.
 struct promo_code_fields
 {
-    std::string code, amount_off = "10", in = "percent", product, max_redemptions, max_per_person = "1", until;
+    std::string code, amount_off = "10", in = "percent", product, max_redemptions, max_per_person = "1",
+                      until;
 };
-BOOST_DESCRIBE_STRUCT(promo_code_fields, (), (code, amount_off, in, product, max_redemptions, max_per_person, until))
+BOOST_DESCRIBE_STRUCT(
+    promo_code_fields, (), (code, amount_off, in, product, max_redemptions, max_per_person, until))
 
 promo_code_fields to_form_fields(const promo_code& c, const site::reader& seen_by)
 {
     promo_code_fields out;
     out.code = c.code;
-    out.amount_off = c.amount_off ? shop_translator::format_plain_amount(*c.amount_off) : std::to_string(c.percent);
+    out.amount_off =
+        c.amount_off ? shop_translator::format_plain_amount(*c.amount_off) : std::to_string(c.percent);
     out.in = c.amount_off ? to_string(c.amount_off->currency) : "percent";
     out.product = c.product_id ? base::to_string(*c.product_id) : "";
     out.max_redemptions = c.max_redemptions ? std::to_string(*c.max_redemptions) : "";
@@ -58,8 +61,8 @@ promo_code parse_promo_code_fields(
     if (const auto in = parse_currency(entered.in))
         c.amount_off = site::parse_money_input(entered.amount_off, *in, "amount_off.amount").amount;
     else
-        c.percent =
-            parse_int_or(entered.amount_off.substr(0, entered.amount_off.find_last_not_of("% ") + 1), "percent", 0);
+        c.percent = parse_int_or(
+            entered.amount_off.substr(0, entered.amount_off.find_last_not_of("% ") + 1), "percent", 0);
     c.product_id.reset();
     if (!entered.product.empty())
         c.product_id = site::validate_uuid(entered.product, "product");
@@ -80,14 +83,14 @@ promo_code parse_promo_code_fields(
 std::string format_discount(const shop_translator& tr, const promo_code& c)
 {
     return c.amount_off ? tr.text(say("{amount} off"), {{"amount", tr.money_text(*c.amount_off)}})
-                  : tr.text(say("{percent}% off"), {{"percent", std::to_string(c.percent)}});
+                        : tr.text(say("{percent}% off"), {{"percent", std::to_string(c.percent)}});
 }
 
 std::string format_code_usage(const shop_translator& tr, const promo_code& c)
 {
     return c.max_redemptions ? tr.text(say("uses: {taken} of {most}"),
-                             {{"taken", tr.number(c.taken)}, {"most", tr.number(*c.max_redemptions)}})
-                       : tr.text(say("uses: {taken}"), {{"taken", tr.number(c.taken)}});
+                                   {{"taken", tr.number(c.taken)}, {"most", tr.number(*c.max_redemptions)}})
+                             : tr.text(say("uses: {taken}"), {{"taken", tr.number(c.taken)}});
 }
 
 async::task<http::response> render_promo_codes(const context& ctx, const visitor& who,
@@ -123,7 +126,8 @@ async::task<http::response> render_promo_codes(const context& ctx, const visitor
         error.field = "amount_off";
     else if (error.field == "product_id")
         error.field = "product";
-    add_form_error(data, error, {"code", "amount_off", "product", "max_redemptions", "max_per_person", "until"});
+    add_form_error(
+        data, error, {"code", "amount_off", "product", "max_redemptions", "max_per_person", "until"});
     data["changes"] = changed != found.end();
     data["form_first"] = changed != found.end() || !error.empty() || found.empty();
     data["has_limits"] = error.field == "max_per_person" || !entered.max_redemptions.empty() ||
@@ -143,8 +147,8 @@ async::task<http::response> render_promo_codes(const context& ctx, const visitor
             std::ranges::find(products, c.product_id.value_or(base::uuid{}), &product::product_id);
         nlohmann::json one{{"code", c.code}, {"discount", format_discount(tr, c)},
             {"uses", format_code_usage(tr, c)},
-            {"product_title", only == products.end() ? std::string() : only->title}, {"is_enabled", c.is_enabled},
-            {"path", std::string(sales_path) + "/codes/" + id},
+            {"product_title", only == products.end() ? std::string() : only->title},
+            {"is_enabled", c.is_enabled}, {"path", std::string(sales_path) + "/codes/" + id},
             {"change_path", std::string(sales_path) + "/codes?seller=" + data["seller"].get<std::string>() +
                                 "&change=" + id + "#code-form"}};
         // Always set: a row without it would show the form's own `until`.

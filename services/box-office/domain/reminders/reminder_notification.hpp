@@ -13,8 +13,8 @@ struct reminder_recipient
 {
     base::uuid user_id{};
     bool is_holder = false;
-    bool is_unasked = false; // admitted only as a student of the course
-    bool has_entrance = false;   // holds a ticket for the venue
+    bool is_unasked = false;   // admitted only as a student of the course
+    bool has_entrance = false; // holds a ticket for the venue
 };
 
 // `step` is "day" or "hour". A ticket holder has opted in, so the one-hour reminder ignores quiet hours and sender

@@ -44,8 +44,8 @@ void validate_season_update(const season_pass& before, const season_pass& desire
 
 void reject_giveaway_season_price(const std::optional<season_pass>& before, const season_pass& desired)
 {
-    const bool is_cheaper =
-        !before || !before->is_enabled || before->currency != desired.currency || desired.amount < before->amount;
+    const bool is_cheaper = !before || !before->is_enabled || before->currency != desired.currency ||
+                            desired.amount < before->amount;
     if (desired.is_enabled && is_cheaper &&
         site::is_nominal_price({desired.amount, base::parse_currency(desired.currency).value()}))
         throw site::validation_error("amount",

@@ -21,7 +21,7 @@ struct season_pass
     std::string covers = "course"; // or "seller": all courses of this course's seller
     std::string currency;
     std::int64_t amount = 0; // in minor currency units
-    bool is_enabled = true;       // false: no longer sold; its holders keep it
+    bool is_enabled = true;  // false: no longer sold; its holders keep it
     // Read only.
     std::int64_t holders = 0;
     std::string missing{}; // why nobody can pay: see billing.v_listed_products

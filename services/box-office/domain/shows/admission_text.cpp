@@ -6,7 +6,8 @@ namespace coursegate::box_office {
 
 using texts::say;
 
-std::string describe_admission(const texts::localizer& tr, bool has_entrance, std::optional<int> recording_days)
+std::string describe_admission(
+    const texts::localizer& tr, bool has_entrance, std::optional<int> recording_days)
 {
     if (!recording_days)
         return tr.text(say("In person, no live stream"));

@@ -29,7 +29,8 @@ bool ticket_type_gives_more(
 } // namespace
 
 std::optional<std::string> field_extending_free_admission(const show& before, const show& after,
-    const std::vector<ticket_type>& kinds_before, const std::vector<ticket_type>& ticket_types, bool has_channel)
+    const std::vector<ticket_type>& kinds_before, const std::vector<ticket_type>& ticket_types,
+    bool has_channel)
 {
     if (!has_channel && std::ranges::all_of(kinds_before, is_almost_free))
         return std::nullopt;

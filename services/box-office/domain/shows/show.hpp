@@ -25,7 +25,7 @@ struct show
     bool is_online = false;
     std::string venue;                // the venue address; empty for an online show
     std::string join_url;             // of an online show that is not streamed here; may still be empty
-    std::optional<int> capacity{};      // capacity, excluding stream-only tickets; nullopt: unlimited
+    std::optional<int> capacity{};    // capacity, excluding stream-only tickets; nullopt: unlimited
     std::string audience = "tickets"; // "tickets", or "course": the course's students, without tickets
     std::string state = "draft";      // "draft", "announced", "cancelled"
     int sequence = 0;                 // increments with each change that people are notified of
@@ -62,8 +62,8 @@ struct ticket_type
     std::string title;
     std::string currency;
     std::int64_t amount = 0;             // in minor currency units
-    std::optional<int> capacity{};         // nullopt: only the show's limit applies
-    bool is_enabled = true;                   // false: no longer sold; its tickets stay valid
+    std::optional<int> capacity{};       // nullopt: only the show's limit applies
+    bool is_enabled = true;              // false: no longer sold; its tickets stay valid
     std::string admits_to = "both";      // "door" or "stream" only where the show has a venue and a stream
     std::optional<int> recording_days{}; // nullopt: the show's default
 };

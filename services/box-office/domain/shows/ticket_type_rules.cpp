@@ -84,8 +84,8 @@ std::vector<ticket_type> merge_ticket_types(
         auto stored = std::ranges::find_if(all, [&](const ticket_type& k) {
             if (!requested.ticket_type_id.is_nil())
                 return k.ticket_type_id == requested.ticket_type_id && !k.is_enabled;
-            return k.title == requested.title &&
-                   std::ranges::count(desired.ticket_types, k.ticket_type_id, &ticket_type::ticket_type_id) == 0;
+            return k.title == requested.title && std::ranges::count(desired.ticket_types, k.ticket_type_id,
+                                                     &ticket_type::ticket_type_id) == 0;
         });
         if (stored == all.end()) {
             if (!requested.ticket_type_id.is_nil() &&
@@ -129,8 +129,9 @@ void reject_sold_ticket_downgrade(const seat_counter& taken_seats, const show& b
         if (!s.is_live)
             throw site::validation_error("is_live",
                 say("The live stream cannot be removed because tickets that include it have been sold."));
-        const auto row = static_cast<std::size_t>(
-            std::ranges::find(desired.ticket_types, k.title, &ticket_type::title) - desired.ticket_types.begin());
+        const auto row =
+            static_cast<std::size_t>(std::ranges::find(desired.ticket_types, k.title, &ticket_type::title) -
+                                     desired.ticket_types.begin());
         if (moves || !days)
             throw site::validation_error(ticket_type_field_name(row, "admits_to"),
                 say("“{kind}” tickets have been sold, so their admission cannot be changed. Stop selling them "
@@ -157,8 +158,8 @@ void reject_giveaway_prices(
         if (!k.is_enabled || !is_cheaper ||
             !site::is_nominal_price({k.amount, base::parse_currency(k.currency).value()}))
             continue;
-        const auto row =
-            std::ranges::find(desired.ticket_types, k.title, &ticket_type::title) - desired.ticket_types.begin();
+        const auto row = std::ranges::find(desired.ticket_types, k.title, &ticket_type::title) -
+                         desired.ticket_types.begin();
         throw site::validation_error(ticket_type_field_name(static_cast<std::size_t>(row), "amount"),
             say("This price makes the ticket almost free, which requires permission from the course owner."));
     }

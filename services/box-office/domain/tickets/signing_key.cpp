@@ -12,15 +12,15 @@ namespace coursegate::box_office {
 signing_key generate_signing_key(const base::keyring& keys, int number)
 {
     const base::secret key(base::random_bytes(32));
-    return {
-        derive_public_key(key), keys.encrypt({"tickets.keys", "private_key_ciphertext", std::to_string(number)}, key)};
+    return {derive_public_key(key),
+        keys.encrypt({"tickets.keys", "private_key_ciphertext", std::to_string(number)}, key)};
 }
 
 std::string signed_ticket_code(
     const base::keyring& keys, int number, std::string_view encrypted_private_key, const ticket& t)
 {
-    const auto key =
-        keys.decrypt({"tickets.keys", "private_key_ciphertext", std::to_string(number)}, encrypted_private_key);
+    const auto key = keys.decrypt(
+        {"tickets.keys", "private_key_ciphertext", std::to_string(number)}, encrypted_private_key);
     if (!key.has_value())
         throw std::runtime_error("SECRET_KEY cannot decrypt the signing key " + std::to_string(number));
     return sign_ticket_code({static_cast<std::uint8_t>(number), static_cast<std::uint32_t>(t.show_number),

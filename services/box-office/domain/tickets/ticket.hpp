@@ -34,11 +34,11 @@ struct ticket
     base::time_point created_at{};
     std::optional<base::time_point> scanned_at{}; // when an entrance first admitted the ticket
     bool is_cancelled = false;                    // the show
-    bool has_pending_transfer = false;                      // a transfer link is active
+    bool has_pending_transfer = false;            // a transfer link is active
     std::string request;                          // refund request: asked, declined; empty: none
-    bool can_transfer = false;                   // and name a companion
+    bool can_transfer = false;                    // and name a companion
     bool can_return = false;
-    bool has_entrance = false;                        // admits to a venue, so it has a QR code
+    bool has_entrance = false;                    // admits to a venue, so it has a QR code
     std::optional<int> recording_days{};          // nullopt: the ticket has no stream
     std::optional<base::time_point> watched_at{}; // when its holder began to watch with it
     bool may_watch = false;                       // the stream or its recording, now or later

@@ -12,8 +12,8 @@ namespace {
 using texts::say;
 
 // The notification leads to /tickets. `heading` and `text` may have {title}, {number} and {when}.
-events::notification_requested ticket_notification(events::sender from, const ticket& t, const base::uuid& recipient,
-    std::string fact, std::string_view heading, std::string_view text)
+events::notification_requested ticket_notification(events::sender from, const ticket& t,
+    const base::uuid& recipient, std::string fact, std::string_view heading, std::string_view text)
 {
     events::notification_requested n(from, recipient, std::move(fact), heading, text,
         {{"title", t.show_title}, {"number", std::to_string(t.number)}});
@@ -51,7 +51,7 @@ std::string_view delivery_text(const ticket_delivery& d)
     if (std::ranges::none_of(d.tickets, [&](const ticket& one) { return d.admits_recipient(one); }))
         return say("These tickets have since been transferred or returned.");
     return t.has_entrance ? say("The event starts {when}. Show the QR code at the entrance.")
-                      : say("The event starts {when}.");
+                          : say("The event starts {when}.");
 }
 
 } // namespace

@@ -36,8 +36,8 @@ nlohmann::json entrance_json(
     const bool has_link = (one.state == "early" || one.state == "open") &&
                           rights_of(who).can_edit(s.course_id) &&
                           (!one.shows_names || can_view_attendees(who, s));
-    out["url"] =
-        has_link ? nlohmann::json(ctx.site_url + scanner_link_path(ctx.keys, one.entrance_id)) : nlohmann::json();
+    out["url"] = has_link ? nlohmann::json(ctx.site_url + scanner_link_path(ctx.keys, one.entrance_id))
+                          : nlohmann::json();
     if (has_link)
         record_link_viewer(tx, one.entrance_id, who.user_id);
     return out;
@@ -85,7 +85,8 @@ nlohmann::json check_in_page_data(db::transaction& tx, const context& ctx, const
         {"is_without_tickets", s.is_for_course() && s.is_online},
         {"is_closed", s.is_cancelled() || s.is_over(tr.now())}, {"in", report.checked_in},
         {"all", report.tickets}, {"has_entries", report.checked_in > 0},
-        {"by_entrance", site::json_of(report.by_entrance)}, {"duplicates", invalid_entries_view(report.duplicates, tr)},
+        {"by_entrance", site::json_of(report.by_entrance)},
+        {"duplicates", invalid_entries_view(report.duplicates, tr)},
         {"has_doubles", !report.duplicates.empty()}, {"invalid", invalid_entries_view(report.invalid, tr)},
         {"has_invalid", !report.invalid.empty()}};
     data["arrivals"] = arrivals_chart_data(tr, report);

@@ -111,7 +111,8 @@ nlohmann::json event_funnel_data(const site::page_translator& tr, const site::vi
             out["follow_ups"].push_back(
                 {{"sentence", tr.text(sentence, {{"n", tr.number(count)}})}, {"count", tr.number(count)},
                     {"list_path", list_path(audience)}, {"is_main", out["follow_ups"].empty()},
-                    {"message_path", may.can_edit(s.course_id) ? "/admin/new-message?audience=" + audience : ""}});
+                    {"message_path",
+                        may.can_edit(s.course_id) ? "/admin/new-message?audience=" + audience : ""}});
     };
     if (funnel.has_purchases)
         add_follow_up(

@@ -74,7 +74,8 @@ async::task<http::response> render_seasons(
     bool is_sent_new = !error.empty();
     for (const auto& s : all) {
         const season_form_values stored{base::to_string(s.season_id), std::to_string(s.course_id), s.title,
-            s.term, s.covers, s.currency, base::to_decimal_string(price_of_season(s)), s.is_enabled ? "on" : ""};
+            s.term, s.covers, s.currency, base::to_decimal_string(price_of_season(s)),
+            s.is_enabled ? "on" : ""};
         is_sent_new = is_sent_new && stored.season_id != sent.season_id;
         data["season_passes"].push_back(season_form_data(stored, sent, error));
         data["season_passes"].back().update(
@@ -185,10 +186,11 @@ void add_season_offers_data(
     data["has_season"] =
         std::ranges::any_of(offers, [](const season_offer& s) { return s.held_until.has_value(); });
     for (const auto& s : offers)
-        data["season_passes"].push_back({{"season_id", base::to_string(s.season_id)}, {"season_title", s.title},
-            {"season_about", s.description}, {"is_year", s.term == "year"}, {"is_on_sale", s.is_on_sale},
-            {"season_price", base::format_money(price_of_season(s), tr.language())},
-            {"held_until", s.held_until ? tr.format_last_day(*s.held_until) : std::string()}});
+        data["season_passes"].push_back(
+            {{"season_id", base::to_string(s.season_id)}, {"season_title", s.title},
+                {"season_about", s.description}, {"is_year", s.term == "year"}, {"is_on_sale", s.is_on_sale},
+                {"season_price", base::format_money(price_of_season(s), tr.language())},
+                {"held_until", s.held_until ? tr.format_last_day(*s.held_until) : std::string()}});
 }
 
 std::vector<site::inner_route> season_routes(const context& ctx)

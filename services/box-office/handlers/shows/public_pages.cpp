@@ -122,10 +122,10 @@ base::uuid preselected_ticket_type(const std::vector<ticket_offer>& offers, cons
 {
     const auto rank = [&](const ticket_offer& k) {
         return base::to_string(k.ticket_type_id) == asked.kind ? 0
-               : k.open_order_id                        ? 1
-               : k.waitlist_position                        ? 2
-               : k.can_be_ordered && !is_sold_out(k)    ? 3
-                                                        : 4;
+               : k.open_order_id                               ? 1
+               : k.waitlist_position                           ? 2
+               : k.can_be_ordered && !is_sold_out(k)           ? 3
+                                                               : 4;
     };
     return std::ranges::min_element(offers, {}, rank)->ticket_type_id;
 }
@@ -136,15 +136,16 @@ nlohmann::json event_page_data(const context& ctx, const site::page_translator& 
     const auto& s = v.details;
     const bool is_open = s.state == "announced" && !s.is_over(tr.now());
     auto data = show_summary_data(tr, v);
-    data.update({{"show_id", base::to_string(s.show_id)}, {"description", site::markdown_to_html(s.description, 2)},
-        {"starts_at", base::to_iso8601(s.starts_at)}, {"ends_at", base::to_iso8601(s.ends_at)},
-        {"stream_when", format_stream_start(tr, s)}, {"map_url", map_url(s)}, {"host", s.host},
-        {"organizer", v.organizer}, {"is_draft", s.is_draft()}, {"is_cancelled", s.is_cancelled()},
-        {"is_over", s.state == "announced" && !is_open && !v.visitor_admission.recording_days},
-        {"is_open", is_open}, {"is_for_course", s.is_for_course()}, {"address", ctx.site_url + s.path()},
-        {"source", tracking_query(asked.from, '?')},
+    data.update(
+        {{"show_id", base::to_string(s.show_id)}, {"description", site::markdown_to_html(s.description, 2)},
+            {"starts_at", base::to_iso8601(s.starts_at)}, {"ends_at", base::to_iso8601(s.ends_at)},
+            {"stream_when", format_stream_start(tr, s)}, {"map_url", map_url(s)}, {"host", s.host},
+            {"organizer", v.organizer}, {"is_draft", s.is_draft()}, {"is_cancelled", s.is_cancelled()},
+            {"is_over", s.state == "announced" && !is_open && !v.visitor_admission.recording_days},
+            {"is_open", is_open}, {"is_for_course", s.is_for_course()}, {"address", ctx.site_url + s.path()},
+            {"source", tracking_query(asked.from, '?')},
 
-        {"may_change", site::rights_of(who, site::right::sales).can_edit(s.course_id)}});
+            {"may_change", site::rights_of(who, site::right::sales).can_edit(s.course_id)}});
     if (is_open)
         data["share_link"] = "https://t.me/share/url?url=" + base::percent_encode(ctx.site_url + s.path()) +
                              "&text=" + base::percent_encode(s.title);

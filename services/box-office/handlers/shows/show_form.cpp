@@ -85,10 +85,12 @@ nlohmann::json form_data(const site::page_translator& tr, const show_form& f)
 {
     auto entered = f.values;
     if (!f.was_submitted || entered.ticket_types.empty())
-        entered.ticket_types.resize(std::clamp<std::size_t>(entered.ticket_types.size() + 3, 4, max_ticket_types));
+        entered.ticket_types.resize(
+            std::clamp<std::size_t>(entered.ticket_types.size() + 3, 4, max_ticket_types));
     std::size_t filled = 1; // the blank rows behind these are collapsed
     for (std::size_t row = 0; row < entered.ticket_types.size(); ++row)
-        if (const auto& k = entered.ticket_types[row]; !(k.ticket_type_id + k.title + k.amount + k.capacity).empty())
+        if (const auto& k = entered.ticket_types[row];
+            !(k.ticket_type_id + k.title + k.amount + k.capacity).empty())
             filled = row + 1;
     if (entered.currency.empty())
         entered.currency = tr.language() == "ru" ? "RUB" : tr.language() == "uk" ? "UAH" : "EUR";

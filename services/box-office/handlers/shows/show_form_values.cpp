@@ -53,9 +53,10 @@ show_form_values to_form_values(const site::multipart& form)
     const auto names = form.names();
     const auto has = [&](const std::string& name) { return std::ranges::count(names, name) > 0; };
     const auto text = [&](const std::string& name) { return has(name) ? form.text(name) : std::string(); };
-    show_form_values out{text("version"), text("course_id"), text("title"), text("description"), text("starts_at"),
-        text("repeat"), text("time_zone"), text("minutes"), text("where"), text("venue"), text("join_url"),
-        text("capacity"), text("audience"), text("currency"), text("recording_days"), text("host")};
+    show_form_values out{text("version"), text("course_id"), text("title"), text("description"),
+        text("starts_at"), text("repeat"), text("time_zone"), text("minutes"), text("where"), text("venue"),
+        text("join_url"), text("capacity"), text("audience"), text("currency"), text("recording_days"),
+        text("host")};
     out.copy_of = text("copy_of");
     out.opens_studio = text("opens_studio");
     for (std::size_t row = 0; row < max_ticket_types && has(ticket_type_input_name(row, "title")); ++row)
@@ -84,8 +85,8 @@ show_form_values to_form_values(const show& s, const std::vector<ticket_type>& t
         auto amount = base::to_decimal_string({k.amount, base::parse_currency(k.currency).value()});
         if (amount.ends_with(".00"))
             amount.resize(amount.size() - 3);
-        out.ticket_types.push_back({base::to_string(k.ticket_type_id), k.title, amount, number(k.capacity), {}, k.admits_to,
-            number(k.recording_days)});
+        out.ticket_types.push_back({base::to_string(k.ticket_type_id), k.title, amount, number(k.capacity),
+            {}, k.admits_to, number(k.recording_days)});
     }
     return out;
 }
@@ -125,7 +126,8 @@ show_input parse_show_form(const show_form_values& entered, std::vector<std::siz
                 ticket_type_input_name(row, "amount"), say("Enter a price, or 0 for a free ticket."));
         ticket_type k;
         if (!t.ticket_type_id.empty())
-            k.ticket_type_id = site::validate_uuid(t.ticket_type_id, ticket_type_input_name(row, "ticket_type_id"));
+            k.ticket_type_id =
+                site::validate_uuid(t.ticket_type_id, ticket_type_input_name(row, "ticket_type_id"));
         k.title = t.title;
         k.currency = entered.currency;
         if (!is_free_webinar)

@@ -38,8 +38,8 @@ struct show_form_values
     site::time_input start() const { return {starts_at, time_zone, repeat}; }
 };
 BOOST_DESCRIBE_STRUCT(show_form_values, (),
-    (version, course_id, title, description, starts_at, repeat, time_zone, minutes, where, venue, join_url, capacity,
-        audience, currency, recording_days, host, ticket_types, copy_of, opens_studio))
+    (version, course_id, title, description, starts_at, repeat, time_zone, minutes, where, venue, join_url,
+        capacity, audience, currency, recording_days, host, ticket_types, copy_of, opens_studio))
 
 // An input that was not sent is empty.
 show_form_values to_form_values(const site::multipart& form);

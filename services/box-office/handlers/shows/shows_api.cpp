@@ -31,8 +31,8 @@ nlohmann::json show_json(const show& s, const std::vector<Kind>& ticket_types)
     out["poster_path"] = s.poster_id ? nlohmann::json(s.poster_path()) : nlohmann::json();
     out["ticket_types"] = site::json_of(ticket_types);
     for (std::size_t i = 0; i < ticket_types.size(); ++i)
-        out["ticket_types"][i]["amount"] =
-            base::to_decimal_string({ticket_types[i].amount, base::parse_currency(ticket_types[i].currency).value()});
+        out["ticket_types"][i]["amount"] = base::to_decimal_string(
+            {ticket_types[i].amount, base::parse_currency(ticket_types[i].currency).value()});
     return out;
 }
 

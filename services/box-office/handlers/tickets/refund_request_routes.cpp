@@ -43,7 +43,8 @@ async::task<http::response> render_refund_requests(
             data["requests"].push_back({{"ticket_id", base::to_string(r.requested_ticket.ticket_id)},
                 {"order_id", base::to_string(r.requested_ticket.order_id)},
                 {"number", std::to_string(r.requested_ticket.number)},
-                {"ticket_type_title", r.requested_ticket.ticket_type_title}, {"asked", tr.format_time(r.requested_at)},
+                {"ticket_type_title", r.requested_ticket.ticket_type_title},
+                {"asked", tr.format_time(r.requested_at)},
                 {"money", base::format_money(r.amount, tr.language())}});
         data["any"] = data.contains("requests");
         return data;

@@ -29,7 +29,8 @@ nlohmann::json ticket_summary_data(
 {
     const auto s = find_show(tx, t.show_id).value();
     return {{"path", "/tickets/" + base::to_string(t.ticket_id)}, {"show_path", s.path()},
-        {"show_title", t.show_title}, {"ticket_type_title", t.ticket_type_title}, {"number", std::to_string(t.number)},
+        {"show_title", t.show_title}, {"ticket_type_title", t.ticket_type_title},
+        {"number", std::to_string(t.number)},
         {"when", site::page_translator(ctx.pages, who).format_event_time(s.starts_at, s.zone())},
         {"venue", s.venue}};
 }
@@ -56,10 +57,11 @@ async::task<http::response> render_action_page(
         if (page == "ticket_return") {
             const auto terms = load_refund_terms(tx, t);
             obstacle = terms.obstacle;
-            data.update({{"needs_approval", terms.needs_approval}, {"parts", std::to_string(terms.amount.parts)},
-                {"money", terms.amount.parts > 0 ? base::format_money(terms.amount, tr.language()) : ""},
-                {"percent", terms.percent < 100 ? std::to_string(terms.percent) : ""},
-                {"can_transfer", t.can_transfer}});
+            data.update(
+                {{"needs_approval", terms.needs_approval}, {"parts", std::to_string(terms.amount.parts)},
+                    {"money", terms.amount.parts > 0 ? base::format_money(terms.amount, tr.language()) : ""},
+                    {"percent", terms.percent < 100 ? std::to_string(terms.percent) : ""},
+                    {"can_transfer", t.can_transfer}});
         }
         data["blocked_reason"] = obstacle.empty() ? "" : tr.text(obstacle);
         data["error"] = obstacle.empty() ? after.error : "";

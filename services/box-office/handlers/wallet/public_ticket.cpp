@@ -82,8 +82,9 @@ async::task<http::response> public_ticket_page(const context& ctx, http::request
     auto data = ticket_show_data(ctx, t.for_show, who);
     data.update({{"ticket_number", t.details.number}, {"ticket_type_title", t.details.ticket_type_title},
         {"is_used", t.details.is_used()},
-        {"gives",
-            t.for_show.is_live ? describe_admission(tr, t.details.has_entrance, t.details.recording_days) : ""},
+        {"gives", t.for_show.is_live
+                      ? describe_admission(tr, t.details.has_entrance, t.details.recording_days)
+                      : ""},
         {"watch_path", t.details.may_watch ? t.for_show.live_path() : ""},
         {"is_over", is_over && !t.for_show.is_cancelled()}, {"is_own", t.details.holder_id == who.user_id},
         {"as_of", tr.with_full_dates().format_event_time(tr.now())}});
@@ -122,8 +123,8 @@ std::string render_ticket_pdf(const context& ctx, const public_ticket_view& t, c
              tr.with_full_dates().format_event_time(t.for_show.starts_at, t.for_show.zone()),
              {"DejaVu Sans Bold 14px", ink}) +
          6;
-    y += page.draw_text({left, y, width, 56}, t.details.has_entrance ? t.for_show.venue : tr.text(say("Online")),
-             {"DejaVu Sans 14px", ink}) +
+    y += page.draw_text({left, y, width, 56},
+             t.details.has_entrance ? t.for_show.venue : tr.text(say("Online")), {"DejaVu Sans 14px", ink}) +
          14;
     page.draw_text({left, y, width, 40}, t.details.ticket_type_title, {"DejaVu Sans 14px", ink});
     const auto qr = images::make_qr_code(ticket_code_url(ctx.site_url, t.code));

@@ -73,10 +73,10 @@ scan_result record_scan(db::transaction& tx, const entrance& d, const scan& one)
         return {one.scan_id, "undone"};
     }
     const auto code = parse_ticket_code(one.code);
-    const auto rows =
-        tx.exec(insert_scan, d.entrance_id, one.scan_id, one.number ? *one.number : std::int64_t{code->ticket},
-            one.number ? std::nullopt : std::optional<int>(code->issue), one.is_admitted, one.scanned_at,
-            d.shows_names);
+    const auto rows = tx.exec(insert_scan, d.entrance_id, one.scan_id,
+        one.number ? *one.number : std::int64_t{code->ticket},
+        one.number ? std::nullopt : std::optional<int>(code->issue), one.is_admitted, one.scanned_at,
+        d.shows_names);
     if (rows.empty())
         return {one.scan_id, "unknown"};
     if (one.number && db::get<bool>(rows[0], "is_new_entry"))
@@ -112,8 +112,8 @@ std::vector<scan_result> record_scans(db::transaction& tx, const entrance& d, co
     std::vector<scan_result> out;
     std::vector<std::int64_t> numbers;
     for (const auto& one : scans) {
-        out.push_back(
-            {one.scan_id, one.number ? "" : code_rejection_reason(one.code, keys, show_number, ticket_types)});
+        out.push_back({one.scan_id,
+            one.number ? "" : code_rejection_reason(one.code, keys, show_number, ticket_types)});
         if (out.back().verdict.empty())
             numbers.push_back(one.number ? *one.number : parse_ticket_code(one.code).value().ticket);
     }

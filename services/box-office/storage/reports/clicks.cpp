@@ -7,8 +7,8 @@ namespace {
 
 constexpr db::statement call_count_click{"tickets.count_click", "select tickets.count_click($1, $2, $3)"};
 
-constexpr db::statement delete_old_click_fingerprints{
-    "tickets.purge_click_fingerprints", "delete from tickets.click_fingerprints where hour < now() - interval '25 hours'"};
+constexpr db::statement delete_old_click_fingerprints{"tickets.purge_click_fingerprints",
+    "delete from tickets.click_fingerprints where hour < now() - interval '25 hours'"};
 
 } // namespace
 

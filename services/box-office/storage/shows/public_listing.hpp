@@ -30,7 +30,7 @@ struct ticket_offer
     base::uuid ticket_type_id{};
     std::string title;
     std::string currency;
-    std::int64_t amount = 0;          // in minor currency units
+    std::int64_t amount = 0;         // in minor currency units
     std::optional<int> seats_left{}; // nullopt: no limit
     bool can_be_ordered = false;
     std::optional<base::uuid> open_order_id{}; // the visitor's unpaid order, or offer of the waitlist
@@ -39,8 +39,8 @@ struct ticket_offer
     std::optional<int> recording_days{}; // nullopt: the ticket has no stream
 };
 BOOST_DESCRIBE_STRUCT(ticket_offer, (),
-    (ticket_type_id, title, currency, amount, seats_left, can_be_ordered, open_order_id, waitlist_position, admits_to,
-        recording_days))
+    (ticket_type_id, title, currency, amount, seats_left, can_be_ordered, open_order_id, waitlist_position,
+        admits_to, recording_days))
 
 // The pass comes first, for a person who may order it (storage/season_passes).
 std::vector<ticket_offer> list_ticket_offers(

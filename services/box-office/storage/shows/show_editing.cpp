@@ -106,8 +106,8 @@ void validate_new_show(db::transaction& tx, const show& s)
 show store_show(db::transaction& tx, const show& before, const show& s)
 {
     const auto after = db::read<show>(tx.exec(upsert_show, s.show_id, s.course_id, s.title, s.description,
-        s.starts_at, s.ends_at, s.time_zone, s.is_online, s.venue, s.join_url, s.capacity, s.audience, s.state,
-        before.sequence + (requires_notification(before, s) ? 1 : 0), s.poster_id, s.is_live,
+        s.starts_at, s.ends_at, s.time_zone, s.is_online, s.venue, s.join_url, s.capacity, s.audience,
+        s.state, before.sequence + (requires_notification(before, s) ? 1 : 0), s.poster_id, s.is_live,
         s.recording_days, s.host)[0]);
     publish_show_change(tx, before, after);
     return after;
@@ -160,7 +160,8 @@ show save_show(db::transaction& tx, const site::visitor& who, const site::actor&
     // This follows the write, because a past show gives its channel again once it is moved to the future.
     if (!before.is_draft()) {
         const bool has_channel = !tx.exec(select_included_channel, s.show_id).empty();
-        if (const auto field = field_extending_free_admission(before, s, kinds_before, ticket_types, has_channel))
+        if (const auto field =
+                field_extending_free_admission(before, s, kinds_before, ticket_types, has_channel))
             site::require_free_access(who, s.course_id, *field);
     }
     if (after.starts_at > before.starts_at)

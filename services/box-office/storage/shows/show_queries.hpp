@@ -16,10 +16,11 @@
 namespace coursegate::box_office {
 
 BOOST_DESCRIBE_STRUCT(show, (),
-    (show_id, number, course_id, title, description, starts_at, ends_at, time_zone, is_online, venue, join_url,
-        capacity, audience, state, sequence, version, updated_at, poster_id, is_live, recording_days, host))
-BOOST_DESCRIBE_STRUCT(
-    ticket_type, (), (ticket_type_id, number, title, currency, amount, capacity, is_enabled, admits_to, recording_days))
+    (show_id, number, course_id, title, description, starts_at, ends_at, time_zone, is_online, venue,
+        join_url, capacity, audience, state, sequence, version, updated_at, poster_id, is_live,
+        recording_days, host))
+BOOST_DESCRIBE_STRUCT(ticket_type, (),
+    (ticket_type_id, number, title, currency, amount, capacity, is_enabled, admits_to, recording_days))
 
 // In any state, without a permission check.
 std::optional<show> find_show(db::transaction& tx, const base::uuid& show_id);

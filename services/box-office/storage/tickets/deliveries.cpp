@@ -72,8 +72,8 @@ std::optional<ticket_delivery> find_delivery(db::transaction& tx, const std::str
     return out;
 }
 
-bool finish_delivery(
-    db::transaction& tx, const std::string& fact, const std::optional<events::notification_requested>& notification)
+bool finish_delivery(db::transaction& tx, const std::string& fact,
+    const std::optional<events::notification_requested>& notification)
 {
     if (tx.exec(delete_delivery, fact).affected_rows() == 0 || !notification)
         return false;

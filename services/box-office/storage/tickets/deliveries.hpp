@@ -28,7 +28,7 @@ std::optional<ticket_delivery> find_delivery(db::transaction& tx, const std::str
 
 // Publishes the notification, if any, unless another instance has finished the delivery first.
 // Returns whether this call queued the notification.
-bool finish_delivery(
-    db::transaction& tx, const std::string& fact, const std::optional<events::notification_requested>& notification);
+bool finish_delivery(db::transaction& tx, const std::string& fact,
+    const std::optional<events::notification_requested>& notification);
 
 } // namespace coursegate::box_office

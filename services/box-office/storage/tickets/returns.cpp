@@ -132,7 +132,8 @@ std::vector<ticket_refund_request> list_refund_requests(db::transaction& tx, con
 {
     std::vector<ticket_refund_request> out;
     for (const auto& row : tx.exec(select_requests, show_id))
-        out.push_back({db::read<ticket>(row), db::get<base::time_point>(row, "requested_at"), unit_price(row)});
+        out.push_back(
+            {db::read<ticket>(row), db::get<base::time_point>(row, "requested_at"), unit_price(row)});
     return out;
 }
 

@@ -90,8 +90,8 @@ std::map<std::string, std::string> ticket_qr_codes(
     for (const auto& t : all) {
         if (out.size() == 10 || t.state != "valid" || t.scanned_at || t.is_cancelled || !t.has_entrance)
             continue;
-        const auto caption = "#" + std::to_string(t.number) + " · " + t.show_title + " · " + t.ticket_type_title +
-                             (t.holder_name.empty() ? "" : " · " + t.holder_name);
+        const auto caption = "#" + std::to_string(t.number) + " · " + t.show_title + " · " +
+                             t.ticket_type_title + (t.holder_name.empty() ? "" : " · " + t.holder_name);
         out[caption] = events::encrypt_attachment(keys, "/T/" + current_ticket_code(tx, keys, t));
     }
     return out;

@@ -11,10 +11,10 @@
 namespace coursegate::box_office {
 
 BOOST_DESCRIBE_STRUCT(ticket, (),
-    (ticket_id, number, show_id, show_number, show_title, course_id, starts_at, ends_at, ticket_type_id, kind_number,
-        ticket_type_title, order_id, nth, buyer_id, holder_id, holder_name, issue, state, created_at, scanned_at,
-        is_cancelled, has_pending_transfer, request, can_transfer, can_return, has_entrance, recording_days, watched_at,
-        time_zone, may_watch))
+    (ticket_id, number, show_id, show_number, show_title, course_id, starts_at, ends_at, ticket_type_id,
+        kind_number, ticket_type_title, order_id, nth, buyer_id, holder_id, holder_name, issue, state,
+        created_at, scanned_at, is_cancelled, has_pending_transfer, request, can_transfer, can_return,
+        has_entrance, recording_days, watched_at, time_zone, may_watch))
 
 // Writes the audit log. `what` is "ticket.hand_over".
 void audit_ticket(db::transaction& tx, const site::actor& by, std::string_view what, const ticket& t);

@@ -24,9 +24,9 @@ nlohmann::json json_of(const task& t)
     nlohmann::json out{{"task_id", json_of(t.task_id)}, {"number", t.number},
         {"package_id", json_of(t.package_id)}, {"course_id", t.course_id}, {"title", t.title},
         {"category", t.category}, {"address", json_or_null(t.address)}, {"comment", t.comment},
-        {"fields", t.fields}, {"file", json_or_null(t.file)}, {"state", json_of(t.state)}, {"attempt_count", t.attempt_count},
-        {"created_at", json_of(t.created_at)}, {"due_at", json_of(t.due_at)},
-        {"ended_at", json_of(t.ended_at)}, {"result", json_or_null(t.result)},
+        {"fields", t.fields}, {"file", json_or_null(t.file)}, {"state", json_of(t.state)},
+        {"attempt_count", t.attempt_count}, {"created_at", json_of(t.created_at)},
+        {"due_at", json_of(t.due_at)}, {"ended_at", json_of(t.ended_at)}, {"result", json_or_null(t.result)},
         {"lesson_id", json_of(t.lesson_id)}, {"reply_to", json_of(t.reply_to)}};
     const bool is_leased = t.state == task_state::leased;
     out["token"] = is_leased ? nlohmann::json(t.token) : nlohmann::json();
@@ -55,7 +55,8 @@ package parse_package_body(site::body_reader& body)
     out.title = body.text("title");
     out.description = body.optional_text("description").value_or("");
     out.category = body.optional_text("category").value_or("");
-    out.submissions_per_day = body.optional_integer("submissions_per_day", 0, many).value_or(out.submissions_per_day);
+    out.submissions_per_day =
+        body.optional_integer("submissions_per_day", 0, many).value_or(out.submissions_per_day);
     out.features = body.optional_texts("features").value_or(std::vector<std::string>());
     out.ranges = body.optional_texts("ranges").value_or(std::vector<std::string>());
     for (const auto& word : body.optional_texts("link_types").value_or(std::vector<std::string>())) {

@@ -107,7 +107,8 @@ nlohmann::json form_inputs_json(
     };
     const bool is_reply = entered.content.reply_to.has_value();
     if (is_reply) {
-        auto& reply = add("comment", tr.text(say("Your reply or question")), "comment", entered.content.comment);
+        auto& reply =
+            add("comment", tr.text(say("Your reply or question")), "comment", entered.content.comment);
         reply["is_comment"] = reply["is_needed"] = true;
     }
     if (!p.link_types.empty()) {

@@ -37,8 +37,9 @@ std::string task_status_text(const site::page_translator& tr, const task& t, boo
 {
     switch (t.state) {
     case task_state::waiting:
-        return t.available_at > tr.now() ? tr.text(say("next retry {when}"), {{"when", tr.format_time(t.available_at)}})
-                                    : tr.text(say("awaiting review"));
+        return t.available_at > tr.now()
+                   ? tr.text(say("next retry {when}"), {{"when", tr.format_time(t.available_at)}})
+                   : tr.text(say("awaiting review"));
     case task_state::leased:
         return is_mine
                    ? tr.text(say("assigned to you until {when}"), {{"when", tr.format_time(*t.leased_until)}})

@@ -82,8 +82,7 @@ bool fill_line(site::text_line& line, const std::vector<placeholder>& placeholde
             const auto found = std::ranges::find(placeholders, name, &placeholder::name);
             if (found == placeholders.end() || found->value.empty())
                 return false;
-            const bool is_capital =
-                !has_words && (name == "price" || name == "term" || name == "seats_left");
+            const bool is_capital = !has_words && (name == "price" || name == "term" || name == "seats_left");
             span.text = is_capital ? map_first_character(found->value, input::upper_case) : found->value;
         }
         has_words = has_words || std::ranges::any_of(input::to_code_points(span.text), is_phrase);

@@ -92,11 +92,11 @@ nlohmann::json metrics_data(const site::page_translator& tr, const conversion_st
 
 std::string link_label(const site::page_translator& tr, const link_stats& l)
 {
-    return !l.channel.empty()   ? l.channel
-           : l.channel_id       ? tr.text(say("Disconnected channel"))
+    return !l.channel.empty()      ? l.channel
+           : l.channel_id          ? tr.text(say("Disconnected channel"))
            : l.platform == "other" ? tr.text(say("Other platforms"))
            : l.platform == "max"   ? "MAX"
-                                : "VK";
+                                   : "VK";
 }
 
 std::string format_ab_test_result(const site::page_translator& tr, std::optional<int> verdict)

@@ -145,7 +145,8 @@ async::task<void> draft_generator::generate_draft(claimed_draft draft)
     metrics::get_counter("coursegate_model_calls_total", "Model calls for post drafts, by outcome",
         {{"kind", draft.kind}, {"outcome", *outcome == "waiting" ? "again" : *outcome}})
         .increment();
-    metrics::get_counter("coursegate_model_tokens_total", "Tokens that count against MODEL_MAX_TOKENS_PER_DAY")
+    metrics::get_counter(
+        "coursegate_model_tokens_total", "Tokens that count against MODEL_MAX_TOKENS_PER_DAY")
         .increment(static_cast<double>(result.tokens));
 }
 

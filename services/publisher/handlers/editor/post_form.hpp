@@ -20,7 +20,7 @@ struct post_form
     std::string when; // "now" or "at"; empty in the form of a post that is published, which has no schedule
     std::string send_at, time_zone, repeat, if_late, is_trusted;
     std::string facts_digest, confirms_warnings; // as in post_review
-    std::vector<base::uuid> channel_ids{};    // the inputs "channel.<id>"
+    std::vector<base::uuid> channel_ids{};       // the inputs "channel.<id>"
 
     site::time_input time() const { return {send_at, time_zone, repeat}; }
 };

@@ -36,7 +36,8 @@ nlohmann::json post_details_json(db::transaction& tx, const context& ctx, const 
     out.erase("model_texts");
     out.update({{"status", load_post_entry(tx, p.post_id).status}, {"path", p.path()},
         {"placements", site::json_of(list_placements(tx, p.post_id))},
-        {"similar_posts", site::json_of(find_nearby_posts_on_subject(tx, p, to_post_input(tx, p).channel_ids))},
+        {"similar_posts",
+            site::json_of(find_nearby_posts_on_subject(tx, p, to_post_input(tx, p).channel_ids))},
         {"facts_digest", site::json_or_null(review.facts_digest)}, {"previews", nlohmann::json::array()}});
     for (std::size_t i = 0; i < review.checks.size(); ++i) {
         const auto filled = render_post_text(
@@ -50,8 +51,8 @@ nlohmann::json post_details_json(db::transaction& tx, const context& ctx, const 
 
 approval parse_approval(site::body_reader& body, int revision)
 {
-    return {
-        revision, body.optional_text("facts_digest"), body.optional_flag("confirms_warnings").value_or(false)};
+    return {revision, body.optional_text("facts_digest"),
+        body.optional_flag("confirms_warnings").value_or(false)};
 }
 
 int parse_revision(site::body_reader& body)

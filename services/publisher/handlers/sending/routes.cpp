@@ -93,7 +93,8 @@ struct on_post_status_changed
 {
     const context& ctx;
 
-    async::task<events::verdict> operator()(const events::post_status_changed& e, events::message_context&) const
+    async::task<events::verdict> operator()(
+        const events::post_status_changed& e, events::message_context&) const
     {
         const auto take = [&](db::transaction& tx) { record_delivery_outcome(tx, e.placement_id); };
         co_await ctx.db.transact(take);

@@ -179,8 +179,8 @@ bool has_same_schedule(const post_input& params, const post_input& stored)
 post store_post(db::transaction& tx, const post& p, const std::optional<base::uuid>& author = {})
 {
     return db::read<post>(tx.exec(upsert_post, p.post_id, p.course_id, p.subject_kind, p.subject_id,
-        p.subject_title, p.locale, p.time_zone, p.texts, p.model_texts, p.ad_label, p.has_poster, p.is_trusted,
-        p.send_at, p.if_late, author)[0]);
+        p.subject_title, p.locale, p.time_zone, p.texts, p.model_texts, p.ad_label, p.has_poster,
+        p.is_trusted, p.send_at, p.if_late, author)[0]);
 }
 
 void set_post_channels(

@@ -104,9 +104,9 @@ void notify_delivery_problem(db::transaction& tx, const post& p, std::string_vie
 {
     using texts::say;
     const auto hour = base::to_iso8601(std::chrono::floor<std::chrono::hours>(now));
-    const auto heading = state == "refused"  ? say("A post was not published")
+    const auto heading = state == "refused"       ? say("A post was not published")
                          : state == "unconfirmed" ? say("Was the post published?")
-                                             : say("A post could not be updated");
+                                                  : say("A post could not be updated");
     const auto text =
         state == "refused"
             ? say("A channel rejected the post about “{title}”. See the post page for the reason and next "
@@ -119,8 +119,8 @@ void notify_delivery_problem(db::transaction& tx, const post& p, std::string_vie
     const auto description = state == "refused" ? "" : base::to_string(p.post_id) + "/";
     notify_approvers(tx, p,
         events::notification_requested(events::sender::school(), {},
-            "post_" + std::string(state) + "/" + description + base::to_string(channel_id) + "/" + hour, heading,
-            text, {{"title", p.subject_title}}));
+            "post_" + std::string(state) + "/" + description + base::to_string(channel_id) + "/" + hour,
+            heading, text, {{"title", p.subject_title}}));
 }
 
 std::vector<post_outcome> list_post_outcomes(db::transaction& tx, const base::uuid& post_id)

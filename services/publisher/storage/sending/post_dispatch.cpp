@@ -36,8 +36,8 @@ struct requested_placement
     std::string last_facts;
 };
 BOOST_DESCRIBE_STRUCT(requested_placement, (),
-    (placement_id, channel_id, variant, code, state, requested_revision, attempt, not_after, requested_content,
-        first_facts, last_facts))
+    (placement_id, channel_id, variant, code, state, requested_revision, attempt, not_after,
+        requested_content, first_facts, last_facts))
 
 constexpr db::statement select_sending_work{"posts.select_sending_work", R"(
     select (select extract(epoch from min(send_at) - now())::float8 from posts where state = 'approved') as seconds_to_next,
@@ -112,8 +112,8 @@ post_facts parse_stored_facts(const std::string& json)
 }
 
 // `current` is empty if the subject is gone; the post then keeps its last facts below a line that says so.
-events::post_requested build_post_event(const publish_context& ctx, const post& p, const requested_placement& l,
-    const std::optional<post_facts>& current)
+events::post_requested build_post_event(const publish_context& ctx, const post& p,
+    const requested_placement& l, const std::optional<post_facts>& current)
 {
     events::post_requested out;
     out.placement_id = l.placement_id;
@@ -149,7 +149,8 @@ std::string text_with_preview_url(const events::post_requested& event)
     return event.text + "\n" + event.preview_url.value_or("");
 }
 
-void publish_post_event(db::transaction& tx, const requested_placement& l, const events::post_requested& event)
+void publish_post_event(
+    db::transaction& tx, const requested_placement& l, const events::post_requested& event)
 {
     const auto content = text_with_preview_url(event);
     if (content == l.requested_content && (l.state != "requested" || event.not_after == l.not_after))

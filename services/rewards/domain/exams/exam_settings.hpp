@@ -18,7 +18,7 @@ struct exam
     int questions_per_attempt = 20; // maximum questions per attempt
     int minutes = 30;
     int pass_percent = 70;
-    int attempt_count = 3;          // free attempts per student
+    int attempt_count = 3;  // free attempts per student
     int pause_minutes = 60; // between two attempts of one person
     int question_count = 0; // no setting: how many questions the exam has
 

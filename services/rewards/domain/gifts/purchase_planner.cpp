@@ -111,8 +111,8 @@ decision choose_gift(const bot_snapshot& w, const std::vector<const gift*>& rank
     if (!cheapest)
         return out;
     if (const auto why = check_budget(w, spent, r, make_expense(r, o, *cheapest)))
-        return {
-            .chosen_gift = *cheapest, .skip_reason = check_gift_available(spent, r, o, *cheapest).value_or(*why)};
+        return {.chosen_gift = *cheapest,
+            .skip_reason = check_gift_available(spent, r, o, *cheapest).value_or(*why)};
     for (const auto* g : ranked) {
         if (!fits(*g))
             continue;
@@ -195,7 +195,8 @@ std::optional<std::int64_t> spendable_stars(const bot_snapshot& w, const ledger&
 {
     if (!w.balance)
         return std::nullopt;
-    return std::max<std::int64_t>(0, *w.balance - spent.pending_stars() - (r.requires_approval ? 0 : w.reserve));
+    return std::max<std::int64_t>(
+        0, *w.balance - spent.pending_stars() - (r.requires_approval ? 0 : w.reserve));
 }
 
 } // namespace coursegate::rewards::gifts

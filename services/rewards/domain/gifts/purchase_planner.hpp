@@ -38,14 +38,14 @@ struct bot_snapshot
     std::vector<gift> catalog{};           // empty: not known
     std::optional<std::int64_t> balance{}; // nullopt: not known
     std::int64_t reserve = 0;              // of the balance; automatic rules leave it for refunds
-    std::int64_t max_stars_per_day = 0;          // the operator's limit
+    std::int64_t max_stars_per_day = 0;    // the operator's limit
 };
 
 struct decision
 {
-    std::size_t occasion = 0, rule = 0; // indexes into the arguments of plan_gifts()
-    std::optional<gift> chosen_gift{};  // nullopt if planning ended before a gift was chosen
-    std::optional<reason> skip_reason{};    // nullopt: `chosen_gift` is bought
+    std::size_t occasion = 0, rule = 0;  // indexes into the arguments of plan_gifts()
+    std::optional<gift> chosen_gift{};   // nullopt if planning ended before a gift was chosen
+    std::optional<reason> skip_reason{}; // nullopt: `chosen_gift` is bought
 
     bool operator==(const decision&) const = default;
 };

@@ -15,7 +15,8 @@ class rule_simulation
 public:
     rule_simulation(rule r, const std::vector<catalog_change>& history, std::int64_t max_stars_per_day)
         : rules_{std::move(r)}, history_(history),
-          snapshot_{.balance = std::numeric_limits<std::int64_t>::max(), .max_stars_per_day = max_stars_per_day}
+          snapshot_{
+              .balance = std::numeric_limits<std::int64_t>::max(), .max_stars_per_day = max_stars_per_day}
     {}
 
     void plan_gifts_at(base::time_point at, std::vector<occasion> occasions)

@@ -185,8 +185,9 @@ nlohmann::json issuance_forecast_data(const site::page_translator& tr, const des
                                     say("{n} certificates are being issued."), n);
     else if (n == 0)
         out["gives"] = tr.text(
-            is_enabled ? say("This change will not issue any certificates now.")
-                  : say("No one is eligible yet. Students will receive it automatically on completion."));
+            is_enabled
+                ? say("This change will not issue any certificates now.")
+                : say("No one is eligible yet. Students will receive it automatically on completion."));
     else if (is_enabled)
         out["gives"] = tr.plural(say("Saving this change issues {n} certificate now."),
             say("Saving this change issues {n} certificates now."), n);
@@ -204,9 +205,8 @@ nlohmann::json issuance_forecast_data(const site::page_translator& tr, const des
     add(would.without_name, say("Completed, but no name provided: {count}"));
     for (const auto id : would.unfinishable)
         out["unfinishable"].push_back({{"course_title", site::find_course_title(view.courses, id)}});
-    out["has_empty_exam"] = std::ranges::any_of(view.exams, [&](const exam& e) {
-        return e.exam_id == view.preview->proposed.exam_id && e.attempt_size() == 0;
-    });
+    out["has_empty_exam"] = std::ranges::any_of(view.exams,
+        [&](const exam& e) { return e.exam_id == view.preview->proposed.exam_id && e.attempt_size() == 0; });
     return out;
 }
 
@@ -223,8 +223,8 @@ nlohmann::json design_form_options(const design_view& view, const base::uuid& id
             {"course_title", site::find_course_title(view.courses, e.course_id)},
             {"chosen", entered.exam_id == base::to_string(e.exam_id)}});
     for (const auto& other : view.others)
-        out["others"].push_back({{"path", design_editor_path(other.template_id)}, {"other_title", other.title},
-            {"chosen", other.template_id == id}});
+        out["others"].push_back({{"path", design_editor_path(other.template_id)},
+            {"other_title", other.title}, {"chosen", other.template_id == id}});
     return out;
 }
 

@@ -224,7 +224,7 @@ async::task<http::response> render_certificate_page(
     auto part = ctx.pages.render_content("certificate", data, tr.seen_by);
     part.is_unlisted = true;
     part.summary = c.revoked_at ? tr.text(say("This certificate has been revoked"))
-                                  : p.name + " " + p.text + " " + p.title + " · " + p.school;
+                                : p.name + " " + p.text + " " + p.title + " · " + p.school;
     // Social networks keep an image by its URL, so a corrected name needs a new one.
     if (checked.verdict == authenticity::genuine)
         part.image = ctx.site_url + certificate_path(c.code) + "/preview.jpg?v=" + std::to_string(c.version);

@@ -266,7 +266,8 @@ async::task<http::response> grant_attempt_route(
     site::body_reader(request).reject_unread_fields();
     return run_exam_mutation(
         ctx, request, who, [user_id, &who](db::transaction& tx, const site::actor& by, const exam& e) {
-            return site::json_response(200, {{"attempts_left", grant_extra_attempt(tx, by, who, e, user_id)}});
+            return site::json_response(
+                200, {{"attempts_left", grant_extra_attempt(tx, by, who, e, user_id)}});
         });
 }
 

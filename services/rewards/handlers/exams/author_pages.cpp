@@ -126,7 +126,8 @@ void add_exam_rules_summary(nlohmann::json& data, const site::page_translator& t
         tr.text(say("Questions per attempt: {drawn} of {all}. Correct answers to pass: {needed}."),
             {{"drawn", std::to_string(e.attempt_size())}, {"all", std::to_string(e.question_count)},
                 {"needed", std::to_string(needed)}});
-    data["is_short"] = e.question_count > 0 && e.question_count <= e.questions_per_attempt && e.attempt_count > 1;
+    data["is_short"] =
+        e.question_count > 0 && e.question_count <= e.questions_per_attempt && e.attempt_count > 1;
     data["is_empty"] = e.question_count == 0;
     data["settings"] = site::json_of(e);
     for (const auto& s : exam_settings)
@@ -142,8 +143,8 @@ async::task<http::response> render_admin_exam(
         auto data = exam_page_data(e, error);
         add_exam_rules_summary(data, tr, e);
         const auto totals = load_exam_totals(tx, id);
-        data.update({{"exam_id", base::to_string(id)}, {"participants", totals.participants}, {"passed", totals.passed},
-            {"was_sat", totals.participants > 0},
+        data.update({{"exam_id", base::to_string(id)}, {"participants", totals.participants},
+            {"passed", totals.passed}, {"was_sat", totals.participants > 0},
             {"sees_takers", rights_of(who, site::right::students).can_view(e.course_id)},
             {"course_title",
                 site::find_course_title(site::course_titles(tx, std::vector{e.course_id}), e.course_id)}});

@@ -37,8 +37,8 @@ async::task<http::response> render_exam_results(
         const auto e = load_viewable_exam(tx, rights, id);
         auto participants = list_exam_results(tx, id, {.user_id = student}, skip, results_per_page + 1);
         auto data = exam_page_data(e, error);
-        data.update({{"is_narrowed", student.has_value()}, {"none", participants.empty()}, {"has_given", has_given},
-            {"list_query", list_query(student, skip)},
+        data.update({{"is_narrowed", student.has_value()}, {"none", participants.empty()},
+            {"has_given", has_given}, {"list_query", list_query(student, skip)},
             {"next", site::drop_extra_row(participants, results_per_page)
                          ? list_query(student, skip + results_per_page)
                          : ""},

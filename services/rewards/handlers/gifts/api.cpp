@@ -118,10 +118,10 @@ api_response preview_gift_plan_route(const context& ctx, http::request& request,
         nlohmann::json out{{"decisions", nlohmann::json::array()}};
         for (const auto& one : run.decisions) {
             const auto& o = s.occasions[one.occasion];
-            out["decisions"].push_back(
-                {{"rule_id", site::json_or_null(run.rules[one.rule].rule_id)}, {"occasion", o.kind()},
-                    {"occasion_id", o.id}, {"user_id", site::json_of(o.user_id)}, {"name", o.name},
-                    {"gift", site::json_of(one.chosen_gift)}, {"skip_reason", skip_reason_json(one.skip_reason)}});
+            out["decisions"].push_back({{"rule_id", site::json_or_null(run.rules[one.rule].rule_id)},
+                {"occasion", o.kind()}, {"occasion_id", o.id}, {"user_id", site::json_of(o.user_id)},
+                {"name", o.name}, {"gift", site::json_of(one.chosen_gift)},
+                {"skip_reason", skip_reason_json(one.skip_reason)}});
         }
         return out;
     });
@@ -149,8 +149,8 @@ api_response catalog_changes_route(const context& ctx, http::request& request, c
     const int limit = query.limit(100, 500);
     query.reject_unread_fields();
     return run_bot_query(ctx, who, name, [before, limit](db::transaction& tx, const bot& b) {
-        return site::list_response(
-            "catalog_changes", list_catalog_changes(tx, b, before, limit + 1), limit, &catalog_change::change_id);
+        return site::list_response("catalog_changes", list_catalog_changes(tx, b, before, limit + 1), limit,
+            &catalog_change::change_id);
     });
 }
 

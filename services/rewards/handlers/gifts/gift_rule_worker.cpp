@@ -5,8 +5,8 @@
 #include "storage/gifts/rule_processing.hpp"
 #include "storage/gifts/rules.hpp"
 
-#include "coursegate/events/gift_status_changed.hpp"
 #include "coursegate/events/gift_list_changed.hpp"
+#include "coursegate/events/gift_status_changed.hpp"
 
 #include <chrono>
 #include <functional>
@@ -41,8 +41,8 @@ struct gift_event_handler
 std::unique_ptr<async::loop> make_gift_worker(runtime::slice_daemon& daemon, std::int64_t max_stars_per_day)
 {
     auto& db = daemon.database();
-    auto out = std::make_unique<async::loop>(
-        daemon.executor(), "gifts", [&db, max_stars_per_day] { return process_all_bots(db, max_stars_per_day); });
+    auto out = std::make_unique<async::loop>(daemon.executor(), "gifts",
+        [&db, max_stars_per_day] { return process_all_bots(db, max_stars_per_day); });
     db.on_commit(std::string(worker_topic), out->waker());
     const gift_event_handler wakes{out->waker()};
     daemon.subscriptions().on<certificate_issued>("rewards.gifts", "gifts_on_certificate", wakes);

@@ -55,7 +55,7 @@ std::string rule_status_text(const texts::localizer& tr, const rule& r)
     if (r.stopped_by)
         return translate(tr, {describe_skip_reason({"rule_stopped"}), describe_skip_reason({*r.stopped_by})});
     return tr.text(r.requires_approval ? say("This rule requires your approval.")
-                                : say("This rule sends gifts automatically."));
+                                       : say("This rule sends gifts automatically."));
 }
 
 std::string occasion_label(const texts::localizer& tr, const occasion& o)
@@ -79,7 +79,8 @@ nlohmann::json skip_reasons_data(const texts::localizer& tr, const planner_input
             continue;
         // Manual sending is not a rule that somebody made: earlier graduates are merely too long ago.
         if (!run.rules[nth].rule_id.is_nil() || d.skip_reason->code != "before_rule")
-            by_sentence[translate(tr, describe_skip_reason(*d.skip_reason))].push_back(&s.occasions[d.occasion]);
+            by_sentence[translate(tr, describe_skip_reason(*d.skip_reason))].push_back(
+                &s.occasions[d.occasion]);
     }
     auto out = nlohmann::json::array();
     for (const auto& [sentence, occasions] : by_sentence) {

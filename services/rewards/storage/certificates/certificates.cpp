@@ -17,8 +17,8 @@
 namespace coursegate::rewards {
 
 BOOST_DESCRIBE_STRUCT(certificate, (),
-    (certificate_id, template_id, user_id, code, state, missing, earned_at, is_past_graduate, issued_at, version,
-        name, is_corrected, order_id, shared_at, revoked_at, revoked_by, revocation_reason))
+    (certificate_id, template_id, user_id, code, state, missing, earned_at, is_past_graduate, issued_at,
+        version, name, is_corrected, order_id, shared_at, revoked_at, revoked_by, revocation_reason))
 
 namespace {
 

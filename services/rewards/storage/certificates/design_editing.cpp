@@ -27,8 +27,8 @@ constexpr std::int64_t max_designs_per_course = 20;
 
 // This lock lets the worker add certificates: the worker holds rows of `issuance_queue` meanwhile, for which a change of the
 // design may wait.
-constexpr db::statement lock_template_row{
-    "rewards.lock_template_row", "select from rewards.certificate_templates where template_id = $1 for no key update"};
+constexpr db::statement lock_template_row{"rewards.lock_template_row",
+    "select from rewards.certificate_templates where template_id = $1 for no key update"};
 
 constexpr db::statement select_full_course{"rewards.course_full_of_templates", R"(
     select from rewards.certificate_templates d, unnest(d.courses) as course
@@ -51,8 +51,8 @@ constexpr db::statement restart_template{"rewards.restart_template",
 
 constexpr db::statement insert_signature{"rewards.add_signature",
     "insert into rewards.signature_pictures (sha256, png) values ($1, decode($2, 'hex')) on conflict do nothing"};
-constexpr db::statement update_signature{
-    "rewards.set_signature", "update rewards.certificate_templates set signature = $2 where template_id = $1"};
+constexpr db::statement update_signature{"rewards.set_signature",
+    "update rewards.certificate_templates set signature = $2 where template_id = $1"};
 constexpr db::statement delete_unused_signature{"rewards.drop_signature", R"(
     delete from rewards.signature_pictures where sha256 = $1
       and not exists (select from rewards.certificate_templates where signature = $1)
@@ -161,7 +161,8 @@ nlohmann::json design_json(const design& d)
 {
     auto out = design_content_json(d);
     out.update({{"template_id", base::to_string(d.template_id)}, {"has_signature", d.signature.has_value()},
-        {"is_enabled", d.is_enabled}, {"since", site::json_of(d.since)}, {"notifies_past_graduates", d.notifies_past_graduates}});
+        {"is_enabled", d.is_enabled}, {"since", site::json_of(d.since)},
+        {"notifies_past_graduates", d.notifies_past_graduates}});
     return out;
 }
 
@@ -237,10 +238,11 @@ design validate_design(db::transaction& tx, const texts::catalogue& translations
 bool may_issue_new_certificates(const std::optional<design>& saved, const design& wanted)
 {
     return wanted.is_enabled && (!saved || !saved->is_enabled || saved->courses != wanted.courses ||
-                               saved->exam_id != wanted.exam_id || saved->is_sold != wanted.is_sold);
+                                    saved->exam_id != wanted.exam_id || saved->is_sold != wanted.is_sold);
 }
 
-design save_template(db::transaction& tx, const site::actor& by, const site::visitor& who, const design& wanted)
+design save_template(
+    db::transaction& tx, const site::actor& by, const site::visitor& who, const design& wanted)
 {
     const auto& id = wanted.template_id;
     site::lock_item_id(tx, id);

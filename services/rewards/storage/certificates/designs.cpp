@@ -10,8 +10,8 @@
 namespace coursegate::rewards {
 
 BOOST_DESCRIBE_STRUCT(design, (),
-    (template_id, courses, exam_id, language, title, text, signer, signer_role, signature, is_sold, is_enabled,
-        since, notifies_past_graduates))
+    (template_id, courses, exam_id, language, title, text, signer, signer_role, signature, is_sold,
+        is_enabled, since, notifies_past_graduates))
 
 namespace {
 
@@ -33,7 +33,8 @@ void audit_design_toggle(db::transaction& tx, const site::actor& by, const desig
     site::write_audit(tx, "rewards", by, d.is_enabled ? "design.switch_on" : "design.switch_off",
         "course/" + std::to_string(d.courses.front()) + "/design/" + base::to_string(d.template_id),
         {{"title", d.title}, {"is_enabled", !d.is_enabled}},
-        {{"title", d.title}, {"is_enabled", d.is_enabled}, {"notifies_past_graduates", d.notifies_past_graduates}});
+        {{"title", d.title}, {"is_enabled", d.is_enabled},
+            {"notifies_past_graduates", d.notifies_past_graduates}});
 }
 
 } // namespace
@@ -51,7 +52,9 @@ std::vector<design> list_designs(db::transaction& tx)
 void enable_design(
     db::transaction& tx, const site::actor& by, const base::uuid& template_id, bool notifies_past_graduates)
 {
-    if (const auto d = db::read_first<design>(tx.exec(update_design_on, template_id, notifies_past_graduates))) {
+    if (const auto d =
+            db::read_first<design>(tx.exec(update_design_on, template_id, notifies_past_graduates)))
+    {
         audit_design_toggle(tx, by, *d);
         enqueue_design_candidates(tx, template_id);
     }

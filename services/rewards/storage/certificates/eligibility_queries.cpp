@@ -7,8 +7,8 @@
 
 namespace coursegate::rewards {
 
-BOOST_DESCRIBE_STRUCT(
-    issuance_state, (), (certificate_id, state, missing, order_id, is_refunded, is_key_stolen, is_past_graduate))
+BOOST_DESCRIBE_STRUCT(issuance_state, (),
+    (certificate_id, state, missing, order_id, is_refunded, is_key_stolen, is_past_graduate))
 
 namespace {
 

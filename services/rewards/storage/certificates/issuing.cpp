@@ -186,10 +186,10 @@ void sign_next_version(db::transaction& tx, const signing_context& signing, cons
     p.code = c.code;
     p.version = c.version + 1;
     const auto credential_id = base::new_uuid();
-    const auto jws = key.key.sign(
-        signing.site_url + std::string(key_path_prefix) + std::to_string(key.number),
-        jwt_payload(
-            make_credential(signing.pages.translations(), signing.site_url, c.template_id, credential_id, p)));
+    const auto jws =
+        key.key.sign(signing.site_url + std::string(key_path_prefix) + std::to_string(key.number),
+            jwt_payload(make_credential(
+                signing.pages.translations(), signing.site_url, c.template_id, credential_id, p)));
     tx.exec(insert_signed_version, c.certificate_id, p.version, serialize_document(p), credential_id,
         key.number, jws);
 }

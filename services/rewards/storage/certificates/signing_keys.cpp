@@ -16,8 +16,8 @@ BOOST_DESCRIBE_STRUCT(public_key, (), (number, public_pem, created_at, compromis
 
 namespace {
 
-constexpr db::statement select_newest_key{
-    "rewards.newest_key", "select number, private_key_ciphertext from rewards.keys order by number desc limit 1"};
+constexpr db::statement select_newest_key{"rewards.newest_key",
+    "select number, private_key_ciphertext from rewards.keys order by number desc limit 1"};
 
 constexpr db::statement select_public_keys{"rewards.public_keys",
     "select number, public_pem, created_at, compromised_at from rewards.keys order by number desc"};
@@ -33,8 +33,8 @@ void generate_signing_key(db::transaction& tx, const base::keyring& keys, int nu
 {
     const auto key = rsa_key::generate();
     tx.exec(insert_key, number, key.public_pem(),
-        db::bytea_param(
-            keys.encrypt({"rewards.keys", "private_key_ciphertext", std::to_string(number)}, key.private_pem())));
+        db::bytea_param(keys.encrypt(
+            {"rewards.keys", "private_key_ciphertext", std::to_string(number)}, key.private_pem())));
 }
 
 } // namespace
@@ -47,8 +47,8 @@ signing_key current_signing_key(db::transaction& tx, const base::keyring& keys)
         rows = tx.exec(select_newest_key);
     }
     const int number = db::get<int>(rows[0], "number");
-    const auto pem = keys.decrypt(
-        {"rewards.keys", "private_key_ciphertext", std::to_string(number)}, db::get_bytes(rows[0], "private_key_ciphertext"));
+    const auto pem = keys.decrypt({"rewards.keys", "private_key_ciphertext", std::to_string(number)},
+        db::get_bytes(rows[0], "private_key_ciphertext"));
     if (!pem.has_value())
         throw std::runtime_error("SECRET_KEY cannot decrypt the signing key " + std::to_string(number));
     return {number, rsa_key::from_private_pem(*pem)};

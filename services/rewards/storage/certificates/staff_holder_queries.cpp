@@ -55,8 +55,8 @@ std::vector<holder_row> list_holders(
         before_id = site::validate_uuid(only.cursor->substr(cut + 1), "cursor");
     }
     return db::read_all<holder_row>(
-        tx.exec(select_holders, rights.viewable_courses(), only.certificate_id, only.template_id, only.user_id,
-            only.state, only.search_text, only.earned_since, before, before_id, limit));
+        tx.exec(select_holders, rights.viewable_courses(), only.certificate_id, only.template_id,
+            only.user_id, only.state, only.search_text, only.earned_since, before, before_id, limit));
 }
 
 std::string cursor_after(const holder_row& row)

@@ -107,8 +107,9 @@ exam create_exam(db::transaction& tx, const site::actor& by, exam desired)
             error_message(
                 say("A course can have up to {most} exams. Delete one you no longer need."), max_exams));
     desired.exam_id = base::new_uuid();
-    const auto made = tx.exec(insert_exam, desired.exam_id, desired.course_id, desired.title, desired.questions_per_attempt,
-        desired.minutes, desired.pass_percent, desired.attempt_count, desired.pause_minutes);
+    const auto made =
+        tx.exec(insert_exam, desired.exam_id, desired.course_id, desired.title, desired.questions_per_attempt,
+            desired.minutes, desired.pass_percent, desired.attempt_count, desired.pause_minutes);
     if (made.affected_rows() == 0)
         throw site::request_error(site::error_kind::not_found, site::slug::course_not_found,
             "Course " + std::to_string(desired.course_id) + " is not connected.", "course_id");
@@ -127,8 +128,8 @@ void update_exam_settings(
 {
     if (desired.attempt_count > e.attempt_count)
         authorize_free_attempts(tx, who, e);
-    tx.exec(update_exam, e.exam_id, desired.title, desired.questions_per_attempt, desired.minutes, desired.pass_percent,
-        desired.attempt_count, desired.pause_minutes);
+    tx.exec(update_exam, e.exam_id, desired.title, desired.questions_per_attempt, desired.minutes,
+        desired.pass_percent, desired.attempt_count, desired.pause_minutes);
     if (const auto before = site::json_of(e), after = site::json_of(desired); before != after)
         audit_exam(tx, by, "exam.change", e, before, after);
 }

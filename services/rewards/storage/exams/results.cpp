@@ -116,7 +116,8 @@ int grant_extra_attempt(db::transaction& tx, const site::actor& by, const site::
     const base::uuid& user_id)
 {
     authorize_free_attempts(tx, who, e);
-    const auto given = db::get_first<int>(tx.exec(upsert_granted_attempt, e.exam_id, user_id), "attempt_count");
+    const auto given =
+        db::get_first<int>(tx.exec(upsert_granted_attempt, e.exam_id, user_id), "attempt_count");
     if (!given)
         throw site::not_found("This student has not taken the exam.", "user");
     if (*given > max_granted_attempts)

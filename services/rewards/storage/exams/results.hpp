@@ -45,7 +45,8 @@ struct student_exam_result
 };
 // Its columns, and members of the API response.
 BOOST_DESCRIBE_STRUCT(student_exam_result, (),
-    (user_id, name, email, attempts, best_percent, is_passed, has_open_attempt, attempts_left, last_started_at))
+    (user_id, name, email, attempts, best_percent, is_passed, has_open_attempt, attempts_left,
+        last_started_at))
 
 struct exam_taker_filter
 {

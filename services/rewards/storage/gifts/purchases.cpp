@@ -128,8 +128,8 @@ std::optional<base::uuid> request_gift_purchase(
     return purchase_id;
 }
 
-std::vector<base::uuid> send_gifts(
-    db::transaction& tx, const site::actor& by, const bot& b, std::int64_t max_stars_per_day, const approval& a)
+std::vector<base::uuid> send_gifts(db::transaction& tx, const site::actor& by, const bot& b,
+    std::int64_t max_stars_per_day, const approval& a)
 {
     const auto s = load_input_for_approval(tx, b, max_stars_per_day, a);
     std::vector<base::uuid> out;

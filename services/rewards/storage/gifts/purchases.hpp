@@ -31,7 +31,8 @@ struct purchase
     base::time_point requested_at{};
 };
 BOOST_DESCRIBE_STRUCT(purchase, (),
-    (purchase_id, rule_id, user_id, name, channel, gift_id, emoji, stars, state, reason, detail, requested_at))
+    (purchase_id, rule_id, user_id, name, channel, gift_id, emoji, stars, state, reason, detail,
+        requested_at))
 
 // The newest first. Purchases for courses that the bot no longer serves are excluded, unless `permissions` covers all.
 std::vector<purchase> list_purchases(db::transaction& tx, const site::staff_rights& rights, const bot& b,
@@ -61,8 +62,8 @@ struct approval
 // Buys all selected gifts, or none. Occasions that are closed already are excluded, so a second press gives nothing
 // more. Returns the purchases' ids. Throws request_error naming "gifts": outdated with the reason's sentence, or
 // invalid_value; not_found naming "rule_id".
-std::vector<base::uuid> send_gifts(
-    db::transaction& tx, const site::actor& by, const bot& b, std::int64_t max_stars_per_day, const approval& a);
+std::vector<base::uuid> send_gifts(db::transaction& tx, const site::actor& by, const bot& b,
+    std::int64_t max_stars_per_day, const approval& a);
 
 // Closes the selected occasions without a gift. Returns how many were open. Throws as send_gifts() does, but no
 // conflict.

@@ -19,8 +19,8 @@ namespace {
 
 using texts::say;
 
-constexpr db::statement select_rules{
-    "gifts.rules", "select * from rewards.gift_rules where bot = $1 order by requires_approval, since, rule_id"};
+constexpr db::statement select_rules{"gifts.rules",
+    "select * from rewards.gift_rules where bot = $1 order by requires_approval, since, rule_id"};
 
 constexpr db::statement select_rule{"gifts.rule", "select * from rewards.gift_rules where rule_id = $1"};
 
@@ -151,7 +151,8 @@ void set_requires_approval(
     if (!requires_approval && (!before->max_stars_per_day || !before->max_total_stars))
         throw invalid_field_error(
             "version", say("An automatic rule requires both a daily limit and a total limit."));
-    const auto changed = db::read<rule>(tx.exec(update_asking, seen.rule_id, requires_approval, seen.author_id)[0]);
+    const auto changed =
+        db::read<rule>(tx.exec(update_asking, seen.rule_id, requires_approval, seen.author_id)[0]);
     site::write_audit(tx, "rewards", by, requires_approval ? "gift.rule_ask_first" : "gift.rule_automatic",
         bot_audit_target(b), site::json_of(before), site::json_of(changed));
     wake_worker(tx);

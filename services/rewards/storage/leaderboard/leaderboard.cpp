@@ -17,8 +17,8 @@ namespace {
 constexpr db::statement count_ranked{"leaderboards.count_ranked", R"(
     select (select count(*) from rewards.month_ranking($1)) as ranked from rewards.ranked_courses where course_id = $1)"};
 
-constexpr db::statement insert_ranked_course{
-    "leaderboards.switch_on", "insert into rewards.ranked_courses (course_id) values ($1) on conflict do nothing"};
+constexpr db::statement insert_ranked_course{"leaderboards.switch_on",
+    "insert into rewards.ranked_courses (course_id) values ($1) on conflict do nothing"};
 
 constexpr db::statement delete_ranked_course{
     "leaderboards.switch_off", "delete from rewards.ranked_courses where course_id = $1"};
@@ -40,8 +40,8 @@ constexpr db::statement select_nearby_ranks{"leaderboards.lines_around", R"(
     select rank, points, stepik_user_id = $2 as is_me from ranking
     where abs(rank - (select rank from ranking where stepik_user_id = $2)) <= 5 order by rank)"};
 
-constexpr db::statement insert_hidden{
-    "leaderboards.hide", "insert into rewards.leaderboard_opt_outs (user_id, course_id) values ($1, $2) on conflict do nothing"};
+constexpr db::statement insert_hidden{"leaderboards.hide",
+    "insert into rewards.leaderboard_opt_outs (user_id, course_id) values ($1, $2) on conflict do nothing"};
 
 constexpr db::statement delete_hidden{
     "leaderboards.unhide", "delete from rewards.leaderboard_opt_outs where user_id = $1 and course_id = $2"};

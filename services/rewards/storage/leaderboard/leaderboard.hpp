@@ -36,7 +36,7 @@ leaderboard_setting set_leaderboard_enabled(db::transaction& tx, const site::act
 struct leaderboard_row
 {
     std::int64_t rank = 0; // from 1
-    int points = 0;         // of this month
+    int points = 0;        // of this month
     bool is_me = false;
 };
 BOOST_DESCRIBE_STRUCT(leaderboard_row, (), (rank, points, is_me))
@@ -48,7 +48,7 @@ struct student_rank
     int points = 0;
     int month_points = 0; // months begin at midnight UTC
     bool is_hidden = false;
-    std::optional<std::int64_t> rank{};   // nullopt: hidden, or without points this month
+    std::optional<std::int64_t> rank{};    // nullopt: hidden, or without points this month
     std::vector<leaderboard_row> around{}; // the student, five before and five behind; empty without a rank
     std::vector<std::string> medals{};     // the titles of the finished modules
 };

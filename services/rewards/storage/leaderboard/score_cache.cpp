@@ -18,8 +18,8 @@ constexpr db::statement insert_scores{"leaderboards.insert_scores", R"(
     select $1, stepik_user_id, user_id, points, month_points, reached_at, exams
     from counted join rewards.count_points($1, $2) using (stepik_user_id))"};
 
-constexpr db::statement update_outdated{
-    "leaderboards.update_outdated", "update rewards.leaderboard_entries set counted_at = '-infinity' where course_id = $1"};
+constexpr db::statement update_outdated{"leaderboards.update_outdated",
+    "update rewards.leaderboard_entries set counted_at = '-infinity' where course_id = $1"};
 
 // A full join is always hashed or merged: statistics from a time when the cache was empty can't make it quadratic.
 constexpr db::statement select_stale_scores{"leaderboards.select_stale_scores", R"(

@@ -100,7 +100,8 @@ polling::plan polling::plan_poll(
 {
     plan out;
     const bool is_same = asked_offset == offset && call > 0;
-    out.must_wait = is_same && timeout < 3 && now < requested_at + std::chrono::milliseconds(3000) / time_scale;
+    out.must_wait =
+        is_same && timeout < 3 && now < requested_at + std::chrono::milliseconds(3000) / time_scale;
     out.limit = is_same && now < requested_at + std::chrono::milliseconds(500) / time_scale ? 1 : limit;
     offset = asked_offset;
     requested_at = now;

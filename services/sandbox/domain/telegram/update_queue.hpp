@@ -92,10 +92,10 @@ private:
 struct polling
 {
     std::int32_t offset = 0;
-    base::time_point requested_at{};    // begin of the last call
-    base::time_point conflict_at{}; // until then a conflict is answered late
-    std::int64_t call = 0;          // number of the last call
-    std::int64_t waiting = 0;       // the call that waits; 0: none
+    base::time_point requested_at{}; // begin of the last call
+    base::time_point conflict_at{};  // until then a conflict is answered late
+    std::int64_t call = 0;           // number of the last call
+    std::int64_t waiting = 0;        // the call that waits; 0: none
     // The error text for the call that was waiting before.
     std::string conflict_message =
         "terminated by other getUpdates request; make sure that only one bot instance is running";

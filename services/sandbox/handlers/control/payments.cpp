@@ -147,9 +147,9 @@ http::response list_webhook_deliveries(world& w, const http::request&)
 {
     auto out = json::array();
     for (const auto& n : w.webhook_log)
-        out.push_back(
-            json{{"at", base::to_iso8601(n->at)}, {"provider", to_string(n->provider)}, {"event", n->event},
-                {"object", n->object}, {"fault", n->fault}, {"attempt_count", n->tries}, {"status", n->status}});
+        out.push_back(json{{"at", base::to_iso8601(n->at)}, {"provider", to_string(n->provider)},
+            {"event", n->event}, {"object", n->object}, {"fault", n->fault}, {"attempt_count", n->tries},
+            {"status", n->status}});
     return control_response(json{{"notifications", out}});
 }
 

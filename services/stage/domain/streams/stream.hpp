@@ -30,8 +30,8 @@ struct stream
     // "waiting": no video yet; "rehearsal": the private preview; "live"; "away": the encoder is gone; "over".
     std::string state = "waiting";
     std::optional<base::time_point> started_at{}; // when the stream first became live
-    std::optional<base::time_point> ended_at{}; // set while the state is "over"
-    std::string venue{};                        // the venue address; empty for an online show
+    std::optional<base::time_point> ended_at{};   // set while the state is "over"
+    std::string venue{};                          // the venue address; empty for an online show
 
     bool has_begun() const { return started_at.has_value(); }
     bool is_over() const { return state == "over"; }

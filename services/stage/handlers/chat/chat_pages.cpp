@@ -176,9 +176,8 @@ async::task<http::response> download_chat(const context& ctx, http::request& req
         return s;
     };
     const auto s = co_await ctx.db.transact(note);
-    const auto head =
-        site::csv_writer(who.language)
-            .format_row({"number", "sent_at", "name", "is_staff", "text", "tip", "is_hidden"});
+    const auto head = site::csv_writer(who.language)
+                          .format_row({"number", "sent_at", "name", "is_staff", "text", "tip", "is_hidden"});
     co_return site::csv_stream("chat-" + std::to_string(s.number) + ".csv",
         site::csv_writer::byte_order_mark() + head,
         std::bind_front(next_chat_export_chunk, std::cref(ctx), s.show_id, who.language,

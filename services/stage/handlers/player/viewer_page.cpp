@@ -33,8 +33,8 @@ nlohmann::json stream_header_view(const context& ctx, const stream& s, const vis
     return {{"show_id", base::to_string(s.show_id)}, {"title", s.title}, {"path", s.viewer_page_path()},
         {"show_path", s.show_page_path()},
         {"when", site::page_translator(ctx.pages, who).format_event_time(s.starts_at, {s.time_zone})},
-        {"poster", s.poster_path.value_or("")}, {"is_waiting", !is_enabled && !s.is_over()}, {"is_enabled", is_enabled},
-        {"is_over", s.is_over()}, {"is_cancelled", s.is_cancelled}};
+        {"poster", s.poster_path.value_or("")}, {"is_waiting", !is_enabled && !s.is_over()},
+        {"is_enabled", is_enabled}, {"is_over", s.is_over()}, {"is_cancelled", s.is_cancelled}};
 }
 
 // The parts that only an admitted viewer gets.

@@ -179,9 +179,10 @@ nlohmann::json offer_form_data(db::transaction& tx, const site::page_translator&
                                    : tr.plural(say("{n} hour"), say("{n} hours"), minutes / 60)}});
     for (const auto& c : offerable_codes(tx, who, s))
         form["codes"].push_back({{"code_id", base::to_string(c.code_id)}, {"code", c.code},
-            {"label",
-                c.amount_off ? tr.text(say("{amount} off"), {{"amount", base::format_money(*c.amount_off, who.language)}})
-                       : tr.text(say("{percent}% off"), {{"percent", std::to_string(c.percent)}})}});
+            {"label", c.amount_off
+                          ? tr.text(say("{amount} off"),
+                                {{"amount", base::format_money(*c.amount_off, who.language)}})
+                          : tr.text(say("{percent}% off"), {{"percent", std::to_string(c.percent)}})}});
     form["has_codes"] = form.contains("codes");
     return form;
 }

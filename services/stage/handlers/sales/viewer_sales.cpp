@@ -62,8 +62,8 @@ nlohmann::json tip_form_data(db::transaction& tx, const stream& s, const visitor
     const auto obstacles = load_tip_restrictions(tx, s.show_id, who.user_id);
     if (choices.empty() || obstacles.is_banned)
         return nullptr;
-    return {{"action", s.viewer_page_path() + "/tips"}, {"choices", choices},
-        {"is_closed", obstacles.is_closed}};
+    return {
+        {"action", s.viewer_page_path() + "/tips"}, {"choices", choices}, {"is_closed", obstacles.is_closed}};
 }
 
 stream require_viewable_stream(db::transaction& tx, const visitor& who, const base::uuid& show_id)

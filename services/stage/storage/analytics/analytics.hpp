@@ -60,23 +60,25 @@ struct offer_analytics
     std::string title;
     base::time_point shown_at{};
     std::optional<base::time_point> hidden_at{};
-    std::string clock;        // of `shown_at`
-    std::int64_t viewers = 0; // who saw the video in a minute of the offer
+    std::string clock;               // of `shown_at`
+    std::int64_t viewers = 0;        // who saw the video in a minute of the offer
     stream_revenue revenue_totals{}; // of this product, until it was offered again
 };
-BOOST_DESCRIBE_STRUCT(offer_analytics, (), (offer_id, title, shown_at, hidden_at, clock, viewers, revenue_totals))
+BOOST_DESCRIBE_STRUCT(
+    offer_analytics, (), (offer_id, title, shown_at, hidden_at, clock, viewers, revenue_totals))
 
 struct stream_analytics
 {
     audience_totals audience{};
     std::int64_t peak = 0;                // peak viewers per minute
-    stream_revenue revenue_totals{};             // also what was paid before the first and after the last minute
+    stream_revenue revenue_totals{};      // also what was paid before the first and after the last minute
     std::vector<stream_minute> minutes{}; // each from the beginning to the end, or to now
     std::vector<offer_analytics> offers{};
     std::vector<std::int64_t> stars{}; // five counts: the ratings with one star come first
     std::vector<rating> comments{};    // the last 20 ratings that have a comment
 };
-BOOST_DESCRIBE_STRUCT(stream_analytics, (), (audience, peak, revenue_totals, minutes, offers, stars, comments))
+BOOST_DESCRIBE_STRUCT(
+    stream_analytics, (), (audience, peak, revenue_totals, minutes, offers, stars, comments))
 
 // Computed on each call from the recorded watch time and billing's orders.
 stream_analytics load_stream_analytics(db::transaction& tx, const stream& s);

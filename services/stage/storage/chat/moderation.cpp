@@ -54,14 +54,15 @@ std::optional<chat_participant> find_participant(
     return chat_participant{s.show_id, who.user_id, admitted->is_staff};
 }
 
-void set_chat_rules(db::transaction& tx, const site::actor& by, const stream& s, std::int64_t slow_mode_seconds,
-    bool is_questions_only)
+void set_chat_rules(db::transaction& tx, const site::actor& by, const stream& s,
+    std::int64_t slow_mode_seconds, bool is_questions_only)
 {
     site::validate_range(slow_mode_seconds, "slow_mode_seconds", 0, max_slow_mode_seconds);
     const auto old = tx.exec(call_lock_chat, s.show_id)[0];
     const nlohmann::json before{{"slow_mode_seconds", db::get<int>(old, "slow_mode_seconds")},
         {"is_questions_only", db::get<bool>(old, "is_questions_only")}};
-    const nlohmann::json after{{"slow_mode_seconds", slow_mode_seconds}, {"is_questions_only", is_questions_only}};
+    const nlohmann::json after{
+        {"slow_mode_seconds", slow_mode_seconds}, {"is_questions_only", is_questions_only}};
     if (before == after)
         return;
     tx.exec(update_chat_rules, s.show_id, slow_mode_seconds, is_questions_only);

@@ -32,8 +32,8 @@ std::optional<chat_participant> find_participant(
     db::transaction& tx, const stream& s, const site::visitor& who);
 
 // `slow_mode_seconds` is the minimum time between two messages of a viewer; 0: no slow mode.
-void set_chat_rules(db::transaction& tx, const site::actor& by, const stream& s, std::int64_t slow_mode_seconds,
-    bool is_questions_only);
+void set_chat_rules(db::transaction& tx, const site::actor& by, const stream& s,
+    std::int64_t slow_mode_seconds, bool is_questions_only);
 
 // Throws `request_error` (not_found) if the chat has no such message.
 void hide_message(db::transaction& tx, const site::actor& by, const stream& s, std::int64_t number);

@@ -28,8 +28,8 @@ constexpr db::statement select_recorder_status{
 constexpr db::statement select_times_to_record{
     "stage.times_to_record", "select * from stage.times_to_record($1)"};
 
-constexpr db::statement select_recordings_to_clean_up{
-    "stage.select_recordings_to_clean_up", "select show_id, version from stage.recordings where not is_cleaned_up"};
+constexpr db::statement select_recordings_to_clean_up{"stage.select_recordings_to_clean_up",
+    "select show_id, version from stage.recordings where not is_cleaned_up"};
 constexpr db::statement update_recording_cleaned_up{"stage.update_recording_cleaned_up",
     "update stage.recordings set is_cleaned_up = true where show_id = $1 and version is not distinct from $2"};
 
@@ -106,7 +106,8 @@ void notify_recording_staff(db::transaction& tx, const stream& s, const std::str
     for (const auto& user_id :
         db::column<base::uuid>(tx.exec(select_recording_staff, s.course_id), "user_id"))
     {
-        events::notification_requested n(events::sender::school(), user_id, fact, heading, text, {{"title", s.title}});
+        events::notification_requested n(
+            events::sender::school(), user_id, fact, heading, text, {{"title", s.title}});
         n.times = times;
         n.course_id = s.course_id;
         n.set_link(s.studio_path() + "/recording", say("Go to recording"));

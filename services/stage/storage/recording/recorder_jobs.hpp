@@ -15,8 +15,8 @@ namespace coursegate::stage {
 struct recorder_status
 {
     bool is_paused = false;
-    bool has_files_work = false; // for claim_concat_job() or recordings_to_clean_up()
-    bool has_notifications = false;    // for notify_recording_ready() or expire_recordings()
+    bool has_files_work = false;    // for claim_concat_job() or recordings_to_clean_up()
+    bool has_notifications = false; // for notify_recording_ready() or expire_recordings()
     bool has_upload = false;
 };
 // One statement; the SQL function of this name has the rule.

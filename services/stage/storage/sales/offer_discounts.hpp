@@ -27,9 +27,9 @@ struct offerable_code
 {
     base::uuid code_id{};
     std::string code;
-    int percent = 0;                        // the discount is either a percentage,
-    std::optional<base::money> amount_off{};      // or a fixed amount
-    std::optional<base::uuid> product_id{}; // nullopt: it applies to all products
+    int percent = 0;                         // the discount is either a percentage,
+    std::optional<base::money> amount_off{}; // or a fixed amount
+    std::optional<base::uuid> product_id{};  // nullopt: it applies to all products
 };
 
 // Whether `who` manages the sales of all courses of the stream's seller.

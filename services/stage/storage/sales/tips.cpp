@@ -101,8 +101,8 @@ void set_tips_enabled(db::transaction& tx, const site::actor& by, const stream& 
     if (tx.exec(update_tips_enabled, s.show_id, is_enabled).affected_rows() == 0)
         return;
     publish_listings_changed(tx, s.course_id);
-    site::write_audit(
-        tx, "stage", by, "stream.switch_tips", s.audit_target(), {{"is_enabled", !is_enabled}}, {{"is_enabled", is_enabled}});
+    site::write_audit(tx, "stage", by, "stream.switch_tips", s.audit_target(), {{"is_enabled", !is_enabled}},
+        {{"is_enabled", is_enabled}});
 }
 
 tip_restrictions load_tip_restrictions(

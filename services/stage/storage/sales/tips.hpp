@@ -18,7 +18,7 @@ namespace coursegate::stage {
 struct tip_product
 {
     base::uuid product_id{};
-    bool is_enabled = true;                   // the author's switch
+    bool is_enabled = true;              // the author's switch
     std::vector<std::string> currencies; // in which a viewer can pay now; empty: billing takes no tips
 };
 BOOST_DESCRIBE_STRUCT(tip_product, (), (product_id, is_enabled, currencies))

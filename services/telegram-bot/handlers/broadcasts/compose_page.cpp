@@ -135,8 +135,10 @@ nlohmann::json compose_form_data(db::transaction& tx, const site_context& ctx, c
     data["has_limited"] = found.reach.limited > 0;
     data["daily_limit"] = daily_cold_message_limit;
     if (found.reach.notified_before > 0)
-        data["notified_before"] = v.plural(texts::say("{n} of them has already received a message about this."),
-            texts::say("{n} of them have already received a message about this."), found.reach.notified_before);
+        data["notified_before"] =
+            v.plural(texts::say("{n} of them has already received a message about this."),
+                texts::say("{n} of them have already received a message about this."),
+                found.reach.notified_before);
     data["reply_to"] = found.example.reply_to;
     data["course_title"] = b.course_title;
     data["once"] = base::to_string(base::new_uuid());
@@ -221,7 +223,8 @@ async::task<http::response> handle_compose_form(
 std::vector<site::inner_route> compose_routes(const site_context& ctx)
 {
     const auto by = site::with_context(ctx);
-    return {{"GET", "/admin/new-message", by(compose_page)}, {"POST", "/admin/new-message", by(handle_compose_form)}};
+    return {{"GET", "/admin/new-message", by(compose_page)},
+        {"POST", "/admin/new-message", by(handle_compose_form)}};
 }
 
 } // namespace coursegate::telegram_bot

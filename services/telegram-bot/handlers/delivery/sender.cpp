@@ -340,7 +340,11 @@ sender::send_result sender::retry_or_fail(
         wait_for_telegram(s);
     const bool is_last = is_unsure ? !m.resend_if_unconfirmed || m.was_unsure
                                    : !is_telegram && m.attempt_count + 1 >= settings_.max_attempts;
-    send_result out{make_outcome(m, !is_last ? "waiting" : is_unsure ? "unconfirmed" : "refused", std::move(why))};
+    send_result out{make_outcome(m,
+        !is_last    ? "waiting"
+        : is_unsure ? "unconfirmed"
+                    : "refused",
+        std::move(why))};
     out.what.has_failed = !is_telegram;
     out.what.is_unsure = is_unsure;
     const milliseconds pause(500 * (1 << std::min(m.attempt_count, 6)));

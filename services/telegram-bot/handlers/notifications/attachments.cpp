@@ -28,7 +28,8 @@ std::string attachments_error(const bot_context& ctx, const events::notification
     return {};
 }
 
-void attach_to_email(const bot_context& ctx, const events::notification_requested& n, mail::email_message& email)
+void attach_to_email(
+    const bot_context& ctx, const events::notification_requested& n, mail::email_message& email)
 {
     for (const auto& [caption, encrypted] : n.qr_codes)
         if (const auto path = events::decrypt_attachment(*ctx.keys, encrypted))

@@ -74,8 +74,8 @@ void subscribe_notifications(events::subscriptions& subs, bot_context& ctx)
         "telegram-bot.notifications", "telegram_bot.on_lesson_passed", on_lesson_passed{ctx});
     subs.on<events::sign_in_link_issued>(
         "telegram-bot.notifications", "telegram_bot.on_sign_in_link_issued", on_sign_in_link_issued{ctx});
-    subs.on<events::notification_requested>(
-        "telegram-bot.notifications", "telegram_bot.on_notification_requested", on_notification_requested{ctx});
+    subs.on<events::notification_requested>("telegram-bot.notifications",
+        "telegram_bot.on_notification_requested", on_notification_requested{ctx});
 }
 
 struct notification_sender::impl

@@ -49,7 +49,7 @@ std::string_view suppression_reason(const courses::student_snapshot& v, const co
     if (courses::access_expired_at(c, v.now))
         return "access has ended";
     return c.enrollment && c.enrollment->left_at && c.entitlements.empty() ? "the student has left the course"
-                                                                         : "";
+                                                                           : "";
 }
 
 course_snapshots snapshot_courses(const courses::student_snapshot& v)

@@ -94,8 +94,8 @@ async::task<message> request_access_change(
     const auto course_id = known.at("course").get<std::int64_t>();
     const auto lesson_id = known.at("lesson").get<std::int64_t>();
     auto reason = known.at("reason").get<std::string>();
-    const auto request_id = co_await gateway.request_lock_or_unlock(
-        open, *user, course_id, lesson_id, std::move(reason), std::move(message_to_student), t.idempotency_key());
+    const auto request_id = co_await gateway.request_lock_or_unlock(open, *user, course_id, lesson_id,
+        std::move(reason), std::move(message_to_student), t.idempotency_key());
     if (!request_id)
         co_return gateway_error_message(t.tr, request_id.error_code);
     std::string when;

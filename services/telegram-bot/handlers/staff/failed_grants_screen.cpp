@@ -33,7 +33,7 @@ std::string failure_text(const texts::localizer& v, const std::string& course, c
         out += ".";
     return out + " " +
            (f.needs_manual_action ? v.text(say("This needs manual review."))
-                         : v.text(say("It will be retried automatically.")));
+                                  : v.text(say("It will be retried automatically.")));
 }
 
 template <class T>

@@ -41,9 +41,9 @@ const faults::fault& find_incident_problem(const incident& i, const std::vector<
 void notify_by_email(db::transaction& tx, const incident& i, const faults::fault& f)
 {
     for (const auto& author : authors_without_chat(tx, i.course_id)) {
-        events::notification_requested n(events::sender::school(), author, "incident/" + std::to_string(i.incident_id),
-            say("“{course}” needs your attention"), f.sentence().text,
-            {{"course", f.course_title}, {"n", std::to_string(f.n)}});
+        events::notification_requested n(events::sender::school(), author,
+            "incident/" + std::to_string(i.incident_id), say("“{course}” needs your attention"),
+            f.sentence().text, {{"course", f.course_title}, {"n", std::to_string(f.n)}});
         n.set_link(f.help_page_path(), say("Admin area"));
         n.course_id = i.course_id;
         save_notification_request(tx, n);
@@ -122,8 +122,9 @@ void sync_and_announce_incidents(db::transaction& tx, bot_context& ctx)
     for (const auto& i : claim_changed_incidents(tx))
         for (const auto& c : chats_of_incident(tx, i.incident_id)) {
             const texts::localizer v(ctx.texts, c.locale);
-            auto change = message_for_chat(c, incident_message_key(i, c) + "/" + std::to_string(i.report_count),
-                incident_message(ctx, v, i, find_incident_problem(i, now)));
+            auto change =
+                message_for_chat(c, incident_message_key(i, c) + "/" + std::to_string(i.report_count),
+                    incident_message(ctx, v, i, find_incident_problem(i, now)));
             change.edits_key = incident_message_key(i, c);
             all.push_back(std::move(change));
         }

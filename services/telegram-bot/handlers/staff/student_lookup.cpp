@@ -86,7 +86,7 @@ std::string grant_status_text(const texts::localizer& v, const lesson_grant& g)
                    {{"why", escape_truncated(g.provider_reason)}}) +
                " " +
                (g.next_attempt_at ? v.text(say("Next retry: {when}."), {{"when", when(g.next_attempt_at)}})
-                              : v.text(say("This needs manual review.")));
+                                  : v.text(say("This needs manual review.")));
     return "⏳ " + v.text(say("Waiting for Boomstream."));
 }
 

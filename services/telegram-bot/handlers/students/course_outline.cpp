@@ -104,7 +104,8 @@ outline build_outline(
             out.unwatched->position = m.lessons.size() - 1;
         }
         // A lesson to solve comes before a lesson to buy.
-        const bool is_next = !out.next || (out.next->leads_to_shop() && l.at != courses::stage::purchase_required);
+        const bool is_next =
+            !out.next || (out.next->leads_to_shop() && l.at != courses::stage::purchase_required);
         if (can_do_something && is_next && l.seen == display_state::locked)
             if (auto card = build_lesson_card(v, l); !card.link.empty() && !card.to_author) {
                 card.position = m.lessons.size() - 1;

@@ -169,8 +169,8 @@ message notification_settings_message(const update_context& t, const nlohmann::j
 
     const auto toggle = [&](const char* icon, std::string_view msgid, const std::string& what) {
         const bool is_enabled = n.value("by_" + what, false);
-        const auto text =
-            t.tr.text(is_enabled ? say("{method}: on") : say("{method}: off"), {{"method", t.tr.text(msgid)}});
+        const auto text = t.tr.text(
+            is_enabled ? say("{method}: on") : say("{method}: off"), {{"method", t.tr.text(msgid)}});
         return callback_button(std::string(icon) + " " + text, "notify_" + what + (is_enabled ? "_0" : "_1"));
     };
     out.rows.push_back({callback_button("🔔 " + t.tr.text(say("What to notify me about")), "notify_topic")});

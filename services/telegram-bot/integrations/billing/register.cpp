@@ -24,10 +24,10 @@ void register_billing(runtime::slice_daemon& daemon, bot_context& ctx, telegram_
 {
     using namespace std::chrono_literals;
     add_billing_hooks(ctx.hooks);
-    daemon.subscriptions().on<events::stars_invoice_requested>(
-        "telegram-bot.stars", "telegram_bot.on_stars_invoice_requested", on_stars_invoice_requested{ctx, telegram});
-    daemon.subscriptions().on<events::stars_refund_requested>(
-        "telegram-bot.stars", "telegram_bot.on_stars_refund_requested", on_stars_refund_requested{ctx, telegram});
+    daemon.subscriptions().on<events::stars_invoice_requested>("telegram-bot.stars",
+        "telegram_bot.on_stars_invoice_requested", on_stars_invoice_requested{ctx, telegram});
+    daemon.subscriptions().on<events::stars_refund_requested>("telegram-bot.stars",
+        "telegram_bot.on_stars_refund_requested", on_stars_refund_requested{ctx, telegram});
     daemon.subscriptions().on<events::stars_cancellation_requested>("telegram-bot.stars",
         "telegram_bot.on_stars_cancellation_requested", on_stars_cancellation_requested{ctx, telegram});
     daemon.run_periodically(1min, "read_star_lists", [&] { return reconcile_star_payments(ctx, telegram); });

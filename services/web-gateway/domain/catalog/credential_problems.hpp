@@ -8,7 +8,7 @@ namespace coursegate::web_gateway {
 
 enum class credential_problem
 {
-    stepik_unavailable,            // no usable response
+    stepik_unavailable,     // no usable response
     stepik_busy,            // Stepik limits our rate
     wrong_secret,           // Stepik rejects the application
     course_not_found,       // or not shown to the application's owner

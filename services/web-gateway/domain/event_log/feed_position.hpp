@@ -26,7 +26,7 @@ struct feed_position
 struct feed_cursor
 {
     feed_position after;
-    std::uint64_t started_at = 0;           // the first unassigned transaction id at the start; 0: no snapshot
+    std::uint64_t started_at = 0;         // the first unassigned transaction id at the start; 0: no snapshot
     std::vector<std::uint64_t> running{}; // ids below it that were still running; ascending
 
     bool existed_at_start(const feed_position& p) const;

@@ -138,7 +138,8 @@ void add_rule_form_data(nlohmann::json& data, const page_translator& tr, const r
     for (const auto rule : courses::rule_kinds) {
         const std::string name(to_string(rule));
         if (may.changes_all || !properties_of(rule).is_admin_only)
-            data["rules"].push_back(select_option(name, rule_label(tr, rule, std::nullopt), entered.name == name));
+            data["rules"].push_back(
+                select_option(name, rule_label(tr, rule, std::nullopt), entered.name == name));
     }
     data["days"] = entered.days;
     data["reason"] = entered.reason;

@@ -30,8 +30,8 @@ metrics::gauge& followers_gauge()
 
 metrics::counter& dropped_streams_counter()
 {
-    static auto& c =
-        metrics::get_counter("coursegate_event_streams_dropped_total", "Streams closed because the client was too slow");
+    static auto& c = metrics::get_counter(
+        "coursegate_event_streams_dropped_total", "Streams closed because the client was too slow");
     return c;
 }
 

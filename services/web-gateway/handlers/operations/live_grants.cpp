@@ -15,8 +15,8 @@
 #include "storage/event_log/feed.hpp"
 #include "storage/operations/live_grants.hpp"
 
-#include "coursegate/courses/rule_kind.hpp"
 #include "coursegate/base/encoding.hpp"
+#include "coursegate/courses/rule_kind.hpp"
 #include "coursegate/http/sse.hpp"
 #include "coursegate/site/contact_links.hpp"
 #include "coursegate/site/local_dates.hpp"
@@ -177,8 +177,9 @@ private:
                                              : std::string();
         const auto* cause = find_label(causes, g.cause);
         out["cause"] = cause != nullptr ? text(cause->text) : g.cause;
-        out["caught_up"] =
-            g.priority == "backfill" && g.cause != "backfill" ? text(say("for earlier progress")) : std::string();
+        out["caught_up"] = g.priority == "backfill" && g.cause != "backfill"
+                               ? text(say("for earlier progress"))
+                               : std::string();
         // Stepik gives no time for a pass. We only know that the previous read did not have it.
         out["to_seen"] = elapsed_text(g.passed_after, g.seen_at);
         const auto known = g.seen_at ? g.seen_at : g.queued_at;

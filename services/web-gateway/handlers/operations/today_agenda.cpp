@@ -131,7 +131,8 @@ struct agenda_writer
     {
         agenda_line out{show, std::move(sentence), "", {}};
         if (rights_of(who, right::students).can_edit_any())
-            out.actions.push_back({tr.text(say("Message these students")), "/admin/new-message?audience=" + show});
+            out.actions.push_back(
+                {tr.text(say("Message these students")), "/admin/new-message?audience=" + show});
         out.actions.push_back({tr.text(say("View list")), "/admin/students?audience=" + show});
         lines.push_back(std::move(out));
     }
@@ -153,8 +154,8 @@ struct agenda_writer
                 student_page_path(s.user_id) + "?course=" + std::to_string(s.course_id) +
                     "&lesson=" + std::to_string(s.lesson_id) + "#module-" + std::to_string(s.module_id)});
             if (rights_of(who, right::students).can_edit(s.course_id))
-                one.actions.push_back(
-                    {tr.text(say("Send a message")), "/admin/new-message?student=" + base::to_string(s.user_id)});
+                one.actions.push_back({tr.text(say("Send a message")),
+                    "/admin/new-message?student=" + base::to_string(s.user_id)});
             lines.push_back(std::move(one));
         }
     }

@@ -403,7 +403,7 @@ async::task<http::response> download_import_results(gateway& g, http::request& r
             out.rows += csv.format_row({std::to_string(r.line), r.email, r.first_name, r.last_name,
                 formatter.format_outcome(r), r.error ? formatter.format_row_error(*r.error) : std::string(),
                 r.stepik_link_status == "linked" ? formatter.text(say("linked"))
-                                        : formatter.format_stepik_status(r.stepik_link_status),
+                                                 : formatter.format_stepik_status(r.stepik_link_status),
                 r.generated_code ? input::format_access_code(r.generated_code->expose()) : std::string()});
         out.is_last = rows.size() < static_cast<std::size_t>(rows_per_chunk);
         if (!rows.empty())
@@ -500,7 +500,8 @@ async::task<http::response> import_rows_route(gateway& g, api_call& c)
         out["last_name"] = r.last_name;
         out["outcome"] = r.outcome;
         out["fills"] = r.fills;
-        out["stepik_link_status"] = r.stepik_link_status.empty() ? nlohmann::json() : nlohmann::json(r.stepik_link_status);
+        out["stepik_link_status"] =
+            r.stepik_link_status.empty() ? nlohmann::json() : nlohmann::json(r.stepik_link_status);
         if (!r.access.empty())
             out["access"] = r.access;
         if (!r.identities.empty())

@@ -27,8 +27,9 @@ nlohmann::json team_json(db::transaction& tx, std::int64_t course_id)
     require_course(tx, course_id, "course_id");
     nlohmann::json out{{"members", nlohmann::json::array()}, {"invitations", nlohmann::json::array()}};
     for (const auto& m : list_team_members(tx, course_id, std::nullopt))
-        out["members"].push_back({{"user_id", base::to_string(m.user_id)}, {"name", m.name},
-            {"email", m.email}, {"permissions", permission_names(m.permissions)}, {"has_joined", m.has_joined}});
+        out["members"].push_back(
+            {{"user_id", base::to_string(m.user_id)}, {"name", m.name}, {"email", m.email},
+                {"permissions", permission_names(m.permissions)}, {"has_joined", m.has_joined}});
     for (const auto& i : list_pending_team_invitations(tx, course_id))
         out["invitations"].push_back(team_invitation_json(i));
     return out;

@@ -33,7 +33,8 @@ async::task<std::optional<http::response>> redirect_if_delegated_session(
     const bool is_lent = co_await g.db.transact(body);
     if (!is_lent)
         co_return std::nullopt;
-    co_return http::response::redirect("/profile/sign-in-methods?needed=1&next=" + base::percent_encode(next));
+    co_return http::response::redirect(
+        "/profile/sign-in-methods?needed=1&next=" + base::percent_encode(next));
 }
 
 async::task<http::response> permanent_method_page(gateway& g, http::request& request, const visitor& who)
@@ -53,8 +54,8 @@ async::task<http::response> permanent_method_page(gateway& g, http::request& req
     for (const auto provider : enabled_providers(g)) {
         nlohmann::json one;
         one["method"] = name_of(provider);
-        one["label"] =
-            g.pages.text(who.language, say("Sign in with {method}"), {{"method", std::string(title_of(provider))}});
+        one["label"] = g.pages.text(
+            who.language, say("Sign in with {method}"), {{"method", std::string(title_of(provider))}});
         data["methods"].push_back(std::move(one));
     }
     data["by_bot"] = has_bot(g) && !enabled_providers(g).contains(identity_provider::telegram);

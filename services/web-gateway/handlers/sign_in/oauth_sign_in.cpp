@@ -50,7 +50,8 @@ constexpr auto no_account_text =
 constexpr auto linked_to_other_text =
     say("This {method} account is linked to another user. If both accounts are yours, you can merge "
         "them.");
-constexpr auto already_linked_text = say("You have already linked another {method} account. Unlink it first.");
+constexpr auto already_linked_text =
+    say("You have already linked another {method} account. Unlink it first.");
 constexpr auto session_ended_text =
     say("You signed out or switched accounts while linking. Sign in and try again.");
 

@@ -50,7 +50,8 @@ constexpr auto no_account_text =
         "After that, you can sign in with {method}.");
 constexpr auto linked_to_other_text =
     say("This {method} account is linked to another user. Sign in as that user and unlink it first.");
-constexpr auto already_linked_text = say("You have already linked another {method} account. Unlink it first.");
+constexpr auto already_linked_text =
+    say("You have already linked another {method} account. Unlink it first.");
 
 // ---- What both sides have in common ----
 

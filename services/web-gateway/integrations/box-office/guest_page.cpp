@@ -26,8 +26,8 @@ async::task<http::response> render_guest_page(
         {"once", base::to_string(base::new_uuid())}, {"sends_email", g.passwords.can_send_email()},
         {"is_added", request.query.get("added").has_value()}, {"error", error}};
     for (const auto& type : types)
-        data["types"].push_back({{"ticket_type_id", base::to_string(type.ticket_type_id)}, {"type_title", type.title},
-            {"is_sold_out", type.is_sold_out()}});
+        data["types"].push_back({{"ticket_type_id", base::to_string(type.ticket_type_id)},
+            {"type_title", type.title}, {"is_sold_out", type.is_sold_out()}});
     co_return render_admin_page(g, who, request.path, "event_guest", data, error.empty() ? 200 : 422);
 }
 

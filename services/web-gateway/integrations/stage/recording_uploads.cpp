@@ -140,7 +140,8 @@ async::task<void> poll_uploads(gateway& g)
         not_subscribed =
             co_await g.checks.boomstream.add_video(key, *v.media.default_subscription, file.code);
     auto settle = [&](db::transaction& tx) {
-        if (file.is_processed && (not_subscribed != credential_problem::boomstream_unavailable || u->is_given_up))
+        if (file.is_processed &&
+            (not_subscribed != credential_problem::boomstream_unavailable || u->is_given_up))
             attach_upload(tx, *u, file.code, !not_subscribed);
         else if (u->is_given_up || (u->is_overdue && !file.error && file.code.empty()))
             finish_upload(tx, *u, file.code.empty() ? "not_arrived" : "not_processed", std::nullopt);

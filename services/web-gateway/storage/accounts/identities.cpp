@@ -267,8 +267,8 @@ unlink_result unlink_identity(db::transaction& tx, const actor& by, const base::
                                   (on.email && can_sign_in_by_email(tx, user_id));
     if (before.is_verified(provider) && !has_other_method)
         return unlink_result::last_method;
-    queue_security_alert(tx, user_id, security_change::changed, texts::say("Sign-in method removed: {method}"),
-        {{"method", std::string(title_of(provider))}});
+    queue_security_alert(tx, user_id, security_change::changed,
+        texts::say("Sign-in method removed: {method}"), {{"method", std::string(title_of(provider))}});
     store_identity(tx, user_id, provider, std::nullopt, "");
     const auto ended = end_sessions_by_provider(tx, user_id, provider, keeps);
     write_audit(tx, by, "identity.unlink", audit_user_name(user_id),
@@ -315,8 +315,8 @@ void force_unlink_identity(
     const auto at = before.subjects.find(provider);
     if (at == before.subjects.end())
         return;
-    queue_security_alert(tx, user_id, security_change::changed, texts::say("Sign-in method removed: {method}"),
-        {{"method", std::string(title_of(provider))}});
+    queue_security_alert(tx, user_id, security_change::changed,
+        texts::say("Sign-in method removed: {method}"), {{"method", std::string(title_of(provider))}});
     if (provider == identity_provider::stepik)
         tx.exec(clear_verification, user_id);
     else

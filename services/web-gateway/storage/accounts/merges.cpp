@@ -218,9 +218,10 @@ void plan_credential_moves(merge_plan& p, const account_credentials& here, accou
 {
     field_merger s(p);
     s.move_or_drop("email", here.email, theirs.email);
-    s.move_or_drop("stepik", here.stepik, theirs.stepik, !here.is_stepik_verified && theirs.is_stepik_verified);
     s.move_or_drop(
-        "telegram", here.telegram, theirs.telegram, !here.is_telegram_verified && theirs.is_telegram_verified);
+        "stepik", here.stepik, theirs.stepik, !here.is_stepik_verified && theirs.is_stepik_verified);
+    s.move_or_drop("telegram", here.telegram, theirs.telegram,
+        !here.is_telegram_verified && theirs.is_telegram_verified);
     s.move_or_drop("google", here.google, theirs.google);
     s.move_or_drop("phone", here.phone, theirs.phone);
     // A password moves only with its email, and never if it had a second factor, because the factor does not move.

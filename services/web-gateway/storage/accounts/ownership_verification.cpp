@@ -34,13 +34,13 @@ struct ownership
     bool is_by_staff = false;  // staff made the account
     bool is_by_author = false; // an author did
     bool has_rivals = false;   // there are courses here that are not that author's
-    std::string tracking_tag;       // the method by which the session began; empty: there is no session
-    std::optional<base::time_point> since{}; // when it began
-    std::optional<std::string> delegated_by{};    // the author who issued the session or the link
+    std::string tracking_tag;  // the method by which the session began; empty: there is no session
+    std::optional<base::time_point> since{};   // when it began
+    std::optional<std::string> delegated_by{}; // the author who issued the session or the link
 };
 BOOST_DESCRIBE_STRUCT(ownership, (),
-    (email, email_verified_at, has_owner, has_role, is_by_staff, is_by_author, has_rivals, tracking_tag, since,
-        delegated_by))
+    (email, email_verified_at, has_owner, has_role, is_by_staff, is_by_author, has_rivals, tracking_tag,
+        since, delegated_by))
 
 constexpr db::statement select_ownership{"accounts.ownership", R"(
     select u.email, u.email_verified_at,
@@ -155,7 +155,8 @@ void revoke_third_party_access(db::transaction& tx, const actor& by, const base:
     const bool starts_over = author_may_have_access(before, proof);
     auto ended =
         starts_over ? revoke_earlier_methods(tx, by, user_id, before, proof) : std::vector<std::string>();
-    const bool is_email_earlier = before.delegated_by || !before.since || before.email_verified_at < before.since;
+    const bool is_email_earlier =
+        before.delegated_by || !before.since || before.email_verified_at < before.since;
     const bool is_email_doubtful =
         !before.email_verified_at || (starts_over && is_staff_issued(before, proof) && is_email_earlier);
     const bool ends_all = starts_over && (is_first || before.delegated_by || !ended.empty());

@@ -23,8 +23,8 @@ constexpr db::statement select_provisional_account{"accounts.is_blank", R"(
 constexpr db::statement record_provisional_merged{
     "accounts.record_provisional_merged", "update accounts.users set merged_into = $2 where id = $1"};
 
-constexpr db::statement select_left_since{
-    "accounts.has_left_since", "select from accounts.unlinked_chats where telegram_id = $1 and left_at >= $2"};
+constexpr db::statement select_left_since{"accounts.has_left_since",
+    "select from accounts.unlinked_chats where telegram_id = $1 and left_at >= $2"};
 
 } // namespace
 

@@ -190,7 +190,8 @@ bool remove_team_member(
         return false;
     tx.exec(delete_idle_seller_rights, user_id);
     write_audit(tx, by, "team.remove", member_audit_target(course_id, user_id),
-        permissions_audit_json(permissions_from_names(db::get<std::vector<std::string>>(gone[0], "permissions"))),
+        permissions_audit_json(
+            permissions_from_names(db::get<std::vector<std::string>>(gone[0], "permissions"))),
         nullptr);
     revoke_overprivileged_keys(tx, by, user_id);
     return true;

@@ -160,9 +160,9 @@ db::param ciphertext_param(const std::optional<std::string>& box)
 pqxx::result write_course(db::transaction& tx, const db::statement& how, const course_with_keys& k)
 {
     const auto& c = k.course;
-    return tx.exec(how, c.id, c.title, c.state, c.source, c.stepik_client_id, db::bytea_param(k.secret_ciphertext),
-        ciphertext_param(k.api_key_box), c.default_subscription, c.access_until, c.sweep_seconds,
-        c.stepik_keys_at, c.boomstream_key_at, c.contact);
+    return tx.exec(how, c.id, c.title, c.state, c.source, c.stepik_client_id,
+        db::bytea_param(k.secret_ciphertext), ciphertext_param(k.api_key_box), c.default_subscription,
+        c.access_until, c.sweep_seconds, c.stepik_keys_at, c.boomstream_key_at, c.contact);
 }
 
 std::string course_audit_target(const course& c)

@@ -9,8 +9,8 @@
 
 namespace coursegate::web_gateway {
 
-BOOST_DESCRIBE_STRUCT(
-    subscription_status, (), (unknown_types, unassigned_videos, exposed_videos, former_buyers, migration_stopped))
+BOOST_DESCRIBE_STRUCT(subscription_status, (),
+    (unknown_types, unassigned_videos, exposed_videos, former_buyers, migration_stopped))
 
 namespace {
 

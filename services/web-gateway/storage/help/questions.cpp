@@ -164,7 +164,8 @@ void notify_staff_of_question(db::transaction& tx, const question_thread& q, con
 
 void notify_asker_of_answer(db::transaction& tx, const question_thread& q, const std::string& fact)
 {
-    events::notification_requested n(events::sender::reply(), q.user_id, fact, say("Your question has been answered"),
+    events::notification_requested n(events::sender::reply(), q.user_id, fact,
+        say("Your question has been answered"),
         say("If anything is still unclear, reply in the same conversation."));
     n.course_id = q.course_id;
     n.urgent = q.in_bot; // a reply in a chat comes to people who want no notifications, too

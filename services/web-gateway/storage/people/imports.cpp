@@ -313,8 +313,8 @@ new_user new_user_from_row(const base::keyring& keys, const base::uuid& import_i
 {
     auto out = db::read<new_user>(r);
     if (!r["code_ciphertext"].is_null())
-        out.first_code =
-            decrypt_access_code(keys, import_id, db::get<int>(r, "line"), db::get_bytes(r, "code_ciphertext"));
+        out.first_code = decrypt_access_code(
+            keys, import_id, db::get<int>(r, "line"), db::get_bytes(r, "code_ciphertext"));
     return out;
 }
 
@@ -471,7 +471,8 @@ std::vector<import_row> list_import_rows(db::transaction& tx, const base::keyrin
             one.error = row_error{std::move(column), db::get<std::string>(r, "error_reason"),
                 deserialize_row_error(db::get_optional<std::string>(r, "error_message"))};
         if (one.outcome == "created" && !r["code_ciphertext"].is_null())
-            one.generated_code = decrypt_access_code(keys, import_id, one.line, db::get_bytes(r, "code_ciphertext"));
+            one.generated_code =
+                decrypt_access_code(keys, import_id, one.line, db::get_bytes(r, "code_ciphertext"));
         out.push_back(std::move(one));
     }
     return out;

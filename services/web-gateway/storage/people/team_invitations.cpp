@@ -137,7 +137,8 @@ bool confirm_team_invitation(db::transaction& tx, const actor& by, const base::u
         return false;
     const auto user_id = db::get<base::uuid>(rows[0], "accepted_by");
     set_member_permissions(tx, by, manager, course_id, user_id,
-        permissions_from_names(db::get<std::vector<std::string>>(rows[0], "permissions")), non_member_policy::add);
+        permissions_from_names(db::get<std::vector<std::string>>(rows[0], "permissions")),
+        non_member_policy::add);
     events::notification_requested n(events::sender::school(), user_id, "team_joined/" + base::to_string(id),
         say("You have joined the team"), say("The author of “{course}” added you to the team."),
         {{"course", require_course(tx, course_id, "course").name()}});

@@ -81,7 +81,8 @@ email_code_result verify_email_code(
         }
     for (const auto& r : open) {
         tx.exec(count_wrong_code, db::get<base::uuid>(r, "sign_in_id"));
-        out.may_try_again = out.may_try_again || db::get<int>(r, "failed_attempts") + 1 < max_email_code_attempts;
+        out.may_try_again =
+            out.may_try_again || db::get<int>(r, "failed_attempts") + 1 < max_email_code_attempts;
     }
     return out;
 }

@@ -35,7 +35,8 @@ std::map<int, base::secret> load_boomstream_codes(
     for (const auto& r : tx.exec(select_codes, user_id, parts, subscriptions, videos)) {
         const auto buyer = db::get<base::uuid>(r, "buyer_id");
         const auto row = base::to_string(buyer);
-        auto code = keys.decrypt({"access.buyers", "hash_ciphertext", row}, db::get_bytes(r, "hash_ciphertext"));
+        auto code =
+            keys.decrypt({"access.buyers", "hash_ciphertext", row}, db::get_bytes(r, "hash_ciphertext"));
         if (code.has_value())
             out.emplace(db::get<int>(r, "part"), std::move(*code));
         else

@@ -35,8 +35,8 @@ constexpr db::statement use_link{"accounts.use_play_link", R"(
 constexpr db::statement select_link{"accounts.find_play_link", R"(
     select *, used_at is not null as is_used from accounts.play_links where session_id = $1 and id_hash = $2)"};
 
-constexpr db::statement update_lookup_request{
-    "accounts.update_lookup_request", "update accounts.play_links set diagnosis_request_id = $2 where link_id = $1"};
+constexpr db::statement update_lookup_request{"accounts.update_lookup_request",
+    "update accounts.play_links set diagnosis_request_id = $2 where link_id = $1"};
 
 constexpr db::statement upsert_watched{"accounts.upsert_watched",
     "insert into accounts.lesson_views as w (course_id, lesson_id, user_id) values ($1, $2, $3)"

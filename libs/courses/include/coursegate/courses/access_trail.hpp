@@ -77,7 +77,7 @@ struct trail_grant
     std::optional<base::time_point> end_date{};
     bool is_lent = false;        // the grant ends with the entitlement that unlocked it
     bool has_lapsed = false;     // closed because that entitlement has ended
-    std::string delegated_by{};       // of a grant that has lapsed: the service whose entitlement had unlocked it
+    std::string delegated_by{};  // of a grant that has lapsed: the service whose entitlement had unlocked it
     bool has_no_devices = false; // unlocked, but plays only on devices that the student has used before
 
     std::vector<std::string> videos{}; // the lesson's videos that have a working code through this grant
@@ -96,9 +96,9 @@ struct trail_watching
 struct trail_decision
 {
     bool open = false;
-    std::string reason;                       // courses::reason, as a word
-    std::optional<std::string> by{};          // who granted or closed it manually, …
-    std::optional<std::string> because{};     // … and why, for staff
+    std::string reason;                              // courses::reason, as a word
+    std::optional<std::string> by{};                 // who granted or closed it manually, …
+    std::optional<std::string> because{};            // … and why, for staff
     std::optional<std::string> message_to_student{}; // what the student may read about it
     std::optional<base::time_point> decided_at{};
 };
@@ -159,15 +159,15 @@ enum class stage
     left_course,       // Stepik listed the student earlier, but no longer does
     teaches,           // Stepik lists the user as staff, and keeps no progress for staff
     stepik_unreadable, // progress decides, and it can't be read now
-    purchase_required,      // the course is reserved: it unlocks only for buyers
+    purchase_required, // the course is reserved: it unlocks only for buyers
     steps_missing,
     waits_for_days,
     waits_for_previous,
     waits_for_author, // rule `manual`
     cannot_be_passed, // the author set on_pass on a lesson without tasks
     not_in_course,    // Stepik no longer lists the lesson
-    pending,           // in the queue to Boomstream
-    requested,            // the call to Boomstream is in flight
+    pending,          // in the queue to Boomstream
+    requested,        // the call to Boomstream is in flight
     retrying,         // refused; retried automatically
     needs_author,     // refused, and only a person can fix it
     being_decided,    // all conditions are met; the next evaluation unlocks the lesson

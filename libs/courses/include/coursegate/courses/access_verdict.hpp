@@ -90,23 +90,23 @@ struct student_status
 // Published as text in access.v_lesson_decision.
 enum class reason
 {
-    passed,          // unlocked: every task is passed
-    always,          // unlocked: by rule, for every account
-    enrolled,        // unlocked: by rule, enrolled on Stepik
-    with_previous,   // unlocked: with the lesson before it
-    days_passed,     // unlocked: enough days since joining
+    passed,           // unlocked: every task is passed
+    always,           // unlocked: by rule, for every account
+    enrolled,         // unlocked: by rule, enrolled on Stepik
+    with_previous,    // unlocked: with the lesson before it
+    days_passed,      // unlocked: enough days since joining
     granted_manually, // unlocked: a person granted it
-    entitled,        // unlocked: bought, given or won, as another slice says
-    stays_open,      // unlocked: was unlocked earlier, today's rule would not unlock it
+    entitled,         // unlocked: bought, given or won, as another slice says
+    stays_open,       // unlocked: was unlocked earlier, today's rule would not unlock it
 
-    purchase_required,      // the course is reserved, and the student has nothing that lets them in
+    purchase_required, // the course is reserved, and the student has nothing that lets them in
     not_passed,        // tasks are missing
     cannot_be_passed,  // the rule says on_pass, and the lesson has no task
     previous_not_open, // waits for the lesson before it
     not_enrolled,      // not enrolled in the course on Stepik, as far as we have read
     too_early,         // after_days: the day has not come
     waits_for_author,  // manual
-    locked_manually,    // a person closed it
+    locked_manually,   // a person closed it
     not_in_course,     // the lesson is not part of the course (any more)
     no_stepik_account, // the account is not linked to Stepik, so there is no progress to look at
     left_course,       // the student has left the course on Stepik: nothing new unlocks

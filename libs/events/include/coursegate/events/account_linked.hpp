@@ -13,7 +13,7 @@ struct account_linked
 
     base::uuid user_id{};                         // the account at Coursegate
     std::optional<std::int64_t> stepik_user_id{}; // Stepik's id of the student, where it is known
-    std::optional<base::uuid> merged_into{};        // the account was merged into this other account
+    std::optional<base::uuid> merged_into{};      // the account was merged into this other account
 
     // "user/<uuid>"
     std::string subject() const { return subject_of_user(user_id); }

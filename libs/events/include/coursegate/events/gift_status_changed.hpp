@@ -28,7 +28,8 @@ inline constexpr std::string_view bot_limit_reached = "bot_limit_reached"; // Te
 inline constexpr std::string_view gone = "gone";                           // not in the bot's list any more
 inline constexpr std::string_view receiver_declines = "receiver_declines";
 inline constexpr std::string_view not_in_their_country = "not_in_their_country";
-inline constexpr std::string_view no_chat_with_bot = "no_chat_with_bot"; // also: the account has no Telegram, or is gone
+inline constexpr std::string_view no_chat_with_bot =
+    "no_chat_with_bot"; // also: the account has no Telegram, or is gone
 inline constexpr std::string_view not_in_channel = "not_in_channel";
 inline constexpr std::string_view price_changed = "price_changed";
 inline constexpr std::string_view text_refused = "text_refused";

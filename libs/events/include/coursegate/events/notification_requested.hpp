@@ -94,8 +94,8 @@ struct notification_requested
     std::optional<bool> is_in_person{};
 
     notification_requested() = default; // for decoding
-    notification_requested(sender from, const base::uuid& recipient, std::string about, std::string_view in_short,
-        std::string_view in_full, std::map<std::string, std::string> args = {})
+    notification_requested(sender from, const base::uuid& recipient, std::string about,
+        std::string_view in_short, std::string_view in_full, std::map<std::string, std::string> args = {})
         : user_id(recipient), fact(std::move(about)), heading(in_short), text(in_full),
           values(std::move(args)), course_id(from.course_id), sender_course_id(from.offering_course_id),
           is_requested(from.is_requested)

@@ -11,12 +11,12 @@ struct notification_sent
     static constexpr std::string_view type = "notification_sent";
     static constexpr int version = 1;
 
-    base::uuid notification_id{};               // one message may cover several courses
+    base::uuid notification_id{};         // one message may cover several courses
     base::uuid user_id{};                 // the account at Coursegate
     std::string channel;                  // "telegram" | "email"
     std::int64_t course_id = 0;           // Stepik's id of the course
     std::vector<std::int64_t> lesson_ids; // the lessons whose videos the notification names, ascending
-    base::time_point notified_at{};           // when Telegram or the mail server accepted the notification
+    base::time_point notified_at{};       // when Telegram or the mail server accepted the notification
 
     // "user/<id>"
     std::string subject() const { return subject_of_user(user_id); }

@@ -34,7 +34,7 @@ struct queued_email
     std::optional<base::time_point> until{};      // the expiry: after this time the email is not sent
     std::optional<base::time_point> not_before{}; // the first attempt; nullopt: at once
     base::time_point written_at{};                // by the database's clock
-    int attempt_count = 0;                                // including the current attempt
+    int attempt_count = 0;                        // including the current attempt
     std::string mailbox{}; // input::normalize_mailbox(to), for the budget; empty: `to` itself
     std::string source{};  // who requested it, such as a hash of a network; empty: nobody did
 };
@@ -49,8 +49,8 @@ std::optional<queued_email> claim_due_email(db::transaction& tx, int daily_budge
 
 enum class final_status
 {
-    sent,   // the server has it
-    failed, // refused permanently, still failing after twelve hours, or expired
+    sent,        // the server has it
+    failed,      // refused permanently, still failing after twelve hours, or expired
     unconfirmed, // it may have arrived: the connection broke twice after the text had begun to go out
 };
 

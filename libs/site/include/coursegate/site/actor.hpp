@@ -19,9 +19,9 @@ struct actor
     std::optional<std::string>
         why{}; // the reason, where one was given; colleagues read it, students never do
     std::optional<std::string> message_to_student{}; // the note for the student; empty: a neutral sentence
-    std::string address;                      // where the request came from, or empty
-    std::optional<base::uuid> api_key_id{};   // the API key, if the person acted through a program
-    std::optional<std::string> through{};     // our daemon that acts for the person: "telegram-bot"
+    std::string address;                             // where the request came from, or empty
+    std::optional<base::uuid> api_key_id{};          // the API key, if the person acted through a program
+    std::optional<std::string> through{};            // our daemon that acts for the person: "telegram-bot"
 
     // What events and other daemons call the actor: the person where known, else the token.
     const std::string& name() const { return on_behalf_of ? *on_behalf_of : who; }

@@ -135,8 +135,8 @@ async::task<response> handle_buy_button(bot_context& ctx, const update_context& 
     gateway_call call;
     call.method = "POST";
     call.path = "/v1/me/purchases";
-    call.body = {{"product_id", base::to_string(*product_id)}, {"payment_method", "stars"}, {"currency", "XTR"},
-        {"amount", std::to_string(stars)}};
+    call.body = {{"product_id", base::to_string(*product_id)}, {"payment_method", "stars"},
+        {"currency", "XTR"}, {"amount", std::to_string(stars)}};
     const bool renews = pressed.string_at(3) == "renews";
     if (renews)
         call.body["renews"] = true;

@@ -19,7 +19,7 @@ struct star_product
     std::string title;
     std::int64_t stars = 0;
     std::string seller;
-    std::string contact;              // the seller's; may be empty
+    std::string contact;             // the seller's; may be empty
     std::optional<int> seats_left{}; // nullopt: unlimited
 };
 

@@ -89,7 +89,8 @@ void record_refund_rejected(db::transaction& tx, const std::string& charge_id, c
     const std::string& refusal)
 {
     for (const auto& r : tx.exec(update_refused, charge_id, request_id, refusal))
-        outbox::add(tx, "telegram-bot", events::stars_request_completed{db::get<base::uuid>(r, "payment_id")});
+        outbox::add(
+            tx, "telegram-bot", events::stars_request_completed{db::get<base::uuid>(r, "payment_id")});
 }
 
 void record_renewal_stopped(db::transaction& tx, const std::string& charge_id)

@@ -98,8 +98,8 @@ constexpr db::statement update_gift_paid_before{"telegram.claim_stray_gift", R"(
       transaction_id = stray.transaction_id, stars = stray.stars
     from stray where purchase_id = $1 returning purchase_id)"};
 
-constexpr db::statement delete_unmatched_gifts{
-    "telegram.delete_unmatched_gifts", "delete from unmatched_gifts where found_at < now() - interval '30 days'"};
+constexpr db::statement delete_unmatched_gifts{"telegram.delete_unmatched_gifts",
+    "delete from unmatched_gifts where found_at < now() - interval '30 days'"};
 
 // Telegram's inner payment form can be paid for ten minutes.
 constexpr db::statement update_gifts_absent{"telegram.settle_absent_gifts", R"(

@@ -92,19 +92,21 @@ void add_event_guest(
     const auto types = list_guest_ticket_types(tx, who, guest.show_id);
     const auto type = std::ranges::find(types, guest.ticket_type_id, &guest_ticket_type::ticket_type_id);
     if (type == types.end())
-        throw site::validation_error("ticket_type_id", texts::say("This ticket type is no longer available."));
+        throw site::validation_error(
+            "ticket_type_id", texts::say("This ticket type is no longer available."));
     const bool has_ticket = !tx.exec(select_guest_ticket, guest.show_id, guest.email).empty();
     // Who may not read the attendee list must not learn it address by address.
     if (has_ticket && site::rights_of(who, right::students).can_view(type->course_id))
         throw site::validation_error("email", texts::say("This person already has a ticket."));
     if (type->is_sold_out())
-        throw site::validation_error(
-            "ticket_type_id", texts::say("No seats are left, and a guest also needs a seat. Add seats first."));
+        throw site::validation_error("ticket_type_id",
+            texts::say("No seats are left, and a guest also needs a seat. Add seats first."));
     if (has_ticket)
         return;
     const auto user_id = find_or_create_guest(tx, keys, who, by, guest, type->course_id);
     outbox::add(tx, service_name,
-        events::free_order_requested{guest.order_id, guest.ticket_type_id, user_id, who.user_id}, cause_of(by));
+        events::free_order_requested{guest.order_id, guest.ticket_type_id, user_id, who.user_id},
+        cause_of(by));
 }
 
 } // namespace coursegate::web_gateway

@@ -41,8 +41,8 @@ constexpr db::statement update_upload_settled{"catalog.settle_upload", R"(
 
 } // namespace
 
-const db::due_condition upload_check_is_due{
-    std::chrono::seconds(2), "(select min(next_check_at) from catalog.uploads where state = 'waiting') <= now()"};
+const db::due_condition upload_check_is_due{std::chrono::seconds(2),
+    "(select min(next_check_at) from catalog.uploads where state = 'waiting') <= now()"};
 
 std::optional<recording_upload> recording_to_upload(
     db::transaction& tx, std::int64_t course_id, const base::uuid& show_id, std::int64_t lesson_id)
