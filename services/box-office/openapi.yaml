@@ -1,7 +1,7 @@
 # The JSON API of box-office, behind web-gateway; proto-schemas/http/merge puts it beside that of the others.
 tags:
   - {name: wallet, description: Your tickets and calendar feed.}
-  - {name: shows, description: Events and webinars (`shows` in the API) and their ticket types (`ticket_types`).}
+  - {name: shows, description: Events and webinars (`shows` in the API) and their ticket types.}
   - {name: ticket-actions, description: 'Ticket transfers, returns and signing keys.'}
   - {name: attendance, description: Event analytics and attendees.}
   - {name: entrances, description: Check-in and scanner links.}

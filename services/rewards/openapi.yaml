@@ -582,7 +582,7 @@ paths:
       x-scope: rewards
       summary: List the certificate templates of your courses
       description: >-
-        A template (`design` in the API) defines the requirements and text of a certificate. Requires permission in all
+        A template defines the requirements and text of a certificate. Requires permission in all
         of its courses.
       responses:
         '200':

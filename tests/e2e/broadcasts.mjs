@@ -26,7 +26,7 @@ const server = new SMTPServer({
   },
 });
 await new Promise((listening) => { server.listen(port, '127.0.0.1', listening); });
-const inTelegram = async () => (await (await fetch(chat)).json()).messages.filter((m) => m.text?.includes('Hello, Olga!') && m.text.includes('giving you problems'));
+const inTelegram = async () => (await (await fetch(chat)).json()).messages.filter((m) => m.text?.includes('Hello, Olga!') && m.text.includes('giving you trouble'));
 
 async function waitUntilSent(page, result) {
   for (let attempt_count = 0; !await page.getByRole('status').getByText(result).isVisible(); ++attempt_count) {

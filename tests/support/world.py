@@ -701,8 +701,8 @@ class World:
 
     def assert_no_dead_letters(self):
         state = json.loads(self.ctl("status", "--json", check=False).stdout)
-        dead_letter_count = {q["name"]: q["dead_letter_count"] for q in state["queues"] if q["dead_letter_count"]}
-        if dead_letter_count:
+        dead_letters = {q["name"]: q["dead_letter_count"] for q in state["queues"] if q["dead_letter_count"]}
+        if dead_letters:
             raise Failed(
-                f"dead_letter_count messages: {dead_letter_count}\n{self.ctl('dead', 'list', check=False).stdout}"
+                f"dead letters: {dead_letters}\n{self.ctl('dead-letters', 'list', check=False).stdout}"
             )

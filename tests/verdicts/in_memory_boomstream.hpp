@@ -58,7 +58,7 @@ private:
         for (const auto& id : p.withdrawn)
             std::erase_if(student.grants, [&](const auto& g) { return g.id == id; });
         for (const auto& id : p.regranted) {
-            find_grant(id).state = state::wanted;
+            find_grant(id).state = state::pending;
             find_grant(id).revoked_by.clear();
             find_grant(id).is_entitled = false;
             find_grant(id).entitled_by.clear();
@@ -122,7 +122,7 @@ private:
                 buyers[b.subscription] = b.ends_at;
                 b.state = boomstream_grant::buyer_state::live;
                 for (auto& g : student.grants)
-                    if (g.subscription == b.subscription && g.state == state::wanted)
+                    if (g.subscription == b.subscription && g.state == state::pending)
                         g.state = state::confirmed;
                 done = true;
             }

@@ -69,18 +69,18 @@ std::optional<order_state> next_state(order_state s, order_trigger n)
 std::optional<payment_state> next_state(payment_state s, payment_trigger n)
 {
     using enum payment_state;
-    const bool is_pending = s == wanted || s == asked || s == open;
+    const bool is_pending = s == pending || s == requested || s == open;
     switch (n) {
     case payment_trigger::requesting:
-        if (s == wanted)
-            return asked;
+        if (s == pending)
+            return requested;
         break;
     case payment_trigger::accepted:
-        if (s == wanted || s == asked)
+        if (s == pending || s == requested)
             return open;
         break;
     case payment_trigger::refused:
-        if (s == wanted || s == asked)
+        if (s == pending || s == requested)
             return failed;
         break;
     case payment_trigger::succeeded:

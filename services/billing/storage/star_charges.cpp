@@ -158,10 +158,10 @@ void schedule_stars_poll(db::transaction& tx, const base::uuid& payment_id)
 {
     schedule_payment_poll(tx, payment_id);
     for (const auto& r : tx.exec(select_star_refunds, payment_id)) {
-        webhook_event description;
-        description.object_id = db::get<std::string>(r, "object_id");
-        description.refund_id = description.object_id;
-        schedule_payment_poll(tx, db::get<base::uuid>(r, "account_id"), description);
+        webhook_event event;
+        event.object_id = db::get<std::string>(r, "object_id");
+        event.refund_id = event.object_id;
+        schedule_payment_poll(tx, db::get<base::uuid>(r, "account_id"), event);
     }
     for (const auto& r : tx.exec(select_cancelled_in_telegram, payment_id))
         cancel_subscription(tx, db::get<base::uuid>(r, "subscription_id"), cancel_reason::buyer);

@@ -36,7 +36,7 @@ TEST_CASE("the transitions used in SQL match the state machine functions")
     check_transitions({o::open, o::paid, o::expired, o::cancelled, o::refunded},
         {order_trigger::fully_paid, order_trigger::timed_out, order_trigger::cancelled,
             order_trigger::reversed});
-    check_transitions({p::wanted, p::asked, p::open, p::succeeded, p::cancelled, p::failed},
+    check_transitions({p::pending, p::requested, p::open, p::succeeded, p::cancelled, p::failed},
         {payment_trigger::requesting, payment_trigger::accepted, payment_trigger::refused,
             payment_trigger::succeeded, payment_trigger::cancelled});
     check_transitions(

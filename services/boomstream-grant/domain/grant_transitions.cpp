@@ -23,16 +23,16 @@ bool is_valid_transition(grant_state from, grant_state to)
 {
     using enum grant_state;
     switch (from) {
-    case wanted:
-        return to == asked || to == confirmed || to == failed || to == revoked;
-    case asked:
-        return to == confirmed || to == failed || to == wanted;
+    case pending:
+        return to == requested || to == confirmed || to == failed || to == revoked;
+    case requested:
+        return to == confirmed || to == failed || to == pending;
     case failed:
-        return to == wanted || to == asked || to == confirmed || to == revoked;
+        return to == pending || to == requested || to == confirmed || to == revoked;
     case confirmed:
         return to == revoked;
     case revoked:
-        return to == wanted;
+        return to == pending;
     }
     return false;
 }

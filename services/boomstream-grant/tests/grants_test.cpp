@@ -11,12 +11,12 @@ using namespace std::chrono_literals;
 TEST_CASE("a grant allows only valid state transitions")
 {
     using enum grant_state;
-    const std::set<std::pair<grant_state, grant_state>> transitions{{wanted, asked}, {wanted, confirmed},
-        {wanted, failed}, {wanted, revoked}, {asked, confirmed}, {asked, failed}, {asked, wanted},
-        {failed, wanted}, {failed, asked}, {failed, confirmed}, {failed, revoked}, {confirmed, revoked},
-        {revoked, wanted}};
-    for (const auto from : {wanted, asked, confirmed, failed, revoked})
-        for (const auto to : {wanted, asked, confirmed, failed, revoked}) {
+    const std::set<std::pair<grant_state, grant_state>> transitions{{pending, requested}, {pending, confirmed},
+        {pending, failed}, {pending, revoked}, {requested, confirmed}, {requested, failed}, {requested, pending},
+        {failed, pending}, {failed, requested}, {failed, confirmed}, {failed, revoked}, {confirmed, revoked},
+        {revoked, pending}};
+    for (const auto from : {pending, requested, confirmed, failed, revoked})
+        for (const auto to : {pending, requested, confirmed, failed, revoked}) {
             CAPTURE(to_string(from), to_string(to));
             CHECK(is_valid_transition(from, to) == transitions.contains({from, to}));
         }

@@ -27,9 +27,9 @@ TEST_CASE(
     int notified = 0;
     testkit::run(loop, [&]() -> async::task<void> {
         co_await pool.start();
-        async::task_group attempt_count(loop.get_executor());
+        async::task_group attempts(loop.get_executor());
         for (int i = 0; i < 64; ++i)
-            attempt_count.spawn("try", [&]() -> async::task<void> {
+            attempts.spawn("try", [&]() -> async::task<void> {
                 const auto params = w.make_submission();
                 auto body = [&](db::transaction& tx) {
                     return create_submission(tx, test_actor(), anna, params);
@@ -38,7 +38,7 @@ TEST_CASE(
                 made += used.created ? 1 : 0;
                 notified += !used.created && used.left.next_at > base::now() ? 1 : 0;
             });
-        co_await attempt_count.close(false);
+        co_await attempts.close(false);
         co_await pool.stop();
     });
     CHECK(made == 2);

@@ -214,7 +214,7 @@ async::task<gateway_result<std::vector<failure_group>>> staff_api::list_failures
 
 async::task<gateway_result<std::vector<dead_letter_queue>>> staff_api::list_dead_letters()
 {
-    const auto a = co_await get("/v1/dead-messages");
+    const auto a = co_await get("/v1/dead-letters");
     const auto read = [](const nlohmann::json& j) {
         return dead_letter_queue{string_field(j, "queue"), integer_field(j, "dead_letter_count")};
     };
@@ -295,7 +295,7 @@ async::task<gateway_result<bool>> staff_api::redrive_dead_letters(
     nlohmann::json body;
     body["reason"] = std::move(reason);
     const auto a =
-        co_await post("/v1/dead-messages/" + base::percent_encode(queue), std::move(body), std::move(key));
+        co_await post("/v1/dead-letters/" + base::percent_encode(queue), std::move(body), std::move(key));
     co_return parse_response<bool>(a, [](const nlohmann::json&) { return true; });
 }
 

@@ -49,7 +49,7 @@ std::unique_ptr<async::loop> make_gift_worker(runtime::slice_daemon& daemon, std
     daemon.subscriptions().on<events::gift_status_changed>("rewards.gifts", "gifts_on_answer", wakes);
     daemon.subscriptions().on<events::gift_list_changed>("rewards.gifts", "gifts_on_list", wakes);
     daemon.run_periodically(
-        one_day, "old-catalog_changes", [&db] { return db.transact(purge_old_catalog_changes); });
+        one_day, "purge-catalog-changes", [&db] { return db.transact(purge_old_catalog_changes); });
     daemon.run_periodically(
         std::chrono::hours(1), "gone-bots", [&db] { return db.transact(delete_orphaned_rules); });
     return out;

@@ -21,7 +21,7 @@ public:
     payment_webhooks(async::executor ex, world& w, wait_registry& waiting);
     ~payment_webhooks() override;
 
-    std::string_view name() const override { return "payment-notifications"; }
+    std::string_view name() const override { return "payment-webhooks"; }
     async::task<void> start() override;
     async::task<void> stop() override;
     async::health check() const override { return {}; }

@@ -44,7 +44,7 @@ void wire_sales(wiring& w)
         "stage.tips", "stage.tips.on_entitlement_changed", on_tip_paid{ctx.db});
     w.daemon.run_periodically(
         std::chrono::seconds(5), "tip", [&ctx] { return reconcile_and_post_tips(ctx); });
-    w.daemon.run_periodically(std::chrono::hours(1), "purge-tip",
+    w.daemon.run_periodically(std::chrono::hours(1), "purge-tips",
         [&ctx]() -> async::task<void> { co_await ctx.db.transact(purge_tips); });
 }
 
