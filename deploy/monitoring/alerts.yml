@@ -16,10 +16,10 @@ groups:
           summary: A lesson was passed {{ $value | humanizeDuration }} ago, and its video is still locked
           runbook: docs/operations/runbook.md#grantsdelayed
       - alert: CanaryBroken # monitor has tried it twice
-        expr: max by (piece) (coursegate_canary_broken) == 1
+        expr: max by (component) (coursegate_canary_broken) == 1
         labels: {severity: page}
         annotations:
-          summary: The canary check from Stepik to an unlocked video is failing at {{ $labels.piece }}
+          summary: The canary check from Stepik to an unlocked video is failing at {{ $labels.component }}
           runbook: docs/operations/runbook.md#canarybroken
       # The objective is that 95% of videos unlock within the target. Fires when the error budget burns at six times
       # the allowed rate, or at twice that rate for half a day. The second, short window clears the alert soon after
@@ -55,7 +55,7 @@ groups:
       - alert: BotLagging
         expr: >-
           max(coursegate_telegram_oldest_update_seconds) > 60
-          or max(coursegate_telegram_oldest_message_seconds{lane!="broadcast"}) > 300
+          or max(coursegate_telegram_oldest_message_seconds{priority!="broadcast"}) > 300
           or max by (bot) (coursegate_telegram_poll_age_seconds) > 120
         for: 1m
         labels: {severity: page}

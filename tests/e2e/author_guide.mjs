@@ -141,7 +141,7 @@ const plans = {
   messages: {
     'Send a broadcast': {
       Message: [otherCase], 'All contacts': see, Subject: 'News', 'Message text': 'A new module is out.', 'Edit message': otherCase,
-      4: inTurn(press(/^Send to/), (page) => page.waitForURL(/\/admin\/letters\//)),
+      4: inTurn(press(/^Send to/), (page) => page.waitForURL(/\/admin\/messages\//)),
     },
     'Combine filters': {
       Group: [(page) => page.getByLabel('Group').selectOption({ label: 'Attended “Open evening”' }), (page) => page.getByLabel('Group').selectOption({ label: 'Bought after “Open evening”' })],

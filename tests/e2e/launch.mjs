@@ -66,7 +66,7 @@ await inBrowser('launch', async ({ signedIn, checkPage }) => {
   await click(author.locator('.message-form button:visible'));
   await checkPage(author, 'message');
   await press('Отправить 1 получателю');
-  await author.waitForURL(/\/admin\/letters\//);
+  await author.waitForURL(/\/admin\/messages\//);
 
   console.log(`${pages.size} pages, ${typed.length} fields, ${clicks} clicks from the event to the message:`, ...pages);
   assert.ok(pages.size <= 10 && clicks <= 4);

@@ -80,12 +80,12 @@ await task('why is one stuck?', curator, 1, 1, async ({ link, sees }) => {
 await task('write to one', curator, null, 2, async ({ page, link, press }) => {
   await link('Send a message');
   await press('Send to 1 student');
-  await page.waitForURL(/\/admin\/letters\//);
+  await page.waitForURL(/\/admin\/messages\//);
 });
 await task('write to all who are stuck', curator, null, 2, async ({ page, link, press }) => {
   await link('Message these students', 'stuck');
   await press('Send to 22 students');
-  await page.waitForURL(/\/admin\/letters\//);
+  await page.waitForURL(/\/admin\/messages\//);
 });
 await task('open a lesson by hand', curator, 2, 2, async ({ page, link, press, sees }) => {
   await link('Help student');

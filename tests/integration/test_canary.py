@@ -21,11 +21,11 @@ def test_the_canary_passes_and_names_a_broken_provider(world):
     def failing_steps():
         text = call(f"http://127.0.0.1:{world.admin_ports['monitor']}", "GET", "/metrics")[1]
         reported = {
-            line.split('piece="')[1].split('"')[0]: line.endswith(" 1")
+            line.split('component="')[1].split('"')[0]: line.endswith(" 1")
             for line in text.splitlines()
             if line.startswith("coursegate_canary_broken{")
         }
-        return None if not reported else [piece for piece, is_broken in reported.items() if is_broken]
+        return None if not reported else [component for component, is_broken in reported.items() if is_broken]
 
     def canary_succeeds():
         good = world.metric("monitor", "coursegate_canary_last_success_timestamp_seconds")

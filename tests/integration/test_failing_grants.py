@@ -22,7 +22,7 @@ def test_unconfirmed_calls_are_reported_within_five_minutes(world):
     eventually(60, "the first lesson is open", world.grants)
 
     def reported_problems():
-        return {fault["kind"]: fault for fault in world.gateway("GET", "/v1/problems")["last_error"]}
+        return {fault["kind"]: fault for fault in world.gateway("GET", "/v1/problems")["problems"]}
 
     world.control("POST", "/faults", {"target": "boomstream", "kind": "bad_gateway_html", "share": 1})
     started_at = time.monotonic()

@@ -23,14 +23,14 @@ REFUSED = {
     "damaged or incomplete": PHOTO[:1000],
     "HEIC files are not supported": b"\0\0\0\x18ftypheic\0\0\0\0mif1heic",
 }
-LOGO = "select mark from catalog.school"
+LOGO = "select logo from catalog.school"
 POSTER = "select jpeg from tickets.posters"
 BACKGROUND = "select jpeg from posts.pictures"
 SIGNATURE = "select png from rewards.signature_pictures"
 LANDING = "select jpeg from billing.product_pictures where kind = "
 ROUTES = [  # the path, the field, where the image is stored, and the photo's size there
-    ("/admin/school", "mark", LOGO, (192, 256)),
-    ("/v1/school", "mark", LOGO, (192, 256)),
+    ("/admin/school", "logo", LOGO, (192, 256)),
+    ("/v1/school", "logo", LOGO, (192, 256)),
     ("/admin/events/{show}/edit", "poster", POSTER, (960, 1280)),
     ("/v1/shows/{show}", "poster", POSTER, (960, 1280)),
     ("/admin/posts/{post}/picture", "picture", BACKGROUND, (1200, 1600)),

@@ -166,7 +166,7 @@ def test_full_disk_stops_the_recording_but_not_the_stream(school):
     def reported_problems():
         return [
             fault["kind"]
-            for fault in world.gateway("GET", "/v1/problems")["last_error"]
+            for fault in world.gateway("GET", "/v1/problems")["problems"]
             if fault["kind"].startswith("recording")
         ]
 

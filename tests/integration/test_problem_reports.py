@@ -67,7 +67,7 @@ def stale_backup_sql(what):
 
 def failed_draft_sql(kind, failure):
     return (
-        f"insert into posts.drafts (course_id, kind, wish, state, tokens, failure, finished_at) values (5, '{kind}', '', 'failed', 0, '{failure}', now())",
+        f"insert into posts.drafts (course_id, kind, prompt, state, tokens, failure, finished_at) values (5, '{kind}', '', 'failed', 0, '{failure}', now())",
         "delete from posts.drafts",
     )
 
@@ -314,7 +314,7 @@ def test_a_fault_is_shown_to_its_readers_only(world, readers, inject, name):
             readers[0].page("/admin/problems").count(translate_to_russian("Stepik and Boomstream are responding.")) == 2
         ), f"{name}: its course is shown as working"
     assert translate_to_russian(kind["advice"]) in readers[2].page("/admin"), f"{name}: Today has no remedy"
-    reported = [(fault["kind"], fault["advice"]) for fault in world.gateway("GET", "/v1/problems")["last_error"]]
+    reported = [(fault["kind"], fault["advice"]) for fault in world.gateway("GET", "/v1/problems")["problems"]]
     assert reported == [(name, kind["advice"])], f"{name}: the API reports {reported}"
 
 
@@ -323,7 +323,7 @@ def test_a_disabled_wal_archive_reaches_health_status_and_doctor(world, readers)
     assert "ok      backup" not in world.ctl("doctor", check=False).stdout
     world.sql("insert into accounts.backups values ('backup', now(), now(), ''), ('archive', now(), null, '')")
     try:
-        assert [fault["kind"] for fault in world.gateway("GET", "/v1/problems")["last_error"]] == ["backup"]
+        assert [fault["kind"] for fault in world.gateway("GET", "/v1/problems")["problems"]] == ["backup"]
         assert translate_to_russian(reason) in readers[2].page("/admin/problems")
         for command in ("status", "doctor"):
             done = world.ctl(command, check=False)

@@ -99,7 +99,7 @@ def test_stock_matches_orders_and_is_never_oversold():
         eventually(
             120,
             "the checker has looked",
-            lambda: world.sql("select from billing.ledger_check_cursor where previewed > %s", now),
+            lambda: world.sql("select from billing.ledger_check_cursor where checked_at > %s", now),
         )
         wrong = world.sql(WRONG) + world.sql("select what from billing.ledger_errors")
         assert not wrong, f"what does not add up: {wrong[:3]}"

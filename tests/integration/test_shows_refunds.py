@@ -80,7 +80,7 @@ def test_cancelled_show_refunds_each_order_once():
         eventually(
             120,
             "the checker has looked",
-            lambda: world.sql("select 1 from billing.ledger_check_cursor where previewed > %s", now),
+            lambda: world.sql("select 1 from billing.ledger_check_cursor where checked_at > %s", now),
             0.5,
         )
         assert not count("billing.ledger_errors") and not count(

@@ -201,7 +201,7 @@ def author_conversation(world, author, student, lessons):
     c = Conversation(world, author + OFFSET, "an author")
     enable_staff_commands(world)
     c.write("/admin")
-    c.press("staff_trouble")
+    c.press("staff_problems")
     c.press("staff_today")
     c.press("staff_find")
     c.write(str(student), "<Stepik's number of the student>")

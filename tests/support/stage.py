@@ -21,7 +21,7 @@ def add_live_show(school, ticket_types=(("Эфир", "500", None),), minutes=10,
     """Announces an online show that is streamed here and begins in `minutes`. The rest is as for box_office.add_show."""
     return box_office.add_show(
         school,
-        kinds,
+        ticket_types,
         hours=minutes / 60,
         **{"title": "Живой урок", "is_online": True, "is_live": True, "venue": "", **changes},
     )

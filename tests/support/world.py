@@ -703,6 +703,4 @@ class World:
         state = json.loads(self.ctl("status", "--json", check=False).stdout)
         dead_letters = {q["name"]: q["dead_letter_count"] for q in state["queues"] if q["dead_letter_count"]}
         if dead_letters:
-            raise Failed(
-                f"dead letters: {dead_letters}\n{self.ctl('dead-letters', 'list', check=False).stdout}"
-            )
+            raise Failed(f"dead letters: {dead_letters}\n{self.ctl('dead-letters', 'list', check=False).stdout}")

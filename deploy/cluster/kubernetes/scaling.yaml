@@ -42,7 +42,7 @@ spec:
     - type: prometheus
       metadata:
         serverAddress: http://prometheus.monitoring:9090
-        query: max({__name__=~"coursegate_telegram_oldest_(update|message)_seconds", lane!="broadcast"})
+        query: max({__name__=~"coursegate_telegram_oldest_(update|message)_seconds", priority!="broadcast"})
         threshold: "15"
 ---
 # The site scales by CPU usage.

@@ -27,8 +27,8 @@ async::task<result> run(settings s)
         current.skip_assumptions(
             {"S2", "S6", "S7", "S8", "B9"}, "Requires a manual test: run coursegate-ctl probe --person.");
 
-    stepik_checks stepik_link_status{ex, current};
-    co_await run_until_interrupted(current, 'S', stepik_link_status.run());
+    stepik_checks at_stepik{ex, current};
+    co_await run_until_interrupted(current, 'S', at_stepik.run());
     if (current.was_rate_limited())
         current.record_verdict("S4", verdict::fails, "Stepik responded with HTTP 429.");
 

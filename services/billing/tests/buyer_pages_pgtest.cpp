@@ -290,7 +290,7 @@ TEST_CASE("no URL places an order, and a buyer's choice survives sign-in and a s
     CHECK(page_contains(s.get_page(to), "href=\"/lessons/502?course=5\" data-plays=\"lesson\" data-starts"));
     // The marketing checkbox starts unchecked, and only the order in which it was checked stores the consent text.
     CHECK(page_contains(page, "name=\"wants_offers\">"));
-    CHECK(s.query_value("select string_agg(left(words, 25), '') from billing.v_offer_consents") ==
+    CHECK(s.query_value("select string_agg(left(consent_text, 25), '') from billing.v_offer_consents") ==
           "I agree to receive offers");
 }
 

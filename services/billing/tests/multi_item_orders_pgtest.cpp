@@ -18,7 +18,7 @@ using namespace coursegate::billing;
 
 namespace {
 
-// Sells the product "seat" for 1,000 ₽. The table billing.extra_time simulates a slice's `v_returned_goods`.
+// Sells the product "seat" for 1,000 ₽. The table billing.test_returns simulates a slice's `v_returned_goods`.
 struct seat_shop : tests::shop_fixture
 {
     const std::string item = "uuid '01890a5d-ac96-774b-bcce-b302099a8057'";
@@ -29,8 +29,8 @@ struct seat_shop : tests::shop_fixture
             " as item_id, 5::bigint as course_id, text 'Seat' as title, text '/seats' as path;"
             "create or replace view billing.v_goods_terms as select slice, item_id, false as is_once,"
             " false as is_paused, text '' as description, text '' as on_refund from billing.v_goods;"
-            "create table billing.extra_time as select * from billing.v_returned_goods;"
-            "create or replace view billing.v_returned_goods as select * from billing.extra_time");
+            "create table billing.test_returns as select * from billing.v_returned_goods;"
+            "create or replace view billing.v_returned_goods as select * from billing.test_returns");
         add_product("seat", "'forever', null", 100000, "5, null, null, " + item);
     }
     placed_order order_seats(
@@ -42,7 +42,7 @@ struct seat_shop : tests::shop_fixture
     }
     void return_seats(const order& o, int quantity, const std::string& slice = "hall")
     {
-        sql("delete from billing.extra_time; insert into billing.extra_time values ('" + slice + "', '" +
+        sql("delete from billing.test_returns; insert into billing.test_returns values ('" + slice + "', '" +
             uuid_text(o.order_id) + "', " + item + ", " + std::to_string(quantity) + ", 'user/anna')");
         const auto follow = [&](db::transaction& tx) {
             for (const auto& order_id : orders_with_due_returns(tx))

@@ -333,7 +333,7 @@ TEST_CASE(
     CHECK(o.post_sales_form(o.author, path + "/mark-paid", arrived) == 303);
     CHECK(o.query_order_state(order) == "paid");
     CHECK(page_has(o.get_page(o.author, ""), "Today: 1,500"));
-    CHECK(page_has(o.get_page(o.author, "/entries?account=sales&currency=RUB"), "1,500"));
+    CHECK(page_has(o.get_page(o.author, "/ledger?account=sales&currency=RUB"), "1,500"));
 
     const seller_fixture::fields refund{
         {"once", seller_fixture::new_id()}, {"amount", "500"}, {"reason", "it was too dear"}};

@@ -11,10 +11,10 @@ using namespace std::chrono_literals;
 TEST_CASE("a grant allows only valid state transitions")
 {
     using enum grant_state;
-    const std::set<std::pair<grant_state, grant_state>> transitions{{pending, requested}, {pending, confirmed},
-        {pending, failed}, {pending, revoked}, {requested, confirmed}, {requested, failed}, {requested, pending},
-        {failed, pending}, {failed, requested}, {failed, confirmed}, {failed, revoked}, {confirmed, revoked},
-        {revoked, pending}};
+    const std::set<std::pair<grant_state, grant_state>> transitions{{pending, requested},
+        {pending, confirmed}, {pending, failed}, {pending, revoked}, {requested, confirmed},
+        {requested, failed}, {requested, pending}, {failed, pending}, {failed, requested},
+        {failed, confirmed}, {failed, revoked}, {confirmed, revoked}, {revoked, pending}};
     for (const auto from : {pending, requested, confirmed, failed, revoked})
         for (const auto to : {pending, requested, confirmed, failed, revoked}) {
             CAPTURE(to_string(from), to_string(to));

@@ -34,10 +34,10 @@ struct grouped_course : world
     insert into access.duplicate_email_probes (course_id, subscription_code, videos, shares_address, due_at)
     values (247644, 'SINGLE', '{MEDIA019}', true, null))");
         co_await deliver_media_changed();
-        const std::function<bool()> previewed = [this] {
+        const std::function<bool()> looked_at = [this] {
             return query_number("select count(*) from access.reconcile_queue") == 0;
         };
-        co_await until("everybody was looked at", previewed);
+        co_await until("everybody was looked at", looked_at);
     }
 
     std::string granted_subscriptions(const base::uuid& user)

@@ -112,16 +112,16 @@ TEST_CASE("shuffled and duplicated events end in the same state in the database 
                                               : failure_mode::cut_before);
 
     // Calls of unknown outcome are retried when their time has run out: here after 3 s, by a clock that nobody sets.
-    auto previewed = std::chrono::steady_clock::now();
+    auto looked_at = std::chrono::steady_clock::now();
     w.sql("create table old_calls (buyer_id uuid, call_number int)");
     const auto end_old_calls = [&] {
-        if (std::chrono::steady_clock::now() - previewed < 3s)
+        if (std::chrono::steady_clock::now() - looked_at < 3s)
             return;
         w.sql(R"(
     update access.buyers set request_deadline = now() where request_deadline > now() and (buyer_id, call_number) in (table old_calls);
     delete from old_calls;
     insert into old_calls select buyer_id, call_number from access.buyers where request_deadline is not null)");
-        previewed = std::chrono::steady_clock::now();
+        looked_at = std::chrono::steady_clock::now();
     };
     w.run_scenario(
         [&]() -> async::task<void> {

@@ -13,7 +13,7 @@ namespace {
 constexpr int first_internal_port = 9201;
 constexpr std::size_t min_token_secret_size = 32;
 
-bool is_complimentary(setting_values& all, const std::string& name)
+bool is_given(setting_values& all, const std::string& name)
 {
     return !all[name].empty() || !all[name + "_FILE"].empty();
 }
@@ -24,7 +24,7 @@ setting_values derive_container_settings(
     setting_values given, const std::map<std::string, std::vector<std::string>>& asked)
 {
     const auto add = [&](const std::string& name, const std::string& value) {
-        if (!is_complimentary(given, name))
+        if (!is_given(given, name))
             given[name] = value;
     };
     const auto add_token = [&](const std::string& name) {
@@ -63,10 +63,10 @@ std::vector<std::string> container_setting_errors(setting_values all, const std:
 {
     std::vector<std::string> out;
     for (const std::string name : {"DATABASE_URL", "AMQP_URL", "APP_URL"})
-        if (!is_complimentary(all, name))
+        if (!is_given(all, name))
             out.push_back(name + " is missing");
     for (const std::string name : {"SECRET_KEY", "TOKEN_SECRET"})
-        if (!is_complimentary(all, name))
+        if (!is_given(all, name))
             out.push_back(name + " is missing: generate it once with `openssl rand -base64 32`");
     if (const auto& secret = all["TOKEN_SECRET"]; !secret.empty()) {
         if (secret.size() < min_token_secret_size)
@@ -95,9 +95,9 @@ std::string advice_for_deployment(setting_values all, const std::string& advice)
     std::string program, verb, unit;
     std::istringstream words(advice);
     words >> program >> verb >> unit;
-    const bool is_single = is_complimentary(all, "TOKEN_SECRET");
+    const bool is_single = is_given(all, "TOKEN_SECRET");
     const bool is_image =
-        is_single || is_complimentary(all, "ADMIN_PORT"); // On a host, each daemon has its own port.
+        is_single || is_given(all, "ADMIN_PORT"); // On a host, each daemon has its own port.
     if (!is_image || (program != "systemctl" && program != "journalctl"))
         return advice;
 
@@ -117,7 +117,7 @@ std::string advice_for_deployment(setting_values all, const std::string& advice)
     const bool is_restart = verb == "restart";
     if (is_single)
         return (is_restart ? "s6-svc -r /run/coursegate/" : "search the container's log for ") + daemon;
-    if (is_complimentary(all, "KUBERNETES_SERVICE_HOST"))
+    if (is_given(all, "KUBERNETES_SERVICE_HOST"))
         return std::string("kubectl -n coursegate ") + (is_restart ? "rollout restart" : "logs --tail 30") +
                " deploy/" + (daemon == "keep-queues" ? "ctl" : daemon);
     // `docker compose restart` would keep the old image and settings.

@@ -217,15 +217,15 @@ TEST_CASE("an outage extends an attempt once, and the timer submits it after the
     as_gateway.application_name = "web-gateway";
     std::optional<db::session> gateway(std::in_place, as_gateway);
     const auto attempt = h.begin_attempt(anna);
-    const auto extra_time = [&] {
-        return h.query_number("select extract(epoch from extra_time)::int / 100 from rewards.exam_attempts");
+    const auto given_back = [&] {
+        return h.query_number("select extract(epoch from given_back)::int / 100 from rewards.exam_attempts");
     };
 
     h.simulate_outage("1000");
     CHECK(h.send_answer(anna, attempt, 0, "sesame")["status"] == 200); // before the first heartbeat
     for (int beat = 0; beat < 2; ++beat) {
         h.tick_clock();
-        CHECK(extra_time() == 10);
+        CHECK(given_back() == 10);
     }
     CHECK(h.call_api(anna, "GET", attempt)["ms_left"] > 590'000);
     CHECK(h.page_contains(anna, "data-note=\"back\">"));
@@ -234,10 +234,10 @@ TEST_CASE("an outage extends an attempt once, and the timer submits it after the
           " where datname = current_database() and application_name = 'web-gateway'");
     h.simulate_outage("2000");
     h.tick_clock();
-    CHECK(extra_time() == 10); // this outage still goes on
+    CHECK(given_back() == 10); // this outage still goes on
     gateway.emplace(as_gateway);
     h.tick_clock();
-    CHECK(extra_time() == 30);
+    CHECK(given_back() == 30);
 
     h.set_time_left("-1");
     h.tick_clock();

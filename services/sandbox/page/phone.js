@@ -274,9 +274,9 @@ function showBot(view) {
 
 // ---- Channels and groups ----
 
-const rights = ['post_messages', 'edit_messages', 'delete_messages', 'invite_users', 'restrict_members'];
+const permissions = ['post_messages', 'edit_messages', 'delete_messages', 'invite_users', 'restrict_members'];
 const setMember = (who, status, more = {}) => call('PUT', `telegram/chats/${state.chat}/members/${who}`, { status, by: state.user, ...more });
-const addBot = () => setMember(state.bot, 'administrator', { rights });
+const addBot = () => setMember(state.bot, 'administrator', { permissions });
 const membershipIn = (view) => view.chats.find((c) => c.id === view.chat.id) ?? { status: 'left' };
 
 function openChat(id) {

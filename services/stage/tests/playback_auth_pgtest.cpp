@@ -232,7 +232,7 @@ TEST_CASE("end_invalid_viewings changes a whole audience in linear time", "[gate
         "insert into tickets.test_rights select show_id, user_id, 'ticket', 7 from stage.viewing_sessions";
 
     testkit::check_sql_cases(stream, "stage",
-        "select count(*), pg_stat_get_xact_numscans('stage.viewings_pkey'::regclass) < 10000"
+        "select count(*), pg_stat_get_xact_numscans('stage.viewing_sessions_pkey'::regclass) < 10000"
         " from stage.viewing_sessions where recording_days = 7 and ended is null",
         {{"the author has added a recording", audience,
             "select count(*) from stage.end_invalid_viewings(md5('show')::uuid, 1)", "(1)", "(2000,t)"}});

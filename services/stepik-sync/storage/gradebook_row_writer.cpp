@@ -408,7 +408,7 @@ rows_saved save_rows(db::transaction& tx, const rows_to_save& in)
     const auto stored = lock_stored_rows(tx, in, rows);
     std::vector<std::int64_t> unchanged;
     std::vector<std::int64_t> looked;
-    std::vector<std::optional<base::time_point>> previewed;
+    std::vector<std::optional<base::time_point>> viewed_at;
     std::vector<parsed_row> parsed;
     std::vector<std::int64_t> with_history;
     for (const auto* row : rows) {
@@ -427,7 +427,7 @@ rows_saved save_rows(db::transaction& tx, const rows_to_save& in)
         }
         if (change == row_change::viewed) {
             looked.push_back(row->user);
-            previewed.push_back(row->last_viewed);
+            viewed_at.push_back(row->last_viewed);
             continue;
         }
         parsed_row p;
@@ -466,7 +466,7 @@ rows_saved save_rows(db::transaction& tx, const rows_to_save& in)
     if (!unchanged.empty())
         tx.exec(touch_rows, in.course_id, unchanged, in.read_at);
     if (!looked.empty())
-        tx.exec(view_rows, in.course_id, looked, in.read_at, db::timestamp_array(previewed));
+        tx.exec(view_rows, in.course_id, looked, in.read_at, db::timestamp_array(viewed_at));
     return out;
 }
 

@@ -20,11 +20,11 @@ void require_declared_call(const gateway_call& c)
 {
     const auto path = c.path.substr(0, c.path.find('?'));
     const auto& declared = slices::find("telegram-bot").calls;
-    const auto is_singleton = [&](const slices::api_call& one) {
+    const auto is_it = [&](const slices::api_call& one) {
         return one.method == c.method && slices::patterns_overlap(one.path, path) &&
                (one.as != slices::acting_as::itself) == c.actor_id.has_value();
     };
-    if (std::none_of(declared.begin(), declared.end(), is_singleton))
+    if (std::none_of(declared.begin(), declared.end(), is_it))
         throw std::logic_error(
             "`calls` of services/telegram-bot/slice.json does not include " + c.method + " " + path);
 }

@@ -49,7 +49,7 @@ TEST_CASE("course staff are notified once of a problem and once of its resolutio
         CHECK(count_messages(w) == 2);
         CHECK(
             w.query_number(
-                "select count(*) from telegram.notification_requests where wanted like '%Boomstream is rejecting requests to unlock%'") ==
+                "select count(*) from telegram.notification_requests where payload like '%Boomstream is rejecting requests to unlock%'") ==
             1);
         const auto text = w.query_value("select body from telegram.messages where chat_id = 11");
         INFO(text);

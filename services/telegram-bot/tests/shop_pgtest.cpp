@@ -18,7 +18,7 @@ void seed_star_shop(student_fixture& s)
     s.sql(R"(
     with s as (insert into billing.sellers (seller_id, name, contact)
         values (gen_random_uuid(), 'A & B', 'help@example.org') returning seller_id),
-      a as (insert into billing.provider_accounts (account_id, seller_id, provider, settings, currencies, waits, webhook_token)
+      a as (insert into billing.provider_accounts (account_id, seller_id, provider, settings, currencies, payment_window, webhook_token)
         select gen_random_uuid(), seller_id, 'stars', '{}', '{XTR}', '30 min', 'x' from s),
       p as (insert into billing.products (product_id, seller_id, title, term, state)
         select '0197a1b2-7088-7008-8033-200000000000', seller_id, 'All of it', 'forever', 'on_sale' from s returning product_id),

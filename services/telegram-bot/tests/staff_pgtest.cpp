@@ -157,7 +157,7 @@ TEST_CASE("authorized staff retry failed grants with a reason")
     w.add_staff(13, "ops");
     stub_responses(w);
     w.run_scenario([&]() -> async::task<void> {
-        const auto seen = co_await w.press_button(11, "staff_trouble");
+        const auto seen = co_await w.press_button(11, "staff_problems");
         CHECK(contains(staff_fixture::text_of(seen), "No such &lt;subscription&gt;"));
         CHECK(staff_fixture::has_button(seen, "Retry item 1"));
         CHECK(!staff_fixture::has_button(seen, "Retry item 2")); // of another course
@@ -169,11 +169,11 @@ TEST_CASE("authorized staff retry failed grants with a reason")
         CHECK(sent.body.at("provider_reason") == "No such <subscription>");
         CHECK(sent.body.at("needs_manual_action") == true);
 
-        const auto support = co_await w.press_button(12, "staff_trouble");
+        const auto support = co_await w.press_button(12, "staff_problems");
         CHECK(!staff_fixture::has_button(support, "Retry"));
         const auto menu = co_await w.press_button(12, "staff_today");
         CHECK(!staff_fixture::has_button(menu, "Message students"));
-        const auto ops = co_await w.press_button(13, "staff_trouble");
+        const auto ops = co_await w.press_button(13, "staff_problems");
         CHECK(staff_fixture::has_button(ops, "Requeue: boomstream-grant.passes"));
 
         // The cause is gone by the time somebody presses the old button.
@@ -237,7 +237,7 @@ TEST_CASE("each staff command and button checks the team member's permission", "
     stub_responses(w);
     const auto lesson = encode_short_uuid(*base::parse_uuid(anna)) + "_5_502";
     const auto id = encode_short_uuid(*base::parse_uuid(request));
-    const std::vector<std::string> of_students{"staff_trouble", "staff_incident", "staff_again_x",
+    const std::vector<std::string> of_students{"staff_problems", "staff_incident", "staff_again_x",
         "staff_find", "staff_student_" + lesson, "staff_lessons_" + lesson, "staff_lesson_" + lesson,
         "staff_open_" + lesson, "staff_close_" + lesson, "staff_neutral", "staff_order_" + id, "cast_new",
         "cast_passed_5", "cast_unpassed_5", "cast_to_5_everybody", "cast_edit_" + id, "cast_send_" + id,

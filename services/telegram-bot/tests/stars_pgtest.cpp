@@ -25,7 +25,7 @@ struct payment_fixture : sandbox_fixture
     insert into billing.sellers (seller_id, name) values ('0197a1b2-7088-7008-8033-100000000000', 'School');
     insert into billing.products (product_id, seller_id, title, term)
       values ('0197a1b2-7088-7008-8033-200000000000', '0197a1b2-7088-7008-8033-100000000000', 'Drawing', 'forever');
-    insert into billing.provider_accounts (account_id, seller_id, provider, settings, currencies, waits, webhook_token)
+    insert into billing.provider_accounts (account_id, seller_id, provider, settings, currencies, payment_window, webhook_token)
       values ('0197a1b2-7088-7008-8033-300000000000', '0197a1b2-7088-7008-8033-100000000000', 'stars', '{}', '{XTR}', '30 min', 'x');
     insert into billing.orders (order_id, seller_id, product_id, user_id, email, title, term, contents, currency, full_price, total,
         expires_at)

@@ -75,11 +75,11 @@ TEST_CASE("a daemon's token allows only the routes that its slice declares", "[w
                     token_of_daemon(slice.service), route.first, path_for_pattern(route.second), actor);
                 INFO(slice.service << ": " << route.first << " " << route.second << " for '" << actor
                                    << "' -> " << response.status << " " << response.text);
-                const auto is_singleton = [&](const slices::api_call& c) {
+                const auto is_it = [&](const slices::api_call& c) {
                     return c.method == route.first && c.path == route.second &&
                            (c.as == slices::acting_as::itself) == actor.empty();
                 };
-                if (std::any_of(slice.calls.begin(), slice.calls.end(), is_singleton)) {
+                if (std::any_of(slice.calls.begin(), slice.calls.end(), is_it)) {
                     ++opened;
                     CHECK(response.status != 401);
                     CHECK(response.status != 403);

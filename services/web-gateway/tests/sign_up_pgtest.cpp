@@ -175,7 +175,7 @@ TEST_CASE("the sign-in page says what is being bought, and no detour forgets it"
 {
     sign_up_fixture s;
     s.g.sql(R"(insert into billing.sellers (seller_id, name) values (gen_random_uuid(), 'School');
-        insert into billing.provider_accounts (account_id, seller_id, provider, settings, currencies, waits, webhook_token)
+        insert into billing.provider_accounts (account_id, seller_id, provider, settings, currencies, payment_window, webhook_token)
           select gen_random_uuid(), seller_id, 'transfer', '{}', '{RUB}', '3 days', 'x' from billing.sellers;
         insert into billing.products (product_id, seller_id, title, term, state)
           select '00000000-0000-7000-8000-000000000001', seller_id, 'Python', 'forever', 'draft' from billing.sellers;
@@ -185,7 +185,7 @@ TEST_CASE("the sign-in page says what is being bought, and no detour forgets it"
     s.g.sql("update billing.products set state = 'on_sale'");
     CHECK(b.get(back_to_product).contains("Sign in to buy “Python” for 1,500\u00a0₽."));
     CHECK(b.get(back_to_product + "%3Fcode%3DTEN").contains("Sign in to buy “Python”."));
-    const auto three = b.get(back_to_product + "%3Fquantity%3D3%26way%3Dtransfer%2520RUB%25201");
+    const auto three = b.get(back_to_product + "%3Fquantity%3D3%26payment_method%3Dtransfer%2520RUB%25201");
     CHECK(three.contains("Sign in to buy “Python” for 4,500\u00a0₽."));
     CHECK(three.text.find("Send code") < three.text.find("Sign in with Stepik"));
 
@@ -350,7 +350,7 @@ TEST_CASE("a person merges two accounts after signing in to both, and only then"
     s.g.sql("update accounts.sessions set created_at = now() - interval '11 minutes'");
     CHECK(begins() == "/login/again");
     s.sign_in("telegram", b, "vera");
-    REQUIRE(begins() == "/login?again=1&next=%2Fprofile%2Fjoin");
+    REQUIRE(begins() == "/login?again=1&next=%2Fprofile%2Fmerge");
 
     SECTION("the older account is kept, and both methods sign in to it")
     {

@@ -101,7 +101,7 @@ nlohmann::json form_data(const page_translator& tr, const visitor& who,
             out["courses"].push_back(
                 {{"value", c.course_id}, {"text", c.title}, {"chosen", now.course_id == c.course_id}});
     // The events of a disabled module are shown only if the webhook has them, so that saving does not drop them.
-    const auto has_pending_transfer = [&](std::string_view type) {
+    const auto is_offered = [&](std::string_view type) {
         return is_event_type_published(type) || now.types.contains(std::string(type));
     };
     auto single = now.types; // those that no selected preset stands for
@@ -110,13 +110,13 @@ nlohmann::json form_data(const page_translator& tr, const visitor& who,
         const bool is_checked = std::ranges::includes(now.types, types);
         if (is_checked)
             std::erase_if(single, [&](const std::string& type) { return types.contains(type); });
-        if (may.has_permission(p.needs, std::nullopt) && std::ranges::all_of(types, has_pending_transfer))
+        if (may.has_permission(p.needs, std::nullopt) && std::ranges::all_of(types, is_offered))
             out["presets"].push_back({{"field", p.field}, {"name", tr.text(p.name)},
                 {"help", tr.text(p.help)}, {"ticked", is_checked}});
     }
     out["singles_open"] = !single.empty() || !out.contains("presets");
     for (const auto type : webhook_types)
-        if (may.has_permission(permission_for_event_type(type), std::nullopt) && has_pending_transfer(type))
+        if (may.has_permission(permission_for_event_type(type), std::nullopt) && is_offered(type))
             out["types"].push_back({{"type", type}, {"text", tr.text(events::title_of(type))},
                 {"ticked", single.contains(std::string(type))}});
     return out;

@@ -40,7 +40,7 @@ def results(school, post):
     return school.world.gateway("GET", f"/v1/posts/{post['post_id']}/results")
 
 
-def copy(school, post, venue="vk", **more):
+def copy(school, post, platform="vk", **more):
     return school.world.gateway("POST", f"/v1/posts/{post['post_id']}/plain-texts", {"platform": platform, **more})
 
 
@@ -191,7 +191,9 @@ def test_order_is_attributed_to_the_post_for_each_subject(school, product):
         found = results(school, post)
         assert (found["clicks"], found["links"][0]["platform"]) == (1, "vk"), (subject, found)
         assert (found["orders"], found["registrations"]) == ((0, 1) if "show" in subject else (1, 0)), (subject, found)
-    assert html.escape(created["link"]) in seller(school).send(post["path"], post["path"] + "/plain-texts", venue="vk")
+    assert html.escape(created["link"]) in seller(school).send(
+        post["path"], post["path"] + "/plain-texts", platform="vk"
+    )
 
 
 def test_results_are_hidden_from_other_authors(school, post, codes, product):

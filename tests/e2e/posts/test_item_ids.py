@@ -15,7 +15,7 @@ BODIES = {
     "certificate-templates": DESIGN,
     "packages": PACKAGE,
     "products": {**product_body(), "state": "draft"},
-    "season_passes": SEASON,
+    "season-passes": SEASON,
     "shows": show_body(ticket_type("Seat", "500"), state="draft"),
 }
 

@@ -509,11 +509,11 @@ def first_post_is_unconfirmed(c):
     yield
     yield from drop_response(c)
     c.has(state="unconfirmed", decisions=["is_there", "retry"])
-    c.assert_notified(f"post_unsure/{c.post}/%")
-    assert "Пост есть в канале?" in c.page() and c.is_in_today("post_unsure")
+    c.assert_notified(f"post_unconfirmed/{c.post}/%")
+    assert "Пост есть в канале?" in c.page() and c.is_in_today("post_unconfirmed")
     c.press("is_there")
     c.has(state="sent", reason="unknown_message")
-    assert len(c.messages()) == 1 and not c.is_in_today("post_unsure")
+    assert len(c.messages()) == 1 and not c.is_in_today("post_unconfirmed")
 
 
 CASES = (

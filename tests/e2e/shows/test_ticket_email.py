@@ -48,7 +48,7 @@ def test_one_email_admits_the_buyer_and_another_the_friend(school, mailbox):
     assert_admits(received, [code_of(friend, tickets[1])], f"5 June {NEXT_YEAR} at 19:00 (Moscow, UTC+3)")
     assert "Total" not in received.get_body(["plain"]).get_content()
 
-    stored = "select 1 from telegram.notification_requests where wanted is not null and user_id in (%s, %s)"
+    stored = "select 1 from telegram.notification_requests where payload is not null and user_id in (%s, %s)"
     eventually(120, "the files are deleted", lambda: not world.sql(stored, anna.id, friend.id))
     assert [m["Subject"] for m in mailbox[anna.email]] == [
         "Ваши билеты на «Вечер вопросов» | Школа <Анны>",

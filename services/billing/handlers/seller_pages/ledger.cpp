@@ -153,7 +153,7 @@ async::task<http::response> ledger_page(const context& ctx, http::request& reque
         data["rows"].push_back(std::move(one));
     }
     if (more)
-        data["older"] = std::string(sales_path) + "/entries" + params.query +
+        data["older"] = std::string(sales_path) + "/ledger" + params.query +
                         (params.query.empty() ? "?" : "&") + "before=" + std::to_string(rows.back().entry_id);
     co_return render_sales_page(ctx, who, "sales_ledger", data);
 }

@@ -320,7 +320,7 @@ async::task<http::response> render_order_page(
         {"product_path", path_of_product_editor(o.product_id)}, {"code", o.code},
         {"orders_path", std::string(sales_path) + "/orders" + seller},
         {"entries_path",
-            std::string(sales_path) + "/entries" + seller + "&order=" + base::to_string(order_id)},
+            std::string(sales_path) + "/ledger" + seller + "&order=" + base::to_string(order_id)},
         {"may_refund", w.may_refund}, {"may_give", w.may_give}, {"once", base::to_string(base::new_uuid())}};
     w.links.add_to(data, o.user_id, o.email);
     if (!w.is_buyer_deleted && !o.is_complimentary && rights_of(who, site::right::students).can_edit_any())

@@ -14,7 +14,7 @@ namespace {
 
 using texts::say;
 
-constexpr std::string_view owner_only_tab = "/money"; // keys and payouts
+constexpr std::string_view owner_only_tab = "/payment-methods"; // keys and payouts
 
 constexpr auto sales_tabs = std::to_array<std::pair<std::string_view, std::string_view>>({
     {"", say("Overview")},

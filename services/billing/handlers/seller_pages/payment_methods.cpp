@@ -84,7 +84,7 @@ async::task<http::response> payment_methods_page(
 
     const shop_translator tr(ctx.pages, who);
     nlohmann::json data{{"none", accounts.empty()}, {"any_differences", !differences.empty()}};
-    data = with_navigation_tabs(std::move(data), tr, shops, "/money");
+    data = with_navigation_tabs(std::move(data), tr, shops, "/payment-methods");
     std::optional<base::time_point> compared_at;
     for (const auto& p : ctx.payments.all_providers()) {
         const auto found = std::ranges::find(accounts, p->name(), &seller_account::provider);
@@ -95,14 +95,14 @@ async::task<http::response> payment_methods_page(
             {{"name", tr.provider_label(p->name())}, {"state_label", account_status_label(tr, a)},
                 {"works", a != nullptr && a->is_enabled && a->last_error.empty() && !a->mode.is_test},
                 {"is_there", a != nullptr}, {"is_first", accounts.empty() && data["providers"].empty()},
-                {"path", std::string(sales_path) + "/money/" + std::string(p->name()) +
+                {"path", std::string(sales_path) + "/payment-methods/" + std::string(p->name()) +
                              "?seller=" + data["seller"].get<std::string>()}});
     }
     if (compared_at)
         data["compared"] = tr.time_ago(*compared_at);
     for (const auto& x : differences) {
         nlohmann::json one{{"sentence", discrepancy_text(tr, x)}, {"when", tr.format_time(x.found_at)},
-            {"path", std::string(sales_path) + "/differences/" + base::to_string(x.discrepancy_id)}};
+            {"path", std::string(sales_path) + "/discrepancies/" + base::to_string(x.discrepancy_id)}};
         if (x.order_id)
             one["order_path"] = path_of_order(*x.order_id);
         one["remedies"] = nlohmann::json::array();
@@ -131,7 +131,7 @@ async::task<http::response> handle_resolve_discrepancy(
         const auto all = list_discrepancies(tx, shops.current().seller_id);
         if (std::ranges::find(all, id, &discrepancy::discrepancy_id) != all.end())
             resolve_discrepancy(tx, by, id, *how);
-        return shops.shop_page_path("/money");
+        return shops.shop_page_path("/payment-methods");
     };
     const auto path = co_await ctx.db.transact(body);
     co_return http::response::redirect(path + "#differences");
@@ -147,7 +147,7 @@ async::task<http::response> handle_reconcile_now(
     auto body = [&](db::transaction& tx) {
         const auto shops = load_managed_shops(tx, who, seller);
         request_reconciliation(tx, by, shops.current().seller_id);
-        return shops.shop_page_path("/money");
+        return shops.shop_page_path("/payment-methods");
     };
     const auto path = co_await ctx.db.transact(body);
     co_return http::response::redirect(path + "#differences");

@@ -27,14 +27,14 @@ std::vector<std::string> price_limit_warnings(const shop_translator& tr,
         if (price.parts == 0 || (code && price == full))
             continue;
         for (const auto& a : accounts) {
-            const bool has_pending_transfer =
+            const bool is_offered =
                 a.is_enabled && std::ranges::find(a.currencies, price.currency) != a.currencies.end();
-            if (has_pending_transfer && !code && p.seats_left && is_slow_payment_method(a.provider))
+            if (is_offered && !code && p.seats_left && is_slow_payment_method(a.provider))
                 out.push_back(tr.text(
                     texts::say(
                         "Seats are reserved for only 10 minutes, so buyers cannot pay {amount} by bank transfer."),
                     {{"amount", tr.money_text(price)}}));
-            else if (has_pending_transfer && !is_within_limits(a.provider, price))
+            else if (is_offered && !is_within_limits(a.provider, price))
                 out.push_back(
                     format_payment_limits(tr, a.provider, price.currency) + " " +
                     tr.text(

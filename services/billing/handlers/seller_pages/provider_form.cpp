@@ -136,8 +136,8 @@ async::task<http::response> render_provider_form(const context& ctx, const visit
     const shop_translator tr(ctx.pages, who);
     const auto form = provider_form_of(name);
     nlohmann::json data{{"provider_name", tr.provider_label(name)},
-        {"money_path", shops.shop_page_path("/money")},
-        {"action", std::string(sales_path) + "/money/" + name},
+        {"money_path", shops.shop_page_path("/payment-methods")},
+        {"action", std::string(sales_path) + "/payment-methods/" + name},
         {"seller", base::to_string(shops.current().seller_id)}, {"is_there", a.has_value()},
         {"is_enabled", a && a->is_enabled}, {"last_error", a ? a->last_error : std::string()},
         {"has_secret", a && a->has_secret}};
@@ -256,7 +256,8 @@ async::task<http::response> save_provider_form(const context& ctx, http::request
     const auto error = co_await site::catch_form_error(ctx.pages, who, work());
     if (!error.empty())
         co_return co_await render_provider_form(ctx, who, name, seller, entered, error);
-    co_return http::response::redirect(std::string(sales_path) + "/money/" + name + "?seller=" + seller);
+    co_return http::response::redirect(
+        std::string(sales_path) + "/payment-methods/" + name + "?seller=" + seller);
 }
 
 // Switches the account on or off. Idempotent.
@@ -274,7 +275,7 @@ async::task<http::response> handle_toggle_provider(
         for (const auto& a : list_provider_accounts(tx, shops.current().seller_id))
             if (a.provider == name)
                 set_account_enabled(tx, by, a.account_id, is_enabled);
-        return shops.shop_page_path("/money");
+        return shops.shop_page_path("/payment-methods");
     };
     const auto path = co_await ctx.db.transact(body);
     co_return http::response::redirect(path);

@@ -102,7 +102,7 @@ std::vector<setup_step> setup_steps(const overview& o)
         return {{is_on_sale, say("Put your product on sale"), say("View product"), offer}};
     std::vector<setup_step> out{
         {is_priced, say("Describe your product and set a price"), say("Create product"), offer},
-        {is_paid, say("Set up a payment method"), say("Select"), owners("/money")},
+        {is_paid, say("Set up a payment method"), say("Select"), owners("/payment-methods")},
         {is_on_sale, say("Put your product on sale"), say("View product"), offer}};
     if (o.has_terms ||
         o.needs_seller_terms) // an existing seller keeps selling, and is prompted under "Needs attention"
@@ -175,14 +175,14 @@ struct overview_presenter : shop_translator
                              : say("{provider} rejected your API keys"),
                         {{"provider", provider_label(a.provider)}}),
                     a.last_error,
-                    std::string(sales_path) + "/money/" + a.provider +
+                    std::string(sales_path) + "/payment-methods/" + a.provider +
                         "?seller=" + base::to_string(o.shops.current().seller_id),
                     say("Update keys"));
         if (!o.discrepancies.empty())
             add(plural(say("{n} payment does not match the provider records"),
                     say("{n} payments do not match the provider records"),
                     static_cast<std::int64_t>(o.discrepancies.size())),
-                "", o.shops.shop_page_path("/money") + "#differences", say("Reconcile"));
+                "", o.shops.shop_page_path("/payment-methods") + "#differences", say("Reconcile"));
         for (const auto& u : o.imbalances)
             add(text(say("Order {number} does not match the ledger"),
                     {{"number", std::to_string(u.order_number)}}),

@@ -28,7 +28,7 @@ struct sales_report_presenter
 
     std::string ledger_path(const std::string& account, base::time_point from) const
     {
-        return page_path("/entries", r.in) + "&account=" + account +
+        return page_path("/ledger", r.in) + "&account=" + account +
                "&from=" + site::format_iso_date(from, tr.seen_by);
     }
 

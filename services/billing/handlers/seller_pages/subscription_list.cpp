@@ -103,7 +103,7 @@ async::task<http::response> subscriptions_page(const context& ctx, http::request
 
     managed_shops shops;
     subscription_totals totals;
-    bool has_pending_transfer = false;
+    bool is_offered = false;
     nlohmann::json actions;
     site::contact_links links;
     auto body = [&](db::transaction& tx) {
@@ -112,7 +112,7 @@ async::task<http::response> subscriptions_page(const context& ctx, http::request
             return std::vector<subscription>();
         const auto& id = shops.current().seller_id;
         totals = load_subscription_totals(tx, id);
-        has_pending_transfer = !list_renewing_providers(tx, id).empty();
+        is_offered = !list_renewing_providers(tx, id).empty();
         auto out = search_subscriptions(
             tx, {id, state, (page - 1) * subscriptions_per_page, subscriptions_per_page + 1});
         if (!out.empty())
@@ -132,8 +132,8 @@ async::task<http::response> subscriptions_page(const context& ctx, http::request
     const auto path =
         std::string(sales_path) + "/subscriptions?seller=" + data["seller"].get<std::string>() + "&state=";
     data["metrics"] = subscription_metrics_json(tr, totals, path);
-    if (!has_pending_transfer && shops.is_owner())
-        data["settings_path"] = shops.shop_page_path("/money");
+    if (!is_offered && shops.is_owner())
+        data["settings_path"] = shops.shop_page_path("/payment-methods");
     for (const auto& f : subscription_filters)
         data["chips"].push_back({{"name", tr.text(f.label)}, {"chosen", f.state == state},
             {"path", path + std::string(f.state)}});

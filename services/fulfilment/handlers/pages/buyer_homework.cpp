@@ -116,15 +116,15 @@ homework_view load_homework_view(db::transaction& tx, const visitor& who, const 
     const auto whose = buyer_of(who);
     homework_view out;
     out.all = list_owned_packages(tx, whose);
-    const auto is_singleton = [&](const owned_package& h) { return h.what.package_id == what.package_id; };
-    if (what.package_id && std::ranges::none_of(out.all, is_singleton)) { // a package that has ended
+    const auto is_it = [&](const owned_package& h) { return h.what.package_id == what.package_id; };
+    if (what.package_id && std::ranges::none_of(out.all, is_it)) { // a package that has ended
         auto old = find_owned_package(tx, whose, *what.package_id);
         if (!old)
             throw package_not_found();
         out.all.push_back(std::move(*old));
     }
     if (what.package_id)
-        out.chosen = static_cast<std::size_t>(std::ranges::find_if(out.all, is_singleton) - out.all.begin());
+        out.chosen = static_cast<std::size_t>(std::ranges::find_if(out.all, is_it) - out.all.begin());
     else if (out.all.size() == 1)
         out.chosen = 0;
     if (what.package_id && what.reply_to)

@@ -21,9 +21,8 @@ std::optional<post_facts> load_exportable_facts(db::transaction& tx, const post&
 {
     const auto review = p.state == "cancelled" ? post_review{} : check_post_facts_and_texts(tx, p);
     const auto is_sound = [](const text_validation& found) { return found.errors.empty(); };
-    const bool has_pending_transfer = review.current && !review.current->is_cancelled;
-    return has_pending_transfer && std::ranges::all_of(review.checks, is_sound) ? review.current
-                                                                                : std::nullopt;
+    const bool is_offered = review.current && !review.current->is_cancelled;
+    return is_offered && std::ranges::all_of(review.checks, is_sound) ? review.current : std::nullopt;
 }
 
 nlohmann::json exported_text_json(
@@ -54,10 +53,8 @@ nlohmann::json export_post_text(db::transaction& tx, const context& ctx, const h
     if (add_post_export(tx, p.post_id, platform, variant))
         audit_post(tx, who.as_actor(request), "link", &p, p);
     const auto all = list_post_exports(tx, p.post_id);
-    const auto is_singleton = [&](const post_export& c) {
-        return c.platform == platform && c.variant == variant;
-    };
-    return exported_text_json(ctx, p, *f, *std::ranges::find_if(all, is_singleton));
+    const auto is_it = [&](const post_export& c) { return c.platform == platform && c.variant == variant; };
+    return exported_text_json(ctx, p, *f, *std::ranges::find_if(all, is_it));
 }
 
 async::task<http::response> handle_export_form(const context& ctx, http::request& request, const visitor& who)

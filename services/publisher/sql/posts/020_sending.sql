@@ -50,7 +50,7 @@ create or replace function needs_edit(l placements, f jsonb) returns boolean lan
 $$;
 
 create or replace view sending_today as
-    select case l.state when 'unconfirmed' then 'post_unsure' else 'post_refused' end as kind, array[p.course_id] as courses,
+    select case l.state when 'unconfirmed' then 'post_unconfirmed' else 'post_refused' end as kind, array[p.course_id] as courses,
         min(l.problem_since) as since, '/admin/posts/' || p.post_id || '#outcomes' as path, null::text as currency,
         null::bigint as amount
     from placements l join posts p using (post_id) where l.problem_since > now() - interval '7 days'

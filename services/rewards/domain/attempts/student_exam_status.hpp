@@ -69,7 +69,7 @@ constexpr std::string_view to_string(attempt_blocker o)
 struct exam_taker
 {
     exam settings{};
-    bool has_pending_transfer = false;
+    bool is_offered = false;
     bool has_finished = false; // the courses of a design that is enabled and names the exam
     bool is_staff = false;     // may try the exam at any time, and the result does not count
     int attempts_left = 0;
@@ -95,7 +95,7 @@ struct exam_taker
         if (is_staff)
             return none;
         if (!has_finished)
-            return has_pending_transfer ? courses_unfinished : not_offered;
+            return is_offered ? courses_unfinished : not_offered;
         if (attempts_left == 0)
             return no_attempts_left;
         return pause_until ? pause : none;

@@ -138,9 +138,9 @@ std::vector<std::size_t> sort_occasions_by_priority(
 {
     const auto key_of = [&](std::size_t i) {
         const auto& o = occasions[i];
-        const auto is_singleton = [&o](const gift* g) { return g->gift_id == o.id; };
+        const auto is_it = [&o](const gift* g) { return g->gift_id == o.id; };
         const auto rank =
-            o.user_id ? 0 : std::find_if(ranked.begin(), ranked.end(), is_singleton) - ranked.begin() + 1;
+            o.user_id ? 0 : std::find_if(ranked.begin(), ranked.end(), is_it) - ranked.begin() + 1;
         return std::tuple(rank, o.at, std::string_view(o.id));
     };
     std::vector<std::size_t> out(occasions.size());

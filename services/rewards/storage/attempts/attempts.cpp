@@ -24,7 +24,7 @@ namespace {
 
 // An attempt that the staff gave after the last attempt ends the pause.
 constexpr db::statement select_taker{"rewards.taker", R"(
-    select exists (select from rewards.certificate_templates d where d.exam_id = $1 and d.is_enabled) as has_pending_transfer,
+    select exists (select from rewards.certificate_templates d where d.exam_id = $1 and d.is_enabled) as is_offered,
         exists (select from rewards.certificate_templates d join rewards.certificates c using (template_id)
             where d.exam_id = $1 and d.is_enabled and c.user_id = $2 and c.state <> 'withdrawn') as has_finished,
         rewards.attempts_left($1, $2) as attempts_left,
@@ -175,12 +175,12 @@ exam_taker load_exam_taker(db::transaction& tx, const site::visitor& who, const 
         out.lessons_to_review = choose_lessons_to_review(db::read_all<lesson_result>(
             tx.exec(select_lesson_results, out.attempts.front().attempt_id, out.settings.course_id)));
     const auto facts = tx.exec(select_taker, exam_id, who.user_id, out.settings.pause_minutes);
-    out.has_pending_transfer = db::get<bool>(facts[0], "has_pending_transfer");
+    out.is_offered = db::get<bool>(facts[0], "is_offered");
     out.has_finished = db::get<bool>(facts[0], "has_finished");
     out.attempts_left = db::get<int>(facts[0], "attempts_left");
     out.pause_until = db::get_optional<base::time_point>(facts[0], "pause_until");
     out.is_staff = !out.has_finished && rights_of(who, site::right::course).can_edit(out.settings.course_id);
-    if (!out.has_pending_transfer && !out.is_staff && out.attempts.empty())
+    if (!out.is_offered && !out.is_staff && out.attempts.empty())
         throw site::not_found("Exam not found.", "id");
     return out;
 }

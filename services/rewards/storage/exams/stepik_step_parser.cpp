@@ -66,9 +66,9 @@ void parse_choice_step(question_draft& d, const nlohmann::json& source, html_rul
         d.reject(error_message(say(
             "Stepik shows only some of these options, and they refer to each other. An exam would show them all.")));
     // Of several correct options of a single choice, Stepik shows each student one. Those that are referred to stay.
-    if (bool has_access = false; !is_several && d.parsed.order == option_order::shuffled)
+    if (bool has_right = false; !is_several && d.parsed.order == option_order::shuffled)
         std::erase_if(d.parsed.options,
-            [&](const option& o) { return o.is_correct && std::exchange(has_access, true); });
+            [&](const option& o) { return o.is_correct && std::exchange(has_right, true); });
     if (json_member_or_null(source, "preserve_order") == true && d.parsed.order == option_order::shuffled)
         d.parsed.order = option_order::fixed;
     if (json_member_or_null(source, "is_always_correct") == true)

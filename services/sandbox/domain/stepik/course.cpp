@@ -250,9 +250,8 @@ base::result<void> course::remove_step(std::int64_t step_id, bool stays_in_grade
             ++revision_;
             return {};
         }
-    const auto is_singleton = [&](const leftover& one) { return one.step.id == step_id; };
-    if (stays_in_grades ? std::ranges::none_of(leftovers_, is_singleton)
-                        : std::erase_if(leftovers_, is_singleton) == 0)
+    const auto is_it = [&](const leftover& one) { return one.step.id == step_id; };
+    if (stays_in_grades ? std::ranges::none_of(leftovers_, is_it) : std::erase_if(leftovers_, is_it) == 0)
         return base::fail(course_errc::unknown_step, "step " + std::to_string(step_id));
     ++revision_;
     return {};

@@ -27,7 +27,7 @@ struct member
 
     bool is_in_chat() const { return status != "left" && status != "kicked"; }
     bool is_administrator() const { return status == "creator" || status == "administrator"; }
-    bool has_access(std::string_view right) const { return status == "creator" || rights.contains(right); }
+    bool has_right(std::string_view right) const { return status == "creator" || rights.contains(right); }
     bool operator==(const member&) const = default;
 };
 

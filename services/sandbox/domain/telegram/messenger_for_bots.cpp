@@ -17,7 +17,7 @@ constexpr int max_answer_length = 200; // characters
 // `right` covers everybody's messages. In a channel, the bot's own posts need the right to post.
 bool can_modify_message(const member& is, const bot& b, const message& m, std::string_view right)
 {
-    return is.has_access(right) || (m.from == b.id && (!m.is_channel_post || is.has_access("post_messages")));
+    return is.has_right(right) || (m.from == b.id && (!m.is_channel_post || is.has_right("post_messages")));
 }
 
 } // namespace
@@ -66,7 +66,7 @@ void messenger::check_access(const bot& b, const chat& c, access a) const
 
 const message& messenger::send_bot_message(bot& b, chat& to, draft d)
 {
-    if (to.kind == chat_kind::channel && !member_of(to, b.id).has_access("post_messages"))
+    if (to.kind == chat_kind::channel && !member_of(to, b.id).has_right("post_messages"))
         throw bad_request("need administrator rights in the channel chat");
     message m;
     m.from = b.id;

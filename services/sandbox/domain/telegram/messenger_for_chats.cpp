@@ -152,7 +152,7 @@ std::string_view messenger::join_by_link(chat& c, const account& person, const s
     }
     const auto& request = c.requests[person.id] = {c.id, person.id, now(), link};
     for (auto& [id, b] : bots_) {
-        if (!member_of(c, id).has_access("invite_users"))
+        if (!member_of(c, id).has_right("invite_users"))
             continue;
         auto& own = ensure_private_chat(person, b);
         own.is_unstarted = own.is_unstarted || own.messages.empty();
@@ -167,7 +167,7 @@ bool messenger::has_recent_join_request(std::int64_t person, const bot& b) const
     return std::ranges::any_of(groups_, [&](const auto& entry) {
         const auto at = entry.second.requests.find(person);
         return at != entry.second.requests.end() && now() < at->second.at + requester_contact_window &&
-               member_of(entry.second, b.id).has_access("invite_users");
+               member_of(entry.second, b.id).has_right("invite_users");
     });
 }
 
@@ -180,7 +180,7 @@ bool messenger::shares_group(std::int64_t person, const bot& b) const
 
 void messenger::resolve_join_request(chat& in, std::int64_t by, std::int64_t person, bool is_approved)
 {
-    if (!member_of(in, by).has_access("invite_users"))
+    if (!member_of(in, by).has_right("invite_users"))
         throw bad_request("not enough rights to manage chat join requests");
     if (member_of(in, person).is_in_chat())
         throw bad_request("USER_ALREADY_PARTICIPANT");
@@ -196,7 +196,7 @@ const invite_link& messenger::add_invite_link(chat& to, invite_link link)
 {
     if (link.creates_join_request && link.member_limit > 0)
         throw bad_request("member limit can't be specified for links requiring administrator approval");
-    if (!member_of(to, link.creator).has_access("invite_users"))
+    if (!member_of(to, link.creator).has_right("invite_users"))
         throw bad_request("not enough rights to manage chat invite link");
     if (link.expires_at && *link.expires_at <= now())
         throw bad_request("EXPIRE_DATE_INVALID");
@@ -206,7 +206,7 @@ const invite_link& messenger::add_invite_link(chat& to, invite_link link)
 
 const invite_link& messenger::revoke_link(chat& of, std::int64_t by, const std::string& url)
 {
-    if (!member_of(of, by).has_access("invite_users"))
+    if (!member_of(of, by).has_right("invite_users"))
         throw bad_request("not enough rights to manage chat invite link");
     auto* const link = of.find_link(url);
     if (link == nullptr)
@@ -221,7 +221,7 @@ void messenger::check_removable(const bot& b, const chat& from, std::int64_t per
 {
     if (person == from.owner)
         throw bad_request("can't remove chat owner");
-    if (!member_of(from, b.id).has_access("restrict_members"))
+    if (!member_of(from, b.id).has_right("restrict_members"))
         throw bad_request("not enough rights to restrict/unrestrict chat member");
     if (member_of(from, person).is_administrator())
         throw bad_request("user is an administrator of the chat");

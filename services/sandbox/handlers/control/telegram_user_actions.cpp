@@ -112,7 +112,7 @@ http::response send_as_user(world& w, const http::request& r)
     f.reject_unknown();
     require_not_blocked(in);
     if (in.kind == telegram::chat_kind::channel &&
-        !w.messenger.member_of(in, who.id).has_access("post_messages"))
+        !w.messenger.member_of(in, who.id).has_right("post_messages"))
         throw conflict_error("user", "is not allowed to post in this channel");
     if (reply_to != 0 && in.find_message(reply_to) == nullptr)
         throw not_found_error("reply_to", "no such message");

@@ -90,7 +90,7 @@ json telegram_json::member_json(std::int64_t in_chat, std::int64_t who, const te
     const bool is_channel = messenger_.find_group(in_chat)->kind == telegram::chat_kind::channel;
     for (const auto right : telegram::all_rights)
         if (is_channel || (right != "post_messages" && right != "edit_messages"))
-            out["can_" + std::string(right)] = m.has_access(right);
+            out["can_" + std::string(right)] = m.has_right(right);
     return out;
 }
 

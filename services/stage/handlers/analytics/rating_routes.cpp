@@ -17,7 +17,7 @@ namespace {
 
 nlohmann::json rating_form_data(const base::uuid& show_id, const std::optional<rating>& own)
 {
-    nlohmann::json out{{"show_id", base::to_string(show_id)}, {"is_complimentary", own.has_value()},
+    nlohmann::json out{{"show_id", base::to_string(show_id)}, {"is_given", own.has_value()},
         {"comment", own ? own->comment : ""}};
     for (int n = 1; n <= 5; ++n)
         out["choices"].push_back({{"stars", n}, {"is_chosen", own && own->stars == n}});

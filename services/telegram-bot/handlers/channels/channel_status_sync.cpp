@@ -85,13 +85,13 @@ async::task<bool> refresh_channel_status(const bot_context& ctx, telegram_client
     const auto member = co_await telegram.call(c.bot, "getChatMember", asked.dump());
     if (!chat || !member)
         co_return false;
-    const bool is_published = chat->status == 403 || chat->description.ends_with("chat not found");
-    if (!is_published && !(chat->ok && member->ok))
+    const bool is_out = chat->status == 403 || chat->description.ends_with("chat not found");
+    if (!is_out && !(chat->ok && member->ok))
         co_return false;
-    const auto found = is_published ? update{} : parse_chat_status(chat->body, member->body);
+    const auto found = is_out ? update{} : parse_chat_status(chat->body, member->body);
     const auto keep = [&](db::transaction& tx) {
         finish_channel_check(tx, c, found.member);
-        if (!is_published)
+        if (!is_out)
             update_channel_info(tx, c.chat_id, found.chat);
     };
     co_await ctx.db.transact(keep);

@@ -128,7 +128,7 @@ async::task<message> retry_failed_grants(
         co_return gateway_error_message(t.tr, retried.error_code);
     message m;
     m.html = "👌 " + t.tr.plural(say("Retrying {n} lesson."), say("Retrying {n} lessons."), *retried);
-    m.rows.push_back({callback_button(t.tr.text(say("Problems")), "staff_trouble")});
+    m.rows.push_back({callback_button(t.tr.text(say("Problems")), "staff_problems")});
     co_return m;
 }
 
@@ -141,7 +141,7 @@ async::task<message> redrive_queue(
         co_return gateway_error_message(t.tr, done.error_code);
     message m;
     m.html = "👌 " + t.tr.text(say("Messages requeued. Any that fail again will return to this list."));
-    m.rows.push_back({callback_button(t.tr.text(say("Problems")), "staff_trouble")});
+    m.rows.push_back({callback_button(t.tr.text(say("Problems")), "staff_problems")});
     co_return m;
 }
 

@@ -50,7 +50,7 @@ response already_resolved_reply(const update_context& t)
 {
     message m;
     m.html = t.tr.text(say("This problem has already been resolved."));
-    m.rows.push_back({callback_button(t.tr.text(say("Back")), "staff_trouble")});
+    m.rows.push_back({callback_button(t.tr.text(say("Back")), "staff_problems")});
     return response::edit_or_send(t, std::move(m));
 }
 
@@ -112,7 +112,7 @@ async::task<response> show_problems(bot_context& ctx, const update_context& t, c
         }
     }
     m.rows.push_back({callback_button(v.text(say("Back")), std::string(back_to_admin)),
-        callback_button("🔄 " + v.text(say("Refresh")), "staff_trouble")});
+        callback_button("🔄 " + v.text(say("Refresh")), "staff_problems")});
     co_return response::edit_or_send(t, std::move(m));
 }
 

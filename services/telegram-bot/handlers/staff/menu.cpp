@@ -136,7 +136,7 @@ async::task<response> show_today_summary(bot_context& ctx, const update_context&
         co_await add_buttons(ctx, t, m);
     if (rights.is_staff())
         m.rows.push_back({callback_button("👤 " + v.text(say("Find a student")), "staff_find"),
-            callback_button("⚠️ " + v.text(say("Problems")), "staff_trouble")});
+            callback_button("⚠️ " + v.text(say("Problems")), "staff_problems")});
     if (rights.can_edit_any())
         m.rows.push_back({callback_button("📣 " + v.text(say("Message students")), "cast_new"),
             callback_button("🗂 " + v.text(say("Recent broadcasts")), "cast_list")});

@@ -37,10 +37,10 @@ course_offer build_course_offer(
     out.course_id = c.course.id;
     out.title = c.course.name();
     courses::for_each_lesson(s.view, c, [&](const courses::visible_lesson& l) {
-        const auto is_singleton = [&](const free_lesson& f) {
+        const auto is_it = [&](const free_lesson& f) {
             return f.course_id == c.course.id && f.lesson_id == l.t.lesson.id;
         };
-        if (out.free_id != 0 || std::ranges::none_of(window.free_lessons, is_singleton))
+        if (out.free_id != 0 || std::ranges::none_of(window.free_lessons, is_it))
             return;
         out.free_id = l.t.lesson.id;
         out.free_title = l.t.lesson.name();

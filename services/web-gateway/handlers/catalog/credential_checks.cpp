@@ -19,10 +19,10 @@ constexpr auto call_timeout = std::chrono::milliseconds(6000);
 async::task<credential_check> verify_credentials(course_checks& checks, course_credentials keys)
 {
     credential_check out;
-    auto stepik_link_status = co_await checks.stepik.check_course_access(std::move(keys.stepik));
-    out.problems = std::move(stepik_link_status.errors);
-    out.title = std::move(stepik_link_status.title);
-    out.is_managed = stepik_link_status.is_managed;
+    auto at_stepik = co_await checks.stepik.check_course_access(std::move(keys.stepik));
+    out.problems = std::move(at_stepik.errors);
+    out.title = std::move(at_stepik.title);
+    out.is_managed = at_stepik.is_managed;
     if (!keys.boomstream_api_key)
         co_return out;
     std::optional<credential_problem> error;

@@ -74,8 +74,8 @@ public:
         const auto proposed = found == proposed_.end() ? std::string() : found->second;
         for (const auto& video : videos_) {
             const bool is_proposed = video.code == proposed;
-            const bool has_pending_transfer = lists_all_ || (chosen.empty() && !taken_.contains(video.code));
-            if (video.code == chosen || !(is_proposed || (has_pending_transfer && listed_ < max_options)))
+            const bool is_offered = lists_all_ || (chosen.empty() && !taken_.contains(video.code));
+            if (video.code == chosen || !(is_proposed || (is_offered && listed_ < max_options)))
                 continue;
             ++listed_;
             out.push_back(option_json(video.code + " " + video.subscription,

@@ -92,8 +92,8 @@ new_api_key parse_new_api_key(form& f, const visitor& who)
     out.name = validate_line(f.text("name"), "name", max_name_length, 1);
     const auto on_offer = available_scopes(who);
     for (const auto& name : f.checked_boxes("scope-")) {
-        const auto is_singleton = [&name](const slices::api_scope& s) { return s.name == name; };
-        if (std::none_of(on_offer.begin(), on_offer.end(), is_singleton))
+        const auto is_it = [&name](const slices::api_scope& s) { return s.name == name; };
+        if (std::none_of(on_offer.begin(), on_offer.end(), is_it))
             throw invalid("scope", "Unknown scope.");
         out.scopes.emplace(name);
     }

@@ -55,8 +55,8 @@ std::optional<first_sign_in> read_first_sign_in_cookie(
     const auto blank = text.find(' ');
     const first_sign_in out{*base::parse_uuid(text.substr(0, blank)), std::stoll(text.substr(blank + 1))};
     const bool is_fresh = out.at > to_microseconds(who.auth.now - fresh_sign_in_window);
-    const bool is_past_graduate = out.at < to_microseconds(who.auth.signed_in_at);
-    return is_fresh && is_past_graduate && out.user_id != who.user_id ? std::optional(out) : std::nullopt;
+    const bool is_earlier = out.at < to_microseconds(who.auth.signed_in_at);
+    return is_fresh && is_earlier && out.user_id != who.user_id ? std::optional(out) : std::nullopt;
 }
 
 bool is_owners_session(db::transaction& tx, const visitor& who)

@@ -83,7 +83,7 @@ function resumeCheckout() {
   if (order.elements.full_name) order.elements.full_name.value = intent.name ?? '';
   if (intent.wantsOffers && order.elements.wants_offers) order.elements.wants_offers.checked = true;
   const button = order.querySelector('button[name=payment_method]');
-  const matchesIntent = amountOf(button.value) === 0 || (kindOf(button.value) === kindOf(intent.payment_method) && amountOf(button.value) <= amountOf(intent.payment_method));
+  const matchesIntent = amountOf(button.value) === 0 || (kindOf(button.value) === kindOf(intent.paymentMethod) && amountOf(button.value) <= amountOf(intent.paymentMethod));
   const isComplete = !('needsEmail' in order.dataset) || order.elements.email.value !== '';
   if ('mayGoOn' in order.dataset && isComplete && matchesIntent && intent.opens === opens) order.requestSubmit(button);
 }
@@ -96,10 +96,10 @@ if (earlyFields) {
   });
 }
 
-function saveIntent(payment_method) {
+function saveIntent(paymentMethod) {
   const name = earlyFields?.querySelector('[name=full_name]').value;
   const wantsOffers = earlyFields?.querySelector('[name=wants_offers]')?.checked;
-  tryStorage(() => localStorage.setItem('wish', JSON.stringify({ product, payment_method, opens, name, wantsOffers, at: Date.now() })));
+  tryStorage(() => localStorage.setItem('wish', JSON.stringify({ product, paymentMethod, opens, name, wantsOffers, at: Date.now() })));
 }
 
 if (order) {
@@ -130,7 +130,7 @@ if (buyBar) {
 document.addEventListener('click', async (event) => {
   const target = event.target.closest('[data-payment-method], [data-plays]');
   if (!target) return;
-  const { payment_method: paymentMethod, plays } = target.dataset;
+  const { paymentMethod, plays } = target.dataset;
   if (paymentMethod) saveIntent(paymentMethod);
   else if (!tried.has(target) && !event.ctrlKey && !event.metaKey && (plays !== 'trailer' || target.origin === player)) {
     event.preventDefault();

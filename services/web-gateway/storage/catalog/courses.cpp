@@ -173,9 +173,9 @@ std::string course_audit_target(const course& c)
 // People whose unlocked videos would close earlier.
 int count_losing_access(db::transaction& tx, const course& before, const course& after)
 {
-    const bool is_past_graduate =
+    const bool is_earlier =
         after.access_until && (!before.access_until || *after.access_until < *before.access_until);
-    return is_past_graduate ? db::get<int>(tx.exec(count_open, before.id)[0], "people") : 0;
+    return is_earlier ? db::get<int>(tx.exec(count_open, before.id)[0], "people") : 0;
 }
 
 request_error unconfirmed_expiry_error(int people)
