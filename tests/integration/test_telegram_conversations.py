@@ -262,7 +262,7 @@ def support_conversation(world, language, author, account):
 
 
 def attendee_conversation(school, language):
-    show = add_show(school, ticket_types=(("Stalls", "0", None),), title="Open evening", place="Main Street 1")
+    show = add_show(school, ticket_types=(("Stalls", "0", None),), title="Open evening", venue="Main Street 1")
     school.world.sql(
         "update tickets.shows set starts_at = '2090-01-15 16:00Z', ends_at = '2090-01-15 18:00Z' where show_id = %s",
         show["show_id"],

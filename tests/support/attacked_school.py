@@ -24,7 +24,7 @@ class AttackedSchool:
             world.start(daemon, APP_URL=world.gateway_url)
         world.attach_videos(self.school.lessons[:1])
         self.show = add_live_show(
-            self.school, ticket_types=(("Free", "0", None),), is_online=False, place="Main Street 1"
+            self.school, ticket_types=(("Free", "0", None),), is_online=False, venue="Main Street 1"
         )
         self.scanner_path = add_entrance(world, self.show, "Main entrance")
         invitation = world.gateway("POST", "/v1/guest-links", {"course_id": COURSE, "uses": 1})

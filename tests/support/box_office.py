@@ -54,7 +54,7 @@ def in_hours(hours):
 
 def add_show(school, ticket_types=(("Партер", "500", None),), hours=72, **changes):
     """Publishes a show that begins in `hours` and lasts two, and waits until billing sells it. `ticket_types` are (title,
-    roubles, capacity); `changes` go into PUT /v1/shows/{id}: places=3, is_online=True. Returns the response:
+    roubles, capacity); `changes` go into PUT /v1/shows/{id}: capacity=3, is_online=True. Returns the response:
     show_id, path, kinds[n]["ticket_type_id"].
     """
     seller(school)

@@ -42,7 +42,7 @@ def link_telegram(school, account, starts=True):
 def add_channel(school, owner, kind="channel", username=None, permissions=ALL_RIGHTS, title="Club", people=()):
     """The owner creates a "channel", "supergroup" or "group" and makes the bot an administrator. Returns the chat.
 
-    The chat is private unless it has a `username`. `people` are inside before the bot comes. With rights=None the
+    The chat is private unless it has a `username`. `people` are inside before the bot comes. With permissions=None the
     bot stays outside.
     """
     chat = _control(

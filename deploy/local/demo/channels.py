@@ -85,7 +85,7 @@ def sell_channel(author, channel):
         {"RUB": "300", "XTR": "150"},
         title=CLUB,
         term="month",
-        about="Закрытый канал в Telegram: разборы задач и ответы на вопросы.",
+        description="Закрытый канал в Telegram: разборы задач и ответы на вопросы.",
         **{f"opens-{COURSE}.0.0": None, box: "on"},
     )
 

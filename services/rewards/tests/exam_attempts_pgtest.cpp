@@ -218,7 +218,7 @@ TEST_CASE("an outage extends an attempt once, and the timer submits it after the
     std::optional<db::session> gateway(std::in_place, as_gateway);
     const auto attempt = h.begin_attempt(anna);
     const auto given_back = [&] {
-        return h.query_number("select extract(epoch from given_back)::int / 100 from rewards.exam_attempts");
+        return h.query_number("select extract(epoch from extra_time)::int / 100 from rewards.exam_attempts");
     };
 
     h.simulate_outage("1000");
