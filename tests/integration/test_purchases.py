@@ -44,7 +44,7 @@ def inject_faults(world):
             )
         for kind in WEBHOOK_FAULTS:
             world.control(
-                "POST", "/faults", {"target": target, "kind": f"notice_{kind}", "share": 0.3 / len(WEBHOOK_FAULTS)}
+                "POST", "/faults", {"target": target, "kind": f"webhook_{kind}", "share": 0.3 / len(WEBHOOK_FAULTS)}
             )
 
 

@@ -38,7 +38,7 @@ public:
         // The process caches a course's videos by this number, whichever database they came from.
         static int databases = 0;
         sql(fmt::format("select setval('catalog.map_versions', {}000000)", ++databases));
-        sql("create table lost_calls (buyer_id uuid, flight int)");
+        sql("create table lost_calls (buyer_id uuid, call_number int)");
         add_shop();
         for (const int id : {11, 12, 13, 14})
             add_lesson(id);
@@ -78,7 +78,7 @@ public:
     {
         sql(R"(
     update access.buyers set request_deadline = now() where buyer_id in (select buyer_id from access.buyers
-      where request_deadline > now() and (buyer_id, flight) in (table lost_calls) for update skip locked);
+      where request_deadline > now() and (buyer_id, call_number) in (table lost_calls) for update skip locked);
     update access.buyers set due_at = now() where buyer_id in (select buyer_id from access.buyers
       where due_at > now() for update skip locked);
     update access.students set recheck_at = now() where user_id in (select user_id from access.students
@@ -198,7 +198,7 @@ private:
         const auto body = nlohmann::json::parse(r.body);
         const auto hmac = hmac_of_code(keys, base::secret(body.value("hash", "")));
         sql(fmt::format(R"(
-    insert into lost_calls select buyer_id, flight from access.buyers
+    insert into lost_calls select buyer_id, call_number from access.buyers
     where request_deadline is not null and subscription_code = '{}' and hash_hmac = '\x{}')",
             body.value("code", ""), base::to_hex(hmac)));
         co_return http::response::text(502, "Bad Gateway");

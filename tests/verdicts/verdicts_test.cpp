@@ -364,7 +364,7 @@ private:
                     g.has_lapsed = held.has_lapsed();
                 }
             const auto& published = boomstream_.student.decisions.at({course_.id, l.id});
-            if (published.why.ends_with("_by_hand")) {
+            if (published.why.ends_with("_manually")) {
                 there.decision.emplace().open = published.open;
                 there.decision->reason = published.why;
             }

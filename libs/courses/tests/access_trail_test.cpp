@@ -88,7 +88,7 @@ void evaluate_trail(access_trail& t)
         there.granted = there.granted || g.state == "requested" || g.state == "confirmed";
         there.confirmed = there.confirmed || g.state == "confirmed";
     }
-    if (t.decision && t.decision->reason.ends_with("_by_hand"))
+    if (t.decision && t.decision->reason.ends_with("_manually"))
         there.manual = t.decision->open;
     else if (!t.grants.empty() && t.grants.back().state == "revoked")
         there.manual = false;

@@ -1,6 +1,6 @@
 // Parses a command's usage line, the same text that people read:
 //
-//   grants open USER COURSE LESSON --reason TEXT [--for-student TEXT]
+//   grants unlock USER COURSE LESSON --reason TEXT [--message-to-student TEXT]
 //
 // Lower-case words are the name, upper-case words are arguments, and words in brackets are optional.
 #pragma once
@@ -14,7 +14,7 @@ namespace coursegate::ctl {
 struct usage_argument
 {
     std::string field; // "message_to_student", "user"
-    std::string flag;  // "--for-student"; empty: a positional argument
+    std::string flag;  // "--message-to-student"; empty: a positional argument
     bool is_required = false;
     bool is_switch = false; // a flag without a value
 };

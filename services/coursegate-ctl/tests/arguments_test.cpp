@@ -146,7 +146,7 @@ TEST_CASE("a demo that is run again enrols other students")
 TEST_CASE("a usage line says what a command takes")
 {
     const auto u =
-        parse_usage("grants unlock USER LESSON --for-student TEXT [--course ID] [--limit N] [--yes]");
+        parse_usage("grants unlock USER LESSON --message-to-student TEXT [--course ID] [--limit N] [--yes]");
     CHECK(u.name == "grants unlock");
     std::string all;
     for (const auto& w : u.args)
@@ -154,7 +154,7 @@ TEST_CASE("a usage line says what a command takes")
                (w.is_switch ? "?" : "") + ", ";
     CHECK(
         all ==
-        "user!, lesson!, message_to_student by --for-student!, course by --course, limit by --limit, yes by --yes?, ");
+        "user!, lesson!, message_to_student by --message-to-student!, course by --course, limit by --limit, yes by --yes?, ");
     CHECK(parse_usage("users [WORDS]").args.at(0).field == "words");
     CHECK(parse_usage("users rotate-code USER").name == "users rotate-code");
 }

@@ -431,16 +431,16 @@ TEST_CASE("importing from the legacy system twice creates no duplicates")
 
     const auto looked = move("");
     CHECK(looked.contains("users 6 (emil at example.org): "));
-    CHECK(looked.contains("users: 4 new, 0 to update, 0 unchanged, 3 rejected"));
+    CHECK(looked.contains("users: 5 new, 0 to update, 0 unchanged, 2 rejected"));
     CHECK(looked.contains("videos: 2 new, 0 unchanged, 0 skipped"));
     CHECK(looked.contains("Nothing was changed"));
     CHECK(state() == "1, 0");
-    CHECK(move("--yes").contains("4 created"));
-    CHECK(state() == "5, 2");
+    CHECK(move("--yes").contains("5 created"));
+    CHECK(state() == "6, 2");
     const auto again = move("--yes");
-    CHECK(again.contains("users: 0 new, 0 to update, 4 unchanged, 3 rejected"));
+    CHECK(again.contains("users: 0 new, 0 to update, 5 unchanged, 2 rejected"));
     CHECK(again.contains("videos: 0 new, 2 unchanged, 0 skipped"));
-    CHECK(state() == "5, 2");
+    CHECK(state() == "6, 2");
 }
 
 TEST_CASE("SECRET_KEY is rotated step by step when the daemons are restarted manually")

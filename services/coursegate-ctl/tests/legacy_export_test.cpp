@@ -31,16 +31,17 @@ TEST_CASE("users, codes, phones and videos are read from a legacy export, and th
                       "boris@example.org 123456780 ", "clara@example.org 333333333 ", "dmitry@example.org  ",
                       "emil at example.org  ", "Anna@example.org  ", "fedor@example.org  "});
     CHECK(videos == std::vector<std::string>{"1855603/1 HOP3CJoH", "1855603/2 RPBloIDb"});
-    CHECK(old.skipped == std::vector<std::string>{"questions: all 1, no equivalent in Coursegate",
-                             "stepik_lessons: the fields module_id, position, title",
-                             "stepik_modules: all 1, synced from Stepik instead",
-                             "telegram_users: the fields first_name, username",
-                             "users: the fields created_at, stepik_lesson_id",
-                             "passwords of user 4: has expired", "passwords of user 4: is not active",
-                             "users 3: the role of clara@example.org must be assigned again",
-                             "users 5: has no email", "telegram_users 73: no matching row in users",
-                             "stepik_lessons 1855854: has no video",
-                             "menu_tree, lesson 1855854: has no video"});
+    CHECK(old.skipped ==
+          std::vector<std::string>{"questions: all 1, no equivalent in Coursegate",
+              "stepik_lessons: the fields module_id, position, title",
+              "stepik_modules: all 1, synced from Stepik instead",
+              "telegram_users: the fields first_name, username",
+              "users: the fields created_at, stepik_lesson_id", "passwords of user 4: has expired",
+              "passwords of user 4: is not active",
+              "users 3: the role of clara@example.org must be assigned again", "users 5: has no email",
+              "users 8: Stepik ID 900000101 also belongs to users 1, whose access lasts at least as long",
+              "telegram_users 73: no matching row in users", "stepik_lessons 1855854: has no video",
+              "menu_tree, lesson 1855854: has no video"});
     CHECK_THROWS_WITH(parse_legacy_export("{}", "", ""), Catch::Contains("table 'users' is missing"));
 }
 

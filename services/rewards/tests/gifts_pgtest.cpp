@@ -271,8 +271,8 @@ TEST_CASE("a gift counts as new only once: not in the first catalog, after a fai
     s.run_gift_worker();
     for (int pass = 0; pass < 2; ++pass)
         s.set_catalog({{"1", 15}, {"2", 50}, {"3", 99}, {"4", 25}});
-    CHECK(s.count_rows("catalog_changes") == 6);
-    CHECK(s.count_rows("catalog_changes where is_new") == 2);
+    CHECK(s.count_rows("gift_catalog_changes") == 6);
+    CHECK(s.count_rows("gift_catalog_changes where is_new") == 2);
     CHECK(s.count_notifications("New Telegram gift") == 1);
     CHECK(s.query_number("select sum(amount) from rewards.v_today where kind = 'gift_news'") == 25);
     const auto rule_id = nlohmann::json::parse(saved.text)["rule_id"].get<std::string>();

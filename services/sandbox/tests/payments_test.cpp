@@ -227,7 +227,7 @@ TEST_CASE("a payment webhook is retried until it gets 200, with the injected fau
     const auto with = [&](const std::string& kind) {
         p.received.clear();
         const auto set = p.call_control(
-            "POST", "faults", {{"target", "yookassa"}, {"kind", "notice_" + kind}, {"count", 1}});
+            "POST", "faults", {{"target", "yookassa"}, {"kind", "webhook_" + kind}, {"count", 1}});
         REQUIRE(set.status == 201);
     };
     with("doubled");

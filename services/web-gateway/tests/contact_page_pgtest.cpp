@@ -34,7 +34,7 @@ struct contact_fixture : classroom
     insert into billing.sellers (seller_id, name) select id, title from fixture.shops;
     insert into billing.seller_courses (course_id, seller_id) select course, id from fixture.shops;
     insert into billing.products (product_id, seller_id, title, term) select id, id, title, 'forever' from fixture.shops;
-    insert into billing.provider_accounts (account_id, seller_id, provider, settings, currencies, waits, webhook_token)
+    insert into billing.provider_accounts (account_id, seller_id, provider, settings, currencies, payment_window, webhook_token)
       select id, id, 'transfer', '{}', '{RUB}', '1 day', id from fixture.shops;
     insert into tickets.shows (show_id, course_id, title, starts_at, ends_at, time_zone, is_online, state)
       select id, course, title, now() - interval '3 h', now() - interval '1 h', 'UTC', false, 'announced' from fixture.shops;
@@ -46,7 +46,7 @@ struct contact_fixture : classroom
     insert into telegram.channels (channel_id, bot, chat_id, kind, title, course_id) select id, 'main', -course, 'channel', title, course from fixture.shops;
     insert into rewards.certificate_templates (template_id, courses, language, title, text, signer, signer_role)
       select id, array[course], 'en', title, '', '', '' from fixture.shops;
-    insert into rewards.exams (exam_id, course_id, title, draw, minutes, pass_percent, attempt_count, pause_minutes)
+    insert into rewards.exams (exam_id, course_id, title, questions_per_attempt, minutes, pass_percent, attempt_count, pause_minutes)
       select id, course, title, 1, 1, 1, 1, 0 from fixture.shops;
     insert into rewards.gift_bots (bot, courses) select 'bot' || course, array[course] from fixture.shops;
     insert into telegram.broadcasts (broadcast_id, bot, course_id, audience, body, written_by, chat_id, state, started_at)
@@ -97,7 +97,7 @@ struct contact_fixture : classroom
     insert into rewards.exam_attempts (attempt_id, exam_id, user_id, questions, pass_percent, ends_at) select id, id, :person, '[]', 1, now() from :shop;
     insert into rewards.gift_purchases (purchase_id, bot, user_id, courses, occasion_at, gift_id, emoji, stars, state)
       select id, 'bot' || course, :person, array[course], now(), '1', title, 15, 'done' from :shop;
-    insert into telegram.broadcast_recipients (broadcast_id, place, chat_id, user_id, outcome) select id, 1, 0, :person, 'sent' from :shop;
+    insert into telegram.broadcast_recipients (broadcast_id, ordinal, chat_id, user_id, outcome) select id, 1, 0, :person, 'sent' from :shop;
     insert into accounts.questions (question_id, user_id, course_id, bot) select id, :person, course, '' from :shop;
     insert into accounts.question_messages (message_id, question_id, nth, is_answer, text) select id, id, 1, false, title from :shop;
     insert into accounts.contact_notes (note_id, user_id, course_id, text) select id, :person, course, title || ' noted' from :shop)");

@@ -286,8 +286,8 @@ TEST_CASE("an author sees and fixes problems only in their own courses", "[with-
     CHECK(c.b.post("/admin/problems/audits",
                  {{"csrf", csrf}, {"course", "5"}, {"what", "look"}, {"reason", "mine"}})
               .status == 404);
-    CHECK(c.b.post("/admin/problems/dead-letters",
-                 {{"csrf", csrf}, {"queue", "boomstream-grant.passes"}, {"do", "forget"}, {"reason", "mine"}})
+    CHECK(c.b.post("/admin/problems/dead-letters", {{"csrf", csrf}, {"queue", "boomstream-grant.passes"},
+                                                       {"do", "discard"}, {"reason", "mine"}})
               .status == 404);
     CHECK(c.g.database_snapshot() == before);
 }

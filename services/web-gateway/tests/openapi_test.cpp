@@ -54,7 +54,7 @@ TEST_CASE("openapi.yaml lists exactly the stages of an explanation")
     for (int s = 0; s <= static_cast<int>(stage::being_decided); ++s)
         ours.emplace(to_string(static_cast<stage>(s)));
     std::set<std::string> described;
-    for (const auto& s : testkit::openapi::instance().root()["components"]["schemas"]["Stage"]["enum"])
+    for (const auto& s : testkit::openapi::instance().root()["components"]["schemas"]["AccessStatus"]["enum"])
         described.insert(s.get<std::string>());
     CHECK(described == ours);
 }

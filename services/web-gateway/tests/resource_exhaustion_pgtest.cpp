@@ -300,7 +300,7 @@ TEST_CASE("anonymous requests get two permits per network and daemon, and a user
         const auto annas = co_await raw_exchange(c.site.port(), raw_head("GET", "/open/2", c.annas_cookie));
         CHECK(annas.status == 200);
         CHECK(c.count_received("/open/1") == 2);
-        CHECK(c.count_received("/hooks/entrance/slow") == 2);
+        CHECK(c.count_received("/hooks/door/slow") == 2);
         CHECK(c.count_received("/v1/guests/news") == 8);
         may_answer = true;
         for (std::size_t i = 0; i < 8; ++i) { // the anonymous visitors who waited are served

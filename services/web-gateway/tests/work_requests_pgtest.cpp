@@ -28,8 +28,8 @@ TEST_CASE("a manual grant or revocation is saved, published and can be tracked")
     g.add_course();
     const auto user = g.add_user("anna@example.org", 900);
     const auto kind = GENERATE(as<std::string>{}, "grant", "revoke");
-    const auto placed =
-        g.call("POST", "/v1/" + kind + "s", grant_request_body("ANNA@example.org"), {{"X-Actor", "olga"}});
+    const auto placed = g.call("POST", kind == "grant" ? "/v1/grants" : "/v1/revocations",
+        grant_request_body("ANNA@example.org"), {{"X-Actor", "olga"}});
     REQUIRE(placed.status == 202);
     const auto id = placed.at("/request_id");
     CHECK(placed.at("/watch") == "/v1/requests/" + id);
