@@ -29,7 +29,7 @@ select s.module_id, s.module_title, s.lesson_id, s.lesson_title, p.passed, p.ste
 const nothing = () => '';
 const labels = { // state, label, reason, action
   confirmed: ['open', text('unlocked'), text('The video for “{lesson}” is unlocked.'), nothing],
-  asked: ['moving', text('unlocking'), text('The video for “{lesson}” is unlocking now.'), text('Reload the page in a minute.')],
+  requested: ['moving', text('unlocking'), text('The video for “{lesson}” is unlocking now.'), text('Reload the page in a minute.')],
   failed: ['locked', text('locked'), text('The video for “{lesson}” could not be unlocked. The author needs to fix this.'),
     text('Contact the course author.')],
   no_video: ['locked', text('locked'), text('“{lesson}” has no video yet.'),
@@ -87,6 +87,6 @@ export async function dashboardOf(user) {
   const {rows} = await pool.query({...courses, values: [user.stepik_user_id]});
   const all = await Promise.all(rows.map(c => courseOf(user, c)));
   const each = all.flatMap(c => c.modules.flatMap(m => m.lessons));
-  return {language: user.locale, moves: each.some(l => l.state === 'moving'), next: each.find(l => l.link?.includes('/lesson/')) ?? null,
+  return {language: user.locale, updating: each.some(l => l.state === 'moving'), next: each.find(l => l.link?.includes('/lesson/')) ?? null,
     sentence: '', action: '', link: null, courses: all};
 }
