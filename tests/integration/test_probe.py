@@ -13,9 +13,9 @@ from support.world import COURSE, World, eventually
 
 pytestmark = pytest.mark.modules()
 
-ASSUMPTIONS = [f"S{n}" for n in range(12)] + [f"B{n}" for n in range(1, 15)]
+ASSUMPTIONS = [f"S{n}" for n in range(13)] + [f"B{n}" for n in range(1, 16)]
 NEED_MANUAL_CHECK = {"S2", "S6", "S7", "S8", "B9"}
-HAVE_A_FALLBACK = {"S1", "S2", "S4", "S5", "S6", "S7", "S8", "S9", "S10", "B2", "B10", "B12", "B13"}
+HAVE_A_FALLBACK = {"S1", "S2", "S4", "S5", "S6", "S7", "S8", "S9", "S10", "S12", "B2", "B10", "B12", "B13", "B15"}
 OWN_SWITCHES = {
     "S1": ("POST", "/course/plan", {"free": True}),
     "S2": ("PUT", "/settings", {"staleness_ms": 3_600_000}),
@@ -214,7 +214,7 @@ def test_the_button_survives_a_crash_and_the_last_result_is_shown(world, probe):
     world.control("PUT", "/settings", {"false_assumption": ""})
     probe.run("--yes", MIGRATE_DATABASE_URL=world.database_url())
     assert ": passed" in author.get(page)
-    assert f"ok      probe\n        course {COURSE}: 21 passed, 0 failed" in world.ctl("doctor", check=False).stdout
+    assert f"ok      probe\n        course {COURSE}: 23 passed, 0 failed" in world.ctl("doctor", check=False).stdout
 
 
 def test_the_key_check_is_not_good_if_a_needed_call_is_refused(world, probe):

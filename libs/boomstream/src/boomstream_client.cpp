@@ -1,4 +1,5 @@
 #include "coursegate/boomstream/boomstream_client.hpp"
+#include "coursegate/boomstream/error_classification.hpp"
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/boomstream/moscow_time.hpp"
@@ -11,7 +12,8 @@ namespace coursegate::boomstream {
 namespace {
 
 constexpr std::size_t max_response_size = 1024 * 1024;
-constexpr std::size_t list_limit = 256 * 1024 * 1024; // some 300 bytes a buyer
+constexpr std::size_t list_limit = 256 * 1024 * 1024;      // some 300 bytes a buyer
+constexpr std::size_t max_catalog_size = 16 * 1024 * 1024; // some 5 KB a video
 constexpr std::size_t poster_limit = 8 * 1024 * 1024;
 
 nlohmann::json common_parameters(const boomstream_settings& s)
@@ -156,7 +158,8 @@ async::task<call_result<std::vector<listed_subscription>>> boomstream_client::li
 {
     const std::string method = "list";
     auto body = common_parameters(settings_);
-    co_return co_await call_api(method, body, api_key, no_hash, answers::parse_subscriptions, list_limit);
+    co_return co_await call_api(
+        method, body, api_key, no_hash, answers::parse_subscriptions, max_catalog_size);
 }
 
 async::task<call_result<std::string>> boomstream_client::create_subscription(
@@ -199,7 +202,8 @@ async::task<call_result<std::vector<video_info>>> boomstream_client::list_videos
 {
     const std::string method = "listmedia";
     const auto body = list_parameters(settings_, subscription);
-    co_return co_await call_api(method, body, api_key, no_hash, answers::parse_video_details, list_limit);
+    co_return co_await call_api(
+        method, body, api_key, no_hash, answers::parse_video_details, max_catalog_size);
 }
 
 async::task<call_result<std::vector<video_info>>> boomstream_client::video_details(
@@ -210,6 +214,43 @@ async::task<call_result<std::vector<video_info>>> boomstream_client::video_detai
     body["code"] = media;
     co_return co_await call_api(
         method, body, api_key, no_hash, answers::parse_video_details, max_response_size, "media");
+}
+
+// Each call names a subscription that does not exist. If Boomstream objects to that, it has let the key use the method.
+async::task<call_result<void>> boomstream_client::check_buyer_permissions(base::secret api_key)
+{
+    static constexpr const char* methods[] = {"listbuyers", "addbuyer", "updatebuyer", "deletebuyer"};
+    for (const std::string method : methods) {
+        auto body = list_parameters(settings_, "00000000");
+        if (method != "listbuyers")
+            body.update({{"ver", settings_.version}, {"media", "00000000"}, {"hash", "000000000"},
+                {"email", "key-check@coursegate.invalid"}, {"notification", 0}});
+        const auto result =
+            co_await call_api(method, body, api_key, no_hash, answers::parse_success, max_response_size);
+        if (!result.has_value() &&
+            !(result.error().code == outcome::rejected && is_parameter_error(result.error().message)))
+            co_return result;
+    }
+    co_return call_result<void>();
+}
+
+async::task<call_result<std::vector<video_info>>> boomstream_client::list_newest_files(base::secret api_key)
+{
+    const std::string method = "folder";
+    auto body = common_parameters(settings_);
+    body.update({{"limit", 100}, {"sortfield", "added"}, {"sortdirection", "desc"}});
+    co_return co_await call_api(
+        method, body, api_key, no_hash, answers::parse_video_details, max_catalog_size, "media");
+}
+
+async::task<call_result<std::string>> boomstream_client::create_upload_url(
+    base::secret api_key, std::string title)
+{
+    const std::string method = "upload";
+    auto body = common_parameters(settings_);
+    body["title"] = title;
+    co_return co_await call_api(
+        method, body, api_key, no_hash, answers::parse_upload_url, max_response_size, "media");
 }
 
 // Posters are on other servers than the API and use their own upstream: an outage of one says nothing about

@@ -321,7 +321,9 @@ call_result<std::vector<listed_subscription>> parse_subscriptions(
         s.name = text_of(find_member(*item, "Name"));
         if (s.name.empty())
             s.name = text_of(find_member(*item, "Title"));
-        s.type = base::to_lower(text_of(find_member(*item, "Type")));
+        if (const auto type = base::to_lower(text_of(find_member(*item, "Type")));
+            type == "single" || type == "group")
+            s.type = type;
         s.activations = integer_of(find_member(*item, "Activation"));
         const auto* ban = find_member(*item, "DeviceBan");
         s.bans_devices = ban != nullptr && (*ban == true || integer_of(ban) == 1);
@@ -340,6 +342,17 @@ call_result<std::string> parse_created_code(const raw_response& r, const redacte
     if (code.empty() && !a->success)
         return make_call_error(outcome::unknown, "Boomstream response has neither a Status nor the code");
     return code;
+}
+
+call_result<std::string> parse_upload_url(const raw_response& r, const redacted_secrets& secrets)
+{
+    const auto a = parse_checked_response(r, secrets);
+    if (!a.has_value())
+        return a.error();
+    auto url = text_of(find_member(a->content, "UploadUrl"));
+    if (!url.starts_with("http") || url.find(secrets.api_key.expose()) != std::string::npos)
+        return make_call_error(outcome::rejected, "Boomstream response has no usable upload URL");
+    return url;
 }
 
 call_result<void> parse_success(const raw_response& r, const redacted_secrets& secrets)
@@ -397,6 +410,8 @@ call_result<std::vector<video_info>> parse_video_details(
     const auto a = parse_checked_response(r, secrets);
     if (!a.has_value())
         return a.error();
+    if (find_member(a->content, "Folders") && !find_member(a->content, "Medias"))
+        return std::vector<video_info>(); // a folder that has only other folders
     const auto items = items_of(a->content, find_member(a->content, "Medias") ? "Medias" : "Items", "Code");
     if (!items.has_value())
         return items.error();
@@ -409,6 +424,11 @@ call_result<std::vector<video_info>> parse_video_details(
             v.seconds.reset();
         if (const auto* poster = find_member(*item, "Poster"))
             v.poster_url = text_of(find_member(*poster, "Url"));
+        v.title = text_of(find_member(*item, "Title"));
+        if (const auto status = text_of(find_member(*item, "MediaStatus")); !status.empty())
+            v.is_processed = equals_ignore_case(status, "Done");
+        const auto* size = find_member(*item, "FileSize");
+        v.has_file = size != nullptr && size->dump().find_first_of("123456789") != std::string::npos;
         if (!v.media.empty())
             out.push_back(std::move(v));
     }

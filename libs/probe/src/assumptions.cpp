@@ -49,6 +49,8 @@ constexpr assumption all_assumptions[] = {
         say("No features depend on this. No action is needed.")},
     {"S11", required, say("The gradebook can be filtered to one student."),
         say("Videos will unlock only after a full gradebook sync. Send the report to the developers.")},
+    {"S12", has_fallback, say("The course form accepts the Stepik credentials."),
+        say("The form reports a problem with keys that work. Save them anyway, and send the report to the developers.")},
     {"B1", required, say("Boomstream accepts the key in a POST request, without a redirect."),
         say("Videos will not unlock. Check the API key and the Boomstream URL in the settings.")},
     {"B2", has_fallback, say("One code works in several subscriptions."),
@@ -89,6 +91,8 @@ constexpr assumption all_assumptions[] = {
     {"B14", required, say("The test can create and delete its own subscriptions."),
         say("The test is incomplete. In Boomstream, enter the seller contact details and delete any "
             "subscription named CG-test-….")},
+    {"B15", has_fallback, say("The course form accepts the Boomstream key."),
+        say("The form reports a problem with keys that work. Save them anyway, and send the report to the developers.")},
 };
 
 constexpr base::enum_names<verdict, 4> verdict_names{{{{verdict::not_tested, "not_tested"},

@@ -1,6 +1,7 @@
 #include "boomstream_checks.hpp"
 
 #include "coursegate/base/encoding.hpp"
+#include "coursegate/probe/key_check.hpp"
 #include "coursegate/probe/subscription_names.hpp"
 
 #include <fmt/format.h>
@@ -27,7 +28,7 @@ async::task<void> boomstream_checks::run()
 
     if (!given.may_write || given.videos.size() < 2) {
         s_.skip_assumptions(
-            {"B2", "B3", "B4", "B5", "B6", "B7", "B8", "B9", "B10", "B11", "B12", "B13", "B14"},
+            {"B2", "B3", "B4", "B5", "B6", "B7", "B8", "B9", "B10", "B11", "B12", "B13", "B14", "B15"},
             "Requires two videos and consent to create test subscriptions.");
         if (!all->empty())
             co_await check_lists(given.subscription.empty() ? all->front().code : given.subscription);
@@ -39,6 +40,10 @@ async::task<void> boomstream_checks::run()
     else if (co_await create_subscriptions()) {
         if (co_await add_videos())
             co_await check_buyers();
+        if (!s_.has_blocker('B')) {
+            const auto check = co_await check_boomstream_key(client_, key_, a_);
+            s_.record_key_check("B15", !check.problem);
+        }
     }
     if (given.ask)
         co_await check_site();
@@ -70,8 +75,7 @@ async::task<std::optional<boomstream_checks::subscriptions>> boomstream_checks::
 void boomstream_checks::check_subscription_types(const subscriptions& all)
 {
     for (const auto& one : all)
-        s_.record_expectation(
-            "B12", one.type == "single" || one.type == "group", "A subscription has an unknown type.");
+        s_.record_expectation("B12", !one.type.empty(), "A subscription has an unknown type.");
 }
 
 // Each list is also read in the version that the daemons do not use. That only adds its shape to the report.

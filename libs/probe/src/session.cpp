@@ -95,6 +95,21 @@ void session::record_failed_call(std::string_view id)
     record_verdict(id, verdict::fails, describe_last_call());
 }
 
+bool session::has_blocker(char service) const
+{
+    return std::ranges::any_of(assumptions(), [&](const auto& a) {
+        return a.is_required && a.id.front() == service && conclusion(a.id).found == verdict::fails;
+    });
+}
+
+void session::record_key_check(std::string_view id, bool is_accepted)
+{
+    if (is_accepted)
+        record_verdict(id, verdict::holds);
+    else
+        record_failed_call(id);
+}
+
 void session::record_interruption(char service, const interruption& why)
 {
     for (const auto& a : assumptions())

@@ -51,6 +51,11 @@ public:
         return r.has_value();
     }
 
+    // Whether a required assumption of a service ('S' or 'B') has failed. The key check may then rightly fail, too.
+    bool has_blocker(char service) const;
+    // The key check ends at its first failure, so the last call is the one to blame.
+    void record_key_check(std::string_view id, bool is_accepted);
+
     // Marks the assumptions of a service ('S' or 'B') that have no observation yet.
     void record_interruption(char service, const interruption& why);
     void stop_if_cancelled() const;

@@ -1,5 +1,6 @@
 #include "stepik_checks.hpp"
 
+#include "coursegate/probe/key_check.hpp"
 #include "coursegate/stepik/email_match.hpp"
 
 #include <fmt/format.h>
@@ -65,6 +66,10 @@ async::task<void> stepik_checks::run()
         co_await check_pass_delay();
     }
     co_await check_joining_date();
+    if (!s_.has_blocker('S')) {
+        const auto check = co_await check_stepik_keys(client_, app_);
+        s_.record_key_check("S12", may_be_saved(check.problems, false));
+    }
 }
 
 async::task<bool> stepik_checks::read_structure()

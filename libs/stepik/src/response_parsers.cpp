@@ -260,12 +260,14 @@ void read_actions(od::object actions, course_response& course)
         const auto type = value_or_throw(value.type());
         course.is_admin |= action == "admin_course" && type == json_type::string;
         course.is_assistant |= action == "assist_course" && type == json_type::string;
-        if (action != "view_grade_book" || type != json_type::object)
+        if (type != json_type::object)
             return;
         each_field(value_or_throw(value.get_object()), [&](std::string_view name, od::value& detail) {
-            if (name == "enabled")
+            if (action == "manage_permissions" && name == "enabled")
+                course.can_manage_permissions = read_bool(detail).value_or(false);
+            else if (action == "view_grade_book" && name == "enabled")
                 course.can_view_grades = read_bool(detail);
-            else if (name == "needs_plan")
+            else if (action == "view_grade_book" && name == "needs_plan")
                 course.needed_plan = read_string(detail).value_or("");
         });
     });
@@ -542,6 +544,17 @@ base::result<list_response<group_member>> parse_members(std::string& body)
                 member.id = read_id(v).value_or(0);
             else if (key == "date_joined")
                 member.date_joined = read_date(v).value;
+        });
+}
+
+base::result<list_response<user_response>> parse_users(std::string& body)
+{
+    return parse_objects<user_response>(
+        body, "users", [](user_response& user, std::string_view key, od::value& v) {
+            if (key == "id")
+                user.id = read_id(v).value_or(0);
+            else if (key == "full_name")
+                user.full_name = read_title(v);
         });
 }
 

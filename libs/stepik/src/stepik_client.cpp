@@ -18,7 +18,6 @@ namespace {
 using namespace std::chrono_literals;
 using clock = std::chrono::steady_clock;
 
-constexpr int tries_per_call = 3;
 constexpr int max_member_pages = 3;            // in case Stepik ignores the filter by user
 constexpr int calls_to_isolate = 24;           // to find the object that breaks a batch
 constexpr auto default_backoff = 5s;           // a 429 without Retry-After
@@ -140,7 +139,8 @@ async::task<base::result<base::secret>> stepik_client::token_for(const applicati
             entry->keys.client_id != app.client_id || !(entry->keys.client_secret == app.client_secret);
         entry->keys = app;
         if (are_others) { // the old keys' token and refusal no longer apply
-            log::register_secret(app.client_secret);
+            if (settings_.registers_secrets)
+                log::register_secret(app.client_secret);
             entry->token = {};
             entry->refusal.reset();
         }
@@ -169,7 +169,8 @@ async::task<base::result<base::secret>> stepik_client::token_for(const applicati
     // Refresh the token before it expires: a tenth of its lifetime earlier, at most five minutes.
     const clock::duration lifetime = reply->lifetime;
     entry->token = std::move(reply->access);
-    log::register_secret(entry->token);
+    if (settings_.registers_secrets)
+        log::register_secret(entry->token);
     entry->refresh_at = requested_at + lifetime - std::min<clock::duration>(5min, lifetime / 10);
     co_return entry->token;
 }
@@ -383,7 +384,14 @@ async::task<base::result<grades_response>> stepik_client::fetch_grades_page(
     if (!order.empty())
         path += "&order=" + base::percent_encode(order);
     co_return co_await call_with_retries<grades_response>(
-        app, std::move(path), "course-grades", call_priority::sweep, parse, tries_per_call);
+        app, std::move(path), "course-grades", call_priority::sweep, parse, settings_.max_attempts);
+}
+
+async::task<base::result<grades_response>> stepik_client::fetch_first_grade_row(const application& app)
+{
+    std::string path = "/api/course-grades?course=" + std::to_string(app.course_id) + "&page_size=1";
+    co_return co_await call_with_retries<grades_response>(
+        app, std::move(path), "course-grades", call_priority::urgent, read_grades, settings_.max_attempts);
 }
 
 async::task<base::result<grades_response>> stepik_client::fetch_student_grades(
@@ -393,7 +401,7 @@ async::task<base::result<grades_response>> stepik_client::fetch_student_grades(
     std::string path =
         "/api/course-grades?course=" + std::to_string(app.course_id) + "&user=" + std::to_string(user);
     co_return co_await call_with_retries<grades_response>(
-        app, std::move(path), "course-grades-of-user", l, parse, tries_per_call);
+        app, std::move(path), "course-grades-of-user", l, parse, settings_.max_attempts);
 }
 
 async::task<base::result<std::vector<std::int64_t>>> stepik_client::find_students_by_email(
@@ -408,7 +416,7 @@ async::task<base::result<std::vector<std::int64_t>>> stepik_client::find_student
     };
     std::string path = stepik::student_search_path(learners_group, email);
     co_return co_await call_with_retries<ids>(
-        app, std::move(path), "members", call_priority::sweep, parse, tries_per_call);
+        app, std::move(path), "members", call_priority::sweep, parse, settings_.max_attempts);
 }
 
 async::task<base::result<bool>> stepik_client::is_exact_match(
@@ -431,7 +439,7 @@ async::task<base::result<bool>> stepik_client::is_exact_match(
     };
     std::string path = "/api/users/" + std::to_string(learner);
     auto is_exact = co_await call_with_retries<bool>(
-        app, std::move(path), "users", call_priority::sweep, parse, tries_per_call);
+        app, std::move(path), "users", call_priority::sweep, parse, settings_.max_attempts);
     if (!is_exact.has_value() &&
         (is_exact.error().code == stepik_errc::not_found || is_exact.error().code == stepik_errc::forbidden))
         co_return false; // a hidden profile proves nothing
@@ -446,7 +454,7 @@ async::task<base::result<course_response>> stepik_client::fetch_course(const app
     };
     std::string path = "/api/courses/" + std::to_string(id);
     auto reply = co_await call_with_retries<course_response>(
-        app, std::move(path), "courses", call_priority::structure, parse, tries_per_call);
+        app, std::move(path), "courses", call_priority::structure, parse, settings_.max_attempts);
     if (!reply.has_value() && reply.error().code == stepik_errc::forbidden)
         // For the author, a course that is hidden from us is the same as a missing course.
         co_return base::fail(stepik_errc::not_found, reply.error().detail);
@@ -504,7 +512,7 @@ async::task<base::result<objects<T>>> stepik_client::fetch_by_ids(const applicat
             if (page > 1)
                 path += "&page=" + std::to_string(page);
             // After a batch has failed, a part that fails again is split further instead of retried.
-            const int attempt_count = isolating == 0 ? tries_per_call : batch.size() > 1 ? 1 : 2;
+            const int attempt_count = isolating == 0 ? settings_.max_attempts : batch.size() > 1 ? 1 : 2;
             auto reply = co_await call_with_retries<list_response<T>>(
                 app, std::move(path), name, call_priority::structure, parse_body, attempt_count);
             if (!reply.has_value()) {
@@ -518,6 +526,7 @@ async::task<base::result<objects<T>>> stepik_client::fetch_by_ids(const applicat
                         co_return base::fail(stepik_errc::refused, reply.error().detail);
                     co_return reply.error();
                 }
+                out.last_error = reply.error();
                 if (batch.size() > 1) {
                     const auto middle = batch.begin() + static_cast<std::ptrdiff_t>(batch.size() / 2);
                     batches.emplace_front(middle, batch.end());
@@ -566,6 +575,12 @@ async::task<base::result<objects<step_response>>> stepik_client::fetch_steps(
     co_return co_await fetch_by_ids<step_response>(app, "steps", std::move(ids), parse_steps);
 }
 
+async::task<base::result<objects<user_response>>> stepik_client::fetch_users(
+    const application& app, std::vector<std::int64_t> ids)
+{
+    co_return co_await fetch_by_ids<user_response>(app, "users", std::move(ids), parse_users);
+}
+
 async::task<base::result<objects<step_source_response>>> stepik_client::fetch_step_sources(
     const application& app, std::vector<std::int64_t> ids)
 {
@@ -583,8 +598,8 @@ async::task<base::result<std::optional<base::time_point>>> stepik_client::fetch_
     for (int page = 1; page <= max_member_pages; ++page) {
         std::string path = "/api/members?group=" + std::to_string(learners_group) +
                            "&user=" + std::to_string(user) + "&page=" + std::to_string(page);
-        const auto response =
-            co_await call_with_retries<members>(app, std::move(path), "members", l, parse, tries_per_call);
+        const auto response = co_await call_with_retries<members>(
+            app, std::move(path), "members", l, parse, settings_.max_attempts);
         if (!response.has_value())
             co_return response.error();
         for (const auto& member : response->items)
@@ -605,7 +620,7 @@ async::task<base::result<course_response>> stepik_client::course_of_student(
     const application none;
     std::string path = "/api/courses/" + std::to_string(student.course_id);
     co_return co_await call_with_retries<course_response>(
-        none, std::move(path), "course-of-student", l, parse, tries_per_call, &student);
+        none, std::move(path), "course-of-student", l, parse, settings_.max_attempts, &student);
 }
 
 async::task<base::result<list_response<step_progress>>> stepik_client::fetch_progresses(
@@ -621,7 +636,7 @@ async::task<base::result<list_response<step_progress>>> stepik_client::fetch_pro
     for (std::size_t page = 1; page <= step_ids.size(); ++page) {
         std::string path = page == 1 ? first_page : first_page + "&page=" + std::to_string(page);
         const auto response = co_await call_with_retries<list>(
-            none, std::move(path), "progresses", l, parse, tries_per_call, &student);
+            none, std::move(path), "progresses", l, parse, settings_.max_attempts, &student);
         if (!response.has_value())
             co_return response.error();
         all.items.insert(all.items.end(), response->items.begin(), response->items.end());

@@ -1,5 +1,5 @@
 // Course page logic that needs no database: pasted tables, credential problems and access rules.
-#include "domain/catalog/credential_problems.hpp"
+#include "coursegate/probe/credential_problems.hpp"
 #include "domain/catalog/media_table.hpp"
 #include "domain/catalog/rule_impact.hpp"
 
@@ -88,15 +88,15 @@ TEST_CASE("the media fingerprint changes with the map, the default subscription 
 
 TEST_CASE("invalid credentials block saving, unverified ones need confirmation, and warnings do neither")
 {
-    using f = credential_problem;
-    CHECK(may_be_saved({}, false));
-    CHECK(may_be_saved({f::learners_not_visible}, false));
-    CHECK_FALSE(may_be_saved({f::stepik_unavailable}, false));
-    CHECK(may_be_saved(
+    using f = probe::credential_problem;
+    CHECK(probe::may_be_saved({}, false));
+    CHECK(probe::may_be_saved({f::learners_not_visible}, false));
+    CHECK_FALSE(probe::may_be_saved({f::stepik_unavailable}, false));
+    CHECK(probe::may_be_saved(
         {f::stepik_unavailable, f::boomstream_unclear, f::stepik_busy, f::boomstream_unavailable}, true));
     for (const auto wrong : {f::wrong_secret, f::course_not_found, f::grade_book_not_visible,
              f::wrong_api_key, f::subscription_not_found})
-        CHECK_FALSE(may_be_saved({wrong}, true));
+        CHECK_FALSE(probe::may_be_saved({wrong}, true));
 }
 
 TEST_CASE("which lessons rules unlock, and who gets access when they change")

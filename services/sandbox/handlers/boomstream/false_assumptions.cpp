@@ -18,6 +18,9 @@ nlohmann::ordered_json violate_assumption(std::string_view id, const project& of
         throw failure{"Invalid parameter value: email " + p.text("email")};
     if (id == "B14" && method == "ppv/delete")
         return {{"Message", "Subscription deleted"}};
+    if (id == "B15" && method == "ppv/addbuyer" &&
+        std::ranges::count(of.subscriptions(), p.text("code"), &subscription::code) == 0)
+        throw failure{"Access denied"};
     if (id == "B6" && method == "ppv/updatebuyer")
         p.values.erase("access_expire");
     if (id == "B13")

@@ -56,8 +56,7 @@ async::task<std::chrono::microseconds> probe_runner::run_next_probe()
         co_return db::fallback_interval;
 
     if (s.videos.size() < 2 && !s.subscription.empty()) {
-        const auto listed =
-            co_await g_.checks.boomstream.list_videos(s.api_key, s.subscription, std::chrono::seconds(6));
+        const auto listed = co_await g_.checks.boomstream.list_videos(s.api_key, s.subscription);
         if (listed.videos && listed.videos->size() >= 2)
             s.videos = {listed.videos->front().code, listed.videos->back().code};
     }

@@ -12,32 +12,22 @@ using texts::say;
 
 // This plus the last call's own deadline fits into the 30 s of a request.
 constexpr auto lookup_timeout = 15s;
-constexpr auto call_timeout = std::chrono::milliseconds(6000);
 
 } // namespace
 
 async::task<credential_check> verify_credentials(course_checks& checks, course_credentials keys)
 {
     credential_check out;
-    auto at_stepik = co_await checks.stepik.check_course_access(std::move(keys.stepik));
-    out.problems = std::move(at_stepik.errors);
+    auto at_stepik = co_await checks.stepik.check_keys(std::move(keys.stepik));
+    out.problems = std::move(at_stepik.problems);
     out.title = std::move(at_stepik.title);
     out.is_managed = at_stepik.is_managed;
     if (!keys.boomstream_api_key)
         co_return out;
-    std::optional<credential_problem> error;
-    if (keys.subscription) {
-        auto at_boomstream =
-            co_await checks.boomstream.check_api_key(*keys.boomstream_api_key, *keys.subscription);
-        error = at_boomstream.error;
-        out.subscription_kind = std::move(at_boomstream.kind);
-    }
-    else
-        error = co_await checks.boomstream.check_api_key(*keys.boomstream_api_key);
-    if (!error)
-        error = co_await checks.boomstream.check_buyer_permissions(*keys.boomstream_api_key);
-    if (error)
-        out.problems.push_back(*error);
+    auto at_boomstream = co_await checks.boomstream.check_key(*keys.boomstream_api_key, keys.subscription);
+    out.subscription_kind = std::move(at_boomstream.subscription_type);
+    if (at_boomstream.problem)
+        out.problems.push_back(*at_boomstream.problem);
     co_return out;
 }
 
@@ -49,7 +39,7 @@ async::task<std::map<std::string, subscription_view>> fetch_subscriptions(
     for (const auto& code : subscriptions) {
         if (std::chrono::steady_clock::now() >= until)
             break;
-        auto view = co_await checks.boomstream.list_videos(api_key, code, call_timeout);
+        auto view = co_await checks.boomstream.list_videos(api_key, code);
         const bool goes_on = !view.error || *view.error == credential_problem::subscription_not_found ||
                              *view.error == credential_problem::boomstream_unclear;
         out.emplace(code, std::move(view));
@@ -70,14 +60,14 @@ async::task<project_view> fetch_project_subscriptions(course_checks& checks, bas
         if (is_enough(out))
             co_return out;
     }
-    const auto all = co_await checks.boomstream.list_subscriptions(api_key, call_timeout);
+    const auto all = co_await checks.boomstream.list_subscriptions(api_key);
     out.problem = all.error;
     for (const auto& code : all.codes) {
         if (std::chrono::steady_clock::now() >= until)
             break;
         if (out.subscriptions.contains(code))
             continue;
-        auto view = co_await checks.boomstream.list_videos(api_key, code, call_timeout);
+        auto view = co_await checks.boomstream.list_videos(api_key, code);
         out.subscriptions.emplace(code, std::move(view));
         if (is_enough(out))
             break;

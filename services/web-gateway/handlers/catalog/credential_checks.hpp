@@ -1,9 +1,9 @@
 // Verifies a course's credentials with Stepik and Boomstream, and describes the problems found.
 #pragma once
 
-#include "clients/boomstream_client.hpp"
-#include "clients/stepik_course_client.hpp"
-#include "domain/catalog/credential_problems.hpp"
+#include "clients/boomstream_project.hpp"
+#include "clients/stepik_course.hpp"
+#include "coursegate/probe/credential_problems.hpp"
 
 #include <functional>
 #include <map>
@@ -20,13 +20,13 @@ struct course_checks
         : stepik(web, stepik_url), boomstream(web, boomstream_url)
     {}
 
-    stepik_course_client stepik;
-    boomstream_client boomstream;
+    stepik_course stepik;
+    boomstream_project boomstream;
 };
 
 struct course_credentials
 {
-    stepik_application stepik;
+    stepik::application stepik;
     std::optional<base::secret> boomstream_api_key{};
     std::optional<std::string> subscription{};
 };

@@ -62,7 +62,7 @@ async::task<media_view> look_up_subscription(gateway& g, change_request& asked)
     auto v = co_await g.db.snapshot(body);
     if (!v.api_key)
         throw unsuitable_subscription_error(say("The Boomstream API key is missing"));
-    asked.reported = co_await g.checks.boomstream.check_api_key(*v.api_key, asked.code);
+    asked.reported = co_await g.checks.boomstream.describe_subscription(*v.api_key, asked.code);
     if (asked.reported.error && asked.reported.error != credential_problem::boomstream_unclear)
         throw unsuitable_subscription_error(problem_message(*asked.reported.error));
     co_return v;
@@ -162,7 +162,7 @@ async::task<std::vector<std::string>> videos_missing_from(
         keys.subscription == media.default_subscription)
         co_return out;
     const auto reported =
-        co_await g.checks.boomstream.check_api_key(*keys.boomstream_api_key, *keys.subscription);
+        co_await g.checks.boomstream.describe_subscription(*keys.boomstream_api_key, *keys.subscription);
     if (const auto change = plan_change(media, *keys.subscription, reported); change.missing)
         for (const auto& m : *change.missing)
             out.push_back(tr.text(say("This video is missing from the new subscription: {video}"),

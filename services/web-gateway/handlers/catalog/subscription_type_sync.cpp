@@ -10,7 +10,6 @@ namespace coursegate::web_gateway {
 
 async::task<void> sync_subscription_types(gateway& g)
 {
-    constexpr std::chrono::milliseconds list_deadline{6000};
     auto take = [&](db::transaction& tx) {
         const auto course_id = claim_due_type_check(tx);
         return course_id ? read_media_view(tx, g, *course_id) : media_view();
@@ -18,7 +17,7 @@ async::task<void> sync_subscription_types(gateway& g)
     const auto v = co_await g.db.transact(take);
     if (!v.api_key)
         co_return;
-    const auto listed = co_await g.checks.boomstream.list_subscriptions(*v.api_key, list_deadline);
+    const auto listed = co_await g.checks.boomstream.list_subscriptions(*v.api_key);
     actor by;
     by.who = service_name;
     auto store = [&](db::transaction& tx) {

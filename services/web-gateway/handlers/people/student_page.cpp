@@ -227,7 +227,7 @@ struct page_feedback
 {
     std::string error{}; // what was wrong with a form
     std::string done{};
-    std::vector<stepik_search_hit> found{};
+    std::vector<stepik::user_response> found{};
     lesson_selection lesson{};
     student_expiry_input end{};
 };
@@ -536,7 +536,7 @@ async::task<http::response> find_on_stepik_form(gateway& g, http::request& reque
     f.reject_unread_fields();
     require_can_edit(who, course_id);
     std::string email;
-    stepik_application app;
+    stepik::application app;
     auto body = [&](db::transaction& tx) {
         const auto student = require_visible_student(tx, who, id);
         if (!may_edit_sign_in_methods(who, student))

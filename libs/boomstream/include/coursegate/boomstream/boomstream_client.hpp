@@ -56,6 +56,14 @@ public:
     async::task<call_result<std::string>> download_poster(std::string url) override;
     std::string circuit_state() const override;
 
+    // Succeeds if the key may list, add, update and delete buyers. Changes nothing.
+    async::task<call_result<void>> check_buyer_permissions(base::secret api_key);
+
+    // The hundred newest files of the project's top folder.
+    async::task<call_result<std::vector<video_info>>> list_newest_files(base::secret api_key);
+    // Returns a URL that takes one file without a key. After an unknown outcome, an empty file may be listed.
+    async::task<call_result<std::string>> create_upload_url(base::secret api_key, std::string title);
+
     // For the probe. Returns the new subscription's code, or an empty string if the response names none. Not
     // idempotent: after an unknown outcome, look for the name in list_subscriptions().
     async::task<call_result<std::string>> create_subscription(base::secret api_key, new_subscription s);

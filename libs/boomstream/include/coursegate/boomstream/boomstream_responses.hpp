@@ -47,7 +47,10 @@ call_result<void> parse_revoke(const raw_response& r, const redacted_secrets& se
 call_result<std::vector<listed_buyer>> parse_buyer_list(
     const raw_response& r, const redacted_secrets& secrets);
 
-// media/bulkinfo: Items in the same shapes.
+// media/upload. A URL that holds the key is an error, because it is handed to another daemon.
+call_result<std::string> parse_upload_url(const raw_response& r, const redacted_secrets& secrets);
+
+// listmedia, media/folder and media/bulkinfo: Medias or Items, in the shapes of listbuyers.
 call_result<std::vector<video_info>> parse_video_details(
     const raw_response& r, const redacted_secrets& secrets);
 

@@ -65,6 +65,9 @@ struct video_info
     std::string media;
     std::optional<int> seconds{}; // nullopt: unknown, the video is still being processed
     std::string poster_url{};     // may hold the video's code; empty: there is none
+    std::string title{};
+    std::optional<bool> is_processed{}; // nullopt: not stated
+    bool has_file = false;              // an upload that never got its file may be listed, too
 };
 
 struct listed_subscription
@@ -73,7 +76,7 @@ struct listed_subscription
     std::string name;
     std::optional<int> activations{}; // of a new buyer; nullopt: not stated
     bool bans_devices = false;        // only one device plays at a time
-    std::string type{};               // "single" or "group"; anything else: not stated
+    std::string type{};               // "single" or "group"; empty: not stated
 };
 
 class video_provider

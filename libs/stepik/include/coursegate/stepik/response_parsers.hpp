@@ -44,8 +44,9 @@ struct course_response
     // These describe the owner of the token.
     std::optional<bool> is_enrolled; // nullopt: the response does not say
     bool is_admin = false;
-    bool is_assistant = false; // also true for teachers and admins
-    std::string version_tag;   // differs when the course was edited
+    bool can_manage_permissions = false; // false in a free course, even for its owner
+    bool is_assistant = false;           // also true for teachers and admins
+    std::string version_tag;             // differs when the course was edited
 };
 
 // An object of /api/course-review-summaries. The fields are those of Stepik's own Android app; no fixture has them.
@@ -110,6 +111,12 @@ struct group_member
     std::optional<base::time_point> date_joined;
 };
 
+struct user_response
+{
+    std::int64_t id = 0;
+    std::string full_name; // may be empty
+};
+
 template <class T>
 struct list_response
 {
@@ -127,6 +134,7 @@ base::result<list_response<step_response>> parse_steps(std::string& body);
 base::result<list_response<step_source_response>> parse_step_sources(std::string& body);
 base::result<list_response<step_progress>> parse_progresses(std::string& body);
 base::result<list_response<group_member>> parse_members(std::string& body);
+base::result<list_response<user_response>> parse_users(std::string& body);
 
 // Changes whenever a step is added, removed, moved to another lesson or passed. `steps` are normalised.
 digest digest_of_steps(const std::vector<step_result>& steps);

@@ -67,6 +67,7 @@ struct objects
 {
     std::vector<T> items;
     std::set<std::int64_t> missing;
+    std::optional<base::error> last_error{}; // of a call for a missing object
 };
 
 class stepik_client
@@ -77,6 +78,9 @@ public:
         std::string url = "https://stepik.org";
         std::chrono::milliseconds deadline{30'000};        // one try; a page is 1.2 MB and may be slow
         std::size_t max_response_bytes = 16 * 1024 * 1024; // more than ten times a page
+        int max_attempts = 3;                              // of one call
+        // With the log, which keeps them until the process ends. False for keys that somebody has merely typed.
+        bool registers_secrets = true;
     };
 
     // The HTTP client's settings. Its circuit breaker must stay closed during the search for one broken
@@ -91,6 +95,8 @@ public:
     // Only the probe passes an `order`: whether Stepik honours one is unknown.
     async::task<base::result<grades_response>> fetch_grades_page(
         const application& app, int page, std::string order = {});
+    // The cheapest call that shows whether the gradebook can be read.
+    async::task<base::result<grades_response>> fetch_first_grade_row(const application& app);
     // The row of one student; no row is an empty page.
     async::task<base::result<grades_response>> fetch_student_grades(
         const application& app, std::int64_t user, call_priority l = call_priority::urgent);
@@ -118,6 +124,8 @@ public:
     async::task<base::result<objects<lesson_response>>> fetch_lessons(
         const application& app, std::vector<std::int64_t> ids);
     async::task<base::result<objects<step_response>>> fetch_steps(
+        const application& app, std::vector<std::int64_t> ids);
+    async::task<base::result<objects<user_response>>> fetch_users(
         const application& app, std::vector<std::int64_t> ids);
     // Stepik shows these only to an application whose owner may edit the lessons.
     async::task<base::result<objects<step_source_response>>> fetch_step_sources(

@@ -1,10 +1,10 @@
-#include "domain/catalog/credential_problems.hpp"
+#include "coursegate/probe/credential_problems.hpp"
 
 #include "coursegate/base/enum_names.hpp"
 
 #include <algorithm>
 
-namespace coursegate::web_gateway {
+namespace coursegate::probe {
 
 std::string_view to_string(credential_problem f)
 {
@@ -59,4 +59,4 @@ bool may_be_saved(const std::vector<credential_problem>& problems, bool sure)
     });
 }
 
-} // namespace coursegate::web_gateway
+} // namespace coursegate::probe

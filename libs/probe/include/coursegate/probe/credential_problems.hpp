@@ -4,7 +4,7 @@
 #include <string_view>
 #include <vector>
 
-namespace coursegate::web_gateway {
+namespace coursegate::probe {
 
 enum class credential_problem
 {
@@ -39,4 +39,4 @@ problem_severity severity_of(credential_problem f);
 // True if no problem prevents saving. With `sure`, problems of severity `unverified` don't prevent it either.
 bool may_be_saved(const std::vector<credential_problem>& problems, bool sure);
 
-} // namespace coursegate::web_gateway
+} // namespace coursegate::probe

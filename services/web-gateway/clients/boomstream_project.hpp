@@ -1,0 +1,71 @@
+// What the gateway asks of an author's Boomstream project, with each failure as a problem that the author can read.
+// boomstream-grant unlocks and locks videos.
+#pragma once
+
+#include "coursegate/probe/key_check.hpp"
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace coursegate::web_gateway {
+
+using probe::credential_problem;
+using probe::problem_severity;
+
+struct boomstream_video
+{
+    std::string code;
+    std::string title;
+};
+
+struct subscription_view
+{
+    std::optional<credential_problem> error{};
+    std::optional<std::vector<boomstream_video>> videos{}; // unless there is an error
+    std::string kind{}; // "group", "single"; empty: Boomstream does not say
+};
+
+struct subscription_list
+{
+    std::optional<credential_problem> error{};
+    std::vector<std::string> codes{};
+    std::map<std::string, std::string> kinds{}; // by code, where Boomstream says "group" or "single"
+};
+
+struct boomstream_file
+{
+    std::optional<credential_problem> error{};
+    std::string code{}; // empty: the project has no such file
+    bool is_processed = false;
+    std::optional<std::string> upload_url{};
+};
+
+// Runs on one executor. Somebody waits for these calls, so their deadline is shorter than the daemons'.
+class boomstream_project
+{
+public:
+    boomstream_project(http::client& web, std::string url);
+
+    async::task<probe::boomstream_key_check> check_key(
+        base::secret api_key, std::optional<std::string> subscription);
+
+    async::task<subscription_list> list_subscriptions(base::secret api_key);
+    async::task<subscription_view> list_videos(base::secret api_key, std::string subscription);
+    // As list_videos(), and also sets `kind`.
+    async::task<subscription_view> describe_subscription(base::secret api_key, std::string subscription);
+
+    // The file with this title among the hundred newest of the project's top folder.
+    async::task<boomstream_file> find_file_by_title(base::secret api_key, std::string title);
+    // Sets `upload_url`, which takes one file without a key.
+    async::task<boomstream_file> create_upload_url(base::secret api_key, std::string title);
+    // Succeeds if the subscription has the video afterwards.
+    async::task<std::optional<credential_problem>> add_video(
+        base::secret api_key, std::string subscription, std::string code);
+
+private:
+    boomstream::boomstream_client client_;
+};
+
+} // namespace coursegate::web_gateway
