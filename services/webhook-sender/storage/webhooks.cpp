@@ -67,8 +67,7 @@ constexpr db::statement delete_one{
     "webhooks.delete_webhook", "delete from webhooks.webhooks where webhook_id = $1"};
 
 constexpr db::statement delete_former{"webhooks.delete_former", R"(
-    delete from webhooks.webhooks w where of_member and not exists (select from accounts.v_staff_permissions p
-      where p.user_id = w.user_id and coalesce(p.course_id = w.course_id, true) and p.can_edit @> '{member}')
+    delete from webhooks.webhooks where webhook_id in (select webhook_id from webhooks.former_member_webhooks)
     returning webhook_id, url, course_id)"};
 
 constexpr db::statement delete_left{
@@ -191,8 +190,8 @@ nlohmann::json audit_snapshot(const webhook_settings& s, const std::string& stat
 
 } // namespace
 
-const db::due_condition member_has_left{std::chrono::seconds(3),
-    "exists (select from webhooks.webhooks where of_member and not webhooks.is_member(user_id, course_id))"};
+const db::due_condition member_has_left{
+    std::chrono::seconds(3), "exists (select from webhooks.former_member_webhooks)"};
 
 owner_rights rights_as_owner(const visitor& who)
 {

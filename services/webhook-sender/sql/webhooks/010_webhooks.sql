@@ -16,3 +16,8 @@ returns table (roles text[], courses bigint[], teams text[]) language sql stable
     select array(select distinct role from accounts.v_roles where user_id = person),
         array(select course_id from accounts.v_roles where user_id = person and role = 'author'),
         array(select course_id || ':' || one from accounts.v_team_members, unnest(permissions) one where user_id = person) $$;
+
+-- A team member's webhook goes when its owner no longer works on the course, in any role.
+create or replace view former_member_webhooks as
+    select webhook_id from webhooks w where of_member and not exists (select from accounts.v_staff_permissions p
+        where p.user_id = w.user_id and coalesce(p.course_id = w.course_id, true) and p.can_edit @> '{member}');
