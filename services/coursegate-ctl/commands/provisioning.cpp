@@ -278,8 +278,12 @@ std::string render_documented_settings(const setting_values& all, std::vector<de
 void apply_installation_settings(setting_values& all)
 {
     const bool is_new = is_local_url(all.at("MIGRATE_DATABASE_URL")) && !is_database_reachable(all);
-    if (!is_new)
+    if (!is_new) {
         fit_to_servers(all);
+        // An older version would give the broker's users its own, older permissions.
+        db::session owner{owner_settings(all)};
+        require_current_version({{}, {}, db::compare_migrations(owner, slices::migrations()).newer_version});
+    }
     auto interim = all;
     if (auto before = read_settings_file(); before.contains("MIGRATE_DATABASE_URL"))
         interim["MODULES"] = before["MODULES"];
