@@ -1,4 +1,5 @@
 #include "coursegate/http/server.hpp"
+#include "coursegate/http/content_security_policy.hpp"
 
 #include "server_connection.hpp"
 #include "server_core.hpp"
@@ -47,8 +48,8 @@ server_core::server_core(async::executor ex, server_settings s, std::vector<rout
                          "Referrer-Policy: strict-origin\r\n"
                          "Cross-Origin-Opener-Policy: same-origin\r\n"
                          "Permissions-Policy: camera=(), microphone=(), geolocation=()\r\n"
-                         "Content-Security-Policy: default-src 'self'; object-src 'none'; base-uri 'none'; "
-                         "frame-ancestors 'none'\r\n";
+                         "Content-Security-Policy: " +
+                         std::string(default_content_security_policy) + "\r\n";
 }
 
 void server_core::warn_about_proxy(const std::string& peer, const std::string& noted)

@@ -1,5 +1,7 @@
 #include "handlers/middleware/site_urls.hpp"
 
+#include "coursegate/http/content_security_policy.hpp"
+
 #include "coursegate/base/url.hpp"
 
 namespace coursegate::web_gateway {
@@ -9,10 +11,17 @@ std::string site_urls::link_stepik_url() const
     return has_stepik_sign_in ? site + "/profile/identities" : std::string();
 }
 
-std::string site_urls::video_csp_directives() const
+void site_urls::allow_player(http::response& page) const
+{
+    page.headers.set("Referrer-Policy", "strict-origin"); // Boomstream may check which site embeds it
+    http::set_csp_directive(page, "frame-src", "'self' " + origin_of(player));
+}
+
+void site_urls::allow_live_streams(http::response& page) const
 {
     const auto edges = media.empty() ? std::string() : " " + origin_of(media);
-    return "media-src 'self' blob:" + edges + "; connect-src 'self'" + edges;
+    http::set_csp_directive(page, "media-src", "'self' blob:" + edges);
+    http::set_csp_directive(page, "connect-src", "'self'" + edges);
 }
 
 std::string origin_of(const std::string& url)

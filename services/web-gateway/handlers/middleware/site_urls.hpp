@@ -1,6 +1,8 @@
 // The public URLs of the site, its player and its Mini App: for links, and for the headers that control framing.
 #pragma once
 
+#include "coursegate/http/server.hpp"
+
 #include <cstdint>
 #include <string>
 
@@ -22,8 +24,9 @@ struct site_urls
     // The page where people link their Stepik account themselves; empty: only an admin can do it for them.
     std::string link_stepik_url() const;
 
-    // The directives of a Content-Security-Policy with which a page plays live streams.
-    std::string video_csp_directives() const;
+    // These extend the page's Content-Security-Policy.
+    void allow_player(http::response& page) const;
+    void allow_live_streams(http::response& page) const;
 };
 
 // The origin of `url`: https://play.example[:port].

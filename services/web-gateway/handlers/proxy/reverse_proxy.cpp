@@ -22,6 +22,7 @@
 #include "handlers/student/mini_app_auth.hpp"
 
 #include "coursegate/base/encoding.hpp"
+#include "coursegate/http/content_security_policy.hpp"
 #include "coursegate/site/form.hpp"
 #include "coursegate/site/pages.hpp"
 #include "coursegate/site/role.hpp"
@@ -101,26 +102,12 @@ bool is_shop_fragment(const site::page_part& part)
     return part.body.find(" data-shop=\"") != std::string::npos;
 }
 
-// Adds `directive` to the response's Content-Security-Policy, which begins as the server's own.
-void add_csp_directive(http::response& out, const std::string& directive)
-{
-    const auto policy =
-        out.headers.get("Content-Security-Policy")
-            .value_or("default-src 'self'; object-src 'none'; base-uri 'none'; frame-ancestors 'none'");
-    out.headers.set("Content-Security-Policy", policy + "; " + directive);
-}
-
-void allow_player_frame(const gateway& g, http::response& out)
-{
-    add_csp_directive(out, "frame-src 'self' " + origin_of(g.urls.player));
-}
-
 http::response apply_route_policies(const gateway& g, const slices::route& route, http::response out)
 {
     if (route.uses_wasm)
-        add_csp_directive(out, "script-src 'self' 'wasm-unsafe-eval'");
+        http::set_csp_directive(out, "script-src", "'self' 'wasm-unsafe-eval'");
     if (route.uses_video)
-        add_csp_directive(out, g.urls.video_csp_directives());
+        g.urls.allow_live_streams(out);
     const auto allowlist = [](bool is_used) { return std::string(is_used ? "(self)" : "()"); };
     if (route.uses_camera || route.uses_microphone)
         out.headers.set("Permissions-Policy", "camera=" + allowlist(route.uses_camera) + ", microphone=" +
@@ -153,7 +140,7 @@ async::task<http::response> proxy_page(
     auto out = g.pages.wrap_in_layout(
         *response.part, around, reader_for_request(request, who), response.rest.status);
     if (is_shop_fragment(*response.part))
-        allow_player_frame(g, out);
+        g.urls.allow_player(out);
     if (auto when = response.rest.headers.get("Retry-After"))
         out.headers.set("Retry-After", std::move(*when));
     co_return apply_route_policies(g, to.route, std::move(out));
@@ -206,7 +193,7 @@ async::task<http::response> home_page_with_storefront(
     auto data = co_await home_faq_data(g);
     data.update({{"shelf", shelf->body}, {"shop_player", origin_of(g.urls.player)}});
     auto out = g.pages.render("storefront", data, reader_of(request));
-    allow_player_frame(g, out);
+    g.urls.allow_player(out);
     co_return out;
 }
 

@@ -25,6 +25,7 @@
 #include "storage/sign_in/one_time_sign_in_tokens.hpp"
 
 #include "coursegate/base/encoding.hpp"
+#include "coursegate/http/content_security_policy.hpp"
 #include "coursegate/log/log.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/pages.hpp"
@@ -530,10 +531,11 @@ async::task<http::response> telegram_widget_page(gateway& g, http::request& requ
     auto out = g.pages.render("telegram_widget", data, reader_of(request));
     out.headers.set("Cache-Control", "no-store");
     out.headers.set("Cross-Origin-Opener-Policy", "same-origin-allow-popups");
-    out.headers.set("Content-Security-Policy",
-        "default-src 'none'; style-src 'self'; img-src 'self'; script-src " +
-            origin_of(g.providers.telegram_widget_url) + "; frame-src " + g.providers.telegram_frame +
-            "; form-action 'self'; base-uri 'none'; frame-ancestors 'none'");
+    http::set_csp_directive(out, "default-src", "'none'");
+    for (const auto* name : {"style-src", "img-src", "form-action"})
+        http::set_csp_directive(out, name, "'self'");
+    http::set_csp_directive(out, "script-src", origin_of(g.providers.telegram_widget_url));
+    http::set_csp_directive(out, "frame-src", g.providers.telegram_frame);
     co_return out;
 }
 

@@ -69,10 +69,7 @@ async::task<http::response> free_lesson_page(gateway& g, http::request& request)
                           "?id_recovery=" + base::percent_encode(v.hash)}});
     }
     auto out = g.pages.render("free_lesson", data, seen_by);
-    out.headers.set("Referrer-Policy", "strict-origin"); // Boomstream may check which site embeds it
-    out.headers.set("Content-Security-Policy",
-        "default-src 'self'; object-src 'none'; base-uri 'none'; frame-ancestors 'none'; frame-src " +
-            origin_of(g.urls.player));
+    g.urls.allow_player(out);
     co_return out;
 }
 

@@ -406,10 +406,7 @@ async::task<http::response> lesson_page(gateway& g, http::request& request, cons
         co_return g.pages.render(
             "select_course", builder.course_choice_json(lesson_id_of(request), seen.in_courses), seen_by);
     auto out = g.pages.render("lesson", lesson_page_json(g, seen_by, seen, seen.unused_link), seen_by);
-    out.headers.set("Referrer-Policy", "strict-origin"); // Boomstream may check which site embeds it
-    out.headers.set("Content-Security-Policy",
-        "default-src 'self'; object-src 'none'; base-uri 'none'; frame-ancestors 'none'; frame-src 'self' " +
-            origin_of(g.urls.player));
+    g.urls.allow_player(out);
     co_return out;
 }
 

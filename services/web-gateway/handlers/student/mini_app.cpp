@@ -24,6 +24,7 @@
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/courses/access_explanation.hpp"
+#include "coursegate/http/content_security_policy.hpp"
 #include "coursegate/log/log.hpp"
 #include "coursegate/site/etag.hpp"
 #include "coursegate/site/form.hpp"
@@ -307,10 +308,9 @@ async::task<http::response> app_shell(gateway& g, http::request& request)
     out.headers.set("Content-Language", seen_by.language);
     out.headers.set("Cache-Control", "no-cache");
     out.headers.set("Vary", "Accept-Language, Cookie");
-    out.headers.set("Content-Security-Policy",
-        "default-src 'self'; object-src 'none'; base-uri 'none'; frame-ancestors 'self' " +
-            g.urls.telegram_web + "; frame-src 'self' " + origin_of(g.urls.player) + "; " +
-            g.urls.video_csp_directives());
+    http::set_csp_directive(out, "frame-ancestors", "'self' " + g.urls.telegram_web);
+    g.urls.allow_player(out);
+    g.urls.allow_live_streams(out);
     co_return out;
 }
 

@@ -12,6 +12,7 @@
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/courses/access_explanation.hpp"
 #include "coursegate/courses/syllabus.hpp"
+#include "coursegate/http/content_security_policy.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/validation.hpp"
 
@@ -52,9 +53,8 @@ http::response with_frame_headers(const gateway& g, player_host where, http::res
 {
     out.headers.set("Cache-Control", "no-store");
     out.headers.set("Referrer-Policy", "strict-origin");
-    out.headers.set("Content-Security-Policy",
-        "default-src 'self'; object-src 'none'; base-uri 'none'; frame-ancestors 'self'" +
-            (where == player_host::app ? " " + g.urls.telegram_web : std::string()));
+    http::set_csp_directive(
+        out, "frame-ancestors", where == player_host::app ? "'self' " + g.urls.telegram_web : "'self'");
     return out;
 }
 
