@@ -13,6 +13,7 @@
 
 #include "coursegate/amqp/queue_inspector.hpp"
 #include "coursegate/base/error.hpp"
+#include "coursegate/db/migrations.hpp"
 #include "coursegate/db/pool.hpp"
 #include "coursegate/runtime/modules_setting.hpp"
 #include "coursegate/runtime/settings.hpp"

@@ -436,12 +436,14 @@ nlohmann::json payment_options_json(
     auto out = nlohmann::json::array();
     for (const auto& w : v.payment_options) {
         entered.payment_option_key = w.form_key();
+        const auto next = checkout_path(v.what.product_id, entered) +
+                          (provider_needs_email(w.provider) ? "&needs_email=1" : "");
         out.push_back(
             {{"key", w.form_key()}, {"price", format_price(tr, w.price)}, {"is_free", w.price.parts == 0},
                 {"take", tr.text(v.limit.is_free_seat || v.what.happens_at ? say("Reserve a seat")
                                                                            : say("Get it for free"))},
                 {"button", pay_button_label(tr, w)}, {"renewal_terms", renewal_terms_text(tr, v, w)},
-                {"sign_in", "/login?next=" + base::percent_encode(checkout_path(v.what.product_id, entered))},
+                {"sign_in", "/login?next=" + base::percent_encode(next)},
                 {"how", w.provider.empty() ? std::string()
                                            : payment_method_label(tr, w.provider, v.in_test_mode)}});
     }

@@ -293,7 +293,7 @@ async::task<http::response> render_student_page(
     for (const auto& person : feedback.found) {
         nlohmann::json one;
         one["stepik_id"] = person.id;
-        one["stepik_name"] = person.name;
+        one["stepik_name"] = person.full_name;
         data["found"]["people"].push_back(std::move(one));
     }
     data["once"] = base::to_string(base::new_uuid());

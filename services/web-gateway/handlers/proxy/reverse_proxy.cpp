@@ -96,10 +96,10 @@ http::response upstream_error_page(const gateway& g, int status, const reader& s
     return g.pages.error_page(status, seen_by);
 }
 
-// A fragment with data-shop="…" gets shop.js, which puts players in the place of posters.
-bool is_shop_fragment(const site::page_part& part)
+// A fragment with data-embeds-player may frame the video player. Its script finds the player in the data of <body>.
+bool embeds_player(const site::page_part& part)
 {
-    return part.body.find(" data-shop=\"") != std::string::npos;
+    return part.body.find(" data-embeds-player") != std::string::npos;
 }
 
 http::response apply_route_policies(const gateway& g, const slices::route& route, http::response out)
@@ -135,11 +135,11 @@ async::task<http::response> proxy_page(
         response.part->body.find(" data-from=\"") != std::string::npos; // live_updates.js keeps it up to date
     around["copies"] = response.part->body.find(" data-copy=\"") != std::string::npos;  // by copy.js
     around["shares"] = response.part->body.find(" data-share=\"") != std::string::npos; // by controls.js
-    if (is_shop_fragment(*response.part))
-        around["shop_player"] = origin_of(g.urls.player);
+    if (embeds_player(*response.part))
+        around["player_origin"] = origin_of(g.urls.player);
     auto out = g.pages.wrap_in_layout(
         *response.part, around, reader_for_request(request, who), response.rest.status);
-    if (is_shop_fragment(*response.part))
+    if (embeds_player(*response.part))
         g.urls.allow_player(out);
     if (auto when = response.rest.headers.get("Retry-After"))
         out.headers.set("Retry-After", std::move(*when));
@@ -191,7 +191,7 @@ async::task<http::response> home_page_with_storefront(
     if (!shelf)
         co_return co_await plain(request);
     auto data = co_await home_faq_data(g);
-    data.update({{"shelf", shelf->body}, {"shop_player", origin_of(g.urls.player)}});
+    data.update({{"shelf", shelf->body}, {"player_origin", origin_of(g.urls.player)}});
     auto out = g.pages.render("storefront", data, reader_of(request));
     g.urls.allow_player(out);
     co_return out;

@@ -173,10 +173,7 @@ bool needs_receipt_email(const std::string& next)
 {
     const auto query = next.find('?');
     return query != next.npos && is_checkout_path(next) &&
-           http::query::parse(next.substr(query + 1))
-               .get("payment_method")
-               .value_or("")
-               .starts_with("yookassa ");
+           http::query::parse(next.substr(query + 1)).get("needs_email") == "1";
 }
 
 http::response sign_in_error_page(const gateway& g, const http::request& request, int status,

@@ -40,7 +40,7 @@ bool is_checkout_path(const std::string& next);
 // from the database, never from `next`. Empty if there is nothing to say, or the database is down.
 async::task<std::string> sign_in_prompt_for(gateway& g, const http::request& request, std::string next);
 
-// Whether `next` is a purchase whose payment method emails a receipt, and so needs an email address.
+// Whether `next` is a purchase that needs an email address for its receipt. The shop says so with ?needs_email=1.
 bool needs_receipt_email(const std::string& next);
 
 // A page with `sentence` (a catalogue key; {method} is `method_title`) that leads back to the sign-in page.

@@ -1,6 +1,6 @@
 // The shop's pages: a poster becomes its player, and an order goes on after sign-in. Without this script each poster is a
 // link, and the buyer presses "Buy" once more.
-const { player, playerScript } = document.querySelector('script[data-player]').dataset;
+const { player, playerScript } = document.body.dataset;
 const intentTtl = 3_600_000; // ms; as long as the link in a sign-in email
 const unlockTimeout = 180_000; // for a bought video to open
 
@@ -76,9 +76,9 @@ const amountOf = (paymentMethod) => Number(paymentMethod.split(' ').pop());
 const kindOf = (paymentMethod) => paymentMethod.slice(0, paymentMethod.lastIndexOf(' '));
 
 function resumeCheckout() {
-  const intent = tryStorage(() => JSON.parse(localStorage.getItem('wish')));
+  const intent = tryStorage(() => JSON.parse(localStorage.getItem('purchase-intent')));
   if (intent?.product !== product) return;
-  tryStorage(() => localStorage.removeItem('wish'));
+  tryStorage(() => localStorage.removeItem('purchase-intent'));
   if (!(Date.now() - intent.at < intentTtl)) return;
   if (order.elements.full_name) order.elements.full_name.value = intent.name ?? '';
   if (intent.wantsOffers && order.elements.wants_offers) order.elements.wants_offers.checked = true;
@@ -99,15 +99,15 @@ if (earlyFields) {
 function saveIntent(paymentMethod) {
   const name = earlyFields?.querySelector('[name=full_name]').value;
   const wantsOffers = earlyFields?.querySelector('[name=wants_offers]')?.checked;
-  tryStorage(() => localStorage.setItem('wish', JSON.stringify({ product, paymentMethod, opens, name, wantsOffers, at: Date.now() })));
+  tryStorage(() => localStorage.setItem('purchase-intent', JSON.stringify({ product, paymentMethod, opens, name, wantsOffers, at: Date.now() })));
 }
 
 if (order) {
   const { email } = order.elements; // an address does not belong into the URL that carries the promo code
-  email.value = tryStorage(() => sessionStorage.getItem('receipt')) ?? email.value;
-  tryStorage(() => sessionStorage.removeItem('receipt'));
+  email.value = tryStorage(() => sessionStorage.getItem('email')) ?? email.value;
+  tryStorage(() => sessionStorage.removeItem('email'));
   order.addEventListener('submit', ({ submitter }) => {
-    if (!submitter?.name) tryStorage(() => sessionStorage.setItem('receipt', email.value));
+    if (!submitter?.name) tryStorage(() => sessionStorage.setItem('email', email.value));
   });
   order.elements.code?.addEventListener('keydown', (event) => { // Enter would press "Buy"
     if (event.key !== 'Enter') return;
