@@ -113,6 +113,9 @@ def test_post_after_the_start_of_its_event(school, show, ends_in, text):
         in_hours(ends_in),
         show["show_id"],
     )
+    # An ended show loses its price. If that happened under the open form, the approval would be refused.
+    on_sale = "select 1 from billing.v_storefront where product_id = %s", show["ticket_types"][0]["ticket_type_id"]
+    eventually(120, "billing knows the end", lambda: bool(school.world.sql(*on_sale)) == (ends_in > 0))
     url, fields = new_form(author, show)
     author.get(url, {**fields, "text1": text, "when": "now", "do": "approve", f"channel.{channel}": "on"})
     assert eventually(120, "the post is out", lambda: posts_in(school, chat))[0]["text"] == text
