@@ -10,8 +10,8 @@ option(SANITIZE "Build with AddressSanitizer and UndefinedBehaviorSanitizer" OFF
 option(SANITIZE_THREADS "Build with ThreadSanitizer" OFF)
 option(BUILD_TESTING "Build the tests" ON)
 option(PRECOMPILE "Compile the common headers once (libs/precompiled)" ON)
-option(BATCHES "Compile many sources as one translation unit (libs/batches.py)" ON)
-set(EDITED_SOURCES "" CACHE STRING "Sources to compile outside their batch, relative to the top folder")
+option(UNITY "Compile many sources as one translation unit" ON)
+set(EDITED_SOURCES "" CACHE STRING "Sources to compile outside their unity group, relative to the top folder")
 
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
@@ -62,7 +62,7 @@ pkg_check_modules(jemalloc REQUIRED IMPORTED_TARGET jemalloc)
 # Asio and Beast are compiled once (libs/async, libs/http) instead of in every file that includes them.
 add_compile_definitions(BOOST_ASIO_SEPARATE_COMPILATION BOOST_BEAST_SEPARATE_COMPILATION BOOST_ASIO_NO_DEPRECATED)
 
-# The system's Python comes first: a version manager's wrapper takes ten times as long to start, once for each target.
+# The system's Python comes first: a version manager's wrapper takes ten times as long to start.
 find_program(PYTHON3 python3 HINTS /usr/bin REQUIRED)
 
 # Two functions define the layout of libs and services ----------------------------------------

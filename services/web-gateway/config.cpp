@@ -131,7 +131,7 @@ std::vector<std::string> read_proxies(runtime::environment& env)
     return out;
 }
 
-std::optional<course_settings> read_course(runtime::environment& env)
+std::optional<course_settings> read_course_settings(runtime::environment& env)
 {
     course_settings out;
     out.id = env.integer("STEPIK_COURSE_ID", "Stepik ID of a course to connect at startup; 0: none", 0,
@@ -307,7 +307,7 @@ config read_config(runtime::environment& env)
     out.daily_audit_bytes =
         1'000'000 * env.integer("AUDIT_LOG_MAX_MB_PER_DAY",
                         "daily audit log quota per user, in megabytes; 0: no limit", 0, 1'000'000, 50);
-    out.environment_course = read_course(env);
+    out.environment_course = read_course_settings(env);
     out.play_url =
         env.url("BOOMSTREAM_PLAY_URL", "URL of the Boomstream player", "https://play.boomstream.com");
     out.media_url = env.url("MEDIA_URL", "public URL of the live stream edge servers; empty: APP_URL", "");

@@ -141,7 +141,8 @@ struct route_entry
 
 using public_page_handler = async::task<http::response> (*)(gateway&, http::request&);
 
-async::task<http::response> serve_public_page(gateway& g, http::request& request, public_page_handler page)
+async::task<http::response> run_public_page_handler(
+    gateway& g, http::request& request, public_page_handler page)
 {
     auto out = co_await page(g, request);
     if (out.status == 404)
@@ -169,7 +170,7 @@ std::vector<http::route> routes(gateway& g)
     const auto daemons = [&g](api_handler u) { return with_api_auth(g, {me, access_level::daemons}, u); };
     const auto open = [&g](public_page_handler page) {
         return route_target(
-            [&g, page](http::request& request) { return serve_public_page(g, request, page); },
+            [&g, page](http::request& request) { return run_public_page_handler(g, request, page); },
             anonymous_body_limit);
     };
     const auto guessed = [&g](public_page_handler page) {

@@ -34,9 +34,9 @@ constexpr auto event_content_type = "application/cloudevents+json";
 
 // The messages of one publish() call and the signal that their caller waits on. `outcomes` is written by the
 // publisher's thread, one element for each message, and read by the coroutine after `left` became 0.
-struct batch
+struct publish_batch
 {
-    batch(const async::executor& ex, std::size_t count)
+    publish_batch(const async::executor& ex, std::size_t count)
         : done(ex), outcomes(count, events::delivery::unknown), left(count)
     {}
 
@@ -45,9 +45,9 @@ struct batch
     std::atomic<std::size_t> left;
 };
 
-struct item
+struct outgoing_message
 {
-    std::shared_ptr<batch> owner{};
+    std::shared_ptr<publish_batch> owner{};
     std::size_t index = 0;
     std::string exchange{}, routing_key{}, body{};
     properties props{};
@@ -70,11 +70,11 @@ struct publisher::impl final : worker, broker_listener
     const std::string exchange;
 
     mutable std::mutex mutex;
-    std::vector<item> submitted; // not yet seen by the thread
-    bool closed = true;          // the thread accepts no more items
+    std::vector<outgoing_message> submitted; // not yet seen by the thread
+    bool closed = true;                      // the thread accepts no more items
     std::optional<base::time_point> last_confirm;
 
-    async::task<void> submit_and_wait(std::shared_ptr<batch> b, std::vector<item> items)
+    async::task<void> submit_and_wait(std::shared_ptr<publish_batch> b, std::vector<outgoing_message> items)
     {
         bool first = false;
         {
@@ -96,15 +96,15 @@ struct publisher::impl final : worker, broker_listener
 
     // The publisher's thread --------------------------------------------------------------------------
 
-    std::deque<item> waiting;
-    confirm_window<item> outstanding{max_outstanding};
+    std::deque<outgoing_message> waiting;
+    confirm_window<outgoing_message> outstanding{max_outstanding};
     bool careful = false; // a confirm timed out: send one message at a time until the broker confirms again
     bool socket_full = false;
     std::string refusal; // why the broker closed the channel; names the forbidden routing key
     // By routing key. Until then the key is refused locally, because each attempt would close the channel
     // again.
     std::map<std::string, steady::time_point> refused_until;
-    std::deque<item> recently_confirmed; // kept for resending; no caller waits for them
+    std::deque<outgoing_message> recently_confirmed; // kept for resending; no caller waits for them
     steady::time_point next_check{};
 
     metrics::counter& confirmed = outcome_counter("confirmed");
@@ -119,7 +119,7 @@ struct publisher::impl final : worker, broker_listener
             "coursegate_amqp_published_total", "Messages published, by outcome", {{"outcome", outcome}});
     }
 
-    void report_delivery_outcome(item& i, events::delivery outcome)
+    void report_delivery_outcome(outgoing_message& i, events::delivery outcome)
     {
         switch (outcome) {
         case events::delivery::confirmed:
@@ -139,7 +139,7 @@ struct publisher::impl final : worker, broker_listener
             i.owner->done.set();
     }
 
-    void retain_for_resend(item& i)
+    void retain_for_resend(outgoing_message& i)
     {
         if (!i.owner || i.exchange != exchange || i.props.type == probe_type)
             return;
@@ -171,7 +171,7 @@ struct publisher::impl final : worker, broker_listener
 
     void take_submitted()
     {
-        std::vector<item> taken;
+        std::vector<outgoing_message> taken;
         {
             const std::lock_guard lock(mutex);
             taken.swap(submitted);
@@ -303,7 +303,7 @@ struct publisher::impl final : worker, broker_listener
             last_confirm = base::now();
         }
         const auto now = steady::now();
-        outstanding.settle(tag, multiple, [&](item& i) {
+        outstanding.settle(tag, multiple, [&](outgoing_message& i) {
             confirm_seconds.observe(now - i.since);
             const bool is_there = accepted && !i.returned;
             report_delivery_outcome(i, is_there ? events::delivery::confirmed : events::delivery::refused);
@@ -315,7 +315,7 @@ struct publisher::impl final : worker, broker_listener
     // A returned message carries no tag, but arrives before its confirm.
     void on_return(message m) override
     {
-        auto* const i = outstanding.find([&](const item& o) {
+        auto* const i = outstanding.find([&](const outgoing_message& o) {
             return !o.returned && o.props.message_id == m.props.message_id &&
                    o.routing_key == m.routing_key && o.exchange == m.exchange;
         });
@@ -338,7 +338,7 @@ struct publisher::impl final : worker, broker_listener
         blocked = false;
         socket_full = false;
         // If the broker forbids one routing key, refuse only that key and keep publishing the others.
-        outstanding.clear([this](item& i) {
+        outstanding.clear([this](outgoing_message& i) {
             const bool is_refused = refusal.find("'" + i.routing_key + "'") != refusal.npos;
             if (is_refused)
                 refused_until[i.routing_key] = steady::now() + refused_for;
@@ -404,11 +404,11 @@ async::task<std::vector<events::delivery>> publisher::publish(std::vector<events
 {
     const auto self = impl_;
     const auto here = co_await async::this_executor();
-    const auto b = std::make_shared<batch>(here, messages.size());
+    const auto b = std::make_shared<publish_batch>(here, messages.size());
     const auto timestamp =
         std::chrono::duration_cast<std::chrono::seconds>(base::now().time_since_epoch()).count();
 
-    std::vector<item> items(messages.size());
+    std::vector<outgoing_message> items(messages.size());
     for (std::size_t n = 0; n < messages.size(); ++n) {
         auto& from = messages[n];
         auto& to = items[n];
@@ -435,9 +435,9 @@ async::task<events::delivery> publisher::publish_copy(copy c)
 {
     const auto self = impl_;
     const auto here = co_await async::this_executor();
-    const auto b = std::make_shared<batch>(here, 1);
+    const auto b = std::make_shared<publish_batch>(here, 1);
 
-    std::vector<item> items(1);
+    std::vector<outgoing_message> items(1);
     auto& to = items.front();
     to.owner = b;
     to.exchange = copies_exchange(self->configuration().prefix, c.queue);

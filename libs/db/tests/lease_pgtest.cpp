@@ -13,9 +13,9 @@ using namespace std::chrono_literals;
 
 namespace {
 
-struct fixture
+struct lease_fixture
 {
-    fixture()
+    lease_fixture()
     {
         empty.owner().transact([](db::transaction& tx) {
             tx.exec_script(
@@ -48,7 +48,7 @@ struct fixture
 
 TEST_CASE("one holder at a time; the term grows with each change of holder")
 {
-    fixture f;
+    lease_fixture f;
     const auto first = f.try_acquire("a", 1h);
     REQUIRE(first);
     CHECK(first->term == 1);
@@ -68,7 +68,7 @@ TEST_CASE("one holder at a time; the term grows with each change of holder")
 
 TEST_CASE("a lease that ran out still fences while nobody else took it")
 {
-    fixture f;
+    lease_fixture f;
     const auto l = f.try_acquire("a", 1h);
     REQUIRE(l);
     f.expire_now();
@@ -78,7 +78,7 @@ TEST_CASE("a lease that ran out still fences while nobody else took it")
 
 TEST_CASE("releasing a lease lets the next holder acquire it at once, with a new term")
 {
-    fixture f;
+    lease_fixture f;
     const auto l = f.try_acquire("a", 1h);
     REQUIRE(l);
     f.empty.owner().transact([&](db::transaction& tx) { db::release_lease(tx, *l); });
@@ -91,7 +91,7 @@ TEST_CASE("releasing a lease lets the next holder acquire it at once, with a new
 
 TEST_CASE("a new leader waits until the fenced work of the old one has ended")
 {
-    fixture f;
+    lease_fixture f;
     const auto old = f.try_acquire("a", 1h);
     REQUIRE(old);
     f.expire_now();
@@ -118,7 +118,7 @@ TEST_CASE("a new leader waits until the fenced work of the old one has ended")
 
 TEST_CASE("a follower checks the lease without writing")
 {
-    fixture f;
+    lease_fixture f;
     REQUIRE(f.try_acquire("a", 1h));
     f.empty.owner().transact([](db::transaction& tx) {
         CHECK_FALSE(db::acquire_lease(tx, "sweep", "b", 1h));
@@ -130,7 +130,7 @@ TEST_CASE("a follower checks the lease without writing")
 
 TEST_CASE("of many that try at once exactly one leads")
 {
-    fixture f;
+    lease_fixture f;
     db::settings options;
     options.url = base::secret(f.empty.url());
     std::atomic<int> leaders{0};

@@ -175,9 +175,9 @@ private:
     std::shared_ptr<state> state_;
 };
 
-struct fixture
+struct tls_fixture
 {
-    fixture()
+    tls_fixture()
     {
         folder = std::filesystem::temp_directory_path() / ("coursegate-tls-" + std::to_string(::getpid()));
         std::filesystem::create_directories(folder);
@@ -185,7 +185,7 @@ struct fixture
         save_certificate(untrusted, folder / "stranger.pem");
         trusting.ca_file = folder / "ca.pem";
     }
-    ~fixture() { std::filesystem::remove_all(folder); }
+    ~tls_fixture() { std::filesystem::remove_all(folder); }
 
     static void save_certificate(const signed_key& k, const std::filesystem::path& where)
     {

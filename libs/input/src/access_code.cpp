@@ -1,5 +1,7 @@
 #include "coursegate/input/access_code.hpp"
 
+#include "digits.hpp"
+
 #include "coursegate/input/number.hpp"
 #include "coursegate/input/text_cleanup.hpp"
 #include "coursegate/texts/catalogue.hpp"
@@ -13,12 +15,6 @@ using texts::say;
 
 constexpr std::size_t digits_of_code = 9;
 constexpr std::size_t min_code_digits = 6; // a code with more than three zeros in front is a typing error
-
-bool is_digits(std::string_view text)
-{
-    return !text.empty() &&
-           std::all_of(text.begin(), text.end(), [](char c) { return c >= '0' && c <= '9'; });
-}
 
 bool has_lost_zeros(std::string_view code)
 {

@@ -15,7 +15,7 @@ namespace {
 
 using texts::say;
 
-constexpr std::size_t max_length = 254;
+constexpr std::size_t max_email_length = 254;
 constexpr std::size_t max_local_length = 64;
 constexpr std::size_t max_label_length = 63;
 
@@ -141,7 +141,7 @@ error_message validate_email(std::string_view email)
         out.text = say("The domain “{domain}” is incomplete. Add an ending such as .com or .org.");
         out.values = {{"domain", std::string(domain)}};
     }
-    else if (email.size() > max_length || local.size() > max_local_length || !is_domain(domain))
+    else if (email.size() > max_email_length || local.size() > max_local_length || !is_domain(domain))
         out.text = say("Enter a valid email address, such as name@example.org.");
     return out;
 }
@@ -170,7 +170,7 @@ std::string with_ascii_domain(std::string_view email)
     const auto at = email.find('@');
     const std::string domain(at == email.npos ? std::string_view() : email.substr(at + 1));
     const bool is_ascii = std::ranges::all_of(domain, [](unsigned char c) { return c < 0x80; });
-    if (is_ascii || domain.size() > 4 * max_length || mixes_latin_and_cyrillic(domain))
+    if (is_ascii || domain.size() > 4 * max_email_length || mixes_latin_and_cyrillic(domain))
         return std::string(email);
     char* made = nullptr;
     const int outcome = idn2_to_ascii_8z(domain.c_str(), &made, IDN2_NFC_INPUT | IDN2_NONTRANSITIONAL);

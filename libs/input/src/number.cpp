@@ -1,5 +1,7 @@
 #include "coursegate/input/number.hpp"
 
+#include "digits.hpp"
+
 #include "coursegate/input/text_cleanup.hpp"
 #include "coursegate/input/unicode_properties.hpp"
 #include "coursegate/texts/catalogue.hpp"
@@ -11,16 +13,6 @@ namespace coursegate::input {
 namespace {
 
 using texts::say;
-
-bool is_digit(char c)
-{
-    return c >= '0' && c <= '9';
-}
-
-bool is_digits(std::string_view text)
-{
-    return !text.empty() && std::all_of(text.begin(), text.end(), is_digit);
-}
 
 bool is_zeros(std::string_view text)
 {

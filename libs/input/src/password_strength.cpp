@@ -15,7 +15,7 @@ namespace {
 
 // The guesses that an attacker must need, as a power of two. Sign-in allows ten an hour.
 constexpr double min_bits = 30;
-constexpr std::size_t max_length = 100; // bytes that are looked at
+constexpr std::size_t max_password_length = 100; // bytes that are looked at
 
 bool is_common_password(const std::string& password)
 {
@@ -72,7 +72,7 @@ void add_words(std::vector<std::string>& to, const std::string& text)
 
 bool is_easy_to_guess(std::string_view password, const std::vector<std::string>& about)
 {
-    const auto typed = to_latin_layout(fold_for_comparison(password)).substr(0, max_length);
+    const auto typed = to_latin_layout(fold_for_comparison(password)).substr(0, max_password_length);
     std::vector<std::string> words;
     for (const auto& one : about)
         add_words(words, one);

@@ -16,7 +16,7 @@ using i18n::phonenumbers::PhoneNumberUtil;
 using texts::say;
 
 constexpr std::string_view signs = "0123456789+-()./ ";
-constexpr std::size_t max_length = 40; // with everything that people put between the digits
+constexpr std::size_t max_phone_length = 40; // with everything that people put between the digits
 
 // Returns the number with its country code and without a +; empty if the number is invalid. `country` is
 // where the number is dialled from, ZZ if unknown.
@@ -60,7 +60,7 @@ parse_result<std::string> parse_phone(std::string_view text, const std::vector<s
         out.value->erase(0, scheme.size());
     // libphonenumber reads letters as keys of a phone (FLOWERS is 3569377): that would store another number.
     const bool is_number =
-        out.value->size() <= max_length && out.value->find_first_not_of(signs) == out.value->npos;
+        out.value->size() <= max_phone_length && out.value->find_first_not_of(signs) == out.value->npos;
     auto found = is_number ? find_valid_phone(*out.value, countries) : std::string();
     out.value.reset();
     if (found.empty())

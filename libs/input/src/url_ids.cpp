@@ -1,5 +1,7 @@
 #include "coursegate/input/url_ids.hpp"
 
+#include "digits.hpp"
+
 #include "coursegate/base/text.hpp"
 #include "coursegate/input/number.hpp"
 #include "coursegate/input/text_cleanup.hpp"
@@ -17,12 +19,7 @@ using texts::say;
 constexpr std::string_view site = "stepik.org/";
 constexpr std::size_t length_of_media_code = 8;
 
-bool is_digit(char c)
-{
-    return c >= '0' && c <= '9';
-}
-
-bool is_letter(char c)
+bool is_ascii_letter(char c)
 {
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
 }
@@ -30,7 +27,7 @@ bool is_letter(char c)
 bool is_media_code(std::string_view text)
 {
     return text.size() == length_of_media_code &&
-           std::all_of(text.begin(), text.end(), [](char c) { return is_digit(c) || is_letter(c); });
+           std::all_of(text.begin(), text.end(), [](char c) { return is_digit(c) || is_ascii_letter(c); });
 }
 
 // Splits a path into its segments and its query's names and values.

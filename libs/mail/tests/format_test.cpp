@@ -6,7 +6,7 @@ using namespace coursegate;
 
 namespace {
 
-mail::email_message sample_email(const std::string& subject, const std::string& text)
+mail::email_message email_with(const std::string& subject, const std::string& text)
 {
     mail::email_message out;
     out.to = "anna@example.org";
@@ -19,7 +19,7 @@ mail::email_message sample_email(const std::string& subject, const std::string& 
 
 std::vector<std::string> headers_of(const std::string& subject, const std::string& text)
 {
-    return mail::format_headers(sample_email(subject, text), "site@mail.example.org");
+    return mail::format_headers(email_with(subject, text), "site@mail.example.org");
 }
 
 } // namespace
@@ -30,7 +30,7 @@ TEST_CASE("the sender and the subject name the school, in any alphabet")
           std::vector<std::string>{"From: \"Coursegate\" <site@mail.example.org>", "To: <anna@example.org>",
               "Subject: Your password | Coursegate", "Date: Fri, 2 Jan 2026 03:04:05 +0000",
               "Message-ID: <018f3c6e@mail.example.org>", "Auto-Submitted: auto-generated"});
-    auto l = sample_email("x", "y");
+    auto l = email_with("x", "y");
     l.school = "Anna's \"School\"";
     CHECK(mail::format_headers(l, "site@example.org")[0] ==
           "From: \"Anna's \\\"School\\\"\" <site@example.org>");
@@ -49,8 +49,8 @@ TEST_CASE("a long subject is folded, and no character is cut")
 TEST_CASE("both versions of an email have the school, the images and one main action")
 {
     auto email =
-        sample_email("Hello", "Hi.\n\nHelp:\nhttps://s.org/help\n\nWatch:\nhttps://s.org/1?a&b\n\nBye.\n"
-                              "\n-- \nSettings:\nhttps://s.org/profile\n");
+        email_with("Hello", "Hi.\n\nHelp:\nhttps://s.org/help\n\nWatch:\nhttps://s.org/1?a&b\n\nBye.\n"
+                            "\n-- \nSettings:\nhttps://s.org/profile\n");
     email.school = "A & B";
     email.accent = "#ffdd00";
     email.images = {{"Ticket 1", "https://s.org/T/1", "png"}};
@@ -67,13 +67,13 @@ TEST_CASE("both versions of an email have the school, the images and one main ac
 
 TEST_CASE("quoted code keeps its indentation")
 {
-    CHECK_THAT(mail::render_body(sample_email("x", "  if a:\n    b  = 1\n\tc"), "").html,
+    CHECK_THAT(mail::render_body(email_with("x", "  if a:\n    b  = 1\n\tc"), "").html,
         Catch::Contains("pre-wrap\">  if a:<br>    b  = 1<br>\tc</p>"));
 }
 
 TEST_CASE("nothing that people typed becomes markup or a disguised link")
 {
-    const auto email = sample_email(
+    const auto email = email_with(
         "<i>", "<i>\n\nPay:\nhttps://s.org.evil.example/\"x\n\nhttps://a\u2060.example javascript:x");
     const auto html = mail::render_body(email, "https://s.org").html;
     CHECK_THAT(html, Catch::Contains("/&quot;x\">https://s.org.evil.example/&quot;x</a>"));
@@ -83,7 +83,7 @@ TEST_CASE("nothing that people typed becomes markup or a disguised link")
 
 TEST_CASE("nothing that people typed becomes a header")
 {
-    auto answered = sample_email("x", "y");
+    auto answered = email_with("x", "y");
     answered.reply_to = "a@example.org>\r\nBcc: <b@example.org";
     CHECK_THROWS_AS(mail::format_headers(answered, "site@example.org"), std::invalid_argument);
     CHECK_THROWS_AS(headers_of("Hello\r\nBcc: all@example.org", "x"), std::invalid_argument);
@@ -93,7 +93,7 @@ TEST_CASE("nothing that people typed becomes a header")
              "a@example.org,b@example.org", "\xd0\xb0@example.org"})
     {
         INFO(to);
-        auto l = sample_email("x", "y");
+        auto l = email_with("x", "y");
         l.to = to;
         CHECK_THROWS_AS(mail::format_headers(l, "site@example.org"), std::invalid_argument);
     }

@@ -31,7 +31,7 @@ constexpr db::statement rows{"test.outbox",
     "select id, message_id, type, routing_key, correlation_id, traceparent, body,"
     " claimed_until is null as free from outbox order by id"};
 
-struct fixture
+struct outbox_fixture
 {
     // Any daemon's role: all have the same tables.
     testkit::database data;
@@ -42,7 +42,7 @@ struct fixture
 
 TEST_CASE("an event is one row that commits or vanishes with the change it reports")
 {
-    fixture f;
+    outbox_fixture f;
     const auto e = some_event("course/1");
     f.me.transact([&](db::transaction& tx) { outbox::add_envelope(tx, e); });
     const auto fails = [&](db::transaction& tx) {
@@ -65,7 +65,7 @@ TEST_CASE("an event is one row that commits or vanishes with the change it repor
 
 TEST_CASE("many events are one statement and keep their order")
 {
-    fixture f;
+    outbox_fixture f;
     std::vector<events::envelope> all;
     for (int i = 0; i < 200; ++i)
         all.push_back(some_event("course/" + std::to_string(i)));
@@ -85,7 +85,7 @@ TEST_CASE("many events are one statement and keep their order")
 
 TEST_CASE("a message is new to a handler exactly once, however many try at the same time")
 {
-    fixture f;
+    outbox_fixture f;
     const auto ask = [](db::session& s, const std::string& handler, const std::string& id) {
         return s.transact([&](db::transaction& tx) { return outbox::is_first_delivery(tx, handler, id); });
     };
@@ -117,7 +117,7 @@ TEST_CASE("a message is new to a handler exactly once, however many try at the s
 
 TEST_CASE("the purge takes inbox rows older than thirty days and no others")
 {
-    fixture f;
+    outbox_fixture f;
     f.me.transact([](db::transaction& tx) {
         tx.exec_script(R"(
     insert into inbox (handler, message_id, received_at)

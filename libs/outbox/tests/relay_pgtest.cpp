@@ -59,9 +59,9 @@ public:
 
 constexpr db::statement count_rows{"test.count", "select count(*) as n from outbox"};
 
-struct fixture
+struct relay_fixture
 {
-    explicit fixture(int connections = 4)
+    explicit relay_fixture(int connections = 4)
     {
         options = data.settings_as(slices::enabled_slices().front().service);
         options.connections = connections;
@@ -147,7 +147,7 @@ struct fixture
 
 TEST_CASE("a commit of the process wakes the relay without any poll")
 {
-    fixture f;
+    relay_fixture f;
     db::pool pool(f.loop.get_executor(), f.options);
     scripted_publisher out;
     outbox::relay_settings s;
@@ -167,7 +167,7 @@ TEST_CASE("a commit of the process wakes the relay without any poll")
 
 TEST_CASE("the process's own events are passed in memory, published without a claim, and deleted")
 {
-    fixture f;
+    relay_fixture f;
     db::pool pool(f.loop.get_executor(), f.options);
     scripted_publisher out;
     outbox::relay_settings s;
@@ -208,7 +208,7 @@ TEST_CASE("the process's own events are passed in memory, published without a cl
 
 TEST_CASE("in-memory rows that the broker rejects are released and resent from the table")
 {
-    fixture f;
+    relay_fixture f;
     db::pool pool(f.loop.get_executor(), f.options);
     scripted_publisher out;
     bool away = true;
@@ -237,7 +237,7 @@ TEST_CASE("in-memory rows that the broker rejects are released and resent from t
 
 TEST_CASE("a stream of in-memory rows does not keep the table's rows waiting")
 {
-    fixture f;
+    relay_fixture f;
     db::pool pool(f.loop.get_executor(), f.options);
     scripted_publisher out;
     out.takes = 20ms;
@@ -271,7 +271,7 @@ TEST_CASE("a stream of in-memory rows does not keep the table's rows waiting")
 
 TEST_CASE("what a killed process of this host had claimed is sent as soon as a relay starts")
 {
-    fixture f;
+    relay_fixture f;
     db::pool pool(f.loop.get_executor(), f.options);
     scripted_publisher out;
     char host[256] = "";
@@ -304,7 +304,7 @@ TEST_CASE("what a killed process of this host had claimed is sent as soon as a r
 
 TEST_CASE("rows written elsewhere are found by the poll, sent in their order, and deleted")
 {
-    fixture f;
+    relay_fixture f;
     db::pool pool(f.loop.get_executor(), f.options);
     scripted_publisher out;
     outbox::relay_settings s;
@@ -327,7 +327,7 @@ TEST_CASE("rows written elsewhere are found by the poll, sent in their order, an
 
 TEST_CASE("workers overlap under load")
 {
-    fixture f;
+    relay_fixture f;
     db::pool pool(f.loop.get_executor(), f.options);
     scripted_publisher out;
     out.held = true; // until all workers are there, however slow they are
@@ -349,7 +349,7 @@ TEST_CASE("workers overlap under load")
 
 TEST_CASE("what the broker does not confirm is sent again under the same id")
 {
-    fixture f;
+    relay_fixture f;
     db::pool pool(f.loop.get_executor(), f.options);
     scripted_publisher out;
     out.decide = [](const events::outgoing&, int attempt) {
@@ -373,7 +373,7 @@ TEST_CASE("what the broker does not confirm is sent again under the same id")
 
 TEST_CASE("during a broker outage the relay probes with one row, then resumes at full speed")
 {
-    fixture f;
+    relay_fixture f;
     db::pool pool(f.loop.get_executor(), f.options);
     scripted_publisher out;
     bool away = true;
@@ -399,7 +399,7 @@ TEST_CASE("during a broker outage the relay probes with one row, then resumes at
 
 TEST_CASE("the claim of a relay that died runs out and another one sends")
 {
-    fixture f;
+    relay_fixture f;
     db::pool pool(f.loop.get_executor(), f.options);
     scripted_publisher out;
     f.insert_events(5);
@@ -419,7 +419,7 @@ TEST_CASE("the claim of a relay that died runs out and another one sends")
 
 TEST_CASE("stopping waits for the batch in flight and records its outcome")
 {
-    fixture f;
+    relay_fixture f;
     db::pool pool(f.loop.get_executor(), f.options);
     scripted_publisher out;
     out.held = true;
@@ -442,7 +442,7 @@ TEST_CASE("stopping waits for the batch in flight and records its outcome")
 
 TEST_CASE("an event that can't be sent for a minute shows in the health")
 {
-    fixture f;
+    relay_fixture f;
     db::pool pool(f.loop.get_executor(), f.options);
     scripted_publisher out;
     out.decide = [](const events::outgoing&, int) { return events::delivery::unknown; };
@@ -472,7 +472,7 @@ TEST_CASE("two relays with lost confirms, refusals and cut connections lose noth
     INFO("seed " << seed);
     std::cout << "relay property test, seed " << seed << std::endl;
     std::mt19937 random(seed);
-    fixture f;
+    relay_fixture f;
     testkit::tcp_proxy between(f.data.url());
     auto options = f.options;
     options.url = base::secret(between.url(options.url.expose()));

@@ -9,13 +9,13 @@
 namespace coursegate::site {
 namespace {
 
-constexpr const char* tzdata = "/usr/share/zoneinfo";
+constexpr const char* zone_tables_folder = "/usr/share/zoneinfo";
 
 // tzdata's lines of "country <tab> coordinates <tab> zone <tab> comment".
 std::map<std::string, std::string, std::less<>> load_countries_by_zone()
 {
     std::map<std::string, std::string, std::less<>> out;
-    std::ifstream table(std::string(tzdata) + "/zone.tab");
+    std::ifstream table(std::string(zone_tables_folder) + "/zone.tab");
     for (std::string line; std::getline(table, line);) {
         std::istringstream fields(line);
         std::string country;

@@ -17,7 +17,7 @@ BOOST_DESCRIBE_STRUCT(loan_form, (), (reader, until))
 
 // "<slug> <field>"
 template <class F>
-std::string rejection_of(F read)
+std::string field_rejection_of(F read)
 {
     try {
         read();
@@ -42,9 +42,9 @@ TEST_CASE("what was typed into a form goes back into the page as it is")
 TEST_CASE("a form may lack only the inputs that are optional, and has none that are not described")
 {
     auto f = site::form::parse("reader=Ann&shelf=3");
-    CHECK(rejection_of([&] { site::read_fields<loan_form>(f); }) == "missing_field until");
+    CHECK(field_rejection_of([&] { site::read_fields<loan_form>(f); }) == "missing_field until");
     CHECK(site::read_fields<loan_form>(f, {"until"}).until.empty());
-    CHECK(rejection_of([&] { f.reject_unread_fields(); }) == "unknown_field shelf");
+    CHECK(field_rejection_of([&] { f.reject_unread_fields(); }) == "unknown_field shelf");
 }
 
 TEST_CASE("an optional field of a body is checked when it is there, and refused by its whole path")
@@ -59,7 +59,7 @@ TEST_CASE("an optional field of a body is checked when it is there, and refused 
     CHECK_FALSE(body.optional_integer("weeks", 1, 4).has_value());
 
     auto loan = body.optional_object("loan").value();
-    CHECK(rejection_of([&] { loan.optional_text("until", site::validate_time); }) ==
+    CHECK(field_rejection_of([&] { loan.optional_text("until", site::validate_time); }) ==
           "invalid_value loan.until");
-    CHECK(rejection_of([&] { loan.optional_integer("days", 1, 30); }) == "invalid_value loan.days");
+    CHECK(field_rejection_of([&] { loan.optional_integer("days", 1, 30); }) == "invalid_value loan.days");
 }

@@ -13,11 +13,11 @@ using namespace std::chrono_literals;
 
 namespace {
 
-const base::secret token{"gateway-and-webhook-sender-know-this"};
+const base::secret signing_token{"gateway-and-webhook-sender-know-this"};
 const base::time_point noon{1'800'000'000s};
 const signed_request post{"POST", "/admin/webhooks?page=2", "name=a&csrf=b"};
 
-caller sample_caller()
+caller caller_to_sign()
 {
     caller out;
     out.who.user_id = base::parse_uuid("018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e8f").value();
@@ -41,23 +41,23 @@ caller sample_caller()
 
 std::string sample_signed_header()
 {
-    static const auto one = sign_caller(token, post, sample_caller(), noon);
+    static const auto one = sign_caller(signing_token, post, caller_to_sign(), noon);
     return one;
 }
 
 bool is_accepted(const signed_request& r, const std::string& h, base::time_point now = noon)
 {
-    return read_caller(token, r, h, now).has_value();
+    return read_caller(signing_token, r, h, now).has_value();
 }
 
 } // namespace
 
 TEST_CASE("a signed caller carries everything that pages and permissions need")
 {
-    const auto read = read_caller(token, post, sample_signed_header(), noon + 59s);
+    const auto read = read_caller(signing_token, post, sample_signed_header(), noon + 59s);
     REQUIRE(read);
     // Signed again it is the same word for word: nothing was lost on the way.
-    CHECK(sign_caller(token, post, *read, noon) == sample_signed_header());
+    CHECK(sign_caller(signing_token, post, *read, noon) == sample_signed_header());
     CHECK(read->who.email == "anna@example.org");
     CHECK(read->who.first_name == "Анна");
     CHECK(read->who.auth.signed_in_at == noon - 5min);
@@ -90,7 +90,7 @@ TEST_CASE("a tampered caller header is rejected")
     CHECK_FALSE(is_accepted(post, whole.substr(0, whole.size() - 1)));
     CHECK_FALSE(read_caller(base::secret("another daemon's"), post, whole, noon));
     CHECK_FALSE(
-        read_caller(base::secret(), post, sign_caller(base::secret(), post, sample_caller(), noon), noon));
+        read_caller(base::secret(), post, sign_caller(base::secret(), post, caller_to_sign(), noon), noon));
 }
 
 TEST_CASE("a signature for one request is invalid for any other")

@@ -21,7 +21,7 @@ namespace {
 constexpr std::string_view services_folder = "services/";
 
 // The text before and after the first `mark`; nullopt if there is no `mark`.
-std::optional<std::pair<std::string_view, std::string_view>> split_once(
+std::optional<std::pair<std::string_view, std::string_view>> split_declaration(
     std::string_view text, std::string_view mark)
 {
     const auto at = text.find(mark);
@@ -33,7 +33,7 @@ std::optional<std::pair<std::string_view, std::string_view>> split_once(
 template <std::size_t Digits>
 bool is_numbered_sql_file(std::string_view text)
 {
-    const auto parts = split_once(text, "_");
+    const auto parts = split_declaration(text, "_");
     return parts && parts->first.size() == Digits && consists_of(parts->first, "0123456789") &&
            parts->second.ends_with(".sql") &&
            is_snake_case_name(parts->second.substr(0, parts->second.size() - 4));
@@ -101,7 +101,7 @@ std::vector<slice> read_slices(const module_set* modules)
 {
     std::vector<slice> out, disabled;
     for (const auto& f : embedded_files()) {
-        const auto parts = split_once(f.path, "/slice.json");
+        const auto parts = split_declaration(f.path, "/slice.json");
         if (!parts || !f.path.starts_with(services_folder))
             continue;
         auto one = read_slice(std::string(f.path), std::string(parts->first.substr(services_folder.size())),

@@ -71,7 +71,7 @@ constexpr db::statement select_offer{"billing.product_to_order", R"(
 
 // A use counts as free if the order that holds it would be replaced by the new order (expire_older), or if the
 // buyer may take it over (end_stale_hold).
-constexpr db::statement select_code{"billing.code_to_use", R"(
+constexpr db::statement select_usable_code{"billing.code_to_use", R"(
     select c.code_id, coalesce(c.percent, 0) as percent, c.amount, c.currency,
       c.is_enabled and coalesce(c.until > now(), true) as counts, coalesce(c.product_id = $1, true) as is_for_it,
       c.max_redemptions - c.taken + uses.replaced + case when c.taken >= c.max_redemptions then (
@@ -151,7 +151,7 @@ product_offer load_product_offer(db::transaction& tx, const order_input& w)
 
 void apply_code_to_quote(db::transaction& tx, const order_input& w, quote& price)
 {
-    const auto found = tx.exec(select_code, w.product_id, w.user_id, normalize_promo_code(w.code));
+    const auto found = tx.exec(select_usable_code, w.product_id, w.user_id, normalize_promo_code(w.code));
     if (found.empty()) {
         price.refusal = order_error::no_such_code;
         return;

@@ -84,7 +84,7 @@ constexpr db::statement select_payments{"billing.payments_of", R"(
     select p.*, a.provider from billing.payments p join billing.provider_accounts a using (account_id)
     where p.order_id = $1 order by coalesce(p.chosen_at, p.created_at) desc, p.payment_id desc)"};
 
-constexpr db::statement select_awaited{"billing.select_awaited", R"(
+constexpr db::statement select_pending_payments{"billing.select_awaited", R"(
     select p.*, a.provider, o.number, o.email, o.title
     from billing.payments p join billing.provider_accounts a using (account_id) join billing.orders o using (order_id)
     where a.seller_id = $1 and p.state = 'open' and p.pay_text <> '' and o.state in ('open', 'expired')
@@ -182,7 +182,7 @@ std::vector<payment> list_order_payments(db::transaction& tx, const base::uuid& 
 std::vector<pending_transfer> list_pending_transfers(db::transaction& tx, const base::uuid& seller_id)
 {
     std::vector<pending_transfer> out;
-    for (const auto& r : tx.exec(select_awaited, seller_id))
+    for (const auto& r : tx.exec(select_pending_payments, seller_id))
         out.push_back({read_payment(r), db::get<std::int64_t>(r, "number"), db::get<std::string>(r, "email"),
             db::get<std::string>(r, "title")});
     return out;

@@ -63,7 +63,7 @@ constexpr db::statement select_waitlist{"billing.select_waitlist", R"(
       left join accounts.v_emails e using (user_id)
     where w.product_id = $1 order by v.waitlist_position nulls first, w.since)"};
 
-constexpr db::statement select_awaited{"billing.awaited_products",
+constexpr db::statement select_waitlisted_products{"billing.awaited_products",
     "select distinct product_id from billing.waitlist_entries join billing.products using (product_id) where seller_id = $1"};
 
 constexpr db::statement delete_entries{
@@ -174,7 +174,7 @@ std::vector<waitlist_member> list_waitlist_members(db::transaction& tx, const ba
 
 std::vector<base::uuid> products_with_waitlist(db::transaction& tx, const base::uuid& seller_id)
 {
-    return db::column<base::uuid>(tx.exec(select_awaited, seller_id), "product_id");
+    return db::column<base::uuid>(tx.exec(select_waitlisted_products, seller_id), "product_id");
 }
 
 void delete_waitlist_entries(db::transaction& tx, const base::uuid& user_id)

@@ -9,7 +9,7 @@ using db::get;
 
 namespace {
 
-constexpr db::statement insert_request{"access.insert_buyer_request",
+constexpr db::statement insert_buyer_request{"access.insert_buyer_request",
     "insert into buyer_requests (request_id, kind, course_id, user_id, actor) values ($1, $2, $3, $4, $5)"
     " on conflict do nothing"};
 
@@ -53,8 +53,8 @@ constexpr db::statement purge{"access.purge_buyer_requests",
 
 bool add_buyer_request(db::transaction& tx, const buyer_request& r)
 {
-    return tx.exec(insert_request, r.request_id, r.kind, r.course_id, r.user_id, r.actor).affected_rows() ==
-           1;
+    return tx.exec(insert_buyer_request, r.request_id, r.kind, r.course_id, r.user_id, r.actor)
+               .affected_rows() == 1;
 }
 
 void finish_buyer_request(

@@ -16,7 +16,7 @@ namespace {
 // would scan them whole for each buyer, but in a burst they hold thousands of rows.
 
 // The id list is wrapped in a SELECT for the reason given at NAMED in student_batch_loader.cpp.
-constexpr db::statement lock_students{"access.lock_students_of_answers", R"(
+constexpr db::statement lock_students_of_calls{"access.lock_students_of_answers", R"(
     select s.user_id, exists (select from requests r where r.user_id = s.user_id and r.state = 'pending')
       -- The code was rotated while the old one was in flight, or the last lesson has left the subscription.
       or exists (select from buyers b join accounts.v_users u using (user_id)
@@ -165,7 +165,7 @@ settlement::settlement(db::transaction& tx, const std::vector<base::uuid>& users
 {
     const auto& made = added.made;
     const bool replaces = added.replaces && !made.empty();
-    std::vector<db::query> all{{lock_students, {users, buyers}}};
+    std::vector<db::query> all{{lock_students_of_calls, {users, buyers}}};
     if (replaces)
         all.push_back({retire_replaced, {made.ids, made.numbers}}); // first, so that only one buyer is live
     if (!made.empty()) {

@@ -19,7 +19,7 @@ namespace {
 
 // Reads course by course, so that the query never scans the backlog of a course with a broken key. A paused or ended
 // course unlocks nothing new, but its revokes and changes of the end date still go out.
-constexpr db::statement select_due{"access.select_due_calls", R"(
+constexpr db::statement select_due_calls{"access.select_due_calls", R"(
     select d.* from unnest($1::bigint[], $2::boolean[]) as c (course_id, connected) cross join lateral (
       select b.buyer_id, b.user_id, b.course_id, b.subscription_code, b.boom_media, b.scope, b.state,
         b.call_number, b.due_at, b.follows
@@ -225,7 +225,8 @@ claimed_calls claim_calls(db::transaction& tx, const base::keyring& keys,
     if (ids.empty())
         return out;
 
-    auto all = read_due_calls(tx.exec(select_due, ids, connected, to_string(priority), limit), priority);
+    auto all =
+        read_due_calls(tx.exec(select_due_calls, ids, connected, to_string(priority), limit), priority);
     if (all.empty())
         return out;
     out.more = static_cast<int>(all.size()) >= limit;

@@ -16,7 +16,7 @@ using db::get_optional;
 
 namespace {
 
-constexpr db::statement select_known{"access.select_external_buyers",
+constexpr db::statement select_external_buyers{"access.select_external_buyers",
     "select external_buyer_id, hash_hmac from external_buyers where subscription_code = $1"};
 
 constexpr db::statement insert_found{"access.insert_external_buyers", R"(
@@ -106,7 +106,7 @@ void save_external_buyers(db::transaction& tx, const base::keyring& keys, std::i
         left.push_back(f.external->activations_left.value_or(-1));
     }
     std::vector<base::uuid> gone;
-    for (const auto& row : tx.exec(select_known, subscription))
+    for (const auto& row : tx.exec(select_external_buyers, subscription))
         if (!there.contains(db::get_bytes(row, "hash_hmac")))
             gone.push_back(get<base::uuid>(row, "external_buyer_id"));
     if (!gone.empty())

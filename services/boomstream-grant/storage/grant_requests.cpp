@@ -7,7 +7,7 @@ namespace coursegate::boomstream_grant {
 
 namespace {
 
-constexpr db::statement insert_request{"access.insert_order",
+constexpr db::statement insert_grant_request{"access.insert_order",
     "insert into requests (request_id, kind, user_id, course_id, lesson_id, actor, reason, requested_at,"
     " message_to_student) values ($1, $2, $3, $4, $5, $6, $7, $8, $9) on conflict do nothing"};
 
@@ -43,8 +43,8 @@ constexpr db::statement redact_reasons{"access.redact_reasons", R"(
 void add_grant_request(db::transaction& tx, const base::uuid& user_id, const grant_request& r,
     const std::optional<std::string>& message_to_student)
 {
-    tx.exec(insert_request, r.request_id, r.grant ? "grant" : "revoke", user_id, r.course_id, r.lesson_id,
-        r.actor, r.reason, r.at, message_to_student);
+    tx.exec(insert_grant_request, r.request_id, r.grant ? "grant" : "revoke", user_id, r.course_id,
+        r.lesson_id, r.actor, r.reason, r.at, message_to_student);
     mark_user_dirty(tx, user_id, call_priority::fresh);
 }
 

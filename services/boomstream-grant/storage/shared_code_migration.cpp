@@ -20,7 +20,7 @@ constexpr db::statement select_shared{"access.select_shared_codes", R"(
     where b.state = 'live' and b.move_at is null and b.hash_hmac is not null and b.scope = '*'
     group by b.user_id, b.hash_hmac having count(distinct p.project) > 1 limit $3)"};
 
-constexpr db::statement lock_students{"access.lock_students_of_moves",
+constexpr db::statement lock_migrating_students{"access.lock_students_of_moves",
     "select user_id from students where user_id = any($1::uuid[]) order by user_id for update skip locked"};
 
 constexpr db::statement mark_shared{"access.mark_shared_codes", R"(
@@ -109,7 +109,7 @@ usable_courses find_usable_courses(
 std::set<base::uuid> try_lock_students(db::transaction& tx, const std::vector<base::uuid>& users)
 {
     std::set<base::uuid> out;
-    for (const auto& row : tx.exec(lock_students, users))
+    for (const auto& row : tx.exec(lock_migrating_students, users))
         out.insert(get<base::uuid>(row, "user_id"));
     return out;
 }

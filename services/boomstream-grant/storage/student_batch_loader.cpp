@@ -38,7 +38,7 @@ constexpr db::statement lock_students{"access.lock_students", R"(
     from students s left join accounts.v_users u using (user_id)
     where s.user_id = any (array(table named_students)) order by s.user_id for update of s skip locked)"};
 
-constexpr db::statement select_known{
+constexpr db::statement select_known_students{
     "access.select_known_students", "select user_id from students where user_id = any($1::uuid[])"};
 
 // One row per passed lesson. An enrollment without passes has one row with a NULL lesson.
@@ -174,7 +174,7 @@ private:
             mine.insert(get<base::uuid>(row, "user_id"));
         std::vector<base::uuid> busy;
         std::vector<std::optional<base::time_point>> busy_since;
-        for (const auto& row : tx_.exec(select_known, out_.dirty_ids)) {
+        for (const auto& row : tx_.exec(select_known_students, out_.dirty_ids)) {
             const auto id = get<base::uuid>(row, "user_id");
             if (mine.contains(id))
                 continue;

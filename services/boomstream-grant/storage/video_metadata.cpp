@@ -20,7 +20,7 @@ constexpr db::statement delete_detached{"access.delete_detached", R"(
     delete from media m where not exists (select from catalog.v_lesson_media v
       where v.course_id = m.course_id and v.boom_media = m.boom_media))"};
 
-constexpr db::statement select_due{"access.courses_with_due_media",
+constexpr db::statement select_courses_with_due_media{"access.courses_with_due_media",
     "select course_id from media where next_fetch_at <= now() and course_id = any($1::bigint[]) order by next_fetch_at limit 1"};
 
 constexpr db::statement claim_due{"access.claim_due", R"(
@@ -43,7 +43,7 @@ constexpr db::statement update_poster{"access.update_poster", R"(
     update media set poster_url = $3, poster = $4, poster_id = case when $4::bytea is not null then gen_random_uuid() end,
       next_fetch_at = now() + interval '7 days' where course_id = $1 and boom_media = $2)"};
 
-constexpr db::statement bump_version{"access.raise_media_version",
+constexpr db::statement bump_media_version{"access.raise_media_version",
     "insert into media_versions as v (course_id) values ($1) on conflict (course_id) do update set version = v.version + 1"};
 
 } // namespace
@@ -61,7 +61,7 @@ std::optional<videos_due> claim_due_videos(db::transaction& tx, const base::keyr
     for (const auto& c : courses)
         if (c.key_works && !c.api_key_box.empty())
             readable.push_back(c.course_id);
-    const auto due = tx.exec(select_due, readable);
+    const auto due = tx.exec(select_courses_with_due_media, readable);
     if (due.empty())
         return std::nullopt;
     videos_due out;
@@ -93,7 +93,7 @@ void save_video_metadata(db::transaction& tx, const videos_due& asked, const std
     }
     tx.exec(record_known, asked.course_id, media, seconds, poster_urls);
     tx.exec(postpone_unknown, asked.course_id, unknown);
-    tx.exec(bump_version, asked.course_id);
+    tx.exec(bump_media_version, asked.course_id);
 }
 
 void save_posters(db::transaction& tx, std::int64_t course_id, const std::vector<stored_poster>& posters)
@@ -102,7 +102,7 @@ void save_posters(db::transaction& tx, std::int64_t course_id, const std::vector
         const auto image = p.image.empty() ? db::param(nullptr) : db::bytea_param(p.image);
         tx.exec(update_poster, course_id, p.media, p.url, image);
     }
-    tx.exec(bump_version, course_id);
+    tx.exec(bump_media_version, course_id);
 }
 
 } // namespace coursegate::boomstream_grant

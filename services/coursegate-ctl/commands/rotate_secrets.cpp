@@ -115,11 +115,6 @@ private:
     const int out_;
 };
 
-std::string generate_password()
-{
-    return base::to_hex(base::random_bytes(24));
-}
-
 } // namespace
 
 int run_rotate_keys(runtime::environment& env, const std::vector<std::string>& argv)

@@ -17,10 +17,6 @@ constexpr int first_inner_port = 9301;
 constexpr std::size_t password_bytes = 24;
 
 // Only letters and digits, so it never needs quoting.
-std::string generate_password()
-{
-    return base::to_hex(base::random_bytes(password_bytes));
-}
 
 // A port that no daemon has yet. A port once given stays with its daemon.
 std::string next_unassigned_port(const setting_values& all, const std::string& name, int first)
@@ -44,6 +40,11 @@ std::string hosts_in(std::string_view url)
 }
 
 } // namespace
+
+std::string generate_password()
+{
+    return base::to_hex(base::random_bytes(password_bytes));
+}
 
 std::string url_with_login(std::string_view url, std::string_view user, std::string_view password)
 {

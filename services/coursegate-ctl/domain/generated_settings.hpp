@@ -38,4 +38,7 @@ struct servers
 std::vector<std::string> generate_missing_settings(setting_values& all,
     const std::map<std::string, std::vector<std::string>>& asked, const servers& at = {});
 
+// Random hexadecimal digits, which are safe in a URL.
+std::string generate_password();
+
 } // namespace coursegate::ctl

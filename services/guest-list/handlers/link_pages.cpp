@@ -190,7 +190,7 @@ async::task<http::response> disable_link_form(
     co_return http::response::redirect(link_page_path(base::to_string(id)));
 }
 
-async::task<http::response> remove_guest_form(
+async::task<http::response> remove_link_guest_form(
     const link_context& ctx, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "id");
@@ -212,7 +212,7 @@ std::vector<site::inner_route> link_pages(const link_context& ctx)
         {"POST", "/admin/guests/new-link", by(new_link_form)},
         {"GET", "/admin/guests/links/{id}", by(link_page)},
         {"POST", "/admin/guests/links/{id}/close", by(disable_link_form)},
-        {"POST", "/admin/guests/links/{id}/guests/{guest}/end", by(remove_guest_form)},
+        {"POST", "/admin/guests/links/{id}/guests/{guest}/end", by(remove_link_guest_form)},
         {"GET", "/admin/guests/addresses/{id}", by(email_invitation_page)},
     };
 }

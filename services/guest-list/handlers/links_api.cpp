@@ -92,7 +92,7 @@ async::task<http::response> disable_link_route(
     co_return co_await site::idempotent_write(ctx.db, ctx.urls.keys, request, by, work);
 }
 
-async::task<http::response> remove_guest_route(
+async::task<http::response> remove_link_guest_route(
     const link_context& ctx, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "id");
@@ -115,7 +115,7 @@ std::vector<site::inner_route> links_api(const link_context& ctx)
         {"POST", "/v1/guest-links", by(create_link_route)},
         {"GET", "/v1/guest-links/{id}", by(get_link_route)},
         {"DELETE", "/v1/guest-links/{id}", by(disable_link_route)},
-        {"DELETE", "/v1/guest-links/{id}/guests/{guest}", by(remove_guest_route)},
+        {"DELETE", "/v1/guest-links/{id}/guests/{guest}", by(remove_link_guest_route)},
     };
 }
 

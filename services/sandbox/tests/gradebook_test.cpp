@@ -12,9 +12,9 @@ using json = nlohmann::ordered_json;
 
 namespace {
 
-struct school
+struct gradebook_fixture
 {
-    school() : student_(person{900001001, "Анна", "Коваленко", "anna@example.org", now})
+    gradebook_fixture() : student_(person{900001001, "Анна", "Коваленко", "anna@example.org", now})
     {
         gradebook::enrol_options o;
         o.joined_at = now;
@@ -45,7 +45,7 @@ struct school
 
 TEST_CASE("the recorded student's row comes out byte for byte as recorded")
 {
-    school s;
+    gradebook_fixture s;
     const person recorded{900000101, "Анна", "Примерова", "", {}};
     s.grades.enrol_from_recorded_row(recorded, embedded_file("course/recorded-row.tsv"));
     const auto response = recorded_response();
@@ -58,7 +58,7 @@ TEST_CASE("the recorded student's row comes out byte for byte as recorded")
 
 TEST_CASE("a student who never opened the course has a row without results")
 {
-    school s;
+    gradebook_fixture s;
     CHECK(
         s.grade_row_text(900001001) ==
         R"({"id":34000000,"course":247644,"user":900001001,"results":{},"score":0.0,"rank":null,"rank_max":null,)"
@@ -79,7 +79,7 @@ TEST_CASE("a student who never opened the course has a row without results")
 
 TEST_CASE("passing a lesson passes all its steps, shows in the row and is recorded once")
 {
-    school s;
+    gradebook_fixture s;
     const auto done = s.grades.pass_lesson(900001001, twelve_steps, s.now, 0s);
     REQUIRE(done.has_value());
     CHECK(done->steps == 12);
@@ -109,7 +109,7 @@ TEST_CASE("passing a lesson passes all its steps, shows in the row and is record
 
 TEST_CASE("a lesson passed step by step becomes whole with its last step")
 {
-    school s;
+    gradebook_fixture s;
     const auto steps = s.c.find_lesson(twelve_steps)->steps;
     for (std::size_t i = 0; i < steps.size(); ++i) {
         const auto done = s.grades.pass_step(900001001, steps[i].id, s.now, 0s, i == 0 ? 3 : 1);
@@ -123,7 +123,7 @@ TEST_CASE("a lesson passed step by step becomes whole with its last step")
 
 TEST_CASE("a reviewed step passes with score 0.0 and finished reviews")
 {
-    school s;
+    gradebook_fixture s;
     REQUIRE(s.grades.pass_lesson(900001001, review_lesson, s.now, 0s).has_value());
     const auto row = s.row_json();
     const auto& result = row["results"]["2071929-1"];
@@ -138,7 +138,7 @@ TEST_CASE("a reviewed step passes with score 0.0 and finished reviews")
 
 TEST_CASE("a wrong submission changes the count and nothing else")
 {
-    school s;
+    gradebook_fixture s;
     REQUIRE(s.grades.fail_step(900001001, 7690194, s.now).has_value());
     auto result = s.row_json()["results"]["1859688-1"];
     CHECK(result["is_passed"] == false);
@@ -152,7 +152,7 @@ TEST_CASE("a wrong submission changes the count and nothing else")
 
 TEST_CASE("with a staleness delay the grades follow later, or when the row is refreshed")
 {
-    school s;
+    gradebook_fixture s;
     REQUIRE(s.grades.pass_lesson(900001001, twelve_steps, s.now, 5s).has_value());
     s.grades.reveal_due_passes(s.now + 4s);
     auto row = s.row_json();
@@ -174,7 +174,7 @@ TEST_CASE("with a staleness delay the grades follow later, or when the row is re
 
 TEST_CASE("the first response that shows a pass is remembered")
 {
-    school s;
+    gradebook_fixture s;
     REQUIRE(s.grades.pass_lesson(900001001, first_lesson, s.now, 0s).has_value());
     s.grade_row_text(900001001);
     REQUIRE(s.served == std::vector<std::size_t>{0});
@@ -186,7 +186,7 @@ TEST_CASE("the first response that shows a pass is remembered")
 
 TEST_CASE("keys move when a step is inserted, and what was passed stays passed")
 {
-    school s;
+    gradebook_fixture s;
     id_source ids;
     REQUIRE(s.grades.pass_lesson(900001001, twelve_steps, s.now, 0s).has_value());
     const auto made = s.c.insert_step(ids, twelve_steps, 1, "choice", true);
@@ -213,7 +213,7 @@ TEST_CASE("keys move when a step is inserted, and what was passed stays passed")
 
 TEST_CASE("rows are selected by user, class, teacher, search and order, in pages")
 {
-    school s;
+    gradebook_fixture s;
     std::deque<person> people;
     for (int i = 2; i <= 45; ++i) {
         people.push_back({900001000 + i, "Имя" + std::to_string(i), "Фамилия",
@@ -268,7 +268,7 @@ TEST_CASE("rows are selected by user, class, teacher, search and order, in pages
 
 TEST_CASE("one student in five has last_viewed in whole seconds")
 {
-    school s;
+    gradebook_fixture s;
     const person fifth{900001005, "Пётр", "Белых", "", s.now};
     gradebook::enrol_options o;
     o.joined_at = s.now;
@@ -279,7 +279,7 @@ TEST_CASE("one student in five has last_viewed in whole seconds")
 
 TEST_CASE("unknown objects are rejected by name")
 {
-    school s;
+    gradebook_fixture s;
     CHECK(s.grades.pass_lesson(1, first_lesson, s.now, 0s).error().code == grade_errc::unknown_student);
     CHECK(s.grades.pass_lesson(900001001, 1, s.now, 0s).error().code == grade_errc::unknown_lesson);
     CHECK(s.grades.pass_lesson(900001001, theory_lesson, s.now, 0s).error().code ==

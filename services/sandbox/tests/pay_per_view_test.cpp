@@ -10,9 +10,9 @@ using namespace std::chrono_literals;
 
 namespace {
 
-struct shop
+struct ppv_fixture
 {
-    shop()
+    ppv_fixture()
     {
         for (const auto* code : {"VIDEOAAA", "VIDEOBBB"}) {
             media_item m;
@@ -53,7 +53,7 @@ struct shop
 
 TEST_CASE("addbuyer is idempotent by subscription and hash")
 {
-    shop s;
+    ppv_fixture s;
     const auto first = s.add_buyer("GROUP001", "123456789", "2026-12-31");
     REQUIRE(first.has_value());
     CHECK(first->is_new);
@@ -71,7 +71,7 @@ TEST_CASE("addbuyer is idempotent by subscription and hash")
 
 TEST_CASE("without a hash each call makes a buyer with nine digits, unless emails are reused")
 {
-    shop s;
+    ppv_fixture s;
     const auto first = s.add_buyer("GROUP001", "");
     const auto second = s.add_buyer("GROUP001", "");
     CHECK(first->buyer->hash.size() == 9);
@@ -83,7 +83,7 @@ TEST_CASE("without a hash each call makes a buyer with nine digits, unless email
 TEST_CASE(
     "a new hash for an email that is there makes a second buyer, replaces the old hash, or is not taken")
 {
-    shop s;
+    ppv_fixture s;
     REQUIRE(s.add_buyer("GROUP001", "111111111").has_value());
     buyer_request r;
     r.subscription = "GROUP001";
@@ -106,7 +106,7 @@ TEST_CASE(
 
 TEST_CASE("a deleted buyer is gone for everybody and may come back")
 {
-    shop s;
+    ppv_fixture s;
     REQUIRE(s.add_buyer("GROUP001", "123456789").has_value());
     REQUIRE(s.p.delete_buyer("GROUP001", "123456789", s.now).has_value());
     CHECK(s.p.delete_buyer("GROUP001", "123456789", s.now).error().code == ppv_errc::unknown_buyer);
@@ -119,7 +119,7 @@ TEST_CASE("a deleted buyer is gone for everybody and may come back")
 
 TEST_CASE("unknown codes and bad dates are rejected")
 {
-    shop s;
+    ppv_fixture s;
     CHECK(s.add_buyer("NOTTHERE", "1").error().code == ppv_errc::unknown_subscription);
     CHECK(s.add_buyer("GROUP001", "1", "2026-13-01").error().code == ppv_errc::bad_value);
     buyer_request r;
@@ -133,7 +133,7 @@ TEST_CASE("unknown codes and bad dates are rejected")
 
 TEST_CASE("a group opens all its videos, a single subscription only the buyer's own")
 {
-    shop s;
+    ppv_fixture s;
     REQUIRE(s.add_buyer("SINGLE01", "111222333").has_value());
     CHECK(s.p.check_playback("VIDEOAAA", "111222333", "d", s.now, true) == playback_result::plays);
     CHECK(s.p.check_playback("VIDEOBBB", "111222333", "d", s.now, true) == playback_result::wrong_code);
@@ -144,7 +144,7 @@ TEST_CASE("a group opens all its videos, a single subscription only the buyer's 
 
 TEST_CASE("each new device spends an activation until none is left, and updatebuyer gives more")
 {
-    shop s;
+    ppv_fixture s;
     REQUIRE(s.add_buyer("GROUP001", "123456789").has_value());
     const auto watch_on = [&](const char* device) {
         return s.p.check_playback("VIDEOAAA", "123456789", device, s.now, true);
@@ -168,7 +168,7 @@ TEST_CASE("each new device spends an activation until none is left, and updatebu
 
 TEST_CASE("access expires on time, in Moscow time")
 {
-    shop s;
+    ppv_fixture s;
     REQUIRE(s.add_buyer("GROUP001", "123456789", "2026-01-02 07:00:00").has_value()); // 04:00 UTC
     CHECK(s.p.check_playback("VIDEOAAA", "123456789", "d", s.now, true) == playback_result::plays);
     CHECK(s.p.check_playback("VIDEOAAA", "123456789", "d", s.now + 56min, true) == playback_result::expired);

@@ -11,7 +11,7 @@ using json = nlohmann::ordered_json;
 
 namespace {
 
-struct school : sandbox_fixture
+struct roster_fixture : sandbox_fixture
 {
     json fetch_grade_rows(const std::string& query)
     {

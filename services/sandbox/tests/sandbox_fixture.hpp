@@ -163,4 +163,7 @@ private:
     std::map<std::string, std::string> tokens_;
 };
 
+// The Telegram IDs of two users.
+inline constexpr std::int64_t ann = 7'000'000'001, bob = 7'000'000'002;
+
 } // namespace coursegate::sandbox

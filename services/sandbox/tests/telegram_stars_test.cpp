@@ -9,11 +9,9 @@ using json = nlohmann::ordered_json;
 
 namespace {
 
-constexpr std::int64_t ann = 7'000'000'001, bob = 7'000'000'002;
-
-struct shop : sandbox_fixture
+struct stars_fixture : sandbox_fixture
 {
-    shop()
+    stars_fixture()
     {
         for (const auto who : {ann, bob})
             call_control("POST", "telegram/users", {{"user", who}, {"first_name", "Ann"}});
@@ -57,7 +55,7 @@ struct shop : sandbox_fixture
 
 TEST_CASE("a person pays an invoice once the bot agrees, and gets the Stars back")
 {
-    shop s;
+    stars_fixture s;
     const std::string link = s.call_bot("createInvoiceLink", s.invoice_body()).value.at("result");
     CHECK_THAT(link, Catch::Contains("/$"));
     const auto id = s.pay(ann, link);
@@ -91,7 +89,7 @@ TEST_CASE("a person pays an invoice once the bot agrees, and gets the Stars back
 
 TEST_CASE("nothing is paid when the bot declines, or does not answer within ten seconds")
 {
-    shop s;
+    stars_fixture s;
     const std::string link = s.call_bot("createInvoiceLink", s.invoice_body()).value.at("result");
     const auto refused = s.pay(ann, link);
     json no{{"pre_checkout_query_id", s.next_update().at("pre_checkout_query").at("id")}, {"ok", false}};
@@ -111,7 +109,7 @@ TEST_CASE("nothing is paid when the bot declines, or does not answer within ten 
 
 TEST_CASE("an invoice in a chat has a button to pay, and a wrong one is rejected")
 {
-    shop s;
+    stars_fixture s;
     s.call_control("POST", "telegram/send", {{"user", ann}, {"text", "/start"}});
     auto params = s.invoice_body({{"chat_id", ann}});
     const auto sent = s.call_bot("sendInvoice", params).value.at("result");
@@ -139,7 +137,7 @@ TEST_CASE("an invoice in a chat has a button to pay, and a wrong one is rejected
 
 TEST_CASE("a bot sees and buys only the gifts that Telegram sells to it", "[gifts]")
 {
-    shop s;
+    stars_fixture s;
     s.call_control("POST", "telegram/send", {{"user", ann}, {"text", "/start"}});
     s.call_control("POST", "telegram/channels", {{"username", "school"}});
     s.call_control("PUT", "telegram/balance", {{"stars", 100}});

@@ -12,8 +12,6 @@ using json = nlohmann::ordered_json;
 
 namespace {
 
-constexpr std::int64_t ann = 7'000'000'001;
-
 // A user who has already written to the bot, which has received that update.
 struct chat_fixture : sandbox_fixture
 {
@@ -378,7 +376,6 @@ TEST_CASE("a bot over the rate limit gets a retry_after, which is enforced")
 TEST_CASE("people block bots, leave Telegram, and have to speak first")
 {
     chat_fixture p;
-    constexpr std::int64_t bob = 7'000'000'002;
     CHECK(p.call_control("POST", "telegram/users", {{"first_name", "Bob"}}).value["user"] ==
           bob); // the next free id
     CHECK(p.error_of("sendMessage", {{"chat_id", bob}, {"text", "x"}}) == "Bad Request: chat not found");

@@ -10,8 +10,6 @@ using json = nlohmann::ordered_json;
 
 namespace {
 
-constexpr std::int64_t ann = 7'000'000'001, bob = 7'000'000'002;
-
 // A bot with a webhook: a server that records updates, and responds as the test wants.
 struct webhook_fixture : sandbox_fixture
 {

@@ -52,7 +52,7 @@ constexpr db::statement settle_email{"learning.settle_email", R"(
       due_at = case when account_as_of > $6::timestamptz then due_at
         else now() + $5::bigint * interval '1 second' end
     where user_id = $1::uuid and course_id = $2::bigint)"};
-constexpr db::statement back_off_rejected{"learning.rest_refused_email", R"(
+constexpr db::statement back_off_rejected_email{"learning.rest_refused_email", R"(
     update email_lookups set absences = absences + 1, claimed_until = null,
       due_at = now() + $3::bigint * interval '1 second'
     where user_id = $1::uuid and course_id = $2::bigint)"};
@@ -124,7 +124,7 @@ async::task<void> email_store::save_search_result(const email_claim& claim, cons
 async::task<void> email_store::record_rejection(const email_claim& claim)
 {
     const auto body = [&](db::transaction& tx) {
-        tx.exec(back_off_rejected, claim.user_id, claim.course.course_id,
+        tx.exec(back_off_rejected_email, claim.user_id, claim.course.course_id,
             backoff_seconds(claim, claim.absences + 1));
     };
     co_await pool_.transact(body);

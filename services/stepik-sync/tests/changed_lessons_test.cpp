@@ -1,6 +1,9 @@
+#include "coursegate/testkit/noon.hpp"
 #include "domain/changed_lessons.hpp"
 
 #include <catch2/catch.hpp>
+
+using coursegate::testkit::noon;
 
 using namespace coursegate;
 using namespace coursegate::stepik_sync;
@@ -8,17 +11,16 @@ using namespace std::chrono_literals;
 
 namespace {
 
-const base::time_point noon = base::parse_iso8601("2026-01-02T12:00:00Z").value();
-constexpr std::int64_t lesson = 7;
+constexpr std::int64_t edited_lesson = 7;
 
 // Steps 1 and 2 are passed; each of `open` is listed and not passed.
 std::vector<step_result> row_with_open_steps(const std::vector<std::int64_t>& open)
 {
     std::vector<step_result> out;
     for (const std::int64_t step : {1, 2})
-        out.push_back({lesson, step, true});
+        out.push_back({edited_lesson, step, true});
     for (const auto step : open)
-        out.push_back({lesson, step, false});
+        out.push_back({edited_lesson, step, false});
     return out;
 }
 
@@ -29,7 +31,7 @@ std::map<std::int64_t, lesson_steps> course_with_tasks(
     l.tasks = std::move(tasks);
     l.gone = std::move(gone);
     l.read_at = noon;
-    return {{lesson, l}};
+    return {{edited_lesson, l}};
 }
 
 struct evaluation
@@ -90,7 +92,7 @@ TEST_CASE("a step that the structure never had is gone if the lesson was read af
 TEST_CASE("an entry without an id may be any task: the row decides")
 {
     auto steps = row_with_open_steps({3});
-    steps.insert(steps.begin(), {lesson, 0, false});
+    steps.insert(steps.begin(), {edited_lesson, 0, false});
     CHECK_FALSE(evaluate(steps, course_with_tasks({1, 2}, {3})).passed);
 }
 

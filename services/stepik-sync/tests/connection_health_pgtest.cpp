@@ -9,8 +9,6 @@ using namespace coursegate::stepik_sync;
 
 namespace {
 
-constexpr std::int64_t ann = 900000101;
-
 bool has_problem_metric(const std::string& problem)
 {
     return coursegate::metrics::render_prometheus().find(

@@ -1,3 +1,4 @@
+#include "coursegate/testkit/noon.hpp"
 #include "domain/course_health.hpp"
 
 #include <catch2/catch.hpp>
@@ -5,13 +6,13 @@
 #include <algorithm>
 #include <functional>
 
+using coursegate::testkit::noon;
+
 using namespace coursegate;
 using namespace coursegate::stepik_sync;
 using namespace std::chrono_literals;
 
 namespace {
-
-const base::time_point noon = base::parse_iso8601("2026-01-02T12:00:00Z").value();
 
 connection_facts healthy_facts()
 {

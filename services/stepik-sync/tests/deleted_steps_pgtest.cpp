@@ -5,8 +5,6 @@ using namespace coursegate;
 using namespace coursegate::stepik_sync;
 
 namespace {
-constexpr std::int64_t ann = 900000101;
-constexpr std::int64_t ben = 900000102;
 constexpr std::int64_t cat = 900000103;
 } // namespace
 

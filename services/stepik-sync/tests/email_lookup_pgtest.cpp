@@ -5,7 +5,6 @@ using namespace coursegate;
 using namespace coursegate::stepik_sync;
 
 namespace {
-constexpr std::int64_t ann = 900000101;
 constexpr const char* author = "00000000-0000-0000-0000-00000000000a";
 } // namespace
 

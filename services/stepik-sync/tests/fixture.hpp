@@ -263,4 +263,7 @@ private:
     }
 };
 
+// The Stepik IDs of two students.
+inline constexpr std::int64_t ann = 900000101, ben = 900000102;
+
 } // namespace coursegate::stepik_sync

@@ -1,14 +1,15 @@
+#include "coursegate/testkit/noon.hpp"
 #include "domain/grade_row_change.hpp"
 
 #include <catch2/catch.hpp>
+
+using coursegate::testkit::noon;
 
 using namespace coursegate;
 using namespace coursegate::stepik_sync;
 using namespace std::chrono_literals;
 
 namespace {
-
-const base::time_point noon = base::parse_iso8601("2026-01-02T12:00:00Z").value();
 
 grade_row row_with(std::uint8_t mark, std::optional<base::time_point> viewed)
 {

@@ -1,8 +1,11 @@
+#include "coursegate/testkit/noon.hpp"
 #include "domain/lesson_completion.hpp"
 
 #include <catch2/catch.hpp>
 
 #include <vector>
+
+using coursegate::testkit::noon;
 
 using namespace coursegate;
 using namespace coursegate::stepik_sync;
@@ -10,11 +13,9 @@ using namespace std::chrono_literals;
 
 namespace {
 
-const base::time_point noon = base::parse_iso8601("2026-01-02T12:00:00Z").value();
+constexpr std::int64_t judged_lesson = 7;
 
-constexpr std::int64_t lesson = 7;
-
-step_result make_result(std::int64_t step, bool passed, std::int64_t of_lesson = lesson)
+step_result make_result(std::int64_t step, bool passed, std::int64_t of_lesson = judged_lesson)
 {
     step_result r;
     r.lesson_id = of_lesson;
@@ -73,22 +74,22 @@ TEST_CASE("when a lesson is passed, case by case")
             2, {2}},
         {"nothing passed", {make_result(1, false), make_result(2, false)}, {}, {}, false, false, false, 0, 2,
             {1, 2}},
-        {"the missing one arrived", {make_result(1, true), make_result(2, true)}, {{lesson, open_before}}, {},
-            true, true, false, 2, 2, {}},
+        {"the missing one arrived", {make_result(1, true), make_result(2, true)},
+            {{judged_lesson, open_before}}, {}, true, true, false, 2, 2, {}},
         {"a step inserted into a passed lesson does not lock it again",
-            {make_result(1, true), make_result(2, true), make_result(3, false)}, {{lesson, passed_before}},
-            {}, true, false, false, 2, 3, {3}},
+            {make_result(1, true), make_result(2, true), make_result(3, false)},
+            {{judged_lesson, passed_before}}, {}, true, false, false, 2, 3, {3}},
         {"a result taken back does not lock it again", {make_result(1, true), make_result(2, false)},
-            {{lesson, passed_before}}, {}, true, false, false, 1, 2, {2}},
+            {{judged_lesson, passed_before}}, {}, true, false, false, 1, 2, {2}},
         {"a young step of a passed lesson changes nothing but the counts", {make_result(1, true)},
-            {{lesson, passed_before}}, {{lesson, {9}}}, true, false, false, 1, 1, {}},
+            {{judged_lesson, passed_before}}, {{judged_lesson, {9}}}, true, false, false, 1, 1, {}},
         {"a young step that the row lacks delays the decision", {make_result(1, true), make_result(2, true)},
-            {}, {{lesson, {9}}}, false, false, true, 2, 3, {9}},
+            {}, {{judged_lesson, {9}}}, false, false, true, 2, 3, {9}},
         {"a young step in the row and passed delays nothing", {make_result(1, true), make_result(9, true)},
-            {}, {{lesson, {9}}}, true, true, false, 2, 2, {}},
+            {}, {{judged_lesson, {9}}}, true, true, false, 2, 2, {}},
         {"a young step in the row and not passed is simply missing",
-            {make_result(1, true), make_result(9, false)}, {}, {{lesson, {9}}}, false, false, false, 1, 2,
-            {9}},
+            {make_result(1, true), make_result(9, false)}, {}, {{judged_lesson, {9}}}, false, false, false, 1,
+            2, {9}},
         {"a young step of another lesson is none of this one's business", {make_result(1, true)}, {},
             {{8, {9}}}, true, true, false, 1, 1, {}},
         {"a result that could not be read holds the lesson back",
@@ -99,7 +100,7 @@ TEST_CASE("when a lesson is passed, case by case")
         const auto d = evaluate_lessons(c.steps, c.known, c.young, read_context_at(noon, noon - 5min));
         REQUIRE(d.changes.size() == 1);
         const auto& change = d.changes.front();
-        CHECK(change.lesson_id == lesson);
+        CHECK(change.lesson_id == judged_lesson);
         CHECK(change.state.passed == c.passed);
         CHECK(change.newly_passed == c.newly);
         CHECK(d.undecided == c.undecided);
@@ -111,7 +112,7 @@ TEST_CASE("when a lesson is passed, case by case")
 
 TEST_CASE("a row without results decides nothing")
 {
-    const auto d = evaluate_lessons({}, {}, {{lesson, {9}}}, read_context_at(noon));
+    const auto d = evaluate_lessons({}, {}, {{judged_lesson, {9}}}, read_context_at(noon));
     CHECK(d.changes.empty());
     CHECK_FALSE(d.undecided);
 }
@@ -143,13 +144,14 @@ TEST_CASE("lessons that are not in the row keep their state")
     gone.passed = true;
     const auto d = evaluate_lessons({make_result(1, true)}, {{99, gone}}, {}, read_context_at(noon));
     REQUIRE(d.changes.size() == 1);
-    CHECK(d.changes[0].lesson_id == lesson);
+    CHECK(d.changes[0].lesson_id == judged_lesson);
 }
 
 TEST_CASE("a delayed decision is made one sweep later, with the timestamps of the sync that showed it first")
 {
     const std::vector<step_result> steps = {make_result(1, true), make_result(2, true)};
-    const auto delayed = evaluate_lessons(steps, {}, {{lesson, {9}}}, read_context_at(noon, noon - 5min));
+    const auto delayed =
+        evaluate_lessons(steps, {}, {{judged_lesson, {9}}}, read_context_at(noon, noon - 5min));
     CHECK(delayed.undecided);
     const auto stored = apply_lesson_changes({}, delayed);
 

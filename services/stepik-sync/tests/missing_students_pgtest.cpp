@@ -7,11 +7,6 @@
 using namespace coursegate;
 using namespace coursegate::stepik_sync;
 
-namespace {
-constexpr std::int64_t ann = 900000101;
-constexpr std::int64_t ben = 900000102;
-} // namespace
-
 struct absence_world : world
 {
     // An account here that is linked to a Stepik ID.

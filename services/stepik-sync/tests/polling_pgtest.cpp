@@ -8,7 +8,6 @@ using namespace coursegate::stepik_sync;
 
 namespace {
 
-constexpr std::int64_t ann = 900000101, bob = ann + 1;
 using student_ids = std::vector<std::int64_t>;
 
 struct polling_world : world
@@ -16,8 +15,8 @@ struct polling_world : world
     polling_world()
     {
         stub.add_student(ann);
-        stub.add_student(bob);
-        stub.pass_step(bob, 101); // backfill is not activity
+        stub.add_student(ben);
+        stub.pass_step(ben, 101); // backfill is not activity
         initial_sync();
         take_events();
     }
@@ -87,19 +86,19 @@ TEST_CASE_METHOD(polling_world, "the leader reads a student for ten minutes afte
 TEST_CASE_METHOD(polling_world, "the tasks left are those of the lesson that a student works on", "[polling]")
 {
     stub.pass_step(ann, 210); // she has skipped lesson 20, which has one task
-    solve(bob, 102);          // lesson 20 comes next
+    solve(ben, 102);          // lesson 20 comes next
     CHECK(query_value("select string_agg(tasks_left::text, ' ' order by stepik_user_id) from enrollments") ==
           "2 1");
-    CHECK(planned_students() == student_ids{bob, ann});
+    CHECK(planned_students() == student_ids{ben, ann});
     stub.pass_step(ann, 211);
-    solve(bob, 200);
-    CHECK(planned_students() == student_ids{ann, bob});
+    solve(ben, 200);
+    CHECK(planned_students() == student_ids{ann, ben});
 }
 
 TEST_CASE_METHOD(polling_world, "a wrong submission is activity, and an author's edit is not", "[polling]")
 {
     stub.find_student(ann).results["10-2"]["total_submissions"] = 1;
-    stub.find_student(bob).results["21-4"] = {{"step_id", 213}, {"is_passed", false}};
+    stub.find_student(ben).results["21-4"] = {{"step_id", 213}, {"is_passed", false}};
     run_full_sweep();
     backdate_students("1 minute");
     CHECK(planned_students() == student_ids{ann});

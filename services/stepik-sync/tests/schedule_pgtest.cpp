@@ -4,10 +4,6 @@
 using namespace coursegate;
 using namespace coursegate::stepik_sync;
 
-namespace {
-constexpr std::int64_t ann = 900000101;
-}
-
 TEST_CASE_METHOD(
     world, "one instance leads; another takes over with a higher term and the former leader writes nothing")
 {

@@ -7,8 +7,6 @@ using namespace coursegate::stepik_sync;
 
 namespace {
 
-constexpr std::int64_t ann = 900000101;
-
 // "10:1.1 11:1.2 20:2.1 21:2.2": lesson, module position, lesson position; vanished ones in brackets.
 const char* const order_query = R"(
     select string_agg(case when vanished then '(' || lesson_id || ')'

@@ -12,9 +12,6 @@ using namespace std::chrono_literals;
 
 namespace {
 
-constexpr std::int64_t ann = 900000101;
-constexpr std::int64_t ben = 900000102;
-
 std::vector<std::pair<std::int64_t, std::int64_t>> student_lesson_pairs(
     const std::vector<nlohmann::json>& passes)
 {

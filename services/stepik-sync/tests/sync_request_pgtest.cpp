@@ -4,10 +4,6 @@
 using namespace coursegate;
 using namespace coursegate::stepik_sync;
 
-namespace {
-constexpr std::int64_t ann = 900000101;
-}
-
 struct request_world : world
 {
     events::envelope make_request(std::int64_t student = ann, std::int64_t course = stub_stepik::course_id)

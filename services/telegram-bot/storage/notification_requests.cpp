@@ -25,11 +25,11 @@ constexpr db::statement delete_queued_notification{"telegram.delete_queued_notif
     email as (delete from telegram.mail_queue where email_id = $1)
     delete from telegram.messages m using notice n where m.bot = n.bot and m.key = 'notice/' || n.notification_id)"};
 
-constexpr db::statement select_waiting{"telegram.waiting_wanted", R"(
+constexpr db::statement select_waiting_requests{"telegram.waiting_wanted", R"(
     select payload, tried_telegram from telegram.notification_requests
     where user_id = $1 and notification_id is null and dropped is null order by known_at, fact)"};
 
-constexpr db::statement update_dropped{"telegram.drop_wanted",
+constexpr db::statement update_dropped_request{"telegram.drop_wanted",
     "update telegram.notification_requests set dropped = $3, payload = null where user_id = $1 and fact = $2"};
 
 constexpr db::statement update_notified{"telegram.update_notified",
@@ -38,7 +38,7 @@ constexpr db::statement update_notified{"telegram.update_notified",
 constexpr db::statement update_erased{"telegram.update_erased",
     "update telegram.notification_requests set payload = null where notification_id = any ($1::uuid[])"};
 
-constexpr db::statement update_undelivered{"telegram.tell_wanted_anew", R"(
+constexpr db::statement update_undelivered_request{"telegram.tell_wanted_anew", R"(
     update telegram.notification_requests set notification_id = null,
       tried_telegram = tried_telegram or notification_id = any ($2::uuid[])
     where notification_id = any ($1::uuid[]))"};
@@ -70,7 +70,7 @@ void save_notification_request(db::transaction& tx, const events::notification_r
 std::vector<notification_request> list_pending_requests(db::transaction& tx, const base::uuid& user_id)
 {
     std::vector<notification_request> out;
-    for (const auto& r : tx.exec(select_waiting, user_id))
+    for (const auto& r : tx.exec(select_waiting_requests, user_id))
         out.push_back({read_requested_event(r), db::get<bool>(r, "tried_telegram")});
     return out;
 }
@@ -90,7 +90,7 @@ void erase_abandoned_requests(db::transaction& tx)
 void drop_notification_request(
     db::transaction& tx, const events::notification_requested& what, const std::string& why)
 {
-    tx.exec(update_dropped, what.user_id, what.fact, why);
+    tx.exec(update_dropped_request, what.user_id, what.fact, why);
 }
 
 void link_request_to_notification(
@@ -107,7 +107,7 @@ void erase_request_texts(db::transaction& tx, const std::vector<base::uuid>& not
 void requeue_undelivered_requests(
     db::transaction& tx, const std::vector<base::uuid>& notifications, const std::vector<base::uuid>& refused)
 {
-    tx.exec(update_undelivered, notifications, refused);
+    tx.exec(update_undelivered_request, notifications, refused);
 }
 
 void merge_notifications_about(db::transaction& tx, const base::uuid& from, const base::uuid& to)

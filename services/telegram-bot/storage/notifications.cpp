@@ -61,7 +61,7 @@ constexpr db::statement update_subscriber{"telegram.update_subscriber", R"(
     update telegram.notification_recipients set due_at = $2, is_urgent = $3, notified_at = case when $4 then now() else notified_at
       end where user_id = $1)"};
 
-constexpr db::statement select_bots{"telegram.bots_that_reach",
+constexpr db::statement select_reachable_bots{"telegram.bots_that_reach",
     "select bot from telegram.chats where bot = any($1::text[]) and chat_id = $2 and gone_at is null"};
 
 constexpr db::statement insert_notification{"telegram.insert_notification", R"(
@@ -115,7 +115,7 @@ constexpr db::statement update_email_outcome{"telegram.update_email_outcome", R"
       problem = (select nullif(problem, '') from telegram.mail_queue where email_id = notification_id)
     where notification_id = $1 and state = 'waiting')"};
 
-constexpr db::statement count_waiting{"telegram.count_waiting",
+constexpr db::statement count_waiting_notifications{"telegram.count_waiting",
     "select (select count(*) from telegram.unlocked_lessons where notification_id is null and dropped is null) as openings,"
     " (select count(*) from telegram.notifications where state in ('waiting', 'sending')) as notifications"};
 
@@ -227,7 +227,7 @@ std::vector<std::string> bots_reaching_user(
     db::transaction& tx, const std::vector<std::string>& bots, std::int64_t telegram_id)
 {
     std::vector<std::string> out;
-    for (const auto& r : tx.exec(select_bots, bots, telegram_id))
+    for (const auto& r : tx.exec(select_reachable_bots, bots, telegram_id))
         out.push_back(get<std::string>(r, "bot"));
     return out;
 }
@@ -312,7 +312,7 @@ std::vector<notification_delays> record_email_outcome(
 
 notification_backlog count_notification_backlog(db::transaction& tx)
 {
-    const auto rows = tx.exec(count_waiting);
+    const auto rows = tx.exec(count_waiting_notifications);
     return {get<std::int64_t>(rows[0], "openings"), get<std::int64_t>(rows[0], "notifications")};
 }
 

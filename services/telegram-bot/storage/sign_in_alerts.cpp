@@ -11,7 +11,7 @@ BOOST_DESCRIBE_STRUCT(recent_link, (), (telegram_id, first_name, linked_at))
 
 namespace {
 
-constexpr db::statement select_unnotified{"telegram.untold_ways_in", R"(
+constexpr db::statement select_unsent_security_alerts{"telegram.untold_ways_in", R"(
     select 'sign_in_methods/' || n.notification_id as key, n.telegram_id, n.language, n.changes::text as changes
     from accounts.v_security_alerts n
     where not exists (select from messages m where m.bot = any ($1) and m.key = 'sign_in_methods/' || n.notification_id)
@@ -35,7 +35,7 @@ std::vector<sign_in_alert> list_pending_sign_in_alerts(
     db::transaction& tx, const std::vector<std::string>& bots)
 {
     std::vector<sign_in_alert> out;
-    for (const auto& r : tx.exec(select_unnotified, bots)) {
+    for (const auto& r : tx.exec(select_unsent_security_alerts, bots)) {
         auto n = db::read<sign_in_alert>(r);
         for (const auto& change : nlohmann::json::parse(db::get<std::string>(r, "changes"))) {
             sign_in_alert::change c;

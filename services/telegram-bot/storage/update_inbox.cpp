@@ -68,7 +68,7 @@ constexpr db::statement finish{"telegram.finish_updates", R"(
         and n.chat_id = u.chat_id and n.handled_at is null and n.claimed_by is null) as more)",
     db::plan_each_call};
 
-constexpr db::statement count_waiting{"telegram.count_updates", R"(
+constexpr db::statement count_waiting_updates{"telegram.count_updates", R"(
     select count(*) as waiting,
       coalesce(extract(epoch from now() - min(received_at)), 0)::bigint as oldest
     from updates where handled_at is null)"};
@@ -179,7 +179,7 @@ bool commit_update_results(
 
 inbox_size measure_inbox_backlog(db::transaction& tx)
 {
-    const auto r = tx.exec(count_waiting)[0];
+    const auto r = tx.exec(count_waiting_updates)[0];
     return {db::get<std::int64_t>(r, "waiting"), std::chrono::seconds(db::get<std::int64_t>(r, "oldest"))};
 }
 

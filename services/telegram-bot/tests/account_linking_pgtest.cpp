@@ -101,7 +101,7 @@ struct chat_fixture : testkit::database
     bool asks = false; // the last response started or cleared a prompt
 };
 
-bool contains(const std::string& text, const std::string& part)
+bool mentions(const std::string& text, const std::string& part)
 {
     return text.find(part) != std::string::npos;
 }
@@ -147,14 +147,14 @@ TEST_CASE("an unlinked user is offered the available linking methods")
     c.responses["/v1/telegram-links/pages"] = link_options_response(nullptr, false, false);
     const auto alone = c.run_handler(show_link_options, c.make_update());
     CHECK(button_values(alone) == list{"courses"});
-    CHECK(contains(alone.html, "Ask the course author for an invite link"));
+    CHECK(mentions(alone.html, "Ask the course author for an invite link"));
 
     auto in_group = c.make_update();
     in_group.update.is_group = true;
     CHECK(button_values(c.run_handler(show_link_options, in_group)) == list{"https://t.me/course_bot"});
     auto known = c.make_update();
     known.account.emplace();
-    CHECK(contains(c.run_handler(show_link_options, known).html, "already linked"));
+    CHECK(mentions(c.run_handler(show_link_options, known).html, "already linked"));
     CHECK(c.requests.size() == 2);
 }
 
@@ -167,20 +167,20 @@ TEST_CASE("the bot asks for an email address and then its verification code, in 
     c.run_handler(show_link_options, pressed);
     CHECK(c.asks);
 
-    CHECK(contains(c.run_handler(handle_linking_input, c.text_update("anna", "link.email")).html,
+    CHECK(mentions(c.run_handler(handle_linking_input, c.text_update("anna", "link.email")).html,
         "The email address must contain an @"));
     c.responses["/v1/telegram-links/emails"] = http::response::json(202, {{"expires_at", "x"}});
     const auto sent =
         c.run_handler(handle_linking_input, c.text_update("a&b@example.org\u00A0", "link.email", "uk"));
-    CHECK(contains(sent.html, "a&amp;b@example.org"));
+    CHECK(mentions(sent.html, "a&amp;b@example.org"));
     CHECK(nlohmann::json::parse(c.requests.back().body).at("language") == "uk");
     CHECK(button_values(sent) == list{"link_email", "link"});
     c.stub_error("/v1/telegram-links/emails", 429, "too_many_requests");
-    CHECK(contains(c.run_handler(handle_linking_input, c.text_update("a@example.org", "link.email")).html,
+    CHECK(mentions(c.run_handler(handle_linking_input, c.text_update("a@example.org", "link.email")).html,
         "in an hour"));
 
     c.stub_error("/v1/telegram-links", 409, "wrong_code");
-    CHECK(contains(
+    CHECK(mentions(
         c.run_handler(handle_linking_input, c.text_update("1", "link.code")).html, "Incorrect code"));
     c.stub_error("/v1/telegram-links", 404, "proof_not_found");
     CHECK(button_values(c.run_handler(handle_linking_input, c.text_update("1", "link.code"))) ==
@@ -188,7 +188,7 @@ TEST_CASE("the bot asks for an email address and then its verification code, in 
     c.responses["/v1/telegram-links"] =
         http::response::json(200, {{"user_id", "x"}, {"first_name", "Anna & Co"}, {"is_new", true}});
     const auto done = c.run_handler(handle_linking_input, c.text_update("1234 5678", "link.code"));
-    CHECK(contains(done.html, "Your account is linked, Anna &amp; Co"));
+    CHECK(mentions(done.html, "Your account is linked, Anna &amp; Co"));
     CHECK(button_values(done) == list{"courses"});
     CHECK(nlohmann::json::parse(c.requests.back().body).at("code") == "1234 5678");
 }
@@ -214,28 +214,28 @@ TEST_CASE("a link or a phone number verifies an account, and every rejection say
     for (const auto& question :
         {c.run_handler(link_by_token, by_link), c.run_handler(link_by_phone, by_phone)})
     {
-        CHECK(contains(question.html, "&lt;Vera&gt;"));
-        CHECK(contains(question.html, "Created by Bob"));
+        CHECK(mentions(question.html, "&lt;Vera&gt;"));
+        CHECK(mentions(question.html, "Created by Bob"));
         CHECK(button_values(question) == list{"link_yes_q1", "link"});
     }
     for (const auto& call : c.requests)
         CHECK(nlohmann::json::parse(call.body).at("ask") == true);
     c.responses["/v1/telegram-links"] = http::response::json(200, {{"first_name", "Vera"}, {"is_new", true}});
     pressed.update.data = "link_yes_q1";
-    CHECK(contains(c.run_handler(show_link_options, pressed).html, "Your account is linked, Vera"));
+    CHECK(mentions(c.run_handler(show_link_options, pressed).html, "Your account is linked, Vera"));
     CHECK(nlohmann::json::parse(c.requests.back().body).at("question") == "q1");
 
     c.stub_error("/v1/telegram-links", 404, "proof_not_found");
-    CHECK(contains(c.run_handler(link_by_token, by_link).html, "already used"));
+    CHECK(mentions(c.run_handler(link_by_token, by_link).html, "already used"));
     CHECK(nlohmann::json::parse(c.requests.back().body).at("token") == "5f0c");
     CHECK(button_values(c.run_handler(link_by_token, known)) == list{"courses"});
-    CHECK(contains(c.run_handler(link_by_phone, by_phone).html, "No new student has this phone number"));
+    CHECK(mentions(c.run_handler(link_by_phone, by_phone).html, "No new student has this phone number"));
     CHECK(nlohmann::json::parse(c.requests.back().body).at("phone") == "380501234567");
     c.stub_error("/v1/telegram-links", 409, "duplicate");
     CHECK(button_values(c.run_handler(link_by_token, known)) ==
           list{"https://watch.example.org/profile/identities", "courses"});
     c.stub_error("/v1/telegram-links", 409, "has_another_account");
-    CHECK(contains(c.run_handler(link_by_phone, by_phone).html, "linked to a different Telegram account"));
+    CHECK(mentions(c.run_handler(link_by_phone, by_phone).html, "linked to a different Telegram account"));
 
     // Wrong settings and an unavailable gateway are not user errors, so the update is retried.
     c.stub_error("/v1/telegram-links", 401, "unauthorized");

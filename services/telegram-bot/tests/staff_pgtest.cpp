@@ -7,7 +7,7 @@ using namespace coursegate::telegram_bot::tests;
 
 namespace {
 
-const std::string anna = "0198f3a0-0000-7000-8000-000000000001";
+const std::string staff_anna = "0198f3a0-0000-7000-8000-000000000001";
 const std::string request = "0198f3a0-0000-7000-8000-0000000000ff";
 
 bool contains(const std::string& text, const std::string& part)
@@ -28,18 +28,18 @@ void stub_responses(staff_fixture& w)
              "since": "2026-01-02T03:04:05Z", "next_attempt_at": "2026-01-02T04:04:05Z"}]})");
     w.responses["GET /v1/dead-letters"] = nlohmann::json::parse(
         R"({"queues": [{"queue": "boomstream-grant.passes", "dead_letter_count": 2}]})");
-    const auto student = nlohmann::json::parse(R"({"id": ")" + anna + R"(", "email": "anna@example.org",
+    const auto student = nlohmann::json::parse(R"({"id": ")" + staff_anna + R"(", "email": "anna@example.org",
         "first_name": "Anna", "last_name": "<K>", "stepik_user_id": 900, "telegram_id": null, "role": "student",
         "locale": "ru", "has_boom_code": true, "code_version": 1, "created_at": "2026-01-02T03:04:05Z",
         "telegram_username": "", "created_by": null, "courses": [5]})");
     w.responses["GET /v1/users"]["users"] = nlohmann::json::array({student});
-    w.responses["GET /v1/users/" + anna] = student;
-    w.responses["GET /v1/users/" + anna + "/lessons"] = nlohmann::json::parse(
+    w.responses["GET /v1/users/" + staff_anna] = student;
+    w.responses["GET /v1/users/" + staff_anna + "/lessons"] = nlohmann::json::parse(
         R"({"courses": [{"course_id": 5, "title": "Python <3", "lessons": [
             {"lesson_id": 501, "title": "Hello", "state": "open", "stage": "open", "sentence": "…"},
             {"lesson_id": 502, "title": "Loops", "state": "locked", "stage": "steps_missing", "sentence": "…"}]}]})");
     w.responses["GET /v1/why"] = nlohmann::json::parse(R"({"open": false, "stage": "revoked",
-        "user": {"user_id": ")" + anna + R"(", "email": "anna@example.org", "stepik_user_id": 900},
+        "user": {"user_id": ")" + staff_anna + R"(", "email": "anna@example.org", "stepik_user_id": 900},
         "course": {"course_id": 5, "title": "Python <3", "state": "connected"},
         "lesson": {"lesson_id": 502, "title": "Loops", "module_title": "m"},
         "trail": {"rule": {"rule": "on_pass", "scope": "default", "scope_id": null},
@@ -54,8 +54,8 @@ void stub_responses(staff_fixture& w)
         nlohmann::json::parse(R"({"requests": [{"user_id": "x", "lesson_id": 1, "request_id": "y"}]})");
     w.responses["GET /v1/requests/" + request] =
         nlohmann::json::parse(R"({"request_id": ")" + request +
-                              R"(", "kind": "grant", "course_id": 5, "lesson_id": 502, "user_id": ")" + anna +
-                              R"(", "state": "done", "detail": null})");
+                              R"(", "kind": "grant", "course_id": 5, "lesson_id": 502, "user_id": ")" +
+                              staff_anna + R"(", "state": "done", "detail": null})");
 }
 
 const staff_fixture::call& last_gateway_call(const staff_fixture& w, const std::string& what)
@@ -103,7 +103,7 @@ TEST_CASE("an author finds a student, sees why a lesson is locked, and unlocks i
         const auto& sent = last_gateway_call(w, "POST /v1/grants");
         CHECK(sent.actor_id == base::to_string(me));
         CHECK(sent.key == w.last_key);
-        CHECK(sent.body == nlohmann::json({{"user", anna}, {"course", 5}, {"lesson", 502},
+        CHECK(sent.body == nlohmann::json({{"user", staff_anna}, {"course", 5}, {"lesson", 502},
                                {"reason", "was right"}, {"message_to_student", "Well done."}}));
         CHECK(w.query_number("select count(*) from telegram.dialogues") == 0);
 
@@ -119,9 +119,9 @@ TEST_CASE("an unlock request that cannot complete immediately says what it is wa
     w.add_staff(11, "author", 5);
     stub_responses(w);
     auto& media = w.responses["GET /v1/why"]["trail"]["media"];
-    auto& student = w.responses["GET /v1/users/" + anna];
+    auto& student = w.responses["GET /v1/users/" + staff_anna];
     w.responses["GET /v1/requests/" + request]["state"] = "pending";
-    const auto open = "staff_open_" + encode_short_uuid(*base::parse_uuid(anna)) + "_5_502";
+    const auto open = "staff_open_" + encode_short_uuid(*base::parse_uuid(staff_anna)) + "_5_502";
     const auto ask = [&](std::string requested, std::string asked_later) -> async::task<void> {
         co_await w.press_button(11, open);
         const auto text_prompt = co_await w.send_text(11, "was ill");
@@ -235,7 +235,7 @@ TEST_CASE("each staff command and button checks the team member's permission", "
 {
     staff_fixture w;
     stub_responses(w);
-    const auto lesson = encode_short_uuid(*base::parse_uuid(anna)) + "_5_502";
+    const auto lesson = encode_short_uuid(*base::parse_uuid(staff_anna)) + "_5_502";
     const auto id = encode_short_uuid(*base::parse_uuid(request));
     const std::vector<std::string> of_students{"staff_problems", "staff_incident", "staff_again_x",
         "staff_find", "staff_student_" + lesson, "staff_lessons_" + lesson, "staff_lesson_" + lesson,

@@ -49,7 +49,7 @@ constexpr db::statement select_provider_health{"access.provider_health", R"(
     from access.v_provider_health left join access.v_pending_expiry_updates e using (course_id)
     where $1::bigint is null or course_id = $1)"};
 
-constexpr db::statement select_request{
+constexpr db::statement select_grant_request{
     "access.request", "select state, detail, at from access.v_requests where request_id = $1"};
 
 constexpr db::statement select_buyer_request{
@@ -191,7 +191,7 @@ std::optional<provider_health> provider_health_of(db::transaction& tx, std::int6
 
 std::optional<request_state> grant_request_state(db::transaction& tx, const base::uuid& request_id)
 {
-    return db::read_first<request_state>(tx.exec(select_request, request_id));
+    return db::read_first<request_state>(tx.exec(select_grant_request, request_id));
 }
 
 std::optional<request_state> buyer_request_state(db::transaction& tx, const base::uuid& request_id)

@@ -21,11 +21,11 @@ constexpr db::statement insert_request{"accounts.insert_request",
     "insert into accounts.requests (request_id, kind, course_id, lesson_id, user_id, stepik_user_id, actor,"
     " reason, message_to_student) values ($1, $2, $3, $4, $5, $6, $7, $8, $9)"};
 
-constexpr db::statement select_request{"accounts.request",
+constexpr db::statement select_work_request{"accounts.request",
     "select request_id, kind, course_id, lesson_id, user_id, stepik_user_id, actor, requested_at"
     " from accounts.requests where request_id = $1"};
 
-constexpr db::statement delete_old{"accounts.purge_requests",
+constexpr db::statement delete_old_requests{"accounts.purge_requests",
     "delete from accounts.requests where request_id in (select request_id from accounts.requests"
     " where requested_at < now() - interval '30 days' limit $1)"};
 
@@ -34,7 +34,7 @@ constexpr db::statement select_recent_lookup{"accounts.select_recent_lookup", R"
       and lesson_id = $3 and requested_at > now() - interval '10 minutes' and reason is distinct from 'waits'
     order by requested_at desc limit 1)"};
 
-constexpr db::statement select_waiting{"accounts.last_wait_for_lesson", R"(
+constexpr db::statement select_last_lesson_request{"accounts.last_wait_for_lesson", R"(
     select 1 from accounts.requests where kind = 'devices' and user_id = $1 and course_id = $2 and lesson_id = $3
       and requested_at > now() - interval '5 seconds')"};
 
@@ -172,7 +172,7 @@ base::uuid request_more_devices(db::transaction& tx, const actor& by, const base
 void prioritize_lesson(db::transaction& tx, const actor& by, const base::uuid& user_id,
     std::int64_t course_id, std::int64_t lesson_id)
 {
-    if (!tx.exec(select_waiting, user_id, course_id, lesson_id).empty())
+    if (!tx.exec(select_last_lesson_request, user_id, course_id, lesson_id).empty())
         return;
     auto o = new_request(by, "devices", course_id);
     o.user_id = user_id;
@@ -225,12 +225,12 @@ base::uuid request_ignore_buyers(db::transaction& tx, const actor& by, std::int6
 
 std::optional<work_request> find_request(db::transaction& tx, const base::uuid& request_id)
 {
-    return db::read_first<work_request>(tx.exec(select_request, request_id));
+    return db::read_first<work_request>(tx.exec(select_work_request, request_id));
 }
 
 int purge_requests(db::transaction& tx, int limit)
 {
-    return static_cast<int>(tx.exec(delete_old, limit).affected_rows());
+    return static_cast<int>(tx.exec(delete_old_requests, limit).affected_rows());
 }
 
 } // namespace coursegate::web_gateway

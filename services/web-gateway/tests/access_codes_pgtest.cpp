@@ -12,7 +12,7 @@ using namespace coursegate::web_gateway::tests;
 
 namespace {
 
-const std::string wrong_code_text = "Incorrect email or access code.";
+const std::string wrong_access_code_text = "Incorrect email or access code.";
 const std::string code_insufficient_text =
     "not enough for accounts with a staff role or courses from several authors";
 
@@ -110,7 +110,7 @@ TEST_CASE("an access code works until its owner adds another sign-in method, whi
     auto late = s.new_browser();
     const auto ended = late.sign_in("anna@example.org", code);
     CHECK(ended.status == 422);
-    CHECK(ended.contains(wrong_code_text)); // nothing tells that it was right
+    CHECK(ended.contains(wrong_access_code_text)); // nothing tells that it was right
     CHECK(late.token().empty());
 }
 
@@ -128,7 +128,7 @@ TEST_CASE("two users can have the same access code, and a code known to others e
     s.g.sql("update accounts.users set first_code_until = now() where email = 'anna@example.org'");
     CHECK(s.new_browser()
             .sign_in("anna@example.org", "123456789")
-            .contains(wrong_code_text)); // known to others, and expired
+            .contains(wrong_access_code_text)); // known to others, and expired
 }
 
 TEST_CASE("a code alone cannot sign in to an account with a role or with courses of several authors")
@@ -147,7 +147,7 @@ TEST_CASE("a code alone cannot sign in to an account with a role or with courses
     const auto alone = sign_in_by_code(s, "123456789");
     CHECK(alone.status == 422);
     CHECK(alone.contains(code_insufficient_text));
-    CHECK(sign_in_by_code(s, "123456780").contains(wrong_code_text));
+    CHECK(sign_in_by_code(s, "123456780").contains(wrong_access_code_text));
 
     SECTION("code plus emailed link signs in")
     {

@@ -12,7 +12,7 @@
 namespace coursegate::web_gateway::tests {
 namespace {
 
-http::client_settings test_client_settings()
+http::client_settings browser_client_settings()
 {
     http::client_settings s;
     s.circuit_after = 1000; // tests cause 5xx on purpose
@@ -78,7 +78,7 @@ page_response browser::send(
     const auto wanted = request(method, target, body, headers);
     page_response out;
     gateway_.run([&]() -> async::task<void> {
-        http::client client(gateway_.executor(), test_client_settings());
+        http::client client(gateway_.executor(), browser_client_settings());
         const auto answered = co_await client.send(wanted);
         if (!answered.has_value())
             throw std::runtime_error(method + " " + target + ": " + answered.error().detail);
@@ -115,7 +115,7 @@ std::vector<int> browser::post_concurrently(const std::string& target, const fie
     const auto wanted = request("POST", target, encode_form(form), {{"Content-Type", form_type}});
     std::vector<int> out(static_cast<std::size_t>(count));
     gateway_.run([&]() -> async::task<void> {
-        http::client client(gateway_.executor(), test_client_settings());
+        http::client client(gateway_.executor(), browser_client_settings());
         async::task_group gate(gateway_.executor());
         for (auto& status : out)
             gate.spawn("post", [&]() -> async::task<void> {

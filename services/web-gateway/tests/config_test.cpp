@@ -34,7 +34,7 @@ std::string config_errors(const settings& s)
     return "";
 }
 
-bool has(const std::string& text, const char* part)
+bool mentions(const std::string& text, const char* part)
 {
     return text.find(part) != std::string::npos;
 }
@@ -49,7 +49,7 @@ TEST_CASE("only one setting is required")
     CHECK(cfg.port == 8080);
     CHECK_FALSE(cfg.environment_course);
     CHECK(cfg.play_url == "https://play.boomstream.com");
-    CHECK(has(config_errors({}), "ADMIN_API_TOKEN"));
+    CHECK(mentions(config_errors({}), "ADMIN_API_TOKEN"));
 }
 
 TEST_CASE("a course may be given by the environment alone")
@@ -69,15 +69,16 @@ TEST_CASE("a course may be given by the environment alone")
 
 TEST_CASE("incomplete course settings are rejected without echoing secrets")
 {
-    CHECK(has(config_errors(with_overrides(valid_settings(), {{"STEPIK_CLIENT_SECRET", "stepik-secret"}})),
-        "STEPIK_COURSE_ID"));
+    CHECK(
+        mentions(config_errors(with_overrides(valid_settings(), {{"STEPIK_CLIENT_SECRET", "stepik-secret"}})),
+            "STEPIK_COURSE_ID"));
     const auto problems = config_errors(
         with_overrides(valid_settings(), {{"STEPIK_COURSE_ID", "247644"}, {"BOOMSTREAM_API_KEY", "boom key"},
                                              {"BOOMSTREAM_SUBSCRIPTION", "a b"}}));
     for (const auto* name :
         {"STEPIK_CLIENT_ID", "STEPIK_CLIENT_SECRET", "BOOMSTREAM_API_KEY", "BOOMSTREAM_SUBSCRIPTION"})
-        CHECK(has(problems, name));
-    CHECK_FALSE(has(problems, "boom key"));
+        CHECK(mentions(problems, name));
+    CHECK_FALSE(mentions(problems, "boom key"));
 }
 
 TEST_CASE("trusted proxies must be addresses or networks, and an invalid entry is named at startup")
@@ -94,7 +95,7 @@ TEST_CASE("trusted proxies must be addresses or networks, and an invalid entry i
     for (const auto& [setting, named] : std::vector<std::pair<const char*, const char*>>{
              {"proxy.example", "'proxy.example'"}, {"10.0.0.2,", "''"}, {",", "''"},
              {"10.0.0.2, 10.0.0.0/33", "'10.0.0.0/33'"}, {"10.0.0.2 10.0.0.3", "'10.0.0.2 10.0.0.3'"}})
-        CHECK(has(config_errors(with_overrides(valid_settings(), {{"TRUSTED_PROXIES", setting}})),
+        CHECK(mentions(config_errors(with_overrides(valid_settings(), {{"TRUSTED_PROXIES", setting}})),
             (std::string("TRUSTED_PROXIES: ") + named).c_str()));
 }
 
@@ -110,17 +111,17 @@ TEST_CASE("proxied daemons need a URL and a token")
     CHECK(config_errors(urls("")).empty());
     for (const auto* wrong : {"guest-list", "guest-list=10.0.0.3:8094", "guest-list=http://",
              "=http://10.0.0.3", "guest-list=http://10.0.0.3/path"})
-        CHECK(has(config_errors(urls(wrong)), "must have the form <daemon>=http://host:port"));
-    CHECK(
-        has(config_errors(urls("shop=http://10.0.0.4:8095")), "DAEMON_TOKENS: the token of shop is missing"));
-    CHECK(has(config_errors(urls("guest-list=http://a,guest-list=http://b")), "lists guest-list twice"));
+        CHECK(mentions(config_errors(urls(wrong)), "must have the form <daemon>=http://host:port"));
+    CHECK(mentions(
+        config_errors(urls("shop=http://10.0.0.4:8095")), "DAEMON_TOKENS: the token of shop is missing"));
+    CHECK(mentions(config_errors(urls("guest-list=http://a,guest-list=http://b")), "lists guest-list twice"));
 }
 
 TEST_CASE("a token that can be guessed is rejected")
 {
     auto s = valid_settings();
     s.back().second = "secret";
-    CHECK(has(config_errors(s), "ADMIN_API_TOKEN"));
+    CHECK(mentions(config_errors(s), "ADMIN_API_TOKEN"));
 }
 
 TEST_CASE("the public secrets in compose.yaml are accepted only with the sandbox")
@@ -131,7 +132,7 @@ TEST_CASE("the public secrets in compose.yaml are accepted only with the sandbox
     CHECK(config_errors(with_overrides(known, {{"STEPIK_URL", "http://sandbox:8090"}})).empty());
     const auto problems = config_errors(known);
     for (const auto* name : {"ADMIN_API_TOKEN", "DAEMON_TOKENS", "TELEGRAM_BOT_TOKEN"})
-        CHECK(has(problems, name));
+        CHECK(mentions(problems, name));
 
     // Without a configured sign-in application, the site has no such button.
     const auto stepik = [](const char* url) {
@@ -173,7 +174,7 @@ TEST_CASE("a sign-in method is enabled by its settings, and incomplete settings 
         CHECK(providers.telegram_frame_url == "https://oauth.telegram.org");
     }
     for (const auto* name : {"@coursegate_bot", "bot", "course gate", "a_name_that_is_longer_than_32_chars"})
-        CHECK(has(config_errors(with_overrides(valid_settings(), {{"TELEGRAM_BOT_USERNAME", name}})),
+        CHECK(mentions(config_errors(with_overrides(valid_settings(), {{"TELEGRAM_BOT_USERNAME", name}})),
             "TELEGRAM_BOT_USERNAME"));
     CHECK(config_errors(with_overrides(valid_settings(), {{"TELEGRAM_BOT_USERNAME", "coursegate_bot"}}))
             .empty());
@@ -201,13 +202,13 @@ TEST_CASE("a sign-in method is enabled by its settings, and incomplete settings 
         const settings site{{"APP_URL", "https://watch.example.org"}};
         const std::string id = std::string(name) + "_CLIENT_ID";
         const std::string secret = std::string(name) + "_CLIENT_SECRET";
-        CHECK(has(config_errors(with_overrides(with_overrides(valid_settings(), site), {{id, "x"}})),
+        CHECK(mentions(config_errors(with_overrides(with_overrides(valid_settings(), site), {{id, "x"}})),
             secret.c_str()));
         const auto half =
             config_errors(with_overrides(with_overrides(valid_settings(), site), {{secret, "hush-hush"}}));
-        CHECK(has(half, id.c_str()));
-        CHECK_FALSE(has(half, "hush-hush"));
-        CHECK(has(
+        CHECK(mentions(half, id.c_str()));
+        CHECK_FALSE(mentions(half, "hush-hush"));
+        CHECK(mentions(
             config_errors(with_overrides(valid_settings(), {{id, "x"}, {secret, "hush-hush"}})), "APP_URL"));
     }
 }
@@ -226,14 +227,14 @@ TEST_CASE("password sign-in needs a mail server, and incomplete settings are rej
     CHECK(cfg.mail->url == base::secret("smtps://user:hush-hush@mail.example.org"));
     CHECK(cfg.mail->from == "site@example.org");
 
-    CHECK(has(
+    CHECK(mentions(
         config_errors(with_overrides(valid_settings(), {{"MAIL_FROM", "site@example.org"}})), "SMTP_URL"));
     const auto half = config_errors(
         with_overrides(valid_settings(), {{"SMTP_URL", "https://user:hush-hush@mail.example.org"}}));
     for (const auto* name : {"SMTP_URL", "MAIL_FROM", "APP_URL"})
-        CHECK(has(half, name));
-    CHECK_FALSE(has(half, "hush-hush"));
-    CHECK(has(config_errors(with_overrides(s, {{"MAIL_FROM", "nobody"}})), "MAIL_FROM"));
+        CHECK(mentions(half, name));
+    CHECK_FALSE(mentions(half, "hush-hush"));
+    CHECK(mentions(config_errors(with_overrides(s, {{"MAIL_FROM", "nobody"}})), "MAIL_FROM"));
 }
 
 TEST_CASE("each daemon has its own token, or two during rotation")
@@ -252,8 +253,8 @@ TEST_CASE("each daemon has its own token, or two during rotation")
     const auto problems = config_errors(with_overrides(valid_settings(),
         {{"DAEMON_TOKENS", "telegram-bot:" + first + "," + second + ",telegram-bot:c0ffee,T:" + first}}));
     for (const auto* entry : {"entry 2", "entry 3", "entry 4"})
-        CHECK(has(problems, entry));
-    CHECK_FALSE(has(problems, "entry 1"));
+        CHECK(mentions(problems, entry));
+    CHECK_FALSE(mentions(problems, "entry 1"));
     for (const auto& secret : {first, second, std::string("c0ffee")})
-        CHECK_FALSE(has(problems, secret.c_str()));
+        CHECK_FALSE(mentions(problems, secret.c_str()));
 }

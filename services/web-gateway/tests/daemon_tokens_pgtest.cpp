@@ -51,7 +51,7 @@ std::string path_for_pattern(const std::string& pattern)
     return std::regex_replace(pattern, parameter, "5");
 }
 
-bool is_api_route(const std::string& pattern)
+bool is_api_pattern(const std::string& pattern)
 {
     if (pattern == "/api/bot/status") // public, as in the older system
         return false;
@@ -68,7 +68,7 @@ TEST_CASE("a daemon's token allows only the routes that its slice declares", "[w
     for (const auto& slice : slices::all()) {
         std::size_t opened = 0;
         for (const auto& route : all) {
-            if (!is_api_route(route.second))
+            if (!is_api_pattern(route.second))
                 continue;
             for (const auto& actor : {std::string(), s.emil}) {
                 const auto response = s.send_as(
@@ -103,7 +103,7 @@ TEST_CASE("outside the API a daemon's token is treated as anonymous", "[with-all
     daemon_tokens_fixture s;
     std::size_t round = 0;
     for (const auto& route : s.every_route()) {
-        if (is_api_route(route.second))
+        if (is_api_pattern(route.second))
             continue;
         const auto path = path_for_pattern(route.second);
         const auto strangers = s.send_as("nobody-has-this-token", route.first, path, {}).status;

@@ -16,7 +16,7 @@ namespace {
 
 const std::string with_token = std::string("Authorization: Bearer ") + token + "\r\n";
 
-events::envelope lesson_passed_event(std::int64_t course, std::int64_t lesson, std::int64_t student = 900)
+events::envelope pass_event_of(std::int64_t course, std::int64_t lesson, std::int64_t student = 900)
 {
     events::lesson_passed e;
     e.course_id = course;
@@ -42,7 +42,7 @@ struct late_writer
 
     void insert_uncommitted_event(std::int64_t lesson)
     {
-        const auto e = lesson_passed_event(5, lesson);
+        const auto e = pass_event_of(5, lesson);
         session.execute_plain(
             "begin; insert into accounts.event_log (event_id, event, type, course_id) values ('" +
             base::to_string(e.id) + "', '" + e.serialize() + "', 'lesson_passed', 5)");
@@ -52,7 +52,7 @@ struct late_writer
     db::session session;
 };
 
-json_document event_json(const std::optional<http::sse_event>& e)
+json_document grant_event_json(const std::optional<http::sse_event>& e)
 {
     json_document out;
     out.text = e ? e->data : "";
@@ -63,14 +63,14 @@ std::int64_t lesson_of(const std::optional<http::sse_event>& e)
 {
     if (!e)
         return -1;
-    return std::stoll(event_json(e).at("/lesson_id"));
+    return std::stoll(grant_event_json(e).at("/lesson_id"));
 }
 
 } // namespace
 
 TEST_CASE("the log keeps a notification without its values and QR codes")
 {
-    auto e = lesson_passed_event(5, 1);
+    auto e = pass_event_of(5, 1);
     e.type = "notification_requested";
     e.data = R"({"values":{"name":"Anna"},"details":"Anna","attachments":{"a.pdf":"/T/0123"},)"
              R"("qr_codes":{"Ticket 1":"/T/0123"},"text":"Your ticket"})";
@@ -84,7 +84,7 @@ TEST_CASE("a stream shows what happens from now on, with id, type and data")
 {
     running_gateway g;
     auto watch = [&]() -> async::task<void> {
-        co_await append_event(g, lesson_passed_event(5, 1)); // before anybody looks
+        co_await append_event(g, pass_event_of(5, 1)); // before anybody looks
         sse_client stream(g.executor(), g.port());
         const auto status = co_await stream.open("/v1/grants/stream", with_token);
         CHECK(status == "HTTP/1.1 200 OK");
@@ -93,13 +93,13 @@ TEST_CASE("a stream shows what happens from now on, with id, type and data")
         const bool follows =
             co_await testkit::eventually_async(20s, [&] { return g.feed().follower_count() == 1; });
         CHECK(follows);
-        const auto e = lesson_passed_event(5, 2);
+        const auto e = pass_event_of(5, 2);
         co_await append_event(g, e);
         const auto seen = co_await stream.next_event(20s);
         REQUIRE(seen);
         CHECK(seen->event == "lesson_passed");
         CHECK(parse_feed_cursor(seen->id).has_value());
-        const auto data = event_json(seen);
+        const auto data = grant_event_json(seen);
         CHECK(data.at("/lesson_id") == "2");
         CHECK(data.at("/course_id") == "5");
         CHECK(data.at("/event_id") == base::to_string(e.id));
@@ -125,7 +125,7 @@ TEST_CASE("a stream is woken, not polled")
         auto fastest = std::chrono::steady_clock::duration::max();
         for (int lesson = 1; lesson <= 10 && fastest > 300ms; ++lesson) {
             const auto began = std::chrono::steady_clock::now();
-            co_await append_event(g, lesson_passed_event(5, lesson));
+            co_await append_event(g, pass_event_of(5, lesson));
             const auto seen = co_await stream.next_event(20s);
             CHECK(lesson_of(seen) == lesson);
             fastest = std::min(fastest, std::chrono::steady_clock::now() - began);
@@ -145,19 +145,19 @@ TEST_CASE("a stream resumes after the last event that was seen, with nothing lef
             sse_client stream(g.executor(), g.port());
             co_await stream.open("/v1/grants/stream", with_token);
             co_await testkit::eventually_async(20s, [&] { return g.feed().follower_count() == 1; });
-            co_await append_event(g, lesson_passed_event(5, 1));
-            co_await append_event(g, lesson_passed_event(5, 2));
+            co_await append_event(g, pass_event_of(5, 1));
+            co_await append_event(g, pass_event_of(5, 2));
             const auto first = co_await stream.next_event(20s);
             CHECK(lesson_of(first) == 1);
             last = first->id;
             stream.close();
         }
         for (int lesson = 3; lesson < 700; ++lesson) // more than a page of the table
-            co_await append_event(g, lesson_passed_event(5, lesson));
+            co_await append_event(g, pass_event_of(5, lesson));
         sse_client stream(g.executor(), g.port());
         co_await stream.open("/v1/grants/stream", with_token + "Last-Event-ID: " + last + "\r\n");
         co_await testkit::eventually_async(20s, [&] { return g.feed().follower_count() == 1; });
-        co_await append_event(g, lesson_passed_event(5, 700));
+        co_await append_event(g, pass_event_of(5, 700));
         for (int lesson = 2; lesson <= 700; ++lesson) {
             const auto e = co_await stream.next_event(20s);
             REQUIRE(lesson_of(e) == lesson);
@@ -173,7 +173,7 @@ TEST_CASE("a stream that was cut before its first event shows what came in the g
 {
     running_gateway g;
     auto watch = [&]() -> async::task<void> {
-        co_await append_event(g, lesson_passed_event(5, 1));
+        co_await append_event(g, pass_event_of(5, 1));
         sse_client stream(g.executor(), g.port());
         co_await stream.open("/v1/grants/stream?types=lesson_passed", with_token);
         const auto nothing_yet = co_await stream.next_event(100ms);
@@ -181,7 +181,7 @@ TEST_CASE("a stream that was cut before its first event shows what came in the g
         const auto opening = stream.last_id();
         REQUIRE(parse_feed_cursor(opening).has_value());
         stream.close();
-        co_await append_event(g, lesson_passed_event(5, 2)); // nobody follows
+        co_await append_event(g, pass_event_of(5, 2)); // nobody follows
         sse_client again(g.executor(), g.port());
         co_await again.open(
             "/v1/grants/stream?types=lesson_passed", with_token + "Last-Event-ID: " + opening + "\r\n");
@@ -202,7 +202,7 @@ TEST_CASE("a stream from before a database restore receives new events")
         CHECK_FALSE(received);
         for (int lesson = 1; !received && lesson <= 20; ++lesson)
         { // it may not have looked yet where the log ends
-            co_await append_event(g, lesson_passed_event(5, lesson));
+            co_await append_event(g, pass_event_of(5, lesson));
             received = co_await stream.next_event(1s);
         }
         CHECK(lesson_of(received) > 0);
@@ -217,9 +217,9 @@ TEST_CASE("a stream that was cut while older transactions ran shows the gap, and
     late_writer late(g), later(g);
     auto watch = [&]() -> async::task<void> {
         late.insert_uncommitted_event(1);
-        co_await append_event(g, lesson_passed_event(5, 2));
+        co_await append_event(g, pass_event_of(5, 2));
         later.insert_uncommitted_event(3);
-        co_await append_event(g, lesson_passed_event(5, 4));
+        co_await append_event(g, pass_event_of(5, 4));
         std::string cursor;
         {
             sse_client stream(g.executor(), g.port());
@@ -239,7 +239,7 @@ TEST_CASE("a stream that was cut while older transactions ran shows the gap, and
             stream.close();
         }
         later.commit();
-        co_await append_event(g, lesson_passed_event(5, 5));
+        co_await append_event(g, pass_event_of(5, 5));
         sse_client stream(g.executor(), g.port());
         co_await stream.open("/v1/grants/stream", with_token + "Last-Event-ID: " + cursor + "\r\n");
         auto e = co_await stream.next_event(20s);
@@ -257,11 +257,11 @@ TEST_CASE("what was there before a stream began is not new, even while an older 
     late_writer late(g);
     auto watch = [&]() -> async::task<void> {
         late.insert_uncommitted_event(1);
-        co_await append_event(g, lesson_passed_event(5, 2));
+        co_await append_event(g, pass_event_of(5, 2));
         sse_client stream(g.executor(), g.port());
         co_await stream.open("/v1/grants/stream", with_token);
         co_await testkit::eventually_async(20s, [&] { return g.feed().follower_count() == 1; });
-        co_await append_event(g, lesson_passed_event(5, 3));
+        co_await append_event(g, pass_event_of(5, 3));
         late.commit();
         auto e = co_await stream.next_event(20s);
         CHECK(lesson_of(e) == 1); // committed after the stream began: news
@@ -280,8 +280,8 @@ TEST_CASE("a transaction that commits late is not skipped")
         sse_client early(g.executor(), g.port());
         co_await early.open("/v1/grants/stream", with_token);
         co_await testkit::eventually_async(20s, [&] { return g.feed().follower_count() == 1; });
-        late.insert_uncommitted_event(1);                    // took its place in the log first
-        co_await append_event(g, lesson_passed_event(5, 2)); // was committed first
+        late.insert_uncommitted_event(1);              // took its place in the log first
+        co_await append_event(g, pass_event_of(5, 2)); // was committed first
         const auto too_soon = co_await early.next_event(300ms);
         CHECK_FALSE(too_soon); // a reader that showed 2 now would never show 1
         late.commit();
@@ -309,13 +309,13 @@ TEST_CASE("streams at different cursors each see everything once and in order")
     running_gateway g;
     auto watch = [&]() -> async::task<void> {
         for (int lesson = 1; lesson <= 20; ++lesson)
-            co_await append_event(g, lesson_passed_event(5, lesson));
+            co_await append_event(g, pass_event_of(5, lesson));
         std::vector<std::unique_ptr<sse_client>> streams;
         for (int i = 0; i < 3; ++i) {
             // Some join while others are already following, and events go on meanwhile.
             streams.push_back(std::make_unique<sse_client>(g.executor(), g.port()));
             co_await streams.back()->open("/v1/grants/stream", with_token + "Last-Event-ID: 0.0\r\n");
-            co_await append_event(g, lesson_passed_event(5, 21 + i));
+            co_await append_event(g, pass_event_of(5, 21 + i));
         }
         for (const auto& s : streams) {
             for (int lesson = 1; lesson <= 23; ++lesson) {
@@ -340,8 +340,8 @@ TEST_CASE("a stream shows only the course and the types it was asked for")
         sse_client one_type(g.executor(), g.port());
         co_await one_type.open("/v1/grants/stream?types=grant_failed,grant_issued", with_token);
         co_await testkit::eventually_async(20s, [&] { return g.feed().follower_count() == 2; });
-        co_await append_event(g, lesson_passed_event(5, 1));
-        co_await append_event(g, lesson_passed_event(6, 2));
+        co_await append_event(g, pass_event_of(5, 1));
+        co_await append_event(g, pass_event_of(6, 2));
         events::grant_failed failed;
         failed.grant_id = failed.user_id = base::new_uuid();
         failed.course_id = 5;
@@ -368,8 +368,8 @@ TEST_CASE("a stream starts at a time of the past when asked to")
 {
     running_gateway g;
     auto watch = [&]() -> async::task<void> {
-        co_await append_event(g, lesson_passed_event(5, 1));
-        co_await append_event(g, lesson_passed_event(5, 2));
+        co_await append_event(g, pass_event_of(5, 1));
+        co_await append_event(g, pass_event_of(5, 2));
         g.sql("update accounts.event_log set recorded_at = '2026-01-01' where lesson_id = 1;"
               "update accounts.event_log set recorded_at = '2026-01-03' where lesson_id = 2");
         // While a transaction runs that is older, also another test's, it may be one that commits late.
@@ -394,7 +394,7 @@ TEST_CASE("a stream from a time of the past does not skip a transaction that com
     auto watch = [&]() -> async::task<void> {
         const auto since = base::to_iso8601(base::now() - 1min);
         late.insert_uncommitted_event(1);
-        co_await append_event(g, lesson_passed_event(5, 2));
+        co_await append_event(g, pass_event_of(5, 2));
         sse_client stream(g.executor(), g.port());
         co_await stream.open("/v1/grants/stream?since=" + since, with_token);
         const auto too_soon = co_await stream.next_event(100ms);
@@ -420,7 +420,7 @@ TEST_CASE("a reader that is too slow is cut and resumes where it was")
         g.feed().attach(slow, from.after);
         std::vector<feed_record> many;
         for (std::size_t i = 0; i <= feed_reader::max_buffered; ++i)
-            many.push_back(to_feed_record(lesson_passed_event(5, 1)));
+            many.push_back(to_feed_record(pass_event_of(5, 1)));
         auto write = [&](db::transaction& tx) { append_to_feed(tx, many); };
         co_await g.db().transact(write);
         const bool cut = co_await testkit::eventually_async(10s, [&] { return slow->is_overflowed; });
@@ -441,13 +441,13 @@ TEST_CASE("a stream goes on after the database was down")
         g.cut_connections(false);
         std::exception_ptr failure;
         try {
-            co_await append_event(g, lesson_passed_event(5, 1));
+            co_await append_event(g, pass_event_of(5, 1));
         }
         catch (const base::dependency_down&) {
             failure = std::current_exception();
         }
         if (failure)
-            co_await append_event(g, lesson_passed_event(5, 1));
+            co_await append_event(g, pass_event_of(5, 1));
         const auto e = co_await stream.next_event(20s);
         CHECK(lesson_of(e) == 1);
         stream.close();

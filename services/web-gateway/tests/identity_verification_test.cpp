@@ -7,8 +7,11 @@
 #include "token_signer.hpp"
 
 #include "coursegate/base/encoding.hpp"
+#include "coursegate/testkit/noon.hpp"
 
 #include <catch2/catch.hpp>
+
+using coursegate::testkit::noon;
 
 using namespace coursegate;
 using namespace coursegate::web_gateway;
@@ -16,8 +19,6 @@ using namespace coursegate::web_gateway::tests;
 using namespace std::chrono_literals;
 
 namespace {
-
-const base::time_point noon = *base::parse_iso8601("2026-01-02T12:00:00Z"); // 1767355200
 
 const token_signer& rsa_signer()
 {

@@ -19,7 +19,7 @@ namespace {
 
 constexpr const char* main_bot = "7654321:AAtest-token-of-the-main-bot";
 constexpr const char* video_bot = "7654322:AAtest-token-of-the-video-bot";
-const header_list iframe_headers{{"Sec-Fetch-Dest", "iframe"}};
+const header_list app_iframe_headers{{"Sec-Fetch-Dest", "iframe"}};
 
 struct launch
 {
@@ -423,19 +423,19 @@ TEST_CASE("a video is played in the Mini App by a link that works once, without 
     CHECK(c.g.database_snapshot().find(frame.substr(10)) == std::string::npos);
 
     // The site's address is for the site's sessions.
-    CHECK(c.telegram.get("/play/" + frame.substr(10), iframe_headers).status == 410);
+    CHECK(c.telegram.get("/play/" + frame.substr(10), app_iframe_headers).status == 410);
     CHECK(c.telegram.get(frame, {{"Sec-Fetch-Dest", "document"}}).status == 403);
-    const auto playback = c.telegram.get(frame, iframe_headers);
+    const auto playback = c.telegram.get(frame, app_iframe_headers);
     CHECK(playback.status == 302);
     CHECK(playback.header("Location") == "https://play.boomstream.com/AAAAAAAA?id_recovery=731904652");
     CHECK(playback.header("Cache-Control") == "no-store");
     CHECK(has(playback.header("Content-Security-Policy"), "frame-ancestors 'self' https://web.telegram.org"));
-    const auto again = c.telegram.get(frame, iframe_headers);
+    const auto again = c.telegram.get(frame, app_iframe_headers);
     CHECK(again.status == 410);
     CHECK(again.contains("This video link has expired"));
     CHECK_FALSE(again.contains("_top")); // nothing in it leads out of Telegram's frame
     CHECK(has(again.header("Content-Security-Policy"), "frame-ancestors 'self' https://web.telegram.org"));
-    CHECK(c.telegram.get("/app/play/none", iframe_headers).status == 410);
+    CHECK(c.telegram.get("/app/play/none", app_iframe_headers).status == 410);
 
     // A link of the site's session is none of the Mini App's.
     c.sign_in();
@@ -443,13 +443,13 @@ TEST_CASE("a video is played in the Mini App by a link that works once, without 
     const auto page = c.b.get("/lessons/501");
     const auto at = page.text.find("src=\"/play/");
     REQUIRE(at != std::string::npos);
-    CHECK(c.telegram.get("/app" + page.text.substr(at + 5, 70), iframe_headers).status == 410);
+    CHECK(c.telegram.get("/app" + page.text.substr(at + 5, 70), app_iframe_headers).status == 410);
 
     // Closed in the minute between, and after signing out.
     const auto late = ask();
     c.g.sql("update fixture.v_grants set state = 'revoked', revoked_at = now(), revoked_by = 'author',"
             " revoke_reason = 'refund' where lesson_id = 501");
-    CHECK(c.telegram.get(late, iframe_headers).status == 403);
+    CHECK(c.telegram.get(late, app_iframe_headers).status == 403);
     CHECK(ask().empty());
     c.set_grant(501, "confirmed", "now()");
     c.g.sql("update catalog.courses set access_until = '2026-01-05 12:00+00'");
@@ -460,7 +460,7 @@ TEST_CASE("a video is played in the Mini App by a link that works once, without 
     c.g.sql("update catalog.courses set access_until = null");
     const auto orphaned = ask();
     c.post(token, "/app/session/end");
-    CHECK(c.telegram.get(orphaned, iframe_headers).status == 410);
+    CHECK(c.telegram.get(orphaned, app_iframe_headers).status == 410);
 }
 
 TEST_CASE("the Mini App does not expose or change another user's data")
@@ -517,7 +517,7 @@ TEST_CASE("while the database is down the Mini App says so and loses nothing")
     CHECK(page.header("Retry-After") == "5");
     CHECK(page.contains("Page temporarily unavailable"));
     CHECK(c.post_init_data(data).status == 503);
-    CHECK(c.telegram.get("/app/play/" + std::string(64, 'a'), iframe_headers).status == 503);
+    CHECK(c.telegram.get("/app/play/" + std::string(64, 'a'), app_iframe_headers).status == 503);
     CHECK(c.telegram.get("/app").status == 200);
     c.g.allow_connections();
     CHECK(c.post_init_data(data).status == 200);

@@ -1,3 +1,4 @@
+#include "coursegate/testkit/noon.hpp"
 #include "domain/errors.hpp"
 #include "domain/people/role_assignment.hpp"
 #include "domain/sign_in/account_lockout.hpp"
@@ -5,13 +6,13 @@
 
 #include <catch2/catch.hpp>
 
+using coursegate::testkit::noon;
+
 using namespace coursegate;
 using namespace coursegate::web_gateway;
 using namespace std::chrono_literals;
 
 namespace {
-
-const base::time_point noon = *base::parse_iso8601("2026-01-02T12:00:00Z");
 
 // "invalid_value next"
 template <class F>

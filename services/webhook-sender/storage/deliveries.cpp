@@ -114,7 +114,7 @@ constexpr db::statement select_deliveries{"webhooks.deliveries_of", R"(
     from webhooks.deliveries where webhook_id = $1 and ($2::text is null or state = $2)
       and ($3::bigint is null or delivery_id < $3) order by delivery_id desc limit $4)"};
 
-constexpr db::statement select_one{
+constexpr db::statement select_delivery{
     "webhooks.find_delivery", "select 1 from webhooks.deliveries where webhook_id = $1 and event_id = $2"};
 
 constexpr db::statement resend_one{"webhooks.resend_delivery", R"(
@@ -348,7 +348,7 @@ base::uuid send_test_event(db::transaction& tx, const actor& by, const webhook& 
 void resend_delivery(db::transaction& tx, const actor& by, const webhook& w, const base::uuid& event_id)
 {
     tx.exec(lock_webhooks, std::vector{w.webhook_id});
-    if (tx.exec(select_one, w.webhook_id, event_id).empty())
+    if (tx.exec(select_delivery, w.webhook_id, event_id).empty())
         throw request_error(error_kind::not_found, slug::event_not_found,
             "No such event was sent to this webhook in the last 30 days.", "event_id");
     schedule_resent(tx, w.webhook_id, tx.exec(resend_one, w.webhook_id, event_id));

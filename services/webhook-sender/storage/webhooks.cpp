@@ -36,7 +36,7 @@ constexpr db::statement select_seen{"webhooks.webhooks_of", R"(
     from webhooks.webhooks w where ($1::boolean or w.user_id = $2) and ($3::uuid is null or w.webhook_id > $3)
     order by w.webhook_id limit $4)"};
 
-constexpr db::statement select_one{"webhooks.find_webhook", R"(
+constexpr db::statement select_webhook{"webhooks.find_webhook", R"(
     select w.webhook_id, w.url, w.types, w.course_id, w.with_contacts, w.state, w.disabled_reason, w.failing_since, w.created_at,
       case when w.old_secret_until > now() then w.old_secret_until end as old_secret_until,
       coalesce((select email from accounts.v_notification_settings o where o.user_id = w.user_id), '') as owner
@@ -245,7 +245,7 @@ std::vector<webhook> webhooks_of(
 webhook require_webhook(db::transaction& tx, const visitor& who, const base::uuid& webhook_id)
 {
     return require_one_webhook(
-        tx.exec(select_one, rights_of(who).changes_all, owner_user_id(who), webhook_id));
+        tx.exec(select_webhook, rights_of(who).changes_all, owner_user_id(who), webhook_id));
 }
 
 webhook change_webhook(db::transaction& tx, const actor& by, const visitor& who, const base::uuid& webhook_id,

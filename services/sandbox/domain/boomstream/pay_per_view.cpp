@@ -11,7 +11,7 @@ namespace coursegate::sandbox {
 
 namespace {
 
-class category final : public std::error_category
+class ppv_error_category final : public std::error_category
 {
 public:
     const char* name() const noexcept override { return "sandbox.ppv"; }
@@ -40,7 +40,7 @@ base::error unknown_subscription_error(std::string_view code)
 
 const std::error_category& ppv_category() noexcept
 {
-    static const category instance;
+    static const ppv_error_category instance;
     return instance;
 }
 

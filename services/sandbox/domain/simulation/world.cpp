@@ -9,7 +9,7 @@ namespace coursegate::sandbox {
 
 namespace {
 
-class category final : public std::error_category
+class world_error_category final : public std::error_category
 {
 public:
     const char* name() const noexcept override { return "sandbox.world"; }
@@ -49,7 +49,7 @@ std::vector<std::pair<std::string, std::string>> course_wide_subscriptions(int s
 
 const std::error_category& world_category() noexcept
 {
-    static const category instance;
+    static const world_error_category instance;
     return instance;
 }
 

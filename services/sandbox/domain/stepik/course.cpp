@@ -9,7 +9,7 @@ namespace coursegate::sandbox {
 
 namespace {
 
-class category final : public std::error_category
+class course_error_category final : public std::error_category
 {
 public:
     const char* name() const noexcept override { return "sandbox.course"; }
@@ -47,7 +47,7 @@ void renumber_steps(lesson& l)
 
 const std::error_category& course_category() noexcept
 {
-    static const category instance;
+    static const course_error_category instance;
     return instance;
 }
 

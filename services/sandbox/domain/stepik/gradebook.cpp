@@ -14,7 +14,7 @@ namespace coursegate::sandbox {
 
 namespace {
 
-class category final : public std::error_category
+class gradebook_error_category final : public std::error_category
 {
 public:
     const char* name() const noexcept override { return "sandbox.grades"; }
@@ -59,7 +59,7 @@ base::time_point parse_time(std::string_view text)
 
 const std::error_category& grade_category() noexcept
 {
-    static const category instance;
+    static const gradebook_error_category instance;
     return instance;
 }
 

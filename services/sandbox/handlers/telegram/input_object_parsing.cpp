@@ -14,8 +14,6 @@
 
 namespace coursegate::sandbox {
 
-using nlohmann::json;
-
 namespace {
 
 constexpr std::size_t max_input_bytes = 1U << 15U; // bytes, before formatting is taken out
@@ -40,19 +38,19 @@ telegram::api_error unsupported_error(const std::string& what)
     return telegram::bad_request("the sandbox does not support " + what);
 }
 
-json require_valid_json(json out, const char* what)
+nlohmann::json require_valid_json(nlohmann::json out, const char* what)
 {
     if (out.is_discarded())
         throw bad_input_error(std::string("can't parse ") + what + " JSON object");
     return out;
 }
 
-json parse_json_argument(const std::string& text, const char* what)
+nlohmann::json parse_json_argument(const std::string& text, const char* what)
 {
-    return require_valid_json(json::parse(text, nullptr, false), what);
+    return require_valid_json(nlohmann::json::parse(text, nullptr, false), what);
 }
 
-const json& required_field(const json& o, const char* name)
+const nlohmann::json& required_field(const nlohmann::json& o, const char* name)
 {
     const auto at = o.find(name);
     if (at == o.end())
@@ -60,7 +58,7 @@ const json& required_field(const json& o, const char* name)
     return *at;
 }
 
-std::string text_of(const json& value, const char* name)
+std::string text_of(const nlohmann::json& value, const char* name)
 {
     if (value.is_number())
         return value.dump();
@@ -69,18 +67,18 @@ std::string text_of(const json& value, const char* name)
     return value.get<std::string>();
 }
 
-std::string required_text(const json& o, const char* name)
+std::string required_text(const nlohmann::json& o, const char* name)
 {
     return text_of(required_field(o, name), name);
 }
 
-std::string optional_text(const json& o, const char* name)
+std::string optional_text(const nlohmann::json& o, const char* name)
 {
     const auto at = o.find(name);
     return at == o.end() || at->is_null() ? std::string() : text_of(*at, name);
 }
 
-const json& required_object(const json& o, const char* name)
+const nlohmann::json& required_object(const nlohmann::json& o, const char* name)
 {
     const auto& out = required_field(o, name);
     if (!out.is_object())
@@ -88,7 +86,7 @@ const json& required_object(const json& o, const char* name)
     return out;
 }
 
-bool optional_flag(const json& o, const char* name)
+bool optional_flag(const nlohmann::json& o, const char* name)
 {
     const auto at = o.find(name);
     if (at == o.end() || at->is_null())
@@ -98,7 +96,7 @@ bool optional_flag(const json& o, const char* name)
     return at->get<bool>();
 }
 
-int required_number(const json& o, const char* name)
+int required_number(const nlohmann::json& o, const char* name)
 {
     const auto& value = required_field(o, name);
     if (!value.is_number_integer())
@@ -107,7 +105,7 @@ int required_number(const json& o, const char* name)
         std::clamp<std::int64_t>(value.get<std::int64_t>(), -1'000'000'000, 1'000'000'000));
 }
 
-telegram::inline_button read_inline_button(const json& o)
+telegram::inline_button read_inline_button(const nlohmann::json& o)
 {
     if (!o.is_object())
         throw field_error{"InlineKeyboardButton must be an Object"};
@@ -140,7 +138,7 @@ telegram::inline_button read_inline_button(const json& o)
     throw field_error{"Text buttons are unallowed in the inline keyboard"};
 }
 
-telegram::key read_keyboard_button(const json& o)
+telegram::key read_keyboard_button(const nlohmann::json& o)
 {
     telegram::key out;
     if (o.is_string()) {
@@ -159,9 +157,9 @@ telegram::key read_keyboard_button(const json& o)
 
 // Reads rows of buttons. `what` names the kind of button in error messages.
 template <class Read>
-auto read_button_rows(const json& o, const char* name, const std::string& what, Read read)
+auto read_button_rows(const nlohmann::json& o, const char* name, const std::string& what, Read read)
 {
-    std::vector<std::vector<std::invoke_result_t<Read&, const json&>>> out;
+    std::vector<std::vector<std::invoke_result_t<Read&, const nlohmann::json&>>> out;
     const auto rows = o.find(name);
     if (rows == o.end() || rows->is_null())
         return out;
@@ -183,7 +181,7 @@ auto read_button_rows(const json& o, const char* name, const std::string& what, 
     return out;
 }
 
-telegram::entity read_entity(const json& o, bool allow_local)
+telegram::entity read_entity(const nlohmann::json& o, bool allow_local)
 {
     if (!o.is_object())
         throw field_error{"expected an Object"};
@@ -360,7 +358,7 @@ catch (const field_error& f) {
 
 std::optional<std::vector<std::string>> read_update_types(const std::string& text)
 {
-    const auto list = json::parse(text, nullptr, false);
+    const auto list = nlohmann::json::parse(text, nullptr, false);
     if (!list.is_array())
         return std::nullopt;
     std::vector<std::string> out;

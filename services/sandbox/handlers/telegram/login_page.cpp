@@ -8,7 +8,7 @@ namespace coursegate::sandbox {
 
 namespace {
 
-constexpr std::size_t max_listed_users = 60;
+constexpr std::size_t max_login_choices = 60;
 
 // Goes on with a consent in the page's fragment, as the real script does, or renders a link. The real widget has a
 // button in a frame, which opens a window.
@@ -36,7 +36,7 @@ http::response account_chooser_page(world& w, const http::request& r)
     std::size_t count = 0;
     for (const auto& c : w.classrooms())
         for (const auto& e : c->grades.enrollments()) {
-            if (++count > max_listed_users)
+            if (++count > max_login_choices)
                 break;
             const auto& who = *w.find_telegram_account(e.person->id + world::telegram_offset);
             people += "<li><a href=\"" +

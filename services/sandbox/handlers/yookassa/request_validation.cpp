@@ -8,7 +8,6 @@
 
 namespace coursegate::sandbox {
 
-using nlohmann::json;
 using yookassa::invalid_parameter;
 
 namespace {
@@ -22,9 +21,9 @@ constexpr std::array payment_subjects{"commodity", "excise", "job", "service", "
     "property_right", "non_operating_gain", "insurance_premium", "sales_tax", "resort_fee", "composite",
     "another"};
 
-const json& json_field_or_null(const json& in, const std::string& name)
+const nlohmann::json& json_field_or_null(const nlohmann::json& in, const std::string& name)
 {
-    static const json nothing;
+    static const nlohmann::json nothing;
     const auto at = in.find(name);
     return at == in.end() ? nothing : *at;
 }
@@ -36,7 +35,7 @@ std::size_t count_characters(const std::string& text)
 }
 
 std::string read_short_text(
-    const json& in, const std::string& name, std::size_t max_value, const std::string& inside = {})
+    const nlohmann::json& in, const std::string& name, std::size_t max_value, const std::string& inside = {})
 {
     const auto& value = json_field_or_null(in, name);
     if (value.is_null())
@@ -48,16 +47,16 @@ std::string read_short_text(
 }
 
 template <std::size_t N>
-void check_enum_value(const json& in, const std::string& name, const std::array<const char*, N>& known,
-    const std::string& inside)
+void check_enum_value(const nlohmann::json& in, const std::string& name,
+    const std::array<const char*, N>& known, const std::string& inside)
 {
     const auto word = read_short_text(in, name, 64, inside);
     if (!word.empty() && std::ranges::find(known, word) == known.end())
         throw invalid_parameter(inside + name, "Unknown value: " + word);
 }
 
-void check_code(
-    const json& in, const std::string& name, int max_value, bool is_required, const std::string& inside)
+void check_code(const nlohmann::json& in, const std::string& name, int max_value, bool is_required,
+    const std::string& inside)
 {
     const auto& value = json_field_or_null(in, name);
     if (value.is_null() && !is_required)
@@ -67,7 +66,7 @@ void check_code(
             inside + name, "A number from 1 to " + std::to_string(max_value) + " is expected");
 }
 
-yookassa::receipt_item read_receipt_item(const json& item, const std::string& inside)
+yookassa::receipt_item read_receipt_item(const nlohmann::json& item, const std::string& inside)
 {
     if (!item.is_object())
         throw invalid_parameter(inside, "An object is expected");
@@ -88,7 +87,7 @@ yookassa::receipt_item read_receipt_item(const json& item, const std::string& in
 
 // Checks the customer and the tax system, too.
 yookassa::receipt_items read_receipt_items(
-    const json& receipt, std::int64_t amount, const std::string& inside)
+    const nlohmann::json& receipt, std::int64_t amount, const std::string& inside)
 {
     const auto& customer = json_field_or_null(receipt, "customer");
     const auto email =
@@ -117,7 +116,7 @@ yookassa::receipt_items read_receipt_items(
     return out;
 }
 
-std::map<std::string, std::string> read_metadata(const json& in)
+std::map<std::string, std::string> read_metadata(const nlohmann::json& in)
 {
     std::map<std::string, std::string> out;
     const auto& given = json_field_or_null(in, "metadata");
@@ -134,7 +133,7 @@ std::map<std::string, std::string> read_metadata(const json& in)
     return out;
 }
 
-void read_confirmation(const json& body, yookassa::payment_params& out)
+void read_confirmation(const nlohmann::json& body, yookassa::payment_params& out)
 {
     const auto& confirmation = json_field_or_null(body, "confirmation");
     if (!confirmation.is_object())
@@ -150,15 +149,15 @@ void read_confirmation(const json& body, yookassa::payment_params& out)
 
 } // namespace
 
-json parse_json_body(const std::string& body)
+nlohmann::json parse_json_body(const std::string& body)
 {
-    auto out = body.empty() ? json::object() : json::parse(body, nullptr, false);
+    auto out = body.empty() ? nlohmann::json::object() : nlohmann::json::parse(body, nullptr, false);
     if (!out.is_object())
         throw invalid_parameter("", "Request body is not a JSON object");
     return out;
 }
 
-std::int64_t read_amount(const json& in, const std::string& name, const std::string& inside)
+std::int64_t read_amount(const nlohmann::json& in, const std::string& name, const std::string& inside)
 {
     const auto& given = json_field_or_null(in, name);
     const auto path = inside + name;
@@ -175,7 +174,8 @@ std::int64_t read_amount(const json& in, const std::string& name, const std::str
     return *out;
 }
 
-yookassa::receipt_items check_receipt(const json& body, const yookassa::shop& s, std::int64_t amount)
+yookassa::receipt_items check_receipt(
+    const nlohmann::json& body, const yookassa::shop& s, std::int64_t amount)
 {
     const auto& receipt = json_field_or_null(body, "receipt");
     if (receipt.is_null() && !s.sends_receipts)
@@ -185,7 +185,7 @@ yookassa::receipt_items check_receipt(const json& body, const yookassa::shop& s,
     return read_receipt_items(receipt, amount, "receipt.");
 }
 
-yookassa::receipt read_receipt(const json& body, const yookassa::shop& s)
+yookassa::receipt read_receipt(const nlohmann::json& body, const yookassa::shop& s)
 {
     if (!s.sends_receipts)
         throw invalid_parameter("", "Receipts are not set up for this shop");
@@ -214,7 +214,7 @@ yookassa::receipt read_receipt(const json& body, const yookassa::shop& s)
     return out;
 }
 
-yookassa::payment_params read_payment(const json& body, const yookassa::shop& s)
+yookassa::payment_params read_payment(const nlohmann::json& body, const yookassa::shop& s)
 {
     yookassa::payment_params out;
     out.amount = read_amount(body, "amount");

@@ -20,7 +20,7 @@ namespace {
 using steady = std::chrono::steady_clock;
 using namespace std::chrono_literals;
 
-constexpr std::chrono::milliseconds lease_duration{5000};
+constexpr std::chrono::milliseconds broadcast_lease{5000};
 constexpr std::chrono::milliseconds idle_interval{1000}; // while a broadcast is in progress
 constexpr std::chrono::seconds poll_interval{5};         // finds broadcasts that are due, or began elsewhere
 constexpr auto cleanup_interval = 1h;
@@ -181,7 +181,7 @@ struct broadcaster::impl
             co_return poll_interval;
         }
         auto take = [this](db::transaction& tx) {
-            return db::acquire_lease(tx, "broadcasts", holder, lease_duration);
+            return db::acquire_lease(tx, "broadcasts", holder, broadcast_lease);
         };
         is_leader = co_await ctx.db.autocommit(take);
         if (!is_leader)

@@ -20,7 +20,7 @@ namespace {
 
 constexpr int updates_per_poll = 100;                 // Telegram's limit
 constexpr std::chrono::seconds poll_grace_period{10}; // after that the connection counts as dead
-constexpr std::chrono::seconds invalid_token_delay{30};
+constexpr std::chrono::seconds poll_delay_after_invalid_token{30};
 
 } // namespace
 
@@ -243,7 +243,7 @@ async::task<milliseconds> poller::handle_poll_error(bot_state& s, const telegram
     if (why.status == 409)
         co_return settings_.conflict;
     if (why.is_token_rejected())
-        co_return invalid_token_delay;
+        co_return poll_delay_after_invalid_token;
     co_return s.pause.next();
 }
 

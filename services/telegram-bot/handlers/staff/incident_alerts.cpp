@@ -16,7 +16,7 @@ namespace {
 
 using texts::say;
 
-constexpr std::chrono::seconds lease_duration{40}; // another instance takes over after two missed runs
+constexpr std::chrono::seconds incident_lease{40}; // another instance takes over after two missed runs
 constexpr std::size_t max_lines = 8;
 constexpr const char* installation = "Coursegate"; // the title of a problem without a course
 
@@ -165,7 +165,7 @@ async::task<void> watch_incidents(bot_context& ctx)
 {
     static const std::string holder = base::to_string(base::new_uuid());
     auto work = [&](db::transaction& tx) {
-        if (db::acquire_lease(tx, "incidents", holder, lease_duration))
+        if (db::acquire_lease(tx, "incidents", holder, incident_lease))
             sync_and_announce_incidents(tx, ctx);
     };
     co_await ctx.db.transact(work);

@@ -30,7 +30,7 @@ bool is_telegram_name(std::string_view text)
                [&](char c) { return is_letter(c) || (c >= '0' && c <= '9') || c == '_'; });
 }
 
-bool is_web_url(std::string_view text) // without its scheme
+bool is_contact_url(std::string_view text) // without its scheme
 {
     const auto host = text.substr(0, text.find_first_of("/?#"));
     const auto dot = host.find('.');
@@ -62,12 +62,12 @@ std::string validate_contact(std::string_view text, const std::string& field)
             at_telegram.remove_suffix(1);
         if (is_telegram_name(at_telegram))
             return "@" + std::string(at_telegram);
-        if (at_telegram.empty() || !is_web_url(rest))
+        if (at_telegram.empty() || !is_contact_url(rest))
             throw wrong();
         return "https://t.me/" + std::string(at_telegram);
     }
-    if (has_scheme || (rest.find('@') == rest.npos && is_web_url(rest))) {
-        if (!is_web_url(rest))
+    if (has_scheme || (rest.find('@') == rest.npos && is_contact_url(rest))) {
+        if (!is_contact_url(rest))
             throw wrong();
         return (is_plain ? "http://" : "https://") + std::string(rest);
     }

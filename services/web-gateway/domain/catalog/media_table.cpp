@@ -39,7 +39,7 @@ input::table_error no_videos_error()
 }
 
 // Thrown to abandon a row; says what is wrong with it.
-struct row_error
+struct media_row_error
 {
     input::error_message message;
 };
@@ -48,7 +48,7 @@ template <class T>
 T value_or_throw(input::parse_result<T> found)
 {
     if (!found.value)
-        throw row_error{std::move(found.error)};
+        throw media_row_error{std::move(found.error)};
     return std::move(*found.value);
 }
 
@@ -99,17 +99,18 @@ std::int64_t resolve_row_lesson(
         std::string numbers;
         for (const auto id : found)
             numbers += (numbers.empty() ? "" : ", ") + std::to_string(id);
-        throw row_error{make_message(
+        throw media_row_error{make_message(
             say("Several lessons match “{title}”. Enter one of these lesson IDs instead: {numbers}."),
             {{"title", row.cell(column)}, {"numbers", numbers}})};
     }
     if (first.empty())
-        throw row_error{make_message(say("This row has a video but no lesson."))};
+        throw media_row_error{make_message(say("This row has a video but no lesson."))};
     if (input::is_stepik_url(first))
         value_or_throw(input::parse_stepik_id(first, input::stepik_entity::lesson));
     else if (!input::parse_integer(first).value)
-        throw row_error{make_message(say("The course has no lesson called “{title}”."), {{"title", first}})};
-    throw row_error{make_message(say("This lesson was not found in the course on Stepik."))};
+        throw media_row_error{
+            make_message(say("The course has no lesson called “{title}”."), {{"title", first}})};
+    throw media_row_error{make_message(say("This lesson was not found in the course on Stepik."))};
 }
 
 // Rejoins an unquoted title that contains the table's separator and was split into several cells: "Loops,
@@ -215,7 +216,7 @@ std::vector<media_part> parse_row_videos(const input::table_row& row, const medi
     if (const auto& cell = at.part ? row.cell(*at.part) : std::string(); !cell.empty()) {
         const auto number = input::parse_integer(cell).value.value_or(0);
         if (number < 1 || number > max_parts)
-            throw row_error{make_message(say("The part number must be from 1 to 99."))};
+            throw media_row_error{make_message(say("The part number must be from 1 to 99."))};
         part = static_cast<int>(number);
     }
     for (const auto& video : at.videos) {
@@ -238,7 +239,7 @@ std::vector<media_part> parse_row_videos(const input::table_row& row, const medi
                 m.title = validate_line(parse_video_title(row, at, *video.title, separator), "title", 200);
         }
         catch (const request_error&) {
-            throw row_error{make_message(wrong)};
+            throw media_row_error{make_message(wrong)};
         }
         existing.fill_missing_fields(m, video);
         last = std::max(last, part++);
@@ -280,7 +281,7 @@ media_table read_media_table(std::string_view text, const media_catalog& media)
             for (auto& m : parse_row_videos(row, at, lessons, existing, table.separator, parts))
                 add(row.line, std::move(m), {});
         }
-        catch (row_error& wrong) {
+        catch (media_row_error& wrong) {
             add(row.line, {}, std::move(wrong.message));
         }
     }

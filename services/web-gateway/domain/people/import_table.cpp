@@ -20,7 +20,7 @@ namespace {
 
 using texts::say;
 
-constexpr std::size_t max_email_length = 254;
+constexpr std::size_t max_imported_email_length = 254;
 constexpr std::size_t max_name_length = 100;
 constexpr std::size_t max_placeholder_length = 40; // bytes
 constexpr std::size_t header_search_rows = 20;     // a heading may stand below a title and notes
@@ -295,7 +295,7 @@ void parse_cell(
     auto& params = r.values;
     const std::string field(column_field_name(column));
     if (column == student_column::email)
-        r.email = cell.size() <= max_email_length ? cell : std::string();
+        r.email = cell.size() <= max_imported_email_length ? cell : std::string();
     if (cell.empty()) {
         if (column == student_column::email)
             throw request_error(error_kind::invalid, slug::missing_field, "This field is required.", field);

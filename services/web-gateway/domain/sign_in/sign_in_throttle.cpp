@@ -6,13 +6,13 @@ namespace coursegate::web_gateway {
 namespace {
 
 using clock = sign_in_throttle::clock;
-using seconds = std::chrono::duration<double>;
+using fractional_seconds = std::chrono::duration<double>;
 
 constexpr std::chrono::hours decay_period{1};
 
 double decayed_failures(double failures, clock::duration since, double free)
 {
-    return std::max(0.0, failures - free * (seconds(since) / seconds(decay_period)));
+    return std::max(0.0, failures - free * (fractional_seconds(since) / fractional_seconds(decay_period)));
 }
 
 // The interval between two attempts. At twice the free failures, 500 people take 20 seconds; at ten times,
@@ -22,8 +22,8 @@ clock::duration attempt_interval(double failures, double free, bool has_failed)
     const auto times = failures / free;
     if (times < 1)
         return {};
-    constexpr seconds at_first{0.01};
-    constexpr seconds at_last{1};
+    constexpr fractional_seconds at_first{0.01};
+    constexpr fractional_seconds at_last{1};
     constexpr double slower = 3;
     const auto own = at_first * times * times;
     return std::chrono::duration_cast<clock::duration>(has_failed ? own * slower : std::min(own, at_last));

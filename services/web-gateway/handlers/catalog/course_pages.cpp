@@ -32,8 +32,6 @@
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr std::string_view section = "/admin/courses";
-
 nlohmann::json course_list_item(const page_translator& tr, const course& c,
     const std::optional<course_health>& reading, const std::optional<provider_health>& provider)
 {
@@ -58,7 +56,7 @@ nlohmann::json course_list_item(const page_translator& tr, const course& c,
 }
 
 // Everything that the page of one course shows, as one snapshot saw it.
-struct course_view
+struct course_page_data
 {
     web_gateway::course course;
     media_catalog media;
@@ -71,7 +69,7 @@ struct course_view
     probe_status last_probe{};
 };
 
-nlohmann::json sync_status_json(const page_translator& tr, const pages& site, const course_view& v)
+nlohmann::json sync_status_json(const page_translator& tr, const pages& site, const course_page_data& v)
 {
     nlohmann::json out;
     if (v.sync_health) {
@@ -110,7 +108,7 @@ nlohmann::json sync_status_json(const page_translator& tr, const pages& site, co
     return out;
 }
 
-nlohmann::json course_problems_json(const page_translator& tr, const course_view& v)
+nlohmann::json course_problems_json(const page_translator& tr, const course_page_data& v)
 {
     auto out = nlohmann::json::array();
     if (v.sync_health)
@@ -137,7 +135,7 @@ struct video_coverage
     }
 };
 
-void add_course_structure(nlohmann::json& data, const page_translator& tr, const course_view& v)
+void add_course_structure(nlohmann::json& data, const page_translator& tr, const course_page_data& v)
 {
     std::map<std::int64_t, int> videos;
     for (const auto& m : v.media.existing)
@@ -189,7 +187,7 @@ std::string last_access_day(const course& c, const visitor& who)
 
 std::string path_of_course(std::int64_t course_id)
 {
-    return std::string(section) + "/" + std::to_string(course_id);
+    return std::string(courses_path) + "/" + std::to_string(course_id);
 }
 
 std::string unenrolled_page_path(std::int64_t course_id)
@@ -260,7 +258,7 @@ async::task<http::response> admin_courses_page(gateway& g, http::request& reques
     }
     data["connects_any"] = as_owner.can_edit_any();
     data["is_connecting"] = is_connecting || (data["courses"].empty() && waiting.empty());
-    co_return render_admin_page(g, who, section, "admin_courses", std::move(data));
+    co_return render_admin_page(g, who, courses_path, "admin_courses", std::move(data));
 }
 
 namespace {
@@ -272,7 +270,7 @@ async::task<http::response> render_course(
     const auto id = path_id(request, "course_id");
     require_can_view(who, id);
     auto body = [&](db::transaction& tx) {
-        course_view v;
+        course_page_data v;
         v.course = require_course(tx, id, "course");
         v.media = load_media_catalog(tx, v.course);
         v.rules = load_access_rules(tx, id);
@@ -316,7 +314,8 @@ async::task<http::response> render_course(
     data["sweep_seconds"] = v.course.sweep_seconds ? std::to_string(*v.course.sweep_seconds) : std::string();
     data["access_until"] = last_access_day(v.course, who);
     data["wrong"] = wrong;
-    co_return render_admin_page(g, who, section, "admin_course", std::move(data), wrong.empty() ? 200 : 422);
+    co_return render_admin_page(
+        g, who, courses_path, "admin_course", std::move(data), wrong.empty() ? 200 : 422);
 }
 
 } // namespace
@@ -379,7 +378,7 @@ async::task<http::response> change_settings(gateway& g, http::request& request, 
         {{"name", "sweep_seconds"}, {"value", seconds}}, {{"name", "access_until"}, {"value", until}},
         {{"name", "paused"}, {"value", desired.state == "paused" ? "on" : ""}},
         {{"name", "students_losing_access"}, {"value", std::to_string(concerned)}}});
-    co_return render_admin_page(g, who, section, "confirm_earlier_expiry", std::move(data));
+    co_return render_admin_page(g, who, courses_path, "confirm_earlier_expiry", std::move(data));
 }
 
 } // namespace

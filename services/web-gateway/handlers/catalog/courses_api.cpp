@@ -63,7 +63,7 @@ course_settings parse_course_settings(body_reader body, const http::request& req
 }
 
 // Everything of one course, as one transaction saw it.
-struct course_view
+struct course_resource
 {
     web_gateway::course course;
     media_catalog media;
@@ -72,7 +72,7 @@ struct course_view
     std::optional<provider_health> provider;
 };
 
-nlohmann::json lessons_by_module(const course_view& v)
+nlohmann::json lessons_by_module(const course_resource& v)
 {
     std::map<std::int64_t, nlohmann::json> media;
     for (const auto& m : v.media.existing)
@@ -99,7 +99,7 @@ nlohmann::json lesson_summary_json(const lesson& l)
     return {{"lesson_id", l.id}, {"title", l.title}, {"module_title", l.module_title}};
 }
 
-nlohmann::json course_details_json(const course_view& v)
+nlohmann::json course_details_json(const course_resource& v)
 {
     std::set<std::int64_t> with_video;
     for (const auto& m : v.media.existing)
@@ -179,7 +179,7 @@ async::task<http::response> get_course_route(gateway& g, api_call& c)
     const auto id = path_id(c.request, "course_id");
     query_reader(c.request).reject_unread_fields();
     auto body = [&](db::transaction& tx) {
-        course_view v;
+        course_resource v;
         v.course = require_course(tx, id, "course_id");
         v.media = load_media_catalog(tx, v.course);
         v.rules = load_access_rules(tx, id);

@@ -19,7 +19,7 @@
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr std::size_t max_parts = 50;
+constexpr std::size_t max_parts_per_request = 50;
 
 // If `lesson_id` is empty, the row names its lesson.
 media_part parse_media_part(body_reader& row, std::optional<std::int64_t> lesson_id)
@@ -154,7 +154,7 @@ async::task<http::response> put_lesson_media_route(gateway& g, api_call& c)
     const auto lesson_id = path_id(c.request, "lesson_id");
     body_reader body(c.request);
     std::vector<media_part> parts;
-    for (auto& row : body.objects("parts", max_parts))
+    for (auto& row : body.objects("parts", max_parts_per_request))
         parts.push_back(parse_media_part(row, lesson_id));
     c.by.why = body.optional_reason();
     body.reject_unread_fields();

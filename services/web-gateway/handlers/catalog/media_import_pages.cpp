@@ -26,8 +26,6 @@
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr std::string_view section = "/admin/courses";
-
 std::map<std::int64_t, const lesson*> lessons_by_id(const media_catalog& media)
 {
     std::map<std::int64_t, const lesson*> out;
@@ -232,7 +230,7 @@ http::response render_media_diff(gateway& g, const visitor& who, const media_vie
             tr.plural(say("{n} row is unchanged."), say("{n} rows are unchanged."), unchanged);
     data["may_save"] = p.may_save && !p.plan.changed_lessons.empty();
     data["nothing_to_do"] = p.may_save && p.plan.changed_lessons.empty();
-    return render_admin_page(g, who, section, "media_change", std::move(data), p.may_save ? 200 : 422);
+    return render_admin_page(g, who, courses_path, "media_change", std::move(data), p.may_save ? 200 : 422);
 }
 
 // Pasted, or a file.

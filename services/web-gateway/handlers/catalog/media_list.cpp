@@ -20,9 +20,8 @@
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr std::string_view section = "/admin/courses";
 constexpr std::size_t max_listed = 200; // videos of a subscription that belong to no lesson
-constexpr int max_parts = 99;
+constexpr int max_part_number = 99;
 
 std::string subscription_usage_text(const page_translator& tr, const subscription_use& u)
 {
@@ -281,7 +280,7 @@ http::response render_media(gateway& g, const visitor& who, const media_view& v,
         data["has_unattached"] = !data["unattached"].empty();
     }
     const bool is_wrong = !what.error.empty() || (what.edited && !what.edited->error.empty());
-    return render_admin_page(g, who, section, "course_media", std::move(data), is_wrong ? 422 : 200);
+    return render_admin_page(g, who, courses_path, "course_media", std::move(data), is_wrong ? 422 : 200);
 }
 
 async::task<http::response> media_page(gateway& g, http::request& request, const visitor& who)
@@ -314,7 +313,7 @@ async::task<http::response> media_lesson_form(gateway& g, http::request& request
     auto f = submitted_form(request, form::signed_in_limits);
     lesson_videos_input params;
     params.lesson_id = f.id("lesson");
-    for (int part = 0; part <= max_parts; ++part)
+    for (int part = 0; part <= max_part_number; ++part)
         if (auto text = f.text_if_sent(part_field_name(part).c_str()))
             params.entered.emplace(part, std::move(*text));
     f.reject_unread_fields();

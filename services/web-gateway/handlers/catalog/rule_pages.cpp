@@ -24,12 +24,11 @@
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr std::string_view section = "/admin/courses";
 constexpr std::size_t max_listed_people = 200;
 
 std::string rules_page_path(std::int64_t course_id)
 {
-    return std::string(section) + "/" + std::to_string(course_id) + "/rules";
+    return std::string(courses_path) + "/" + std::to_string(course_id) + "/rules";
 }
 
 // A rule as typed in the form: its scope and its name. Without `rule`, the scope inherits the rule of the enclosing
@@ -162,7 +161,7 @@ http::response render_rules(gateway& g, const visitor& who, const rules_view& v,
     }
     data["none_set"] = v.rules.empty();
     add_rule_form_data(data, tr, v, entered, rights_of(who));
-    return render_admin_page(g, who, section, "course_rules", std::move(data), status);
+    return render_admin_page(g, who, courses_path, "course_rules", std::move(data), status);
 }
 
 // A member of the team who may not see students gets only their number.
@@ -214,7 +213,7 @@ http::response render_rule_impact(gateway& g, const visitor& who, const rules_vi
         data["people"].push_back(std::move(one));
     }
     data["more"] = gains.people.size() == max_listed_people;
-    return render_admin_page(g, who, section, "rule_impact", std::move(data));
+    return render_admin_page(g, who, courses_path, "rule_impact", std::move(data));
 }
 
 std::string_view rule_error_message(const request_error& error)

@@ -22,8 +22,8 @@
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr std::size_t max_lessons = 900;    // a form has at most 1024 fields
-constexpr std::size_t max_options = 20'000; // of the whole page: 2 MB
+constexpr std::size_t max_lessons_per_form = 900; // a form has at most 1024 fields
+constexpr std::size_t max_options = 20'000;       // of the whole page: 2 MB
 
 std::string video_option_label(const std::string& code, const std::string& title)
 {
@@ -133,7 +133,7 @@ async::task<http::response> media_choice_page(gateway& g, http::request& request
     data["lessons"] = nlohmann::json::array();
     std::size_t without = 0;
     for (const auto& l : v.media.structure) {
-        if (l.vanished || data["lessons"].size() == max_lessons)
+        if (l.vanished || data["lessons"].size() == max_lessons_per_form)
             continue;
         without += !all.has_video(l.id);
         nlohmann::json one;

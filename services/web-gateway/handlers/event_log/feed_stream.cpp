@@ -9,8 +9,8 @@
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr int page_rows = 500;
-constexpr std::chrono::seconds heartbeat{15};
+constexpr int replay_rows = 500;
+constexpr std::chrono::seconds feed_heartbeat{15};
 // A stream must notice within a second that its reader has left or the server is stopping.
 constexpr std::chrono::milliseconds disconnect_check_interval{500};
 
@@ -57,7 +57,7 @@ async::task<bool> send_pending(client_stream& w)
 async::task<feed_page> read_feed_page(client_stream& w, std::optional<feed_position> up_to)
 {
     const auto permit = co_await w.g.user_limits.event_replays.acquire("log");
-    auto body = [&](db::transaction& tx) { return read_feed(tx, w.from.after, page_rows, up_to); };
+    auto body = [&](db::transaction& tx) { return read_feed(tx, w.from.after, replay_rows, up_to); };
     co_return co_await w.g.db.transact(body);
 }
 
@@ -73,7 +73,7 @@ async::task<bool> send_backlog(client_stream& w, std::optional<feed_position> up
         const bool there = co_await send_pending(w);
         if (!there)
             co_return false;
-        if (page.rows.size() < static_cast<std::size_t>(page_rows))
+        if (page.rows.size() < static_cast<std::size_t>(replay_rows))
             co_return true;
     }
     co_return false;
@@ -109,7 +109,7 @@ async::task<void> send_live(client_stream& w)
             last_sent = last_write = now;
             continue;
         }
-        if (me->items.empty() && now - last_write >= heartbeat) {
+        if (me->items.empty() && now - last_write >= feed_heartbeat) {
             w.from.advance_to(w.g.feed.position()); // nothing up to there was for this client
             const auto bytes = w.cursor_event();
             const bool there = co_await w.out.write(bytes);

@@ -15,7 +15,7 @@ namespace {
 
 // The first event is sent at once; events that follow within this time are batched. With a thousand streams,
 // one write per event would be most of the work.
-constexpr std::chrono::milliseconds batch_window{250};
+constexpr std::chrono::milliseconds api_batch_window{250};
 
 struct stream_params
 {
@@ -126,7 +126,7 @@ async::task<http::response> grant_stream_route(gateway& g, api_call& c)
     out.stream = [&g, filter = params.filter, from, key = c.api_key_hash, who = c.user_id,
                      log = c.request.log](http::stream_writer& writer) -> async::task<void> {
         raw_event_formatter formatter(g, key, who, filter);
-        co_await follow_feed(g, writer, filter, from, formatter, batch_window, log);
+        co_await follow_feed(g, writer, filter, from, formatter, api_batch_window, log);
     };
     co_return out;
 }

@@ -13,6 +13,8 @@
 
 namespace coursegate::web_gateway {
 
+inline constexpr std::string_view courses_path = "/admin/courses";
+inline constexpr std::string_view students_path = "/admin/students";
 // The one page that answers "does it work?".
 inline constexpr std::string_view health_path = "/admin/problems";
 

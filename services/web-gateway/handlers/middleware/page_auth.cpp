@@ -56,7 +56,7 @@ http::response redirect_to_login(const http::request& request)
         comes_back ? "/login?next=" + base::percent_encode(request.target) : "/login", 302);
 }
 
-struct audience
+struct page_audience
 {
     std::vector<std::string_view> roles{}; // any of them is enough; empty: everybody
     bool skips_second_factor = false;      // the second factor may be missing
@@ -78,7 +78,7 @@ struct audience
 };
 
 async::task<http::response> authorize_and_render(gateway& g, http::request& request, const page_handler& u,
-    const request_session& session, const audience& of)
+    const request_session& session, const page_audience& of)
 {
     auto load = [&] { return has_valid_csrf(request, session.who.csrf); };
     const bool is_ours = co_await g.user_limits.parse_body(request, load);
@@ -136,7 +136,7 @@ async::task<http::response> serve_public_page(gateway& g, http::request& request
 }
 
 async::task<http::response> serve_page(
-    gateway& g, http::request& request, const page_handler& u, const audience& of)
+    gateway& g, http::request& request, const page_handler& u, const page_audience& of)
 {
     auto seen_by = reader_of(request);
     std::optional<request_session> session;
@@ -171,7 +171,7 @@ async::task<http::response> serve_page(
     co_return away;
 }
 
-http::handler make_page_handler(gateway& g, audience of, page_handler u)
+http::handler make_page_handler(gateway& g, page_audience of, page_handler u)
 {
     return [&g, u, of = std::move(of)](http::request& request) -> async::task<http::response> {
         auto out = co_await serve_page(g, request, u, of);

@@ -26,9 +26,9 @@
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr std::string_view section = "/admin/analytics";
-constexpr int rows_per_page = 100;
-constexpr int rows_per_chunk = 1000; // of a file
+constexpr std::string_view analytics_path = "/admin/analytics";
+constexpr int analytics_rows_per_page = 100;
+constexpr int analytics_rows_per_chunk = 1000; // of a file
 
 async::task<void> audit_csv_export(
     gateway& g, const actor& by, std::int64_t course_id, const std::string& table)
@@ -114,7 +114,7 @@ private:
         out["has_video"] = l.has_video;
         out["is_stuck"] = l.is_unwatched();
         out["stuck_words"] = l.is_unwatched() ? unwatched_text(l) : std::string();
-        out["passed_path"] = std::string(section) + "/students?course=" + course +
+        out["passed_path"] = std::string(analytics_path) + "/students?course=" + course +
                              "&show=passed&lesson=" + std::to_string(l.lesson_id);
         out["opened_path"] =
             "/admin/grants?course=" + course + "&lesson=" + std::to_string(l.lesson_id) + "&state=confirmed";
@@ -270,8 +270,8 @@ async::task<http::response> analytics_page(gateway& g, http::request& request, c
     if (found.chosen) {
         const auto id = found.chosen->id;
         data = builder.page_json(*found.chosen, found.stats);
-        data["periods"] =
-            site::period_options_json(builder, days, std::string(section) + "?course=" + std::to_string(id));
+        data["periods"] = site::period_options_json(
+            builder, days, std::string(analytics_path) + "?course=" + std::to_string(id));
         data["drop_off"] = drop_off_json(builder, id, found.stats.lessons, found.furthest);
         data["latency"] =
             unlock_latency_json(g.pages, builder, period, found.latency, found.previous_latency);
@@ -283,7 +283,7 @@ async::task<http::response> analytics_page(gateway& g, http::request& request, c
     data["courses"] =
         course_filter_options(found.courses, found.chosen ? std::optional(found.chosen->id) : std::nullopt);
     data["several"] = found.courses.size() > 1;
-    co_return render_admin_page(g, who, section, "analytics", std::move(data));
+    co_return render_admin_page(g, who, analytics_path, "analytics", std::move(data));
 }
 
 async::task<http::response> analytics_csv(gateway& g, http::request& request, const visitor& who)
@@ -341,17 +341,17 @@ async::task<http::response> segment_students_page(gateway& g, http::request& req
             actions = site::audience_actions(tx, who, terms, params.course_id);
         of = require_course(tx, params.course_id, "course");
         lessons = load_course_lessons(tx, params.course_id);
-        return list_segment_students(
-            tx, params.course_id, params.segment, params.lesson_id, params.after, rows_per_page + 1);
+        return list_segment_students(tx, params.course_id, params.segment, params.lesson_id, params.after,
+            analytics_rows_per_page + 1);
     };
     auto found = co_await g.db.snapshot(body);
-    const bool more = drop_extra_row(found, rows_per_page);
+    const bool more = drop_extra_row(found, analytics_rows_per_page);
     nlohmann::json data;
     data["heading"] = segment_heading(builder, params, lessons);
     data["course_id"] = params.course_id;
     data["course_title"] = of.name();
     if (rights_of(who, right::exports).can_view(params.course_id))
-        data["csv"] = std::string(section) + "/students/csv" + segment_query_string(params);
+        data["csv"] = std::string(analytics_path) + "/students/csv" + segment_query_string(params);
     if (!actions.is_null())
         actions["can_download"] = false; // the page's own file has the people without an account, too
     data["audience_actions"] = actions;
@@ -369,9 +369,9 @@ async::task<http::response> segment_students_page(gateway& g, http::request& req
     }
     data["none"] = found.empty();
     if (more)
-        data["further"] = std::string(section) + "/students" + segment_query_string(params) +
+        data["further"] = std::string(analytics_path) + "/students" + segment_query_string(params) +
                           "&after=" + std::to_string(found.back().stepik_user_id);
-    co_return render_admin_page(g, who, section, "analytics_students", std::move(data));
+    co_return render_admin_page(g, who, analytics_path, "analytics_students", std::move(data));
 }
 
 async::task<http::response> segment_students_csv(gateway& g, http::request& request, const visitor& who)
@@ -389,7 +389,7 @@ async::task<http::response> segment_students_csv(gateway& g, http::request& requ
     auto more = [&g, at, csv, of_lesson, seen_by = builder.seen_by]() -> async::task<csv_chunk> {
         auto body = [&](db::transaction& tx) {
             return list_segment_students(
-                tx, at->course_id, at->segment, at->lesson_id, at->after, rows_per_chunk);
+                tx, at->course_id, at->segment, at->lesson_id, at->after, analytics_rows_per_chunk);
         };
         const auto rows = co_await g.db.transact(body);
         csv_chunk out;
@@ -400,7 +400,7 @@ async::task<http::response> segment_students_csv(gateway& g, http::request& requ
                 cells.push_back(format_optional_time(s.passed_before, seen_by));
             out.rows += csv.format_row(cells);
         }
-        out.is_last = rows.size() < static_cast<std::size_t>(rows_per_chunk);
+        out.is_last = rows.size() < static_cast<std::size_t>(analytics_rows_per_chunk);
         if (!rows.empty())
             at->after = rows.back().stepik_user_id;
         co_return out;

@@ -26,9 +26,9 @@
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr std::string_view section = "/admin/audit-log";
-constexpr int rows_per_page = 50;
-constexpr int rows_per_chunk = 1000; // of a file
+constexpr std::string_view audit_log_path = "/admin/audit-log";
+constexpr int audit_rows_per_page = 50;
+constexpr int audit_rows_per_chunk = 1000; // of a file
 
 // What the reader asked to see.
 struct audit_log_params
@@ -149,14 +149,14 @@ async::task<http::response> audit_log_page(gateway& g, http::request& request, c
     site::contact_links actors, targets;
     auto body = [&](db::transaction& tx) {
         courses = list_visible_courses(tx, may);
-        auto out = find_audit_rows(tx, params.filter, params.before, rows_per_page + 1);
+        auto out = find_audit_rows(tx, params.filter, params.before, audit_rows_per_page + 1);
         actors = {tx, who, out, &audit_row::who_id};
         targets = {tx, who, out, &audit_row::target_id};
         return out;
     };
     const auto alone = co_await g.user_limits.acquire_heavy_slot(base::to_string(who.user_id));
     auto rows = co_await g.db.snapshot(body);
-    const bool more = drop_extra_row(rows, rows_per_page);
+    const bool more = drop_extra_row(rows, audit_rows_per_page);
     nlohmann::json data;
     data["courses"] = course_filter_options(courses, params.filter.course_id);
     data["person_asked"] = params.filter.person.value_or("");
@@ -180,10 +180,10 @@ async::task<http::response> audit_log_page(gateway& g, http::request& request, c
     data["of_an_author"] = params.filter.visible_courses.has_value();
     const auto query = params.query_string();
     data["filtered"] = !query.empty();
-    data["csv"] = std::string(section) + "/csv" + (query.empty() ? "" : "?" + query.substr(1));
+    data["csv"] = std::string(audit_log_path) + "/csv" + (query.empty() ? "" : "?" + query.substr(1));
     if (more)
-        data["older"] = std::string(section) + "?before=" + std::to_string(rows.back().id) + query;
-    co_return render_admin_page(g, who, section, "audit_log", std::move(data));
+        data["older"] = std::string(audit_log_path) + "?before=" + std::to_string(rows.back().id) + query;
+    co_return render_admin_page(g, who, audit_log_path, "audit_log", std::move(data));
 }
 
 async::task<http::response> audit_log_csv(gateway& g, http::request& request, const visitor& who)
@@ -204,7 +204,7 @@ async::task<http::response> audit_log_csv(gateway& g, http::request& request, co
     auto at = std::make_shared<audit_log_params>(params);
     auto more = [&g, at, csv, seen_by]() -> async::task<csv_chunk> {
         auto body = [&](db::transaction& tx) {
-            return find_audit_rows(tx, at->filter, at->before, rows_per_chunk);
+            return find_audit_rows(tx, at->filter, at->before, audit_rows_per_chunk);
         };
         const auto rows = co_await g.db.transact(body);
         csv_chunk out;
@@ -212,7 +212,7 @@ async::task<http::response> audit_log_csv(gateway& g, http::request& request, co
             out.rows += csv.format_row({format_date_time(r.at, seen_by), actor_label(r), r.what,
                 target_with_email(r), r.why.value_or(""), r.address.value_or(""), r.before.value_or(""),
                 r.after.value_or(""), r.request_id, r.daemon.value_or("")});
-        out.is_last = rows.size() < static_cast<std::size_t>(rows_per_chunk);
+        out.is_last = rows.size() < static_cast<std::size_t>(audit_rows_per_chunk);
         if (!rows.empty())
             at->before = rows.back().id;
         co_return out;

@@ -20,8 +20,7 @@
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr std::string_view section = "/admin/problems";
-constexpr int max_shown = 200;
+constexpr int max_buyers_shown = 200;
 constexpr int max_imported = 500; // by one press of the button
 
 struct buyer_decision
@@ -84,7 +83,7 @@ async::task<http::response> add_devices_form(gateway& g, http::request& request,
         request_more_devices(tx, by, student.user.id, course_id);
     };
     co_await g.db.transact(body);
-    co_return http::response::redirect(std::string(section) + "?done=devices");
+    co_return http::response::redirect(std::string(health_path) + "?done=devices");
 }
 
 async::task<http::response> external_buyers_page(gateway& g, http::request& request, const visitor& who)
@@ -99,7 +98,7 @@ async::task<http::response> external_buyers_page(gateway& g, http::request& requ
     auto body = [&](db::transaction& tx) {
         title = require_course(tx, course_id, "course").name();
         count = count_external_buyers(tx, scope, course_id);
-        return external_buyers_of(tx, scope, course_id, 0, max_shown);
+        return external_buyers_of(tx, scope, course_id, 0, max_buyers_shown);
     };
     const auto found = co_await g.db.snapshot(body);
     const page_translator tr(g.pages, who);
@@ -131,8 +130,8 @@ async::task<http::response> external_buyers_page(gateway& g, http::request& requ
         one["takes"] = may && b.user_id && b.lessons > 0;
         data["rows"].push_back(std::move(one));
     }
-    data["more"] = count.all > max_shown;
-    co_return render_admin_page(g, who, section, "external_buyers", std::move(data));
+    data["more"] = count.all > max_buyers_shown;
+    co_return render_admin_page(g, who, health_path, "external_buyers", std::move(data));
 }
 
 async::task<http::response> external_buyers_form(gateway& g, http::request& request, const visitor& who)
@@ -154,7 +153,7 @@ async::task<http::response> external_buyers_form(gateway& g, http::request& requ
         import_or_ignore_buyers(tx, by, scope, course_id, d);
     };
     co_await g.db.transact(body);
-    co_return http::response::redirect(std::string(section) + "?done=buyers");
+    co_return http::response::redirect(std::string(health_path) + "?done=buyers");
 }
 
 async::task<http::response> list_external_buyers_route(gateway& g, api_call& c)

@@ -17,11 +17,11 @@
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr auto states =
+constexpr auto grant_state_names =
     std::to_array<std::string_view>({"pending", "requested", "confirmed", "failed", "revoked"});
-constexpr auto causes = std::to_array<std::string_view>(
+constexpr auto grant_cause_names = std::to_array<std::string_view>(
     {"on_pass", "always", "on_enrollment", "with_previous", "after_days", "manual", "entitled", "backfill"});
-static_assert(causes.size() == courses::rule_kinds.size() + 2, "each access rule is a cause");
+static_assert(grant_cause_names.size() == courses::rule_kinds.size() + 2, "each access rule is a cause");
 
 // Rejects an unknown course or lesson: an empty list would wrongly say that nobody has a grant there.
 void require_course_and_lesson(db::transaction& tx, const staff_rights& may, const grant_filter& f)
@@ -60,10 +60,12 @@ async::task<http::response> list_grants_route(gateway& g, api_call& c)
     const auto who = query.text("user");
     filter.lesson_id = query.id("lesson");
     filter.state = query.text("state");
-    if (filter.state && std::find(states.begin(), states.end(), *filter.state) == states.end())
+    if (filter.state && std::find(grant_state_names.begin(), grant_state_names.end(), *filter.state) ==
+                            grant_state_names.end())
         throw invalid("state", "The state must be one of wanted, asked, confirmed, failed, revoked.");
     filter.cause = query.text("cause");
-    if (filter.cause && std::find(causes.begin(), causes.end(), *filter.cause) == causes.end())
+    if (filter.cause && std::find(grant_cause_names.begin(), grant_cause_names.end(), *filter.cause) ==
+                            grant_cause_names.end())
         throw invalid("cause",
             "The cause must be one of on_pass, always, on_enrollment, with_previous, after_days, manual, "
             "backfill, entitled.");

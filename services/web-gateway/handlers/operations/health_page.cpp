@@ -36,7 +36,6 @@
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr std::string_view section = health_path;
 constexpr int max_shown = 200;
 constexpr int max_retried = 500; // grants of one press of the button
 
@@ -309,7 +308,7 @@ async::task<http::response> health_page(gateway& g, http::request& request, cons
     data["has_silent_daemons"] = data.contains("silent_daemons");
     data["nothing_needed"] = !needs_attention && !is_paused;
     data["all_works"] = !needs_attention && !is_paused && data["failures"].empty();
-    co_return render_admin_page(g, who, section, "health", std::move(data));
+    co_return render_admin_page(g, who, health_path, "health", std::move(data));
 }
 
 async::task<http::response> failures_page(gateway& g, http::request& request, const visitor& who)
@@ -349,7 +348,7 @@ async::task<http::response> failures_page(gateway& g, http::request& request, co
     data["course_id"] = cause.course_id;
     data["for"] = cause.needs_action ? "person" : "itself";
     data["raw_reason"] = cause.reason;
-    co_return render_admin_page(g, who, section, "failures", std::move(data));
+    co_return render_admin_page(g, who, health_path, "failures", std::move(data));
 }
 
 // All requests, their audit rows and events are one transaction: a crash before COMMIT requests nothing, and
@@ -367,7 +366,7 @@ async::task<http::response> retry_failed_grants_form(gateway& g, http::request& 
     require_can_repair(who, cause.course_id);
     auto body = [&](db::transaction& tx) { return retry_failed_grants(tx, by, cause); };
     co_await g.db.transact(body);
-    co_return http::response::redirect(std::string(section) + "?done=retried");
+    co_return http::response::redirect(std::string(health_path) + "?done=retried");
 }
 
 // As above.
@@ -387,7 +386,7 @@ async::task<http::response> reconcile_form(gateway& g, http::request& request, c
         request_boomstream_audit(tx, by, course_id, !repairs, budget);
     };
     co_await g.db.transact(body);
-    co_return http::response::redirect(std::string(section) + "?done=audit");
+    co_return http::response::redirect(std::string(health_path) + "?done=audit");
 }
 
 async::task<http::response> list_problems_route(gateway& g, api_call& c)

@@ -32,8 +32,8 @@
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr std::string_view section = "/admin/grants";
-constexpr int rows_per_page = 50;
+constexpr std::string_view grants_path = "/admin/grants";
+constexpr int grants_per_page = 50;
 // With this batching, 200 events a second cost seven database reads.
 constexpr std::chrono::milliseconds batch_window{150};
 // How often a stream sends today's access times.
@@ -46,7 +46,7 @@ struct labeled_value
     std::string_view style = {};
 };
 
-constexpr auto states = std::to_array<labeled_value>({
+constexpr auto grant_state_labels = std::to_array<labeled_value>({
     {"pending", say("pending"), "moving"},
     {"requested", say("requested"), "moving"},
     {"confirmed", say("unlocked"), "open"},
@@ -54,7 +54,7 @@ constexpr auto states = std::to_array<labeled_value>({
     {"revoked", say("locked"), "locked"},
 });
 
-constexpr auto causes = std::to_array<labeled_value>({
+constexpr auto grant_cause_labels = std::to_array<labeled_value>({
     {"on_pass", say("lesson passed")},
     {"always", say("available to everyone")},
     {"on_enrollment", say("enrolled")},
@@ -64,7 +64,7 @@ constexpr auto causes = std::to_array<labeled_value>({
     {"entitled", say("entitled to access")},
     {"backfill", say("for earlier progress")},
 });
-static_assert(causes.size() == courses::rule_kinds.size() + 2, "each access rule is a cause");
+static_assert(grant_cause_labels.size() == courses::rule_kinds.size() + 2, "each access rule is a cause");
 
 template <std::size_t N>
 const labeled_value* find_label(const std::array<labeled_value, N>& labels, std::string_view name)
@@ -113,10 +113,10 @@ grant_list_params parse_grant_list_params(const http::request& request, const vi
     out.filter.lesson_id = query.id("lesson");
     out.filter.student = query.text("student");
     out.filter.state = query.text("state");
-    if (out.filter.state && find_label(states, *out.filter.state) == nullptr)
+    if (out.filter.state && find_label(grant_state_labels, *out.filter.state) == nullptr)
         throw invalid("state", "The state must be one of wanted, asked, confirmed, failed, revoked.");
     out.filter.cause = query.text("cause");
-    if (out.filter.cause && find_label(causes, *out.filter.cause) == nullptr)
+    if (out.filter.cause && find_label(grant_cause_labels, *out.filter.cause) == nullptr)
         throw invalid("cause", "Invalid grant cause.");
     out.day = query.text("day");
     if (out.day) {
@@ -169,13 +169,13 @@ private:
         out["email"] = name.empty() ? std::string() : display_email(g.email);
         out["lesson"] = g.lesson_title.empty() ? std::to_string(g.lesson_id) : g.lesson_title;
         out["course"] = g.course_title.empty() ? std::to_string(g.course_id) : g.course_title;
-        const auto* state = find_label(states, g.state);
+        const auto* state = find_label(grant_state_labels, g.state);
         out["state"] = state != nullptr ? state->style : std::string_view();
         out["state_label"] = state != nullptr ? text(state->text) : g.state;
         out["note"] = g.state == "failed"    ? g.provider_reason.value_or("")
                       : g.state == "revoked" ? g.revoke_reason.value_or("")
                                              : std::string();
-        const auto* cause = find_label(causes, g.cause);
+        const auto* cause = find_label(grant_cause_labels, g.cause);
         out["cause"] = cause != nullptr ? text(cause->text) : g.cause;
         out["caught_up"] = g.priority == "backfill" && g.cause != "backfill"
                                ? text(say("for earlier progress"))
@@ -222,7 +222,7 @@ grants_view load_grants_view(db::transaction& tx, const visitor& who, const gran
     grants_view out;
     out.cursor = to_string(feed_end_cursor(tx));
     out.courses = list_visible_courses(tx, rights_of(who));
-    out.grants = find_grants(tx, w.filter, w.before, rows_per_page + 1);
+    out.grants = find_grants(tx, w.filter, w.before, grants_per_page + 1);
     out.links = {tx, who, out.grants, &live_grant::user_id};
     out.times = load_unlock_latency(tx, w.filter, hours);
     return out;
@@ -357,7 +357,7 @@ async::task<http::response> live_grants_page(gateway& g, http::request& request,
     const auto searcher = params.filter.student ? base::to_string(who.user_id) : std::string();
     const auto alone = co_await g.user_limits.acquire_heavy_slot(searcher);
     auto found = co_await g.db.snapshot(body);
-    const bool more = found.grants.size() > static_cast<std::size_t>(rows_per_page);
+    const bool more = found.grants.size() > static_cast<std::size_t>(grants_per_page);
     if (more)
         found.grants.pop_back();
 
@@ -366,8 +366,8 @@ async::task<http::response> live_grants_page(gateway& g, http::request& request,
     data["none"] = found.grants.empty();
     data["in_detail"] = may.sees_all; // percentiles and stages are for those who run the site
     data["courses"] = course_filter_options(found.courses, params.filter.course_id);
-    data["states"] = filter_options(builder, states, params.filter.state);
-    data["causes"] = filter_options(builder, causes, params.filter.cause);
+    data["states"] = filter_options(builder, grant_state_labels, params.filter.state);
+    data["causes"] = filter_options(builder, grant_cause_labels, params.filter.cause);
     data["student_asked"] = params.filter.student.value_or("");
     data["lesson_asked"] = params.filter.lesson_id ? std::to_string(*params.filter.lesson_id) : std::string();
     data["day_asked"] = params.day.value_or("");
@@ -375,10 +375,10 @@ async::task<http::response> live_grants_page(gateway& g, http::request& request,
     data["filtered"] = !query.empty();
     if (more)
         data["older"] =
-            std::string(section) + "?cursor=" + cursor_after(found.grants.back().grant_id) + query;
+            std::string(grants_path) + "?cursor=" + cursor_after(found.grants.back().grant_id) + query;
     // Only the first page is live.
     if (!params.before) {
-        data["stream"] = std::string(section) + "/stream?from=" + found.cursor + query;
+        data["stream"] = std::string(grants_path) + "/stream?from=" + found.cursor + query;
         const values open{{"n", "{n}"}}; // the script fills in the count
         data["say_new"] = builder.text(say("Show new rows: {n}"), open);
         data["say_heard"] = builder.text(say("New rows: {n}"), open);

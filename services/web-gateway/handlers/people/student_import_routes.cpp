@@ -30,7 +30,6 @@
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr std::string_view section = "/admin/students";
 constexpr int rows_per_batch = 100;
 constexpr int rows_shown = 200; // of each kind; all are in the file
 constexpr int rows_per_chunk = 1000;
@@ -58,7 +57,7 @@ async::task<http::response> render_upload_page(gateway& g, const visitor& who, s
     for (const auto& i : own)
         data["imports"].push_back(formatter.summary_json(i));
     data["any"] = !own.empty();
-    co_return render_admin_page(g, who, section, "import", std::move(data), error.empty() ? 200 : 422);
+    co_return render_admin_page(g, who, students_path, "import", std::move(data), error.empty() ? 200 : 422);
 }
 
 // The uploaded file, or the pasted text.
@@ -328,7 +327,7 @@ async::task<http::response> import_details_page(gateway& g, http::request& reque
             {{"n", std::to_string(rows_shown)}});
     data["cut"] = std::max({refused_rows.size(), known_rows.size(), filling_rows.size(), new_rows.size(),
                       unlinked_rows.size()}) == static_cast<std::size_t>(rows_shown);
-    auto out = render_admin_page(g, who, section, "import_details", std::move(data));
+    auto out = render_admin_page(g, who, students_path, "import_details", std::move(data));
     if (i.state == "running")
         out.headers.set("Refresh", "1"); // shows the progress without a script
     co_return out;

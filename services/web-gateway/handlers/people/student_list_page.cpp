@@ -27,7 +27,6 @@
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr std::string_view section = "/admin/students";
 constexpr int students_per_page = 50;
 
 // "AK" of "Anna Karenina": its first letters, whatever their alphabet.
@@ -198,7 +197,7 @@ async::task<http::response> render_student_list(
     if (found.people.size() > static_cast<std::size_t>(students_per_page)) {
         found.people.pop_back();
         const auto& last = found.people.back();
-        data["more"]["path"] = std::string(section) + contact_filter_query(filter) +
+        data["more"]["path"] = std::string(students_path) + contact_filter_query(filter) +
                                (are_strangers ? "&after=" + std::to_string(*last.stepik_user_id)
                                               : "&cursor=" + cursor_after(*last.user_id));
     }
@@ -219,7 +218,7 @@ async::task<http::response> render_student_list(
     data["newcomer"] = asked.new_stepik_id;
     data["once"] = base::to_string(base::new_uuid());
     co_return render_admin_page(
-        g, who, section, "students", std::move(data), asked.error.empty() ? 200 : 422);
+        g, who, students_path, "students", std::move(data), asked.error.empty() ? 200 : 422);
 }
 
 } // namespace
@@ -236,7 +235,7 @@ async::task<http::response> students_page(gateway& g, http::request& request, co
         asked.new_stepik_id = std::to_string(*number);
     query.reject_unread_fields();
     if (has_new_filter)
-        co_return http::response::redirect(std::string(section) + contact_filter_query(asked.filter));
+        co_return http::response::redirect(std::string(students_path) + contact_filter_query(asked.filter));
     co_return co_await render_student_list(g, who, asked);
 }
 

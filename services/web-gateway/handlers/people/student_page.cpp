@@ -39,7 +39,6 @@
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr std::string_view section = "/admin/students";
 constexpr int timeline_length = 100;
 
 bool may_change_account(const visitor& who, const student_record& s)
@@ -223,7 +222,7 @@ std::string role_label(const page_translator& tr, const role_assignment& r, cons
 }
 
 // Messages shown above the student page, if any.
-struct page_feedback
+struct student_feedback
 {
     std::string error{}; // what was wrong with a form
     std::string done{};
@@ -233,7 +232,7 @@ struct page_feedback
 };
 
 async::task<http::response> render_student_page(
-    gateway& g, const visitor& who, const base::uuid& id, const page_feedback& feedback)
+    gateway& g, const visitor& who, const base::uuid& id, const student_feedback& feedback)
 {
     auto body = [&](db::transaction& tx) { return load_student_page_data(tx, who, id, feedback.lesson); };
     const auto about = co_await g.db.snapshot(body);
@@ -243,7 +242,7 @@ async::task<http::response> render_student_page(
     data["student"] = full_name(u);
     data["contacts"] = student_contact_links_json(tr, about.student);
     if (about.is_summary)
-        co_return render_admin_page(g, who, section, "contact_summary", std::move(data));
+        co_return render_admin_page(g, who, students_path, "contact_summary", std::move(data));
     data.update(contact_notes_json(tr, rights_of(who), about.notes, about.note_courses));
     const bool has_courses = !about.view.courses.empty();
     data["has_courses"] = has_courses;
@@ -310,7 +309,7 @@ async::task<http::response> render_student_page(
     for (const auto& i : about.timeline)
         data["timeline"].push_back(timeline_item_json(tr, i));
     co_return render_admin_page(
-        g, who, section, "student", std::move(data), feedback.error.empty() ? 200 : 422);
+        g, who, students_path, "student", std::move(data), feedback.error.empty() ? 200 : 422);
 }
 
 // The response to a form of this page: the page again, with the error or a success message.
@@ -319,7 +318,7 @@ async::task<http::response> respond_to_student_form(gateway& g, const visitor& w
 {
     if (error.empty())
         co_return http::response::redirect(student_page_path(id) + "?done=1");
-    page_feedback feedback;
+    student_feedback feedback;
     feedback.error = error;
     feedback.lesson = lesson;
     co_return co_await render_student_page(g, who, id, feedback);
@@ -347,13 +346,13 @@ http::response render_access_code_page(gateway& g, const visitor& who, const sto
     data["path"] = student_page_path(base::parse_uuid(data.at("id").get<std::string>()).value());
     if (data.at("code") == "")
         return http::response::redirect(data.at("path").get<std::string>());
-    return render_admin_page(g, who, section, "student_access_code", std::move(data));
+    return render_admin_page(g, who, students_path, "student_access_code", std::move(data));
 }
 
 async::task<http::response> student_page(gateway& g, http::request& request, const visitor& who)
 {
     const auto id = path_uuid(request, "id");
-    page_feedback feedback;
+    student_feedback feedback;
     query_reader query(request);
     feedback.lesson.course_id = query.id("course");
     feedback.lesson.lesson_id = query.id("lesson");
@@ -487,7 +486,7 @@ async::task<http::response> student_account_form(gateway& g, http::request& requ
 async::task<http::response> student_expiry_form(gateway& g, http::request& request, const visitor& who)
 {
     const auto id = path_uuid(request, "id");
-    page_feedback feedback;
+    student_feedback feedback;
     feedback.error =
         co_await catch_form_error_text(g.pages, who, submit_student_expiry(g, request, who, feedback.end));
     if (feedback.error.empty())
@@ -549,7 +548,7 @@ async::task<http::response> find_on_stepik_form(gateway& g, http::request& reque
     };
     co_await g.db.snapshot(body);
     auto search_result = co_await g.checks.stepik.find_students_by_email(app, email);
-    page_feedback feedback;
+    student_feedback feedback;
     feedback.found = std::move(search_result.people);
     if (search_result.error)
         feedback.error = g.pages.text(who.language, problem_message(*search_result.error));

@@ -21,7 +21,7 @@
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr std::size_t max_lessons = 1000;
+constexpr std::size_t max_lessons_per_response = 1000;
 
 // A generated code appears only in this response.
 nlohmann::json created_user_json(const created_user& made)
@@ -180,7 +180,7 @@ async::task<http::response> request_lesson_access_route(gateway& g, api_call& c)
         throw invalid("what", "Must be open or close.");
     params.unlocks = what == "open";
     params.all = body.optional_flag("all").value_or(false);
-    for (const auto lesson : body.optional_integers("lessons", max_lessons))
+    for (const auto lesson : body.optional_integers("lessons", max_lessons_per_response))
         params.lessons.insert(validate_id(lesson, "lessons"));
     c.by.why = body.reason();
     c.by.message_to_student = body.note_for_student();

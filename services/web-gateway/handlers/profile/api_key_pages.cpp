@@ -20,8 +20,8 @@
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr std::string_view section = "/profile/api-keys";
-constexpr std::size_t max_name_length = 100;
+constexpr std::string_view api_keys_path = "/profile/api-keys";
+constexpr std::size_t max_key_name_length = 100;
 constexpr std::array expiry_day_options{30, 90, 365};
 
 std::vector<slices::api_scope> available_scopes(const visitor& who)
@@ -29,7 +29,7 @@ std::vector<slices::api_scope> available_scopes(const visitor& who)
     return allowed_api_scopes(rights_of(who, right::owner).is_staff(), who.teams);
 }
 
-struct page_feedback
+struct api_key_feedback
 {
     std::string error;
     std::string done;
@@ -68,7 +68,7 @@ nlohmann::json key_form_options(const page_translator& tr, const visitor& who)
     return out;
 }
 
-async::task<http::response> render_api_keys_page(gateway& g, const visitor& who, page_feedback feedback)
+async::task<http::response> render_api_keys_page(gateway& g, const visitor& who, api_key_feedback feedback)
 {
     auto body = [&](db::transaction& tx) { return list_api_keys(tx, who.user_id); };
     const auto keys = co_await g.db.transact(body);
@@ -89,7 +89,7 @@ new_api_key parse_new_api_key(form& f, const visitor& who)
     new_api_key out;
     out.user_id = who.user_id;
     out.key_id = base::new_uuid();
-    out.name = validate_line(f.text("name"), "name", max_name_length, 1);
+    out.name = validate_line(f.text("name"), "name", max_key_name_length, 1);
     const auto on_offer = available_scopes(who);
     for (const auto& name : f.checked_boxes("scope-")) {
         const auto is_it = [&name](const slices::api_scope& s) { return s.name == name; };
@@ -108,7 +108,7 @@ new_api_key parse_new_api_key(form& f, const visitor& who)
 
 async::task<http::response> api_keys_page(gateway& g, http::request& request, const visitor& who)
 {
-    page_feedback feedback;
+    api_key_feedback feedback;
     if (request.query.get("revoked"))
         feedback.done = g.pages.text(who.language, say("The API key was revoked and no longer works."));
     co_return co_await render_api_keys_page(g, who, feedback);
@@ -140,7 +140,7 @@ async::task<http::response> create_api_key_form(gateway& g, http::request& reque
         };
         made = co_await g.db.transact(body);
     };
-    page_feedback feedback;
+    api_key_feedback feedback;
     feedback.error = co_await catch_form_error_text(g.pages, who, work());
     if (!feedback.error.empty())
         co_return co_await render_api_keys_page(g, who, feedback);
@@ -156,7 +156,7 @@ async::task<http::response> revoke_api_key_form(gateway& g, http::request& reque
     const auto by = who.as_actor(request);
     auto body = [&](db::transaction& tx) { revoke_api_key(tx, by, who.user_id, key_id); };
     co_await g.db.transact(body);
-    co_return http::response::redirect(std::string(section) + "?revoked=1");
+    co_return http::response::redirect(std::string(api_keys_path) + "?revoked=1");
 }
 
 } // namespace coursegate::web_gateway

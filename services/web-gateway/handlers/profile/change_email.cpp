@@ -22,8 +22,8 @@
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr const char* page_path = "/profile/email";
-constexpr auto link_expired_text =
+constexpr const char* change_email_path = "/profile/email";
+constexpr auto email_change_expired_text =
     say("Your account email is {email}. The link has already been used, is more than an hour old, "
         "or belongs to another account.");
 constexpr auto link_expired_no_email_text =
@@ -33,7 +33,7 @@ constexpr auto email_taken_text =
     say("Another account uses this email address. Sign in to that account or enter a different "
         "address.");
 
-struct page_feedback
+struct email_feedback
 {
     std::string error{};
     std::string done{};
@@ -47,7 +47,7 @@ async::task<email_recipient> load_email_status(gateway& g, const visitor& who)
 }
 
 http::response render_email_page(const gateway& g, const visitor& who, const email_recipient& own,
-    const page_feedback& s, int status = 200)
+    const email_feedback& s, int status = 200)
 {
     nlohmann::json data;
     data["email"] = display_email(who.email);
@@ -103,19 +103,19 @@ bool confirm_email(
 }
 
 // Most often the link was just opened again, so the page shows the account's current email.
-async::task<http::response> link_expired_page(gateway& g, const visitor& who)
+async::task<http::response> email_change_expired_page(gateway& g, const visitor& who)
 {
-    page_feedback feedback;
+    email_feedback feedback;
     feedback.done = is_placeholder_email(who.email)
                         ? g.pages.text(who.language, link_expired_no_email_text)
-                        : g.pages.text(who.language, link_expired_text, {{"email", who.email}});
+                        : g.pages.text(who.language, email_change_expired_text, {{"email", who.email}});
     const auto own = co_await load_email_status(g, who);
     co_return render_email_page(g, who, own, feedback);
 }
 
 http::response email_taken_page(const gateway& g, const visitor& who)
 {
-    return render_message_page(g, reader_of(who), 409, not_changed_text, email_taken_text, page_path);
+    return render_message_page(g, reader_of(who), 409, not_changed_text, email_taken_text, change_email_path);
 }
 
 } // namespace
@@ -124,7 +124,7 @@ async::task<http::response> change_email_page(gateway& g, http::request& request
 {
     if (!g.passwords.can_send_email())
         co_return g.pages.error_page(404, reader_of(who));
-    page_feedback feedback;
+    email_feedback feedback;
     if (request.query.get("changed"))
         feedback.done = g.pages.text(who.language, say("Saved."));
     const auto own = co_await load_email_status(g, who);
@@ -138,7 +138,7 @@ async::task<http::response> change_email_form(gateway& g, http::request& request
     if (!g.passwords.can_send_email())
         co_return g.pages.error_page(404, reader_of(who));
     require_fresh_sign_in(who);
-    page_feedback feedback;
+    email_feedback feedback;
     std::string email;
     try {
         auto f = submitted_form(request);
@@ -188,7 +188,7 @@ async::task<http::response> confirm_email_page(gateway& g, http::request& reques
     auto body = [&](db::transaction& tx) { return find_email_to_verify(tx, who.user_id, hash); };
     const auto email = co_await g.db.transact(body);
     if (!email)
-        co_return co_await link_expired_page(g, who);
+        co_return co_await email_change_expired_page(g, who);
     nlohmann::json data;
     data["token"] = token;
     data["new_email"] = *email;
@@ -209,8 +209,8 @@ async::task<http::response> confirm_email_form(gateway& g, http::request& reques
     try {
         const bool done = co_await g.db.transact(body);
         if (done)
-            co_return http::response::redirect(std::string(page_path) + "?changed=1");
-        co_return co_await link_expired_page(g, who);
+            co_return http::response::redirect(std::string(change_email_path) + "?changed=1");
+        co_return co_await email_change_expired_page(g, who);
     }
     catch (const request_error& error) { // another user got the address after the email was written
         if (error.kind() != error_kind::conflict)

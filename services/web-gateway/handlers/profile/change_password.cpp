@@ -24,7 +24,7 @@
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr const char* page_path = "/profile/password";
+constexpr const char* change_password_path = "/profile/password";
 
 // The page offers an emailed link if emails can reach the person.
 async::task<http::response> render_password_settings(
@@ -101,7 +101,7 @@ async::task<http::response> change_password_form(gateway& g, http::request& requ
         co_return g.pages.error_page(404, reader_of(who));
     if (g.passwords.can_send_email_to(who.email) || is_placeholder_email(who.email))
         co_return g.pages.error_page(403, reader_of(who));
-    require_fresh_sign_in(who, page_path);
+    require_fresh_sign_in(who, change_password_path);
     const auto params = parse_password_change(request);
     const auto complain = [&](std::string_view why) {
         return render_password_settings(g, who, g.pages.text(who.language, why), "", 422);
@@ -147,7 +147,7 @@ async::task<http::response> change_password_form(gateway& g, http::request& requ
         start_session(tx, by, session);
     };
     co_await g.db.transact(body);
-    co_return signed_in_response(token, std::string(page_path) + "?saved=1");
+    co_return signed_in_response(token, std::string(change_password_path) + "?saved=1");
 }
 
 // As password_reset_form, for a signed-in person.
@@ -174,7 +174,7 @@ async::task<http::response> email_password_link_form(gateway& g, http::request& 
         out.headers.set("Retry-After", std::to_string(wait->count()));
         co_return out;
     }
-    co_return http::response::redirect(std::string(page_path) + "?sent=1");
+    co_return http::response::redirect(std::string(change_password_path) + "?sent=1");
 }
 
 // A crash before COMMIT keeps the password. After COMMIT, sending the form again finds no password.
@@ -197,7 +197,7 @@ async::task<http::response> remove_password_form(gateway& g, http::request& requ
             who.language, say("Your password is your only sign-in method. Link an account first."));
         co_return co_await render_password_settings(g, who, std::move(why), "", 409);
     }
-    co_return http::response::redirect(page_path);
+    co_return http::response::redirect(change_password_path);
 }
 
 } // namespace coursegate::web_gateway

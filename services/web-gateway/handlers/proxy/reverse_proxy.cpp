@@ -37,7 +37,7 @@ namespace coursegate::web_gateway {
 namespace {
 
 constexpr std::size_t user_body_limit = 16 * 1024;
-constexpr std::size_t anonymous_body_limit = http::unchecked_body;
+constexpr std::size_t anonymous_proxy_body_limit = http::unchecked_body;
 constexpr std::size_t provider_body_limit = 64 * 1024;
 
 // One route of a daemon.
@@ -342,7 +342,7 @@ std::size_t body_limit_of(const slices::route& r)
         return r.body_limit > 0 ? std::min(r.body_limit, provider_body_limit) : provider_body_limit;
     if (r.body_limit > 0)
         return r.body_limit;
-    return r.open_to == slices::audience::anybody ? anonymous_body_limit : user_body_limit;
+    return r.open_to == slices::audience::anybody ? anonymous_proxy_body_limit : user_body_limit;
 }
 
 http::body_check body_check_for_route(gateway& g, const upstream_route_ptr& to)
@@ -365,7 +365,7 @@ void add_mini_app_routes(gateway& g, const upstream_route_ptr& to, std::vector<h
     const bool is_page = r.method == "GET";
     if (is_page)
         out.push_back({"GET", "/app" + r.path, [&g](http::request& request) { return app_shell(g, request); },
-            anonymous_body_limit});
+            anonymous_proxy_body_limit});
     out.push_back({r.method, (is_page ? "/app/parts" : "/app") + r.path, with_mini_app_auth(g, show),
         body_limit_of(r)});
     out.back().admit = authenticated_body_check(g);

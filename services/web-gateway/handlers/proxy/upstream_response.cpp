@@ -23,7 +23,7 @@ constexpr std::array allowed_response_headers{"Content-Type", "Content-Dispositi
 
 constexpr std::size_t max_buffered_bytes = 256 * 1024;
 constexpr std::size_t max_fragment_bytes = 4 * 1024 * 1024;
-constexpr std::chrono::minutes max_stream_duration{10};
+constexpr std::chrono::minutes max_proxied_stream_duration{10};
 
 http::response copy_status_and_headers(const http::streaming_response& from)
 {
@@ -88,7 +88,7 @@ async::task<void> relay_file(
 async::task<void> relay_event_stream(std::shared_ptr<http::streaming_response> from,
     std::shared_ptr<live_pages::page> of, http::stream_writer& to)
 {
-    const auto ends_at = std::chrono::steady_clock::now() + max_stream_duration;
+    const auto ends_at = std::chrono::steady_clock::now() + max_proxied_stream_duration;
     bool is_read = true;
     if (of) {
         of->on_close = [from] { from->close(); };

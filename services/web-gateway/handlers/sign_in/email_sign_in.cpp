@@ -23,11 +23,11 @@
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr auto wrong_code_text = say("Incorrect verification code. Check the email and try again.");
+constexpr auto wrong_email_code_text = say("Incorrect verification code. Check the email and try again.");
 constexpr auto code_expired_text =
     say("This code has expired. Use the link in the same email or request a new code.");
 constexpr auto code_length_text = say("The verification code has 8 digits.");
-constexpr auto link_expired_text =
+constexpr auto email_link_expired_text =
     say("This link has already been used or is more than an hour old. Request a new one.");
 constexpr auto too_many_emails_text =
     say("If you already received an email, its link is valid for one hour.");
@@ -250,7 +250,7 @@ async::task<http::response> verify_submitted_code(gateway& g, http::request& req
         co_return co_await handle_expired_code(g, request, f);
     log_failed_sign_in(g, request, "email", "wrong", pending->email);
     co_return co_await render_code_page(
-        g, request, *pending, tried.may_try_again ? wrong_code_text : code_expired_text, 422);
+        g, request, *pending, tried.may_try_again ? wrong_email_code_text : code_expired_text, 422);
 }
 
 // ---- The link ----
@@ -264,7 +264,7 @@ async::task<http::response> handle_expired_link(gateway& g, http::request& reque
     if (here)
         co_return uncached_redirect(safe_redirect_path(next));
     log_failed_sign_in(g, request, "email", "refused");
-    co_return sign_in_error_page(g, request, 404, link_expired_text, "", next);
+    co_return sign_in_error_page(g, request, 404, email_link_expired_text, "", next);
 }
 
 async::task<http::response> handle_link_page(gateway& g, http::request& request, const email_form& f)

@@ -5,6 +5,7 @@
 #include "handlers/middleware/sign_in_log.hpp"
 #include "handlers/middleware/step_up_auth.hpp"
 #include "handlers/sign_in/duplicate_account_prompt.hpp"
+#include "handlers/sign_in/linking_texts.hpp"
 #include "handlers/sign_in/oauth_verification.hpp"
 #include "handlers/sign_in/password_hashing.hpp"
 #include "handlers/sign_in/reauthentication.hpp"
@@ -36,7 +37,6 @@
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr auto link_failed_text = say("Could not link account");
 constexpr auto attempt_expired_text =
     say("Sign-in timed out or was started in another window. Please try again.");
 constexpr auto consent_denied_text =
@@ -45,18 +45,12 @@ constexpr auto provider_down_text = say("{method} is not responding. Please try 
 constexpr auto email_exists_text =
     say("An account with the same email address as this {method} account already exists. Sign in with "
         "your usual method, then link {method} in your profile.");
-constexpr auto no_account_text =
-    say("This {method} account is not linked to any user. Sign in another way, then link {method} in "
-        "your profile.");
 constexpr auto linked_to_other_text =
     say("This {method} account is linked to another user. If both accounts are yours, you can merge "
         "them.");
-constexpr auto already_linked_text =
-    say("You have already linked another {method} account. Unlink it first.");
 constexpr auto session_ended_text =
     say("You signed out or switched accounts while linking. Sign in and try again.");
 
-constexpr const char* identities_path = "/profile/identities";
 constexpr const char* widget_path = "/login/telegram/widget";
 
 // "/login/google/callback": google.

@@ -39,8 +39,8 @@ constexpr std::size_t min_password_length = 10; // characters
 constexpr std::size_t max_password_length = 128; // characters
 
 constexpr auto wrong_password_text = say("Incorrect email or password.");
-constexpr auto link_heading = say("Invalid or expired link");
-constexpr auto link_expired_text =
+constexpr auto reset_link_heading = say("Invalid or expired link");
+constexpr auto reset_link_expired_text =
     say("The link has already been used or is more than an hour old. Request a new email.");
 
 http::response not_found_page(const gateway& g, const http::request& request)
@@ -142,7 +142,7 @@ password_candidates load_password_candidates(db::transaction& tx, const attempt_
     return out;
 }
 
-struct attempt_result
+struct password_attempt
 {
     bool is_valid = false;
     bool is_email_verified = false; // by the account that the password matches
@@ -151,10 +151,10 @@ struct attempt_result
 
 // Guesses that were hashed concurrently are counted one after the other. Once the limit is reached, even a right guess
 // is rejected.
-attempt_result finish_password_attempt(db::transaction& tx, const http::request& request,
+password_attempt finish_password_attempt(db::transaction& tx, const http::request& request,
     const std::string& email, const password_candidates& who, new_session session)
 {
-    attempt_result out;
+    password_attempt out;
     const auto s = load_sign_in_state(tx, who.keys, "");
     out.wait = lockout_remaining(s.failures, s.now);
     if (out.wait)
@@ -284,7 +284,7 @@ async::task<http::response> expired_reset_link_page(gateway& g, http::request& r
     if (here)
         co_return http::response::redirect(next.empty() ? "/profile/password" : safe_redirect_path(next));
     log_failed_sign_in(g, request, "password_link", "refused");
-    co_return render_message_page(g, reader_of(request), 404, link_heading, link_expired_text,
+    co_return render_message_page(g, reader_of(request), 404, reset_link_heading, reset_link_expired_text,
         with_next_param("/login/password/email", next));
 }
 

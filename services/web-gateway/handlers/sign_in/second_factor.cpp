@@ -21,7 +21,7 @@
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr const char* page_path = "/profile/second-factor";
+constexpr const char* second_factor_settings_path = "/profile/second-factor";
 
 async::task<http::response> render_two_factor_settings(
     gateway& g, const visitor& who, std::string error, int status = 200)
@@ -83,8 +83,8 @@ http::response render_recovery_codes(
     const auto response = nlohmann::json::parse(made.body);
     for (const auto& code : response.at("codes"))
         data["codes"].push_back({{"code", code}});
-    data["way_on"] =
-        pending_resume_path(request).empty() ? std::string(page_path) : pending_resume_path(request);
+    data["way_on"] = pending_resume_path(request).empty() ? std::string(second_factor_settings_path)
+                                                          : pending_resume_path(request);
     return g.pages.render("recovery_codes", data, reader_of(who));
 }
 
@@ -106,8 +106,8 @@ async::task<http::response> two_factor_settings_page(gateway& g, http::request&,
 // keeps the offer. After COMMIT, sending the form again shows the same codes.
 async::task<http::response> enable_two_factor_form(gateway& g, http::request& request, const visitor& who)
 {
-    require_fresh_sign_in(who, page_path);
-    auto elsewhere = co_await redirect_if_delegated_session(g, who, page_path);
+    require_fresh_sign_in(who, second_factor_settings_path);
+    auto elsewhere = co_await redirect_if_delegated_session(g, who, second_factor_settings_path);
     if (elsewhere)
         co_return std::move(*elsewhere);
     auto f = submitted_form(request);
@@ -136,7 +136,7 @@ async::task<http::response> enable_two_factor_form(gateway& g, http::request& re
     if (fits)
         co_return render_recovery_codes(g, request, who, made);
     if (who.auth.has_factor)
-        co_return http::response::redirect(page_path);
+        co_return http::response::redirect(second_factor_settings_path);
     auto wrong = g.pages.text(who.language,
         say("Incorrect code. Enter the current code from your authenticator app, and check that the "
             "time on your phone is correct."));
@@ -151,7 +151,7 @@ async::task<http::response> regenerate_recovery_codes_form(
     const auto call = form_idempotency_key(who, request, f);
     f.reject_unread_fields();
     if (!who.auth.has_factor)
-        co_return http::response::redirect(page_path);
+        co_return http::response::redirect(second_factor_settings_path);
     const auto by = who.as_actor(request);
     auto body = [&](db::transaction& tx) {
         return run_idempotent(tx, g.keys, call, [&] {

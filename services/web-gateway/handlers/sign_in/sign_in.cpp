@@ -145,7 +145,7 @@ enum class attempt_outcome
     must_wait,
 };
 
-struct attempt_result
+struct access_code_attempt
 {
     attempt_outcome result = attempt_outcome::wrong;
     std::chrono::seconds wait{0};
@@ -188,10 +188,10 @@ bool is_access_code_superseded(const gateway& g, const sign_in_state& s)
 
 // Runs the same statements and the same comparison whether or not the email is known. While the limit is reached, the
 // right code is rejected like a wrong one; otherwise the response would reveal a right guess.
-attempt_result sign_in_with_access_code(
+access_code_attempt sign_in_with_access_code(
     db::transaction& tx, const gateway& g, const http::request& request, attempt a)
 {
-    attempt_result out;
+    access_code_attempt out;
     const auto whose = find_user_by_access_code(tx, g.keys, a.email, a.code);
     auto s = load_sign_in_state(tx, a.keys, a.email, whose);
     if (a.trusted_keys && lockout_remaining(s.failures, s.now)) {
@@ -332,7 +332,7 @@ async::task<http::response> login_form(gateway& g, http::request& request)
     const auto a = make_code_attempt(g, request, t, token);
     try {
         auto mine = co_await begin_throttled_attempt(g, request, a.keys);
-        attempt_result done;
+        access_code_attempt done;
         if (mine.wait) {
             done.result = attempt_outcome::must_wait;
             done.wait = *mine.wait;

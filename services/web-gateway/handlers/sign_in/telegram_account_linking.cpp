@@ -5,6 +5,7 @@
 #include "handlers/middleware/sign_in_log.hpp"
 #include "handlers/middleware/staff_auth.hpp"
 #include "handlers/middleware/step_up_auth.hpp"
+#include "handlers/sign_in/linking_texts.hpp"
 #include "handlers/sign_in/login_protection.hpp"
 #include "handlers/sign_in/oauth_sign_in.hpp"
 #include "handlers/sign_in/password_hashing.hpp"
@@ -35,23 +36,17 @@
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr std::size_t code_digits = 8; // at 50 guesses an hour, trying all takes 200 years
+constexpr std::size_t link_code_digits = 8; // at 50 guesses an hour, trying all takes 200 years
 constexpr std::size_t max_username_length = 64;
 constexpr std::chrono::minutes own_link_ttl{30};
 
-constexpr const char* identities_path = "/profile/identities";
 constexpr const char* confirm_path = "/profile/identities/telegram/confirm";
 
 constexpr auto link_heading = say("Invalid or expired link");
-constexpr auto link_expired_text = say("The link is more than 30 minutes old. Ask the bot for a new one.");
-constexpr auto link_failed_text = say("Could not link account");
-constexpr auto no_account_text =
-    say("This {method} account is not linked to any user. Sign in another way and confirm linking it. "
-        "After that, you can sign in with {method}.");
-constexpr auto linked_to_other_text =
+constexpr auto bot_link_expired_text =
+    say("The link is more than 30 minutes old. Ask the bot for a new one.");
+constexpr auto telegram_linked_to_other_text =
     say("This {method} account is linked to another user. Sign in as that user and unlink it first.");
-constexpr auto already_linked_text =
-    say("You have already linked another {method} account. Unlink it first.");
 
 // ---- What both sides have in common ----
 
@@ -270,7 +265,7 @@ stored_response send_verification_email(db::transaction& tx, const gateway& g, s
     }
     record_sign_in_failure(tx, limits.mailbox);
     record_sign_in_failure(tx, limits.requester);
-    const auto code = base::random_digits(code_digits);
+    const auto code = base::random_digits(link_code_digits);
     const auto reader = find_email_recipient(tx, email);
     const auto until = save_telegram_code(
         tx, telegram_id, reader.can_sign_in ? reader.user_id : std::nullopt, code_hmac(g, telegram_id, code));
@@ -288,13 +283,14 @@ http::response redirect_after_linking(const std::string& next)
 }
 
 // A person whose Telegram is already linked goes on: most often the page was just opened again.
-async::task<http::response> link_expired_page(gateway& g, const visitor& who, const std::string& next)
+async::task<http::response> bot_link_expired_page(gateway& g, const visitor& who, const std::string& next)
 {
     auto body = [&](db::transaction& tx) { return list_identities(tx, who.user_id); };
     const auto linked = co_await g.db.transact(body);
     if (linked.contains(identity_provider::telegram))
         co_return redirect_after_linking(next);
-    co_return render_message_page(g, reader_of(who), 404, link_heading, link_expired_text, identities_path);
+    co_return render_message_page(
+        g, reader_of(who), 404, link_heading, bot_link_expired_text, identities_path);
 }
 
 } // namespace
@@ -435,7 +431,7 @@ async::task<http::response> confirm_telegram_page(gateway& g, http::request& req
     auto body = [&](db::transaction& tx) { return find_telegram_by_page_token(tx, hash); };
     const auto telegram = co_await g.db.transact(body);
     if (!telegram)
-        co_return co_await link_expired_page(g, who, next);
+        co_return co_await bot_link_expired_page(g, who, next);
     nlohmann::json data;
     data["token"] = token;
     data["next"] = next.empty() ? next : safe_redirect_path(next);
@@ -467,11 +463,11 @@ async::task<http::response> confirm_telegram_form(gateway& g, http::request& req
     };
     const auto done = co_await g.db.transact(body);
     if (!done)
-        co_return co_await link_expired_page(g, who, next);
+        co_return co_await bot_link_expired_page(g, who, next);
     if (*done == link_result::linked || *done == link_result::already_linked)
         co_return redirect_after_linking(next);
     co_return render_message_page(g, reader_of(who), 409, link_failed_text,
-        *done == link_result::linked_to_other_user ? linked_to_other_text : already_linked_text,
+        *done == link_result::linked_to_other_user ? telegram_linked_to_other_text : already_linked_text,
         identities_path, title_of(identity_provider::telegram));
 }
 

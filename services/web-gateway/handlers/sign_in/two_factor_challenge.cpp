@@ -39,7 +39,7 @@ http::response render_challenge_page(
     return g.pages.render("two_factor_challenge", data, reader_of(who), status);
 }
 
-struct attempt_result
+struct second_factor_attempt
 {
     bool is_valid = false;
     std::optional<std::chrono::seconds> wait{};
@@ -62,10 +62,10 @@ bool verify_second_factor(
 
 // A lock serialises the attempts, so a hundred at once count like a hundred in a row. A caller who gets here has
 // passed the first factor, so the last allowed failure notifies the owner.
-attempt_result attempt_second_factor(db::transaction& tx, const gateway& g, const visitor& who,
+second_factor_attempt attempt_second_factor(db::transaction& tx, const gateway& g, const visitor& who,
     const actor& by, const attempt_keys& keys, const std::string& entered)
 {
-    attempt_result out;
+    second_factor_attempt out;
     const auto s = load_sign_in_state(tx, keys, "");
     out.is_valid = just_passed_second_factor(tx, who.session_id); // the form was sent twice
     if (out.is_valid)

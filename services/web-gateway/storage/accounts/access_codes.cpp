@@ -16,7 +16,7 @@ constexpr db::statement select_has_code{"accounts.has_first_code",
     " and coalesce(first_code_until > now(), true)"};
 
 // The newest first: a code that its creator chose opens that account, and is no guess at an older one.
-constexpr db::statement select_codes{"accounts.first_codes_of_email", R"(
+constexpr db::statement select_access_codes{"accounts.first_codes_of_email", R"(
     select u.id, coalesce(u.first_code_hmac, '') as kept from (select) one left join accounts.users u
       on lower(u.email) = lower($1) and coalesce(u.first_code_until > now(), true) order by u.id desc)"};
 
@@ -59,7 +59,7 @@ bool verify_access_code(const base::keyring& keys, const base::uuid& user_id, co
 std::optional<base::uuid> find_user_by_access_code(
     db::transaction& tx, const base::keyring& keys, const std::string& email, const base::secret& entered)
 {
-    for (const auto& r : tx.exec(select_codes, email)) {
+    for (const auto& r : tx.exec(select_access_codes, email)) {
         const auto id = db::get_optional<base::uuid>(r, "id");
         if (verify_access_code(keys, id.value_or(base::uuid{}), entered, db::get_bytes(r, "kept")))
             return id;

@@ -10,7 +10,7 @@
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr db::statement select_recipient{"accounts.find_reader", R"(
+constexpr db::statement select_account_recipient{"accounts.find_reader", R"(
     select coalesce($3, email) as email, coalesce($4, locale) as language from accounts.users
     where id = $1 and (deleted_at is null or $2::boolean) and coalesce($3, email) not like '%.invalid')"};
 
@@ -19,7 +19,7 @@ constexpr db::statement select_email{
 
 constexpr std::chrono::hours link_email_ttl{1};
 
-base::encryption_context encryption_context(const std::string& email_id)
+base::encryption_context email_encryption_context(const std::string& email_id)
 {
     return {"accounts.mail_queue", "secret_ciphertext", email_id};
 }
@@ -31,7 +31,7 @@ void queue_account_email(db::transaction& tx, const base::keyring& keys, const b
     const std::optional<std::string>& language, const std::string& source)
 {
     const bool lists_changes = kind == security_alert_email_kind; // also sent for a deleted account
-    const auto reader = tx.exec(select_recipient, user_id, lists_changes, to, language);
+    const auto reader = tx.exec(select_account_recipient, user_id, lists_changes, to, language);
     if (reader.empty())
         return;
     mail::queued_email out;
@@ -43,7 +43,7 @@ void queue_account_email(db::transaction& tx, const base::keyring& keys, const b
     out.language = db::get<std::string>(reader[0], "language");
     const auto id = base::to_string(out.id);
     if (token)
-        out.secret_ciphertext = keys.encrypt(encryption_context(id), *token);
+        out.secret_ciphertext = keys.encrypt(email_encryption_context(id), *token);
     if (token && !lists_changes)
         out.until = base::now() + link_email_ttl;
     mail::enqueue(tx, out);
@@ -68,7 +68,7 @@ void queue_sign_in_email(db::transaction& tx, const base::keyring& keys, const s
     out.source = source;
     out.language = language;
     const auto id = base::to_string(out.id);
-    out.secret_ciphertext = keys.encrypt(encryption_context(id), secret);
+    out.secret_ciphertext = keys.encrypt(email_encryption_context(id), secret);
     out.until = base::now() + link_email_ttl;
     mail::enqueue(tx, out);
 }
@@ -78,7 +78,7 @@ base::secret decrypt_email_token(const base::keyring& keys, const mail::queued_e
     if (l.secret_ciphertext.empty())
         return {};
     const auto id = base::to_string(l.id);
-    auto token = keys.decrypt(encryption_context(id), l.secret_ciphertext);
+    auto token = keys.decrypt(email_encryption_context(id), l.secret_ciphertext);
     if (!token.has_value())
         throw std::runtime_error("could not decrypt the queued email with SECRET_KEY");
     return std::move(*token);

@@ -30,7 +30,7 @@ constexpr db::statement insert_key{"accounts.create_api_key",
     "insert into accounts.api_keys (key_id, user_id, name, hint, key_hash, scopes, expires_at)"
     " values ($1, $2, $3, $4, $5, $6, now() + make_interval(days => $7))"};
 
-constexpr db::statement select_own{"accounts.api_keys_of", R"(
+constexpr db::statement select_own_api_keys{"accounts.api_keys_of", R"(
     select key_id, name, hint, scopes, created_at, expires_at, last_used_at,
       coalesce(expires_at <= now(), false) as expired
     from accounts.api_keys where user_id = $1 order by key_id desc)"};
@@ -95,7 +95,7 @@ void create_api_key(db::transaction& tx, const actor& by, const new_api_key& k)
 std::vector<listed_api_key> list_api_keys(db::transaction& tx, const base::uuid& user_id)
 {
     std::vector<listed_api_key> out;
-    for (const auto& r : tx.exec(select_own, user_id)) {
+    for (const auto& r : tx.exec(select_own_api_keys, user_id)) {
         auto k = db::read<listed_api_key>(r);
         k.scopes = read_scopes(r);
         out.push_back(std::move(k));

@@ -7,21 +7,21 @@
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr db::statement insert_link{"accounts.remember_email_link",
+constexpr db::statement insert_verification_link{"accounts.remember_email_link",
     "insert into accounts.email_links (token_hash, user_id, email, expires_at)"
     " values ($1, $2, $3, now() + make_interval(mins => $4))"};
 
-constexpr db::statement select_link{"accounts.email_of_link",
+constexpr db::statement select_verification_link{"accounts.email_of_link",
     "select email from accounts.email_links where token_hash = $1 and user_id = $2 and expires_at > now()"};
 
-constexpr db::statement consume_link{"accounts.take_email_link",
+constexpr db::statement consume_verification_link{"accounts.take_email_link",
     "delete from accounts.email_links where token_hash = $1 and user_id = $2 and expires_at > now()"
     " returning email"};
 
-constexpr db::statement delete_links{
+constexpr db::statement delete_verification_links{
     "accounts.delete_email_links", "delete from accounts.email_links where user_id = $1"};
 
-constexpr db::statement purge_links{"accounts.purge_email_links",
+constexpr db::statement delete_old_verification_links{"accounts.purge_email_links",
     "delete from accounts.email_links where token_hash in"
     " (select token_hash from accounts.email_links where expires_at < now() limit $1)"};
 
@@ -69,21 +69,22 @@ std::optional<std::string> read_optional_email(const pqxx::result& rows)
 void save_email_link(
     db::transaction& tx, const base::uuid& user_id, const std::string& email, const std::string& token_hash)
 {
-    tx.exec(insert_link, db::bytea_param(token_hash), user_id, email, email_link_ttl.count());
+    tx.exec(insert_verification_link, db::bytea_param(token_hash), user_id, email, email_link_ttl.count());
 }
 
 std::optional<std::string> find_email_to_verify(
     db::transaction& tx, const base::uuid& user_id, const std::string& token_hash)
 {
-    return read_optional_email(tx.exec(select_link, db::bytea_param(token_hash), user_id));
+    return read_optional_email(tx.exec(select_verification_link, db::bytea_param(token_hash), user_id));
 }
 
 std::optional<std::string> consume_email_link(
     db::transaction& tx, const base::uuid& user_id, const std::string& token_hash)
 {
-    auto email = read_optional_email(tx.exec(consume_link, db::bytea_param(token_hash), user_id));
+    auto email =
+        read_optional_email(tx.exec(consume_verification_link, db::bytea_param(token_hash), user_id));
     if (email)
-        tx.exec(delete_links, user_id);
+        tx.exec(delete_verification_links, user_id);
     return email;
 }
 
@@ -127,7 +128,7 @@ bool disable_email_sign_in(db::transaction& tx, const base::uuid& user_id)
 
 int purge_email_links(db::transaction& tx, int limit)
 {
-    return static_cast<int>(tx.exec(purge_links, limit).affected_rows());
+    return static_cast<int>(tx.exec(delete_old_verification_links, limit).affected_rows());
 }
 
 } // namespace coursegate::web_gateway

@@ -76,7 +76,7 @@ constexpr db::statement end_keys{"accounts.end_others_keys",
     "delete from accounts.api_keys where user_id = $1 and created_at < coalesce($2::timestamptz, 'infinity')"};
 
 // The holder of a delegated session may be its issuer, who must not get the ID's other courses.
-constexpr db::statement restrict_stepik_id{"accounts.confine_lent_stepik_id", R"(
+constexpr db::statement restrict_delegated_stepik_id{"accounts.confine_lent_stepik_id", R"(
     update accounts.users set stepik_courses = accounts.author_course_scope($2), updated_at = now()
     where id = $1 and stepik_user_id is not null and stepik_courses is null returning stepik_user_id)"};
 
@@ -140,7 +140,7 @@ std::vector<std::string> revoke_earlier_methods(db::transaction& tx, const actor
     end("password", end_password);
     end("api_keys", end_keys);
     if (before.delegated_by && proof.method != name_of(identity_provider::stepik))
-        for (const auto& r : tx.exec(restrict_stepik_id, user_id, *before.delegated_by))
+        for (const auto& r : tx.exec(restrict_delegated_stepik_id, user_id, *before.delegated_by))
             publish_account_linked(tx, by, user_id, db::get<std::int64_t>(r, "stepik_user_id"));
     if (!displaces_owner && !ended.empty())
         notify();

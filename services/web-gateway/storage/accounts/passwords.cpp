@@ -27,17 +27,17 @@ constexpr db::statement lock_hash{"accounts.hold_password",
 constexpr db::statement update_hash{"accounts.renew_password_hash",
     "update accounts.password_hashes set hash = $3 where user_id = $1 and hash = $2"};
 
-constexpr db::statement insert_link{"accounts.remember_password_link",
+constexpr db::statement insert_reset_link{"accounts.remember_password_link",
     "insert into accounts.password_links (token_hash, user_id, expires_at)"
     " select $1, id, now() + make_interval(mins => $3) from accounts.users where id = $2"};
 
-constexpr db::statement select_link{"accounts.owner_of_password_link",
+constexpr db::statement select_reset_link{"accounts.owner_of_password_link",
     "select user_id from accounts.password_links where token_hash = $1 and expires_at > now()"};
 
-constexpr db::statement consume_link{"accounts.take_password_link",
+constexpr db::statement consume_reset_link{"accounts.take_password_link",
     "delete from accounts.password_links where token_hash = $1 and expires_at > now() returning user_id"};
 
-constexpr db::statement delete_links{"accounts.delete_password_links", R"(with mailed as (
+constexpr db::statement delete_reset_links{"accounts.delete_password_links", R"(with mailed as (
     delete from accounts.sign_in_links where user_id = $1 and signed_in_by = 'mail_link'),
     letters as (delete from accounts.email_sign_ins where used_at is null
       and lower(email) = (select lower(email) from accounts.users where id = $1 and email_verified_at is not null))
@@ -47,16 +47,16 @@ constexpr db::statement upsert_hash{"accounts.set_password",
     "insert into accounts.password_hashes (user_id, hash) values ($1, $2)"
     " on conflict (user_id) do update set hash = $2, set_at = now() returning xmax <> 0 as had_one"};
 
-constexpr db::statement lock_user{
+constexpr db::statement lock_password_owner{
     "accounts.lock_password_owner", "select 1 from accounts.users where id = $1 for update"};
 
 constexpr db::statement delete_hash{
     "accounts.remove_password", "delete from accounts.password_hashes where user_id = $1 returning user_id"};
 
-constexpr db::statement end_sessions{"accounts.end_sessions_by_password",
+constexpr db::statement end_password_sessions{"accounts.end_sessions_by_password",
     "delete from accounts.sessions where user_id = $1 and signed_in_by = 'password'"};
 
-constexpr db::statement purge_links{"accounts.purge_password_links",
+constexpr db::statement delete_old_reset_links{"accounts.purge_password_links",
     "delete from accounts.password_links where token_hash in"
     " (select token_hash from accounts.password_links where expires_at < now() limit $1)"};
 
@@ -94,25 +94,25 @@ void update_password_hash(
 
 void save_password_link(db::transaction& tx, const base::uuid& user_id, const std::string& token_hash)
 {
-    tx.exec(insert_link, db::bytea_param(token_hash), user_id, password_link_ttl.count());
+    tx.exec(insert_reset_link, db::bytea_param(token_hash), user_id, password_link_ttl.count());
 }
 
 std::optional<base::uuid> find_password_link_owner(db::transaction& tx, const std::string& token_hash)
 {
-    return read_optional_user_id(tx.exec(select_link, db::bytea_param(token_hash)));
+    return read_optional_user_id(tx.exec(select_reset_link, db::bytea_param(token_hash)));
 }
 
 std::optional<base::uuid> consume_password_link(db::transaction& tx, const std::string& token_hash)
 {
-    const auto user_id = read_optional_user_id(tx.exec(consume_link, db::bytea_param(token_hash)));
+    const auto user_id = read_optional_user_id(tx.exec(consume_reset_link, db::bytea_param(token_hash)));
     if (user_id)
-        tx.exec(delete_links, *user_id);
+        tx.exec(delete_reset_links, *user_id);
     return user_id;
 }
 
 void delete_password_links(db::transaction& tx, const base::uuid& user_id)
 {
-    tx.exec(delete_links, user_id);
+    tx.exec(delete_reset_links, user_id);
 }
 
 void set_password(db::transaction& tx, const actor& by, const base::uuid& user_id, const std::string& hash)
@@ -132,15 +132,15 @@ remove_password_result remove_password(
 {
     // Lock the user: if two methods are removed at once, the second removal must see that its method is the
     // last.
-    tx.exec(lock_user, user_id);
+    tx.exec(lock_password_owner, user_id);
     if (!password_hash_of(tx, user_id))
         return remove_password_result::not_set;
     if (!others())
         return remove_password_result::last_method;
     queue_security_alert(tx, user_id, security_change::changed, texts::say("Password removed"));
     tx.exec(delete_hash, user_id);
-    tx.exec(delete_links, user_id);
-    const auto ended = static_cast<int>(tx.exec(end_sessions, user_id).affected_rows());
+    tx.exec(delete_reset_links, user_id);
+    const auto ended = static_cast<int>(tx.exec(end_password_sessions, user_id).affected_rows());
     write_audit(tx, by, "password.remove", audit_user_name(user_id), nullptr, {{"sessions_ended", ended}});
     return remove_password_result::removed;
 }
@@ -152,7 +152,7 @@ void force_remove_password(db::transaction& tx, const base::uuid& user_id)
 
 int purge_password_links(db::transaction& tx, int limit)
 {
-    return static_cast<int>(tx.exec(purge_links, limit).affected_rows());
+    return static_cast<int>(tx.exec(delete_old_reset_links, limit).affected_rows());
 }
 
 } // namespace coursegate::web_gateway

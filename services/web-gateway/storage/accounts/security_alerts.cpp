@@ -32,7 +32,7 @@ constexpr db::statement take_due{"accounts.take_due", R"(
       order by due_at limit 1 for update skip locked)
     returning notification_id, user_id, email, language, changes::text as changes)"};
 
-constexpr db::statement delete_old{"accounts.delete_old",
+constexpr db::statement delete_old_security_alerts{"accounts.delete_old",
     "delete from accounts.security_alerts where notification_id in (select notification_id from accounts.security_alerts"
     " where notified_at < now() - interval '1 day' limit $1)"};
 
@@ -82,7 +82,7 @@ std::vector<input::error_message> parse_security_changes(std::string_view messag
 
 int purge_security_alerts(db::transaction& tx, int limit)
 {
-    return static_cast<int>(tx.exec(delete_old, limit).affected_rows());
+    return static_cast<int>(tx.exec(delete_old_security_alerts, limit).affected_rows());
 }
 
 } // namespace coursegate::web_gateway

@@ -65,7 +65,7 @@ constexpr db::statement init_time_zone{"accounts.init_time_zone", R"(
     update accounts.users set time_zone = $2, time_zone_known = true
     where id = (select user_id from accounts.sessions where session_id = $1) and not time_zone_known)"};
 
-constexpr db::statement select_own{"accounts.sessions_of", R"(
+constexpr db::statement select_own_sessions{"accounts.sessions_of", R"(
     select * from accounts.sessions where user_id = $1 and expires_at > now()
     order by last_seen_at desc, session_id desc)"};
 
@@ -164,7 +164,7 @@ void touch_session(db::transaction& tx, const base::uuid& session_id)
 
 std::vector<listed_session> list_sessions(db::transaction& tx, const base::uuid& user_id)
 {
-    return db::read_all<listed_session>(tx.exec(select_own, user_id));
+    return db::read_all<listed_session>(tx.exec(select_own_sessions, user_id));
 }
 
 std::vector<listed_session> list_sessions(

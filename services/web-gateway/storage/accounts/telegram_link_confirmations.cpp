@@ -31,7 +31,7 @@ constexpr db::statement select_offered{"accounts.offered_accounts", R"(
     from unnest($1::uuid[]) with ordinality as named (id, nth) join accounts.users u using (id)
     left join accounts.users m on m.id = substring(u.created_by, '^user/([0-9a-f-]{36})$')::uuid order by nth)"};
 
-constexpr db::statement delete_old_questions{"accounts.purge_telegram_link_confirmations",
+constexpr db::statement delete_old_confirmations{"accounts.purge_telegram_link_confirmations",
     "delete from accounts.telegram_link_confirmations where telegram_id in"
     " (select telegram_id from accounts.telegram_link_confirmations where expires_at < now() limit $1)"};
 
@@ -66,7 +66,7 @@ std::vector<link_candidate> load_link_candidates(db::transaction& tx, const std:
 
 int purge_link_confirmations(db::transaction& tx, int limit)
 {
-    return static_cast<int>(tx.exec(delete_old_questions, limit).affected_rows());
+    return static_cast<int>(tx.exec(delete_old_confirmations, limit).affected_rows());
 }
 
 } // namespace coursegate::web_gateway

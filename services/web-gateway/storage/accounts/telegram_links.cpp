@@ -46,13 +46,13 @@ constexpr db::statement count_attempt{"accounts.try_telegram_code", R"(
 constexpr db::statement delete_code{
     "accounts.delete_code", "delete from accounts.telegram_codes where telegram_id = $1"};
 
-constexpr db::statement delete_codes{
+constexpr db::statement delete_link_codes{
     "accounts.delete_codes", "delete from accounts.telegram_codes where user_id = $1"};
 
 constexpr db::statement select_any_phone{"accounts.has_phones",
     "select exists (select 1 from accounts.users where phone is not null) as there_are"};
 
-constexpr db::statement purge_links{"accounts.purge_telegram_links",
+constexpr db::statement delete_old_telegram_links{"accounts.purge_telegram_links",
     "delete from accounts.telegram_links where token_hash in"
     " (select token_hash from accounts.telegram_links where expires_at < now() limit $1)"};
 
@@ -142,7 +142,7 @@ bool any_user_has_phone(db::transaction& tx)
 
 void delete_telegram_codes(db::transaction& tx, const base::uuid& user_id)
 {
-    tx.exec(delete_codes, user_id);
+    tx.exec(delete_link_codes, user_id);
 }
 
 void delete_telegram_links(db::transaction& tx, const base::uuid& user_id)
@@ -153,7 +153,7 @@ void delete_telegram_links(db::transaction& tx, const base::uuid& user_id)
 
 int purge_telegram_links(db::transaction& tx, int limit)
 {
-    return static_cast<int>(tx.exec(purge_links, limit).affected_rows());
+    return static_cast<int>(tx.exec(delete_old_telegram_links, limit).affected_rows());
 }
 
 int purge_telegram_codes(db::transaction& tx, int limit)

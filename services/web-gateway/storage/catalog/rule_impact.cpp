@@ -15,7 +15,7 @@ namespace {
 
 constexpr int people_batch_size = 2000;
 
-constexpr db::statement select_people{"gains.people", R"(
+constexpr db::statement select_people_for_preview{"gains.people", R"(
     with page as (select id, email, first_name, last_name,
         case when stepik_courses is null or $1 = any (stepik_courses) then stepik_user_id end as stepik_user_id
       from accounts.users
@@ -88,7 +88,7 @@ rule_impact compute_rule_impact(db::transaction& tx, const course& c, const medi
     rule_impact out;
     std::optional<base::uuid> last;
     for (;;) {
-        const auto rows = tx.exec(select_people, c.id, last, people_batch_size);
+        const auto rows = tx.exec(select_people_for_preview, c.id, last, people_batch_size);
         for (const auto& r : rows) {
             const auto who = read_student_status(r, positions);
             auto gained = newly_unlocked_lessons(sold, old_terms, new_terms, who, now);

@@ -39,7 +39,7 @@ constexpr db::statement select_unsettled{"accounts.feed_is_unsettled",
 
 constexpr db::statement select_end{"accounts.feed_end", "select pg_current_snapshot()::text as snapshot"};
 
-constexpr db::statement select_since{"accounts.feed_since",
+constexpr db::statement select_feed_since{"accounts.feed_since",
     "select xid, seq - 1 as seq from accounts.event_log where recorded_at >= $1 order by xid, seq limit 1"};
 
 constexpr db::statement select_events_about{"accounts.events_about", R"(
@@ -48,7 +48,7 @@ constexpr db::statement select_events_about{"accounts.events_about", R"(
       and (course_id = $1 or course_id is null) and (lesson_id = $2 or lesson_id is null)
     order by seq desc limit $5)"};
 
-constexpr db::statement delete_old{"accounts.purge_feed",
+constexpr db::statement delete_old_feed{"accounts.purge_feed",
     "delete from accounts.event_log where seq in (select seq from accounts.event_log"
     " where recorded_at < now() - interval '30 days' order by recorded_at limit $1)"};
 
@@ -126,7 +126,7 @@ feed_cursor feed_end_cursor(db::transaction& tx)
 feed_cursor feed_cursor_since(db::transaction& tx, base::time_point since)
 {
     auto end = feed_end_cursor(tx); // read first: a commit in between then lies after this cursor
-    const auto rows = tx.exec(select_since, since);
+    const auto rows = tx.exec(select_feed_since, since);
     if (rows.empty())
         return end;
     feed_cursor out;
@@ -151,7 +151,7 @@ std::vector<trail_event> recent_student_events(db::transaction& tx, std::int64_t
 
 int purge_feed(db::transaction& tx, int limit)
 {
-    return static_cast<int>(tx.exec(delete_old, limit).affected_rows());
+    return static_cast<int>(tx.exec(delete_old_feed, limit).affected_rows());
 }
 
 } // namespace coursegate::web_gateway

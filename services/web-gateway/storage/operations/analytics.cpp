@@ -14,7 +14,7 @@ BOOST_DESCRIBE_STRUCT(
 
 namespace {
 
-constexpr db::statement select_people{"learning.count_people", R"(
+constexpr db::statement count_course_people{"learning.count_people", R"(
     select count(*)::int as enrolled,
       count(*) filter (where last_viewed > now() - interval '7 days')::int as active,
       (select count(distinct user_id)::int from accounts.v_course_students s where course_id = $1 and not is_enrolled
@@ -46,7 +46,7 @@ constexpr db::statement select_lessons{"learning.count_lessons", R"(
 
 // Counts the same people. Nothing is open when access has ended. A student may have several grants of a lesson;
 // ORDER BY has them dropped in the order of the index, without a hash table.
-constexpr db::statement select_opened{"access.count_opened_lessons", R"(
+constexpr db::statement count_unlocked_lessons{"access.count_opened_lessons", R"(
     with others as materialized (select u.id as user_id from learning.v_enrollments e join accounts.users u using (stepik_user_id)
       where e.course_id = $1 and (e.left_at is not null or e.is_teacher)
         and (e.is_teacher or not exists (select from accounts.v_course_students t where t.course_id = $1 and t.user_id = u.id)))
@@ -56,7 +56,7 @@ constexpr db::statement select_opened{"access.count_opened_lessons", R"(
     from learning.v_structure s where s.course_id = $1 and not s.vanished
       and not exists (select from catalog.courses c where c.course_id = $1 and c.access_until <= now()))"};
 
-constexpr db::statement select_days{"access.grants_per_day", R"(
+constexpr db::statement select_grants_per_day{"access.grants_per_day", R"(
     select width_bucket(confirmed_at, $2::timestamptz[]) as nth, count(*)::int as grants
     from access.v_grants where course_id = $1 and confirmed_at >= ($2::timestamptz[])[1] and confirmed_at < $3
     group by nth)"};
@@ -89,11 +89,6 @@ constexpr db::statement select_furthest{"learning.furthest_lessons", R"(
       and (u.stepik_courses is null or $1 = any (u.stepik_courses))
     group by 1)"};
 
-db::param timestamps_param(const std::vector<base::time_point>& all)
-{
-    return db::timestamp_array({all.begin(), all.end()});
-}
-
 } // namespace
 
 int course_stats::opened() const
@@ -105,12 +100,12 @@ int course_stats::opened() const
 course_stats load_course_stats(db::transaction& tx, std::int64_t course_id)
 {
     course_stats out;
-    const auto people_row = tx.exec(select_people, course_id)[0];
+    const auto people_row = tx.exec(count_course_people, course_id)[0];
     out.enrolled = db::get<int>(people_row, "enrolled");
     out.students = out.enrolled + db::get<int>(people_row, "not_enrolled");
     out.active = db::get<int>(people_row, "active");
     std::map<std::int64_t, int> opened;
-    for (const auto& r : tx.exec(select_opened, course_id))
+    for (const auto& r : tx.exec(count_unlocked_lessons, course_id))
         opened[db::get<std::int64_t>(r, "lesson_id")] = db::get<int>(r, "people");
     for (const auto& r : tx.exec(select_lessons, course_id)) {
         auto l = db::read<lesson_stats>(r);
@@ -126,7 +121,8 @@ std::vector<int> count_unlocks(
     db::transaction& tx, std::int64_t course_id, const std::vector<base::time_point>& bounds)
 {
     std::vector<int> out(bounds.size() - 1);
-    for (const auto& r : tx.exec(select_days, course_id, timestamps_param(bounds), bounds.back()))
+    for (const auto& r : tx.exec(select_grants_per_day, course_id,
+             db::timestamp_array({bounds.begin(), bounds.end()}), bounds.back()))
         out.at(static_cast<std::size_t>(db::get<int>(r, "nth") - 1)) = db::get<int>(r, "grants");
     return out;
 }

@@ -10,7 +10,7 @@ namespace coursegate::web_gateway {
 
 namespace {
 
-constexpr db::statement select_rows{"accounts.find_audit_rows", R"(
+constexpr db::statement select_audit_rows{"accounts.find_audit_rows", R"(
     select id, at, who, on_behalf_of, what, target, course_id, before::text as before, after::text as after,
       why, request_id, case when $1::bigint[] is null or who = $2 then address end as address,
       api_key_id, through, daemon, received_at
@@ -84,7 +84,7 @@ std::vector<audit_row> find_audit_rows(
         if (!rows.empty())
             target = db::get<std::string>(rows[0], "target");
     }
-    auto out = db::read_all<audit_row>(tx.exec(select_rows, f.visible_courses, f.own, f.person, f.what,
+    auto out = db::read_all<audit_row>(tx.exec(select_audit_rows, f.visible_courses, f.own, f.person, f.what,
         target, f.course_id, f.from, f.to, before, limit, f.daemon));
     fill_in_emails(tx, out);
     return out;

@@ -16,7 +16,7 @@ namespace {
 // The newest first. With $11: these grants alone, the last changed first. "u.id is not null" makes a
 // search an inner join, which starts from the people if few match, and from the newest grants if many do.
 // Somebody who has not accepted a gift is found only by email.
-constexpr db::statement select_grants{"access.watch_grants", R"(
+constexpr db::statement select_live_grants{"access.watch_grants", R"(
     select g.*, coalesce(u.email, '') as email, concat_ws(' ', nullif(u.first_name, ''), nullif(u.last_name, '')) as name,
       coalesce(c.title, '') as course_title, coalesce(s.lesson_title, '') as lesson_title,
       (select min(notified_at) from telegram.v_notifications n where n.user_id = g.user_id
@@ -45,7 +45,7 @@ constexpr db::statement select_affected{"access.touched_grants", R"(
       join access.v_grants g using (user_id, course_id, lesson_id))"};
 
 // $4 bounds the rows of each course and interval, so the cost does not grow with the school.
-constexpr db::statement select_times{"access.unlock_times", R"(
+constexpr db::statement select_unlock_times{"access.unlock_times", R"(
     with took as (select nth - 1 as bar, g.seconds, g.nth_latest
       from catalog.courses c cross join generate_series(1, cardinality($1::timestamptz[]) - 1) nth
       cross join lateral (select extract(epoch from confirmed_at - passed_after)::double precision as seconds,
@@ -75,11 +75,6 @@ std::vector<live_grant> read_grants(const pqxx::result& rows)
     return out;
 }
 
-db::param timestamps_param(const std::vector<base::time_point>& all)
-{
-    return db::timestamp_array({all.begin(), all.end()});
-}
-
 } // namespace
 
 std::vector<live_grant> find_grants(
@@ -87,8 +82,8 @@ std::vector<live_grant> find_grants(
 {
     if (f.student)
         set_search_timeout(tx);
-    return read_grants(tx.exec(select_grants, f.visible_courses, f.course_id, f.lesson_id, f.student, f.state,
-        f.cause, f.from, f.to, before, limit, std::nullopt));
+    return read_grants(tx.exec(select_live_grants, f.visible_courses, f.course_id, f.lesson_id, f.student,
+        f.state, f.cause, f.from, f.to, before, limit, std::nullopt));
 }
 
 std::vector<live_grant> find_affected_grants(
@@ -110,15 +105,16 @@ std::vector<live_grant> find_affected_grants(
     const auto ids = db::column<base::uuid>(tx.exec(select_affected, which.ids, courses, lessons, students,
                                                 notified_users, notified_courses, notified_lessons),
         "grant_id");
-    return read_grants(tx.exec(select_grants, f.visible_courses, f.course_id, f.lesson_id, f.student, f.state,
-        f.cause, f.from, f.to, std::nullopt, static_cast<int>(ids.size()), ids));
+    return read_grants(tx.exec(select_live_grants, f.visible_courses, f.course_id, f.lesson_id, f.student,
+        f.state, f.cause, f.from, f.to, std::nullopt, static_cast<int>(ids.size()), ids));
 }
 
 std::vector<latency_percentiles> load_unlock_latency(
     db::transaction& tx, const live_filter& f, const std::vector<base::time_point>& bounds)
 {
-    return db::read_all<latency_percentiles>(tx.exec(select_times, timestamps_param(bounds),
-        f.visible_courses, f.course_id, max_unlocks_measured / std::ssize(bounds)));
+    return db::read_all<latency_percentiles>(
+        tx.exec(select_unlock_times, db::timestamp_array({bounds.begin(), bounds.end()}), f.visible_courses,
+            f.course_id, max_unlocks_measured / std::ssize(bounds)));
 }
 
 } // namespace coursegate::web_gateway

@@ -14,7 +14,7 @@ constexpr db::statement select_former_students{"learning.select_former_students"
     from accounts.former_student_lessons() l join accounts.users u on u.id = l.user_id
     where l.course_id = $1 group by u.id, l.left_at order by l.left_at desc, u.id limit $2)"};
 
-constexpr db::statement select_counts{"learning.select_counts", R"(
+constexpr db::statement select_former_student_counts{"learning.select_counts", R"(
     select course_id, count(distinct user_id)::int as people from accounts.former_student_lessons()
     where $1::bigint[] is null or course_id = any ($1) group by course_id)"};
 
@@ -35,7 +35,7 @@ std::map<std::int64_t, int> count_former_students(
     db::transaction& tx, const std::optional<std::vector<std::int64_t>>& courses)
 {
     std::map<std::int64_t, int> out;
-    for (const auto& r : tx.exec(select_counts, courses))
+    for (const auto& r : tx.exec(select_former_student_counts, courses))
         out.emplace(db::get<std::int64_t>(r, "course_id"), db::get<int>(r, "people"));
     return out;
 }

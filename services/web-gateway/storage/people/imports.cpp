@@ -78,13 +78,13 @@ constexpr db::statement delete_left{"accounts.drop_left_imports", R"(
 constexpr db::statement select_import{
     "accounts.find_import", "select * from accounts.import_summaries where user_id = $1 and import_id = $2"};
 
-constexpr db::statement select_own{"accounts.imports_of", R"(
+constexpr db::statement select_own_imports{"accounts.imports_of", R"(
     select * from accounts.import_summaries where user_id = $1 and ($2::uuid is null or import_id < $2)
     order by import_id desc limit $3)"};
 
 // u: the account that the importer has made for the row. stepik_link_status: the status of the Stepik link; what was found out
 // before the account changed last says nothing about it.
-constexpr db::statement select_rows{"accounts.rows_of_import", R"(
+constexpr db::statement select_import_rows{"accounts.rows_of_import", R"(
     select r.*, u.id as user_id, s.stepik_link_status, array_remove(array[case when r.telegram_id is not null then 'telegram' end,
       case when r.google_sub is not null then 'google' end], null) as identities
     from accounts.imports i join accounts.import_rows r using (import_id)
@@ -116,7 +116,7 @@ constexpr db::statement lock_running{"accounts.lock_running_import",
     "select import_id, user_id, file_name, request_id, address, course_id, is_started_by_operator from accounts.imports"
     " where state = 'running' order by started_at limit 1 for update skip locked"};
 
-constexpr db::statement select_waiting{"accounts.waiting_import_rows", R"(
+constexpr db::statement select_waiting_import_rows{"accounts.waiting_import_rows", R"(
     select line, email, first_name, last_name, stepik_user_id, code_ciphertext, locale, phone, outcome, error_column,
       error_reason, access_until, telegram_id, google_sub
     from accounts.import_rows
@@ -130,7 +130,7 @@ constexpr db::statement update_row{"accounts.settle_import_row",
 constexpr db::statement update_done{"accounts.finish_import",
     "update accounts.imports set state = 'done', finished_at = now() where import_id = $1"};
 
-constexpr db::statement delete_old{"accounts.purge_imports",
+constexpr db::statement delete_old_imports{"accounts.purge_imports",
     "delete from accounts.imports where import_id in (select import_id from accounts.imports"
     " where created_at < now() - interval '1 day' and state <> 'running' limit $1)"};
 
@@ -455,14 +455,14 @@ std::optional<import_view> find_import(
 std::vector<import_view> list_imports(
     db::transaction& tx, const base::uuid& user_id, const std::optional<base::uuid>& before, int limit)
 {
-    return db::read_all<import_view>(tx.exec(select_own, user_id, before, limit));
+    return db::read_all<import_view>(tx.exec(select_own_imports, user_id, before, limit));
 }
 
 std::vector<import_row> list_import_rows(db::transaction& tx, const base::keyring& keys,
     const base::uuid& import_id, const std::string& outcome, int after, int limit)
 {
     std::vector<import_row> out;
-    for (const auto& r : tx.exec(select_rows, import_id, outcome, after, limit)) {
+    for (const auto& r : tx.exec(select_import_rows, import_id, outcome, after, limit)) {
         auto one = db::read<import_row>(r);
         // The fields that an account gets, and the state of its Stepik link, matter more than a note on what
         // was left out.
@@ -513,7 +513,7 @@ bool process_import_batch(db::transaction& tx, const base::keyring& keys, int ma
     by.address = db::get<std::string>(found[0], "address");
     by.why = "import of " + db::get<std::string>(found[0], "file_name");
     const auto importer = load_importer(tx, db::get<base::uuid>(found[0], "user_id"));
-    const auto rows = tx.exec(select_waiting, import_id, max_rows);
+    const auto rows = tx.exec(select_waiting_import_rows, import_id, max_rows);
     for (const auto& r : rows)
         apply_import_row(tx, keys, by, importer, found[0], r);
     if (static_cast<int>(rows.size()) < max_rows)
@@ -523,7 +523,7 @@ bool process_import_batch(db::transaction& tx, const base::keyring& keys, int ma
 
 int purge_imports(db::transaction& tx, int limit)
 {
-    return static_cast<int>(tx.exec(delete_old, limit).affected_rows());
+    return static_cast<int>(tx.exec(delete_old_imports, limit).affected_rows());
 }
 
 } // namespace coursegate::web_gateway

@@ -61,7 +61,7 @@ constexpr db::statement select_without_account{"learning.people_without_account"
     cross join accounts.course_progress(c.course_id, null, c.stepik_user_id) p
     order by c.stepik_user_id)"};
 
-constexpr db::statement select_counts{"accounts.count_people", R"(
+constexpr db::statement select_student_counts{"accounts.count_people", R"(
     select (select count(distinct stepik_user_id)::int from (select stepik_user_id from accounts.at_risk_students
         where need = 'stuck' and course_id = any ($2::bigint[]) limit $1) x) as stuck,
       (select count(distinct stepik_user_id)::int from (select stepik_user_id from accounts.at_risk_students
@@ -216,7 +216,7 @@ std::vector<std::int64_t> list_course_ids(db::transaction& tx)
 
 segment_counts count_student_segments(db::transaction& tx, const std::vector<std::int64_t>& courses)
 {
-    return db::read<segment_counts>(tx.exec(select_counts, max_segment_count, courses)[0]);
+    return db::read<segment_counts>(tx.exec(select_student_counts, max_segment_count, courses)[0]);
 }
 
 stuck_students find_stuck_students(db::transaction& tx, const std::vector<std::int64_t>& courses, int limit)

@@ -25,17 +25,17 @@ constexpr db::statement delete_attempt{"accounts.delete_attempt",
     "delete from accounts.sign_in_attempts where cookie_hash = $1 and method = $2"
     " returning session_id, next, replaces, expires_at <= now() as is_late"};
 
-constexpr db::statement insert_link{"accounts.remember_link", R"(
+constexpr db::statement insert_sign_in_link{"accounts.remember_link", R"(
     insert into accounts.sign_in_links (token_hash, user_id, signed_in_by, expires_at, purge_at, issued_by)
     select $1::bytea, id, $3::text, now() + make_interval(mins => $4), now() + interval '2 days',
       case when $3 = 'staff_link' then $5 end
     from accounts.users where id = $2 and deleted_at is null returning expires_at)"};
 
-constexpr db::statement select_link{"accounts.is_link_good",
+constexpr db::statement select_sign_in_link{"accounts.is_link_good",
     "select 1 from accounts.sign_in_links where token_hash = $1 and used_at is null and expires_at > now()"
     " and accounts.may_issue_sign_in(issued_by, user_id)"};
 
-constexpr db::statement use_link{"accounts.use_link",
+constexpr db::statement mark_sign_in_link_used{"accounts.use_link",
     "update accounts.sign_in_links set used_at = now()"
     " where token_hash = $1 and used_at is null and expires_at > now() and accounts.may_issue_sign_in(issued_by, user_id)"
     " returning user_id, signed_in_by, issued_by"};
@@ -48,7 +48,7 @@ constexpr db::statement purge_attempts{"accounts.purge_sign_in_attempts",
     "delete from accounts.sign_in_attempts where cookie_hash in"
     " (select cookie_hash from accounts.sign_in_attempts where expires_at < now() limit $1)"};
 
-constexpr db::statement purge_links{"accounts.purge_sign_in_links",
+constexpr db::statement delete_old_sign_in_links{"accounts.purge_sign_in_links",
     "delete from accounts.sign_in_links where token_hash in"
     " (select token_hash from accounts.sign_in_links where purge_at < now() limit $1)"};
 
@@ -79,7 +79,7 @@ std::optional<sign_in_attempt> consume_sign_in_attempt(
 
 std::optional<base::time_point> save_sign_in_link(db::transaction& tx, const actor& by, const sign_in_link& l)
 {
-    const auto made = tx.exec(insert_link, db::bytea_param(l.token_hash), l.user_id, l.signed_in_by,
+    const auto made = tx.exec(insert_sign_in_link, db::bytea_param(l.token_hash), l.user_id, l.signed_in_by,
         static_cast<int>(l.ttl.count()), by.who);
     if (made.empty())
         return std::nullopt;
@@ -97,18 +97,18 @@ void publish_sign_in_link_issued(db::transaction& tx, const actor& by, const bas
 
 void save_emailed_link(db::transaction& tx, const base::uuid& user_id, const std::string& token_hash)
 {
-    tx.exec(insert_link, db::bytea_param(token_hash), user_id, std::string("mail_link"),
+    tx.exec(insert_sign_in_link, db::bytea_param(token_hash), user_id, std::string("mail_link"),
         static_cast<int>(mailed_link_ttl.count()), std::nullopt);
 }
 
 bool is_sign_in_link_valid(db::transaction& tx, const std::string& token_hash)
 {
-    return !tx.exec(select_link, db::bytea_param(token_hash)).empty();
+    return !tx.exec(select_sign_in_link, db::bytea_param(token_hash)).empty();
 }
 
 std::optional<sign_in_link> consume_sign_in_link(db::transaction& tx, const std::string& token_hash)
 {
-    const auto used = tx.exec(use_link, db::bytea_param(token_hash));
+    const auto used = tx.exec(mark_sign_in_link_used, db::bytea_param(token_hash));
     if (used.empty())
         return std::nullopt;
     sign_in_link out;
@@ -133,7 +133,7 @@ int purge_sign_in_attempts(db::transaction& tx, int limit)
 
 int purge_sign_in_links(db::transaction& tx, int limit)
 {
-    return static_cast<int>(tx.exec(purge_links, limit).affected_rows());
+    return static_cast<int>(tx.exec(delete_old_sign_in_links, limit).affected_rows());
 }
 
 int purge_telegram_consents(db::transaction& tx, int limit)

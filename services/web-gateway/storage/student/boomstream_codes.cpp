@@ -8,7 +8,7 @@
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr db::statement select_codes{"access.codes_at_boomstream", R"(
+constexpr db::statement select_boomstream_codes{"access.codes_at_boomstream", R"(
     select distinct on (p.part) p.part, h.buyer_id, h.hash_ciphertext
     from unnest($2::bigint[], $3::text[], $4::text[]) as p(part, subscription_code, boom_media)
     join access.v_buyer_hashes h on h.user_id = $1 and h.subscription_code = p.subscription_code
@@ -32,7 +32,7 @@ std::map<int, base::secret> load_boomstream_codes(
     if (parts.empty())
         return {};
     std::map<int, base::secret> out;
-    for (const auto& r : tx.exec(select_codes, user_id, parts, subscriptions, videos)) {
+    for (const auto& r : tx.exec(select_boomstream_codes, user_id, parts, subscriptions, videos)) {
         const auto buyer = db::get<base::uuid>(r, "buyer_id");
         const auto row = base::to_string(buyer);
         auto code =

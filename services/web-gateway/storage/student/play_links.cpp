@@ -18,21 +18,21 @@ constexpr db::statement delete_waiting{"accounts.delete_waiting",
     "delete from accounts.play_links"
     " where session_id = $1 and course_id = $2 and lesson_id = $3 and used_at is null"};
 
-constexpr db::statement insert_link{"accounts.add_play_link", R"(
+constexpr db::statement insert_play_link{"accounts.add_play_link", R"(
     insert into accounts.play_links (link_id, id_hash, session_id, user_id, course_id, lesson_id, part,
         expires_at)
     values ($1, $2, $3, $4, $5, $6, $7, now() + make_interval(secs => $8)))"};
 
-constexpr db::statement select_waiting{"accounts.waiting_play_link", R"(
+constexpr db::statement select_unused_play_link{"accounts.waiting_play_link", R"(
     select *, used_at is not null as is_used from accounts.play_links where session_id = $1 and course_id = $2
       and lesson_id = $3 and used_at is null and expires_at > now() order by created_at desc limit 1)"};
 
-constexpr db::statement use_link{"accounts.use_play_link", R"(
+constexpr db::statement mark_play_link_used{"accounts.use_play_link", R"(
     update accounts.play_links set used_at = now()
     where session_id = $1 and id_hash = $2 and used_at is null and expires_at > now()
     returning *, used_at is not null as is_used)"};
 
-constexpr db::statement select_link{"accounts.find_play_link", R"(
+constexpr db::statement select_play_link{"accounts.find_play_link", R"(
     select *, used_at is not null as is_used from accounts.play_links where session_id = $1 and id_hash = $2)"};
 
 constexpr db::statement update_lookup_request{"accounts.update_lookup_request",
@@ -42,7 +42,7 @@ constexpr db::statement upsert_watched{"accounts.upsert_watched",
     "insert into accounts.lesson_views as w (course_id, lesson_id, user_id) values ($1, $2, $3)"
     " on conflict (course_id, lesson_id, user_id) do update set last_at = now(), plays = w.plays + 1"};
 
-constexpr db::statement purge_old{"accounts.purge_play_links",
+constexpr db::statement delete_old_play_links{"accounts.purge_play_links",
     "delete from accounts.play_links where link_id in (select link_id from accounts.play_links"
     " where expires_at < now() - case when used_at is null then interval '1 hour' else interval '1 day' end limit $1)"};
 
@@ -51,7 +51,7 @@ constexpr db::statement purge_old{"accounts.purge_play_links",
 void add_play_link(db::transaction& tx, const actor& by, const play_link& link, const std::string& id_hash)
 {
     tx.exec(delete_waiting, link.session_id, link.course_id, link.lesson_id);
-    tx.exec(insert_link, link.link_id, db::bytea_param(id_hash), link.session_id, link.user_id,
+    tx.exec(insert_play_link, link.link_id, db::bytea_param(id_hash), link.session_id, link.user_id,
         link.course_id, link.lesson_id, link.part, play_link_ttl.count());
     write_audit(tx, by, "video.watch",
         audit_user_name(link.user_id) + "/course/" + std::to_string(link.course_id) + "/lesson/" +
@@ -62,19 +62,19 @@ void add_play_link(db::transaction& tx, const actor& by, const play_link& link, 
 std::optional<play_link> find_unused_play_link(
     db::transaction& tx, const base::uuid& session_id, std::int64_t course_id, std::int64_t lesson_id)
 {
-    return db::read_first<play_link>(tx.exec(select_waiting, session_id, course_id, lesson_id));
+    return db::read_first<play_link>(tx.exec(select_unused_play_link, session_id, course_id, lesson_id));
 }
 
 std::optional<play_link> consume_play_link(
     db::transaction& tx, const base::uuid& session_id, const std::string& id_hash)
 {
-    return db::read_first<play_link>(tx.exec(use_link, session_id, db::bytea_param(id_hash)));
+    return db::read_first<play_link>(tx.exec(mark_play_link_used, session_id, db::bytea_param(id_hash)));
 }
 
 std::optional<play_link> find_play_link(
     db::transaction& tx, const base::uuid& session_id, const std::string& id_hash)
 {
-    return db::read_first<play_link>(tx.exec(select_link, session_id, db::bytea_param(id_hash)));
+    return db::read_first<play_link>(tx.exec(select_play_link, session_id, db::bytea_param(id_hash)));
 }
 
 void record_lookup_request(db::transaction& tx, const base::uuid& link_id, const base::uuid& request_id)
@@ -89,7 +89,7 @@ void record_video_view(db::transaction& tx, const play_link& link)
 
 int purge_play_links(db::transaction& tx, int limit)
 {
-    return static_cast<int>(tx.exec(purge_old, limit).affected_rows());
+    return static_cast<int>(tx.exec(delete_old_play_links, limit).affected_rows());
 }
 
 } // namespace coursegate::web_gateway

@@ -1,0 +1,18 @@
+// What linking says, whichever provider the account is from.
+#pragma once
+
+#include "coursegate/texts/catalogue.hpp"
+
+#include <string_view>
+
+namespace coursegate::web_gateway {
+
+inline constexpr const char* identities_path = "/profile/identities";
+inline constexpr auto no_account_text =
+    texts::say("This {method} account is not linked to any user. Sign in another way and confirm linking it. "
+               "After that, you can sign in with {method}.");
+inline constexpr auto already_linked_text =
+    texts::say("You have already linked another {method} account. Unlink it first.");
+inline constexpr auto link_failed_text = texts::say("Could not link account");
+
+} // namespace coursegate::web_gateway
