@@ -155,7 +155,7 @@ void resolve_discrepancy(
     tx.exec(update_settled, discrepancy_id, by.name(), to_string(how));
     apply_resolution(tx, by, found[0], d, how);
     const auto what = d.order_number ? "order/" + std::to_string(*d.order_number) : "account/" + d.provider;
-    site::write_audit(tx, service, by, "difference.settle",
+    site::write_audit(tx, service, by, "discrepancy.resolve",
         seller_audit_target(tx, db::get<base::uuid>(found[0], "seller_id"), what), nullptr,
         {{"kind", to_string(d.kind)}, {"remedy", to_string(how)}, {"object", d.object_id}});
 }

@@ -348,7 +348,7 @@ order gift_product(db::transaction& tx, const site::actor& by, const order_input
             "product", texts::say("No seats are left, and a gift also needs a seat. Add seats first."));
     create_order(tx, w, offer, {}, by.name(), site::cause_of(by));
     auto out = load_order_for_update(tx, w.order_id);
-    site::write_audit(tx, service, by, "order.give",
+    site::write_audit(tx, service, by, "order.grant_free",
         seller_audit_target(tx, out.seller_id, "order/" + std::to_string(out.number)), nullptr,
         {{"title", out.title}, {"to", "user/" + base::to_string(out.user_id)}});
     return out;

@@ -107,7 +107,7 @@ void request_reconciliation(db::transaction& tx, const site::actor& by, const ba
 {
     tx.exec(schedule_reconciliation, seller_id);
     tx.wake_after_commit(std::string(payments_topic));
-    site::write_audit(tx, service, by, "payment_account.compare",
+    site::write_audit(tx, service, by, "payment_account.reconcile",
         seller_audit_target(tx, seller_id, "account"), nullptr, nullptr);
 }
 

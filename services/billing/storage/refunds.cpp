@@ -232,7 +232,7 @@ void mark_refunded_manually(
     tx.exec(update_sent_manually, refund_id, proof, transition_for(refund_trigger::returned).to);
     post_to_ledger(tx, of, r.provider, refund_sent_entries(refund_id, r.amount));
     notify_refund_completed(tx, refund_id, site::cause_of(by));
-    site::write_audit(tx, service, by, "refund.by_hand", order_audit_target(tx, of.seller_id, number),
+    site::write_audit(tx, service, by, "refund.mark_sent", order_audit_target(tx, of.seller_id, number),
         nullptr,
         {{"amount", to_decimal_string(r.amount)}, {"currency", to_string(r.amount.currency)},
             {"proof", proof}});
@@ -244,7 +244,7 @@ void retry_refund(db::transaction& tx, const site::actor& by, const base::uuid& 
     const auto held = lock_stuck_refund(tx, refund_id);
     tx.exec(update_for_retry, refund_id, base::new_uuid(), transition_for(refund_trigger::retry).to);
     tx.wake_after_commit(std::string(payments_topic));
-    site::write_audit(tx, service, by, "refund.again",
+    site::write_audit(tx, service, by, "refund.retry",
         order_audit_target(tx, held.of.seller_id, held.order_number), nullptr, nullptr);
 }
 

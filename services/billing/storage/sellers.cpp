@@ -184,7 +184,7 @@ void set_course_paywall(db::transaction& tx, const site::actor& by, const site::
     if (changed.empty())
         return;
     const auto& was = *std::ranges::find(before.courses, course_id, &sold_course::course_id);
-    site::write_audit(tx, "billing", by, "course.for_buyers", "course/" + std::to_string(course_id),
+    site::write_audit(tx, "billing", by, "course.require_purchase", "course/" + std::to_string(course_id),
         {{"for_buyers", was.purchase_required_since.has_value()}, {"free_lessons", was.free_lessons}},
         {{"for_buyers", yes},
             {"free_lessons", db::get<std::vector<std::int64_t>>(changed[0], "free_lessons")}});

@@ -184,7 +184,7 @@ void requeue_task(
     tx.exec(update_requeued, task_id);
     tx.exec(clear_early_reasons, task_id);
     wake_workers(tx);
-    site::write_audit(tx, service, by, "task.send_back", task_audit_target(t.course_id, t.number),
+    site::write_audit(tx, service, by, "task.requeue", task_audit_target(t.course_id, t.number),
         {{"state", to_string(t.state)}}, {{"state", "waiting"}});
 }
 

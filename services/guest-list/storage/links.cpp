@@ -157,7 +157,7 @@ guest_link create_link(
         throw site::request_error(site::error_kind::not_found, site::slug::course_not_found,
             "Course " + std::to_string(params.course_id) + " is not connected.", "course");
     // Without the name, which may be a person's: the log outlives deleted accounts.
-    site::write_audit(tx, publisher, by, "guest.make_link", link_audit_target(*made), nullptr,
+    site::write_audit(tx, publisher, by, "guest.create_link", link_audit_target(*made), nullptr,
         {{"uses", made->uses}, {"expires_at", site::json_of(made->expires_at)},
             {"until", site::json_of(made->until)}});
     return *made;

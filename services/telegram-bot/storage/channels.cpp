@@ -245,7 +245,7 @@ void set_channel_access(db::transaction& tx, const site::actor& by, const site::
     if (gives_more)
         site::require_free_access(who, course_id, with_course && !c.with_course ? "with_course" : "show_ids");
     tx.exec(update_channel_access, c.channel_id, with_course, show_ids);
-    audit_channel(tx, by, "channel.give", course_id, c.channel_id,
+    audit_channel(tx, by, "channel.change_access", course_id, c.channel_id,
         {{"with_course", c.with_course}, {"show_ids", c.show_ids}},
         {{"with_course", with_course}, {"show_ids", site::json_of(show_ids)}});
 }

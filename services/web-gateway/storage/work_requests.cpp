@@ -157,7 +157,7 @@ base::uuid request_more_devices(db::transaction& tx, const actor& by, const base
     o.lesson_id = lesson_to_check;
     write_request(tx, o);
     if (!lesson_to_check)
-        write_audit(tx, by, "devices.give", audit_user_name(user_id) + "/" + course_audit_target(course_id),
+        write_audit(tx, by, "devices.increase_limit", audit_user_name(user_id) + "/" + course_audit_target(course_id),
             nullptr, nlohmann::json{{"request_id", base::to_string(o.request_id)}});
     events::device_reset_requested e;
     e.request_id = o.request_id;
@@ -201,7 +201,7 @@ base::uuid request_buyer_import(db::transaction& tx, const actor& by, std::int64
     e.user_id = base::to_string(user_id);
     e.actor = o.actor;
     e.reason = by.why.value_or("");
-    write_audit(tx, by, "buyer.take_over", "user/" + *e.user_id + "/" + course_audit_target(course_id),
+    write_audit(tx, by, "buyer.import", "user/" + *e.user_id + "/" + course_audit_target(course_id),
         nullptr, nlohmann::json{{"request_id", base::to_string(o.request_id)}, {"resolution", e.resolution}});
     outbox::add(tx, service_name, e, cause_of(by));
     return o.request_id;
@@ -211,7 +211,7 @@ base::uuid request_ignore_buyers(db::transaction& tx, const actor& by, std::int6
 {
     const auto o = new_request(by, "takeover", course_id);
     write_request(tx, o);
-    write_audit(tx, by, "buyer.leave_alone", course_audit_target(course_id), nullptr,
+    write_audit(tx, by, "buyer.ignore", course_audit_target(course_id), nullptr,
         nlohmann::json{{"request_id", base::to_string(o.request_id)}});
     events::buyer_import_requested e;
     e.request_id = o.request_id;

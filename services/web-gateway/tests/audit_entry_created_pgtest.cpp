@@ -100,7 +100,7 @@ TEST_CASE("a daemon can audit only its own subjects, and the row names it by its
     for (const auto& sender : slices::all()) {
         INFO(sender.service);
         // web-gateway decides by some of these who may come in.
-        for (const auto* what : {"role.give", "session.start", "identity.link", "password.set", "user.merge",
+        for (const auto* what : {"role.assign", "session.start", "identity.link", "password.set", "user.merge",
                  "sign_in_link.create", "telegram_link.create", "grant.grant", "course.change"})
             CHECK(note(sender.role(), sender.service, what) == "refused");
         for (const auto& owner : slices::all())
@@ -110,7 +110,7 @@ TEST_CASE("a daemon can audit only its own subjects, and the row names it by its
                       (&sender == &owner ? owner.service : "refused"));
     }
     CHECK(note("shared", "guest-list", "guest.invite") == "login/shared");
-    CHECK(note("shared", "guest-list", "role.give") == "refused");
+    CHECK(note("shared", "guest-list", "role.assign") == "refused");
     CHECK(note(std::nullopt, "guest-list", "guest.invite") == "broker");
     CHECK(note(std::nullopt, "nobody", "guest.invite") == "refused");
     e.through = "billing";

@@ -129,7 +129,7 @@ TEST_CASE("the data export has all personal data and no secrets")
     CHECK(all.at("/notifications/muted_topics") == "[]");
     CHECK(all.at("/notifications/by_email") == "true");
     CHECK(all.pluck("/audit", "what") ==
-          std::vector<std::string>{"user.create", "session.start", "role.give", "grant.grant"});
+          std::vector<std::string>{"user.create", "session.start", "role.assign", "grant.grant"});
     CHECK(all.pluck("/audit", "by_yourself") == std::vector<std::string>{"false", "true", "false", "false"});
     CHECK_FALSE(file.contains("123456789"));
     CHECK_FALSE(file.contains("boris"));

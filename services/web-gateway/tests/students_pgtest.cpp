@@ -352,7 +352,7 @@ TEST_CASE("an admin gives roles and takes them away with a reason, but never the
     };
     const auto hers = c.anna_page_path("/roles");
     CHECK(set_role(c.emil, hers, "give", "author", "5").header("Location") == c.anna_page_path("?done=1"));
-    CHECK(c.g.last_audit().at("/what") == "role.give");
+    CHECK(c.g.last_audit().at("/what") == "role.assign");
     CHECK(c.g.last_audit().at("/target") == "user/" + c.anna);
     CHECK(c.g.last_audit().at("/why") == "she teaches now");
     CHECK(c.emil.get(c.anna_page_path()).contains("Remove role: Author of “"));
@@ -368,7 +368,7 @@ TEST_CASE("an admin gives roles and takes them away with a reason, but never the
     CHECK(set_role(c.clara, hers, "give", "author", "5").status == 403);
     CHECK(c.g.database_snapshot() == given);
     CHECK(set_role(c.emil, hers, "take", "author", "5").status == 303);
-    CHECK(c.g.last_audit().at("/what") == "role.take");
+    CHECK(c.g.last_audit().at("/what") == "role.remove");
     CHECK(c.g.count_rows("accounts.user_roles where user_id = '" + c.anna + "'") == 0);
 
     const auto path = "/admin/students/" +
@@ -393,7 +393,7 @@ TEST_CASE("staff can view the site as a student, and this is audited")
     CHECK_FALSE(page.contains("/dashboard/check"));
     CHECK_FALSE(page.contains("href=\"/lessons/"));
     CHECK_FALSE(page.contains("live_updates.js"));
-    CHECK(c.g.last_audit().at("/what") == "user.see_site");
+    CHECK(c.g.last_audit().at("/what") == "user.impersonate");
     CHECK(c.g.last_audit().at("/target") == "user/" + c.anna);
 
     // From there to each lesson, and back.
@@ -405,7 +405,7 @@ TEST_CASE("staff can view the site as a student, and this is audited")
     CHECK(open.contains("The student watches the video here."));
     CHECK(open.contains("action=\"" + c.anna_page_path("/site") + "\""));
     CHECK(open.contains("href=\"" + lesson(502) + "\"")); // the next one
-    CHECK(c.g.last_audit().at("/what") == "user.see_site");
+    CHECK(c.g.last_audit().at("/what") == "user.impersonate");
     CHECK(c.g.last_audit().at("/target") == "user/" + c.anna + "/course/5/lesson/501");
     const auto locked = c.emil.get(lesson(504));
     CHECK(locked.contains("The video unlocks when you solve all tasks in “Tasks”: 1 of 2 so far."));

@@ -311,7 +311,7 @@ void record_attempt(
     tx.exec(disable_webhook, w.webhook_id, because);
     actor by;
     by.who = service;
-    write_audit(tx, service, by, "webhook.off",
+    write_audit(tx, service, by, "webhook.disable",
         webhook_audit_target(w.webhook_id, db::get_optional<std::int64_t>(found[0], "course_id")), nullptr,
         {{"host", webhook_host(w.url)}, {"disabled_reason", because}});
     notify_owner_disabled(tx, by, w, d, t, found[0]);

@@ -329,5 +329,5 @@ def test_sales_stop_when_the_bot_is_removed_or_the_owner_changes(school, author,
         120,
         "the audit log has the channel's story",
         lambda: {what for what, in world.sql("select what from accounts.audit_log where target like %s", f"%{channel}")}
-        == {"channel.connect", "channel.give", "channel.disconnect"},
+        == {"channel.connect", "channel.change_access", "channel.disconnect"},
     )

@@ -105,7 +105,7 @@ void revoke_scanner_link(
     if (std::ranges::none_of(all, [&](const entrance& o) { return o.entrance_id == entrance_id; }))
         throw site::not_found("Entrance not found for this event.", "entrance_id");
     if (const auto title = db::get_first<std::string>(tx.exec(update_entrance_ended, entrance_id), "title"))
-        site::write_audit(tx, "box-office", by, "entrance.end", entrance_audit_target(s, entrance_id),
+        site::write_audit(tx, "box-office", by, "entrance.revoke", entrance_audit_target(s, entrance_id),
             {{"event", s.title}, {"title", *title}}, nullptr);
 }
 

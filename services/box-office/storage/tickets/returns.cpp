@@ -123,7 +123,7 @@ ticket return_ticket(db::transaction& tx, const base::keyring& keys, const site:
     else {
         tx.exec(update_returned, ticket_id, "holder", by.name(), terms.percent);
         publish_goods_returned(tx, t.course_id);
-        audit_ticket(tx, by, "ticket.give_back", t);
+        audit_ticket(tx, by, "ticket.return", t);
     }
     return find_ticket(tx, ticket_id).value();
 }
@@ -148,7 +148,7 @@ void decide_refund_request(db::transaction& tx, const base::keyring& keys, const
     };
     reconcile_order(tx, keys, waiting().order_id); // also locks the ticket
     const auto t = waiting();
-    audit_ticket(tx, by, is_granted ? "ticket.grant_refund" : "ticket.decline_refund", t);
+    audit_ticket(tx, by, is_granted ? "ticket.approve_refund" : "ticket.decline_refund", t);
     if (is_granted) {
         tx.exec(update_returned, ticket_id, "staff", by.name(), 100);
         publish_goods_returned(tx, t.course_id);

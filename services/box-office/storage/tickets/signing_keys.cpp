@@ -61,7 +61,7 @@ int rotate_signing_key(
     add_signing_key(tx, keys, number);
     if (are_others_stolen)
         tx.exec(update_compromised_keys, number);
-    site::write_audit(tx, "box-office", by, "ticket.new_key", "ticket-key/" + std::to_string(number), nullptr,
+    site::write_audit(tx, "box-office", by, "ticket.rotate_key", "ticket-key/" + std::to_string(number), nullptr,
         {{"stolen", are_others_stolen}});
     return number;
 }

@@ -74,7 +74,7 @@ std::optional<ticket> accept_transfer(
     const auto completed = transfer_completed_notification(*t);
     outbox::add(tx, "box-office", completed);
     queue_delivery(tx, completed.fact, "transferred", {*t});
-    audit_ticket(tx, by, "ticket.hand_over", *t);
+    audit_ticket(tx, by, "ticket.transfer", *t);
     return accepted;
 }
 

@@ -206,7 +206,7 @@ certificate revoke_certificate(db::transaction& tx, const site::actor& by, const
     // A revocation by staff replaces one by a refund, so that buying again does not undo it.
     if (held.c.revoked_by)
         return held.c;
-    held.write_audit_log(tx, by, "certificate.withdraw", {{"state", held.c.state}}, {{"state", "withdrawn"}});
+    held.write_audit_log(tx, by, "certificate.revoke", {{"state", held.c.state}}, {{"state", "withdrawn"}});
     return mark_revoked(tx, held.d, certificate_id, &by, staff_id, why);
 }
 

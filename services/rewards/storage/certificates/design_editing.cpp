@@ -273,7 +273,7 @@ design save_template(
     if (const auto after = design_content_json(wanted); before != after) {
         tx.exec(upsert_design, id, wanted.courses, wanted.exam_id, wanted.language, wanted.title, wanted.text,
             wanted.signer, wanted.signer_role, wanted.is_sold);
-        audit_design(tx, by, saved ? "design.change" : "design.create", wanted, before, after);
+        audit_design(tx, by, saved ? "certificate_template.change" : "certificate_template.create", wanted, before, after);
     }
     const bool was_on = saved && saved->is_enabled;
     if (wanted.is_enabled && !was_on)
@@ -298,7 +298,7 @@ void save_signature_image(
     tx.exec(update_signature, locked.template_id, key);
     if (locked.signature)
         tx.exec(delete_unused_signature, *locked.signature);
-    audit_design(tx, by, "design.change", locked, {{"signature", site::json_of(locked.signature)}},
+    audit_design(tx, by, "certificate_template.change", locked, {{"signature", site::json_of(locked.signature)}},
         {{"signature", site::json_of(key)}});
 }
 
@@ -317,7 +317,7 @@ void delete_template(db::transaction& tx, const site::actor& by, const design& l
     tx.exec(delete_design_rows, locked.template_id);
     if (locked.signature)
         tx.exec(delete_unused_signature, *locked.signature);
-    audit_design(tx, by, "design.delete", locked, design_content_json(locked), nullptr);
+    audit_design(tx, by, "certificate_template.delete", locked, design_content_json(locked), nullptr);
 }
 
 } // namespace coursegate::rewards

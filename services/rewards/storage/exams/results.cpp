@@ -131,7 +131,7 @@ int grant_extra_attempt(db::transaction& tx, const site::actor& by, const site::
     n.set_link("/exams/" + id, say("Go to exam"));
     n.course_id = e.course_id;
     outbox::add(tx, "rewards", n, site::cause_of(by));
-    audit_exam(tx, by, "exam.give_try", e, nullptr, {{"user_id", base::to_string(user_id)}});
+    audit_exam(tx, by, "exam.grant_attempt", e, nullptr, {{"user_id", base::to_string(user_id)}});
     return db::get<int>(tx.exec(select_attempts_after_grant, e.exam_id, user_id)[0], "attempt_count");
 }
 

@@ -65,7 +65,7 @@ void request_stepik_steps(db::transaction& tx, const site::actor& by, const exam
     if (tx.exec(upsert_step_request, e.course_id, wanted.request_id).affected_rows() == 0)
         return;
     outbox::add(tx, "rewards", wanted, site::cause_of(by));
-    audit_exam(tx, by, "exam.ask_stepik", e, nullptr, nlohmann::json::object());
+    audit_exam(tx, by, "exam.request_questions", e, nullptr, nlohmann::json::object());
 }
 
 int import_steps(db::transaction& tx, const site::actor& by, const exam& e,

@@ -145,7 +145,7 @@ std::vector<base::uuid> send_gifts(db::transaction& tx, const site::actor& by, c
         }
     }
     if (!out.empty())
-        site::write_audit(tx, "rewards", by, "gift.give", bot_audit_target(b), nullptr,
+        site::write_audit(tx, "rewards", by, "gift.send", bot_audit_target(b), nullptr,
             {{"purchases", site::json_of(out)}, {"stars", stars}, {"rule_id", site::json_of(a.rule_id)}});
     return out;
 }

@@ -153,7 +153,7 @@ void set_requires_approval(
             "version", say("An automatic rule requires both a daily limit and a total limit."));
     const auto changed =
         db::read<rule>(tx.exec(update_asking, seen.rule_id, requires_approval, seen.author_id)[0]);
-    site::write_audit(tx, "rewards", by, requires_approval ? "gift.rule_ask_first" : "gift.rule_automatic",
+    site::write_audit(tx, "rewards", by, requires_approval ? "gift.rule_require_approval" : "gift.rule_automatic",
         bot_audit_target(b), site::json_of(before), site::json_of(changed));
     wake_worker(tx);
 }

@@ -73,7 +73,7 @@ async::task<http::response> receive_video_chunk(
             ensure_stream_row(tx, show_id);
         const auto outcome = may_encoder_publish(s, base::now()) ? accept_chunk(tx, show_id, chunk) : "over";
         if (outcome == "begun")
-            audit_stream_action(tx, who.as_actor(request), s, "stream.film");
+            audit_stream_action(tx, who.as_actor(request), s, "stream.start_in_browser");
         return http::response::json(
             200, {{"answer", outcome}, {"state", s.state}, {"is_late", s.is_late(base::now())}});
     };

@@ -114,7 +114,7 @@ base::uuid message_sender(db::transaction& tx, const stream& s, std::int64_t num
 void lift_ban(db::transaction& tx, const site::actor& by, const stream& s, const base::uuid& ban_id)
 {
     if (!tx.exec(delete_ban, s.course_id, ban_id).empty())
-        site::write_audit(tx, "stage", by, "stream.lift_ban", s.audit_target(),
+        site::write_audit(tx, "stage", by, "stream.unban", s.audit_target(),
             {{"ban_id", base::to_string(ban_id)}}, nullptr);
 }
 

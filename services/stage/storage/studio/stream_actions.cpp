@@ -89,7 +89,7 @@ void reset_stream_key(db::transaction& tx, const site::actor& by, const stream& 
     if (s.is_over())
         throw stream_state_error(say("The stream has ended and no longer has a key."));
     tx.exec(update_stream_key, s.show_id);
-    audit_stream_action(tx, by, s, "stream.new_key");
+    audit_stream_action(tx, by, s, "stream.reset_key");
 }
 
 nlohmann::json stream_status_json(db::transaction& tx, const stream& s)

@@ -96,7 +96,7 @@ async::task<void> discard_dead_letters(
     gateway& g, const actor& by, std::string queue, dead_letter_filter which, dead_letter_matches found)
 {
     auto body = [&](db::transaction& tx) {
-        write_audit(tx, by, "messages.drop", "queue/" + queue, nullptr, selection_json(which, found));
+        write_audit(tx, by, "messages.discard", "queue/" + queue, nullptr, selection_json(which, found));
     };
     co_await g.db.transact(body);
     co_await g.dead_letters.drop(queue, message_ids_of(found.messages));

@@ -27,7 +27,7 @@ async::task<http::response> view_as_student_page(gateway& g, http::request& requ
     const auto by = who.as_actor(request);
     auto body = [&](db::transaction& tx) {
         auto found = require_student(tx, scope_of(staff_member_of(who)), id);
-        write_audit(tx, by, "user.see_site", audit_user_name(id), nullptr, nullptr);
+        write_audit(tx, by, "user.impersonate", audit_user_name(id), nullptr, nullptr);
         return found;
     };
     const auto found = co_await g.db.transact(body);

@@ -171,7 +171,7 @@ async::task<http::response> disable_two_factor_form(gateway& g, http::request& r
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
     auto body = [&](db::transaction& tx) {
-        if (remove_second_factor(tx, by, who.user_id, "second_factor.off"))
+        if (remove_second_factor(tx, by, who.user_id, "second_factor.disable"))
             queue_security_alert(
                 tx, who.user_id, security_change::changed, say("Two-factor authentication disabled"));
     };

@@ -426,7 +426,7 @@ async::task<http::response> lesson_as_student_page(gateway& g, http::request& re
         lessons.view = load_scoped_student_view(tx, rights_of(who), id);
         lessons.in_courses = require_lesson_matches(lessons.view, lesson_id, course_id);
         lessons.description = visible_description(tx, lessons.in_courses.front());
-        write_audit(tx, by, "user.see_site",
+        write_audit(tx, by, "user.impersonate",
             target + "/course/" + std::to_string(course_id) + "/lesson/" + std::to_string(lesson_id), nullptr,
             nullptr);
         return lessons;

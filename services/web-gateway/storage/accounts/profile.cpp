@@ -373,7 +373,7 @@ anonymize_result anonymize_account(db::transaction& tx, const actor& by, const b
     delete_user_api_keys(tx, user_id);
     tx.exec(delete_imports, user_id);
     force_remove_password(tx, user_id);
-    remove_second_factor(tx, by, user_id, "second_factor.off");
+    remove_second_factor(tx, by, user_id, "second_factor.disable");
     tx.exec(delete_email_links, user_id);
     tx.exec(delete_stepik_matches, user_id);
     tx.exec(delete_emails, user_id);

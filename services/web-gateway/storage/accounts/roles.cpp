@@ -88,7 +88,7 @@ std::vector<role_assignment> assign_role(db::transaction& tx, const base::keyrin
     require_user_exists(tx, user_id);
     const bool is_first = roles_of(tx, user_id).empty();
     if (tx.exec(insert_role, user_id, role.role, role.course_id).affected_rows() > 0) {
-        write_audit(tx, by, "role.give", audit_user_name(user_id), nullptr, role_audit_json(role));
+        write_audit(tx, by, "role.assign", audit_user_name(user_id), nullptr, role_audit_json(role));
         if (role.course_id)
             extend_stepik_ids_to_course(tx, by, user_id, *role.course_id);
         if (is_first && !tx.exec(select_author_made, user_id).empty())
@@ -103,7 +103,7 @@ std::vector<role_assignment> remove_role(
     require_user_exists(tx, user_id);
     if (tx.exec(delete_role, user_id, role.role, role.course_id).affected_rows() > 0) {
         tx.exec(end_links_made_by, user_id);
-        write_audit(tx, by, "role.take", audit_user_name(user_id), role_audit_json(role), nullptr);
+        write_audit(tx, by, "role.remove", audit_user_name(user_id), role_audit_json(role), nullptr);
     }
     return roles_of(tx, user_id);
 }

@@ -90,7 +90,7 @@ base::secret pending_totp_secret(
 void enable_second_factor(db::transaction& tx, const actor& by, const base::uuid& user_id, std::int64_t step)
 {
     tx.exec(confirm_factor, user_id, step);
-    write_audit(tx, by, "second_factor.on", audit_user_name(user_id), nullptr, nullptr);
+    write_audit(tx, by, "second_factor.enable", audit_user_name(user_id), nullptr, nullptr);
 }
 
 void set_recovery_codes(

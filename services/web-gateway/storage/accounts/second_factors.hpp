@@ -44,7 +44,7 @@ bool consume_totp_step(db::transaction& tx, const base::uuid& user_id, std::int6
 bool consume_recovery_code(
     db::transaction& tx, const actor& by, const base::uuid& user_id, const std::string& hmac);
 
-// False if the user had no second factor. `what`: "second_factor.off" by the person, "second_factor.reset" by
+// False if the user had no second factor. `what`: "second_factor.disable" by the person, "second_factor.reset" by
 // an operator.
 bool remove_second_factor(
     db::transaction& tx, const actor& by, const base::uuid& user_id, std::string_view what);

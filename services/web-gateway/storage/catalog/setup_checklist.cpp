@@ -51,7 +51,7 @@ void dismiss_setup_checklist(db::transaction& tx, const actor& by, std::int64_t 
 {
     if (tx.exec(mark_checklist_dismissed, course_id).affected_rows() == 1)
         write_audit(
-            tx, by, "course.first_steps", "course/" + std::to_string(course_id), nullptr, {{"shown", false}});
+            tx, by, "course.dismiss_checklist", "course/" + std::to_string(course_id), nullptr, {{"shown", false}});
 }
 
 } // namespace coursegate::web_gateway

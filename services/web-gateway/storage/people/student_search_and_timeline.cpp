@@ -71,7 +71,7 @@ constexpr db::statement select_timeline{"accounts.timeline_of", R"(
           (select w.email from accounts.users w where w.id = substr(who, 6)::uuid) end, who) else '' end,
         case when is_ours then coalesce(why, '') else '' end, a.course_id, (a.after->'lessons'->>0)::bigint, coalesce(s.lesson_title, ''),
         coalesce(jsonb_array_length(a.after->'lessons'), 0),
-        case when what = 'student_end.set' then (a.after->>'access_until')::timestamptz end
+        case when what = 'access_expiry.set' then (a.after->>'access_until')::timestamptz end
       from accounts.audit_log a
       cross join lateral (select $1::boolean or a.course_id is not null or who in ($9, 'user/' || $3::text) as is_ours) o
       left join learning.v_structure s on jsonb_array_length(a.after->'lessons') = 1

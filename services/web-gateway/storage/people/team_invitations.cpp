@@ -153,7 +153,7 @@ bool revoke_team_invitation(
 {
     if (tx.exec(delete_team_invitation, course_id, id).affected_rows() == 0)
         return false;
-    audit_team_invitation(tx, by, "team.withdraw", course_id, id);
+    audit_team_invitation(tx, by, "team.revoke_invitation", course_id, id);
     return true;
 }
 
