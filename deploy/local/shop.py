@@ -155,15 +155,15 @@ def sell_show(api, control, buyer):
 def sell_review_package(author, course, title, prices, description="", a_day=3):
     """Adds a review package with a daily quota for a month to an existing shop. Returns the product ID."""
     page = author.send(
-        "/admin/work/new-package",
-        "/admin/work/packages/",
+        "/admin/homework/new-package",
+        "/admin/homework/packages/",
         course=str(course),
         title=title,
         description=description,
         submissions_per_day=str(a_day),
         due_hours="48",
     )
-    package = re.search(r"/admin/work/packages/([0-9a-f-]{36})", page)[1]
+    package = re.search(r"/admin/homework/packages/([0-9a-f-]{36})", page)[1]
     return put_on_sale(
         author,
         prices,
@@ -181,8 +181,8 @@ def add_sample_submissions(author, buyer, email, product):
         ("https://github.com/ann/setup-checklist", "Правильно ли я использую цикл?"),
         ("https://github.com/ann/tables", "Посмотрите, пожалуйста, второе задание."),
     ):
-        buyer.send("/work", "/work/", address=url, comment=text)
-    task = re.search(r"/admin/work/tasks/[0-9a-f-]{36}", author.send("/admin/work", "/admin/work/next"))[0]
+        buyer.send("/homework", "/homework/", address=url, comment=text)
+    task = re.search(r"/admin/homework/tasks/[0-9a-f-]{36}", author.send("/admin/homework", "/admin/homework/next"))[0]
     author.send(
         task,
         f"{task}/result",

@@ -1145,7 +1145,7 @@ paths:
       x-bound: One entry for each lesson of the user's courses.
       x-scope: read
       summary: List a user's lessons and their status
-      description: Covers the courses visible to the caller. See `/v1/why` for details of a lesson.
+      description: Covers the courses visible to the caller. See `/v1/access-explanation` for details of a lesson.
       parameters:
         - $ref: '#/components/parameters/Lang'
       responses:
@@ -5265,7 +5265,7 @@ paths:
         '404': {$ref: '#/components/responses/CourseNotFound'}
         '503': {$ref: '#/components/responses/Unavailable'}
 
-  /v1/why:
+  /v1/access-explanation:
     get:
       tags: [reports]
       operationId: why
@@ -5551,7 +5551,7 @@ components:
           schema: {$ref: '#/components/schemas/Error'}
           example: {error: lesson_not_found, message: The course has no lesson 999., field: lesson_id}
     CourseAmbiguous:
-      description: "`course_ambiguous`: several courses have the lesson. `/v1/why` can also return `structure_unknown`."
+      description: "`course_ambiguous`: several courses have the lesson. `/v1/access-explanation` can also return `structure_unknown`."
       content:
         application/json:
           schema: {$ref: '#/components/schemas/Error'}

@@ -578,7 +578,7 @@ paths:
         '409': {$ref: '#/components/responses/DraftConflict'}
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
-  /v1/posts/{id}/drafts/{draft_id}/take:
+  /v1/posts/{id}/drafts/{draft_id}/apply:
     post:
       tags: [posts]
       operationId: applyDraft

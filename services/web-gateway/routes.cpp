@@ -323,7 +323,7 @@ std::vector<http::route> routes(gateway& g)
         {"GET", "/v1/grants/latency",
             tools(read, access_level::any_staff, right::students, unlock_latency_route)},
         {"GET", "/v1/grants/stream", tools(read, access_level::any_staff, right::owner, grant_stream_route)},
-        {"GET", "/v1/why", tools(read, access_level::any_staff, right::students, explain_access_route)},
+        {"GET", "/v1/access-explanation", tools(read, access_level::any_staff, right::students, explain_access_route)},
         {"GET", "/v1/courses/{course_id}/analytics",
             tools(read, access_level::course_staff, right::students, analytics_route)},
         {"GET", "/v1/courses/{course_id}/students",

@@ -96,7 +96,7 @@ async function sellSomething(page) {
   await page.getByLabel('Who issues receipts').selectOption('nobody');
   await page.getByRole('button', { name: 'Verify and save' }).click();
   await page.getByText('This payment method is active and available to buyers.').waitFor();
-  await page.goto(`${site}/admin/work/new-package`);
+  await page.goto(`${site}/admin/homework/new-package`);
   await page.getByLabel('Title').fill('Homework review');
   await page.getByLabel('a file', { exact: true }).check();
   await page.getByRole('button', { name: 'Save' }).click();
@@ -116,7 +116,7 @@ async function sellSomething(page) {
   await page.getByRole('heading', { name: /: paid$/ }).waitFor();
   await page.getByRole('link', { name: 'Send message' }).click();
   await page.getByRole('heading', { name: 'Message: Anna' }).waitFor();
-  await page.goto(`${site}/work`);
+  await page.goto(`${site}/homework`);
   const file = page.getByLabel('File', { exact: true });
   await file.setInputFiles({ name: 'large.zip', mimeType: 'application/zip', buffer: Buffer.alloc(5 * 1024 * 1024 + 1) });
   await page.getByRole('alert').getByText('The file is larger than 5 MB').waitFor(); // before anything is sent

@@ -109,7 +109,7 @@ def buy_and_ask(world, student):
     for buyer in market.buyers:
         market.wait_until_paid(market.order(buyer, reviews))
     for buyer in market.buyers[:2]:
-        buyer.send("/work", "/work/", address="https://github.com/ann/loops", comment="Is my loop right?")
+        buyer.send("/homework", "/homework/", address="https://github.com/ann/loops", comment="Is my loop right?")
     world.visitor(student["email"]).send(
         f"/help/ask?course={COURSE}", "/help/ask", text="When does the next module open?"
     )

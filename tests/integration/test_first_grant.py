@@ -63,8 +63,8 @@ def own_world():
 
 @pytest.mark.main_path
 def test_a_passed_lesson_opens_its_video_and_no_other(world, lessons, students):
-    opened = world.gateway("GET", f"/v1/why?user={students[0][1]}&course={COURSE}&lesson={lessons[0]}")
-    locked = world.gateway("GET", f"/v1/why?user={students[0][1]}&course={COURSE}&lesson={lessons[1]}")
+    opened = world.gateway("GET", f"/v1/access-explanation?user={students[0][1]}&course={COURSE}&lesson={lessons[0]}")
+    locked = world.gateway("GET", f"/v1/access-explanation?user={students[0][1]}&course={COURSE}&lesson={lessons[1]}")
     assert opened["open"] is True, f"why says not open: {opened}"
     assert locked["open"] is False and locked["student"]["sentence"], f"why says no reason: {locked}"
 
@@ -110,7 +110,7 @@ def test_staff_revoke_and_grant_by_hand(world, lessons, students):
     before = world.grants()
     world.gateway("POST", "/v1/revocations", body)
     eventually(30, "revoked", lambda: world.grants() == before - 1)
-    why = world.gateway("GET", f"/v1/why?user={user}&course={COURSE}&lesson={lessons[0]}")
+    why = world.gateway("GET", f"/v1/access-explanation?user={user}&course={COURSE}&lesson={lessons[0]}")
     assert why["open"] is False and "asked for by the test" in str(why), f"the reason is not reported: {why}"
     world.gateway("POST", "/v1/grants", body)
     eventually(30, "granted again by hand", lambda: world.grants() == before)
@@ -184,7 +184,7 @@ def test_a_paid_course_opens_only_to_buyers(own_world):
     world.pass_lesson(stepik_id, lessons[0])
 
     def why():
-        return world.gateway("GET", f"/v1/why?user={user}&course={COURSE}&lesson={lessons[0]}")
+        return world.gateway("GET", f"/v1/access-explanation?user={user}&course={COURSE}&lesson={lessons[0]}")
 
     eventually(30, "the pass is seen", lambda: why()["trail"]["progress"]["passed"])
     explanation = why()
@@ -220,7 +220,7 @@ def test_wrong_keys_are_reported_until_they_are_fixed(world, lessons, students):
 
     def assert_reported(problem, daemon, text):
         why = json.dumps(
-            world.gateway("GET", f"/v1/why?user={students[2][1]}&course={COURSE}&lesson={lessons[1]}"),
+            world.gateway("GET", f"/v1/access-explanation?user={students[2][1]}&course={COURSE}&lesson={lessons[1]}"),
             ensure_ascii=False,
         )
         assert problem in why, f"the trail does not say '{problem}': {why}"

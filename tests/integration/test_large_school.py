@@ -52,8 +52,8 @@ PARAMETERS = {
     "/admin/students/imports/": "{import}",
     "/admin/problems/redrives/": "{redrive}",
     "/admin/webhooks/": "{webhook}",
-    "/admin/work/packages/": "{package}",
-    "/admin/work/tasks/": "{task}",
+    "/admin/homework/packages/": "{package}",
+    "/admin/homework/tasks/": "{task}",
 }
 QUERIES = {
     "/admin/analytics/csv": "course={course}&table=lessons",
@@ -69,7 +69,7 @@ FILES = {
     "/admin/events/{id}/live/recording/download",
     "/admin/gifts/stickers/{hash}",
     "/admin/posts/{id}/drafts/{draft_id}/picture",
-    "/admin/work/tasks/{id}/file",
+    "/admin/homework/tasks/{id}/file",
 }
 
 

@@ -1,4 +1,4 @@
-"""A code for each student and video, the move from a group to that, and free lessons. The page, /v1/why and the
+"""A code for each student and video, the move from a group to that, and free lessons. The page, /v1/access-explanation and the
 sandbox's player must agree."""
 import re
 import signal
@@ -49,10 +49,10 @@ def assert_only_unlocked(world, lessons, user, wanted):
     for lesson in lessons:
         message = (
             f"/lessons/{lesson}/watch" in site.get(f"/lessons/{lesson}"),
-            world.gateway("GET", f"/v1/why?user={user}&course={COURSE}&lesson={lesson}")["open"],
+            world.gateway("GET", f"/v1/access-explanation?user={user}&course={COURSE}&lesson={lesson}")["open"],
             sum(plays(world, lesson, code) for code in codes),
         )
-        assert message == (lesson in wanted,) * 3, f"lesson {lesson}: page, /v1/why and working codes are {message}"
+        assert message == (lesson in wanted,) * 3, f"lesson {lesson}: page, /v1/access-explanation and working codes are {message}"
     assert all(can_watch(site, lesson) for lesson in wanted)
 
 
@@ -66,7 +66,7 @@ def test_each_passed_video_plays_with_its_own_code(world, lessons):
     world.control("PUT", "/settings", {"buyers_begin_without_devices": False})
     second_part = {"lesson_id": lessons[0], "part": 2, "boom_media": f"V{world.lessons()[-1][0]}"}
     world.gateway("POST", f"/v1/courses/{COURSE}/media", {"rows": [second_part]})
-    why = f"/v1/why?user={user}&course={COURSE}&lesson={lessons[0]}"
+    why = f"/v1/access-explanation?user={user}&course={COURSE}&lesson={lessons[0]}"
     eventually(60, "the added video is open", lambda: world.gateway("GET", why)["open"])
     site = sign_in(world, user)
     assert can_watch(site, lessons[0], 2) and can_watch(site, lessons[0], 1)

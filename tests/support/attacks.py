@@ -114,7 +114,7 @@ class Buyer:
         pieces = (before.encode(), random_bytes(size), b"\r\n--cut--\r\n")
         return self.line.ask(
             "POST",
-            f"/work/{package}",
+            f"/homework/{package}",
             pieces,
             Cookie=self.cookie,
             Content_Type="multipart/form-data; boundary=cut",
@@ -122,13 +122,13 @@ class Buyer:
         )[0]
 
     def cancel(self, task):
-        self.line.ask("POST", f"/work/{task}/cancel", f"csrf={self.csrf}", Cookie=self.cookie, Content_Type=FORM)
+        self.line.ask("POST", f"/homework/{task}/cancel", f"csrf={self.csrf}", Cookie=self.cookie, Content_Type=FORM)
 
 
 def large_bodies(target):
     """An anonymous client sends 5.2 MB: no cookie, no csrf field, no such package."""
     line = Connection(target)
-    return lambda: line.ask("POST", f"/work/{uuid.uuid4()}", random_bytes(5_200_000), Content_Type=FORM)
+    return lambda: line.ask("POST", f"/homework/{uuid.uuid4()}", random_bytes(5_200_000), Content_Type=FORM)
 
 
 def large_uploads(target):
@@ -138,7 +138,7 @@ def large_uploads(target):
 
 
 def all_but_the_last_byte(target, who=""):
-    head = f"POST /work/{target.package} HTTP/1.1\r\nHost: x\r\n{who}Content-Type: {FORM}\r\nContent-Length: 5200001\r\n\r\n"
+    head = f"POST /homework/{target.package} HTTP/1.1\r\nHost: x\r\n{who}Content-Type: {FORM}\r\nContent-Length: 5200001\r\n\r\n"
     return lambda: send_and_stall(target, (head.encode(), random_bytes(5_200_000)), 13)
 
 

@@ -93,7 +93,7 @@ def order(person, show, kind=0, quantity=1, tracking_tag=None):
     """Presses the button on the show's page. Returns the order's id; a free order is paid at once."""
     product = show["ticket_types"][kind]["ticket_type_id"]
     page = person.send(
-        f"{show['path']}?kind={product}&quantity={quantity}&from={tracking_tag or ''}",
+        f"{show['path']}?ticket_type={product}&quantity={quantity}&from={tracking_tag or ''}",
         f"/shop/{product}/order",
         quantity=str(quantity),
     )

@@ -181,7 +181,7 @@ def wait_for_draft(world, post, draft):
 def accept_draft(world, post, draft, expect=(200,)):
     return world.gateway(
         "POST",
-        f"/v1/posts/{post['post_id']}/drafts/{draft['draft_id']}/take",
+        f"/v1/posts/{post['post_id']}/drafts/{draft['draft_id']}/apply",
         {"revision": post["revision"]},
         expect=expect,
     )

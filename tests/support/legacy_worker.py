@@ -91,7 +91,7 @@ def run_legacy_worker(world, author, product):
     )
     world.gateway("POST", "/v1/orders", {"email": "vera@example.org", "product_id": product})
     vera = world.visitor("vera@example.org")
-    vera.send("/work", "/work/", address="https://t.me/school/12")
+    vera.send("/homework", "/homework/", address="https://t.me/school/12")
     page = author.send("/profile/api-keys", "/profile/api-keys", name="older", **{"scope-tasks": "on"})
     worker, probe = LegacyWorker(world, re.search(r"cgk_[A-Za-z0-9_-]{20,}", page)[0]), LegacyWorker(world, None)
 
@@ -106,10 +106,10 @@ def run_legacy_worker(world, author, product):
         expect(body, (status, list(json.loads(text).items())[0]), (200, ("success", True)))
     expect(
         "what the buyer reads",
-        re.findall(r'<p class="typed">(reviewed: 1|note: well done)</p>', vera.get(f"/work?task={task}")),
+        re.findall(r'<p class="typed">(reviewed: 1|note: well done)</p>', vera.get(f"/homework?task={task}")),
         ["reviewed: 1", "note: well done"],
     )
-    expect("the worker's id on the staff's page", "their_task_77" in author.get(f"/admin/work/tasks/{task}"), True)
+    expect("the worker's id on the staff's page", "their_task_77" in author.get(f"/admin/homework/tasks/{task}"), True)
     check_statistics(world, worker)
     check_refusals(world, worker, task)
     for caller in (worker, probe):

@@ -4,7 +4,7 @@
 // rule have to agree on every lesson; and whenever Boomstream has caught up, exactly the lessons shown as unlocked
 // must play there.
 //
-// GET /v1/why returns stage_of() of the verdict that evaluate_access() gives. for_each_lesson() calls the same two
+// GET /v1/access-explanation returns stage_of() of the verdict that evaluate_access() gives. for_each_lesson() calls the same two
 // functions for the pages, so shown_as_unlocked() stands for both. playback_pgtest.cpp adds the database, faults and
 // the sandbox's player.
 #include "coursegate/courses/student_snapshot.hpp"

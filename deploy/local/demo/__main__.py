@@ -65,7 +65,7 @@ The demo is running. Open in a browser:
   as a graduate      {entrance}/graduate   Maria has finished the course: her certificate, an exam, her rank [rewards]
                      {site}/admin/gifts   the author can thank her with a gift in Telegram [rewards]
   as a buyer         {site}/shop          Ann buys the course at "YooKassa": its videos unlock immediately [billing]
-                     {site}/work          homework reviews; the author does them in {site}/admin/work [fulfilment]
+                     {site}/homework          homework reviews; the author does them in {site}/admin/homework [fulfilment]
                      {entrance}/student/club    a private channel on sale: Ann buys it, and the bot lets her in [billing]
   at an event        {site}{show} [box-office]
                      this evening, three seats left. Maria has two tickets; the author sets up check-in in {site}/admin/events [box-office]

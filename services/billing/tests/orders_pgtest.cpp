@@ -513,7 +513,7 @@ TEST_CASE("another daemon's item can be bought repeatedly, with consecutive term
     s.sql(
         "create or replace view billing.v_goods as select text 'fulfilment' as slice,"
         " uuid '01890a5d-ac96-774b-bcce-b302099a8057' as item_id, 5::bigint as course_id, text 'Reviews' as title,"
-        " text '/work' as path");
+        " text '/homework' as path");
     const auto first = s.place_order_or_throw(anna, "reviews");
     s.pay_in_full(first);
     s.pay_in_full(s.place_order_or_throw(anna, "reviews"));

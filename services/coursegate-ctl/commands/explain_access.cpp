@@ -77,7 +77,7 @@ int run_explain_access(runtime::environment& env, const std::vector<std::string>
     const auto token = env.secret("GATEWAY_TOKEN", "token for the gateway API");
     env.throw_if_errors();
     json_api api{gateway, token};
-    auto path = fmt::format("/v1/why?user={}&lesson={}&lang={}",
+    auto path = fmt::format("/v1/access-explanation?user={}&lesson={}&lang={}",
         resolve_user(api, args.positional()[0], match_mode::partial),
         base::percent_encode(args.positional()[1]), base::percent_encode(args.value("--lang", "en")));
     if (args.has("--course"))

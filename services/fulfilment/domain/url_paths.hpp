@@ -11,15 +11,15 @@ namespace coursegate::fulfilment {
 // The buyer has one page. It shows all the buyer's packages, or one package's form, or one unit's status.
 inline std::string path_of_packages()
 {
-    return "/work";
+    return "/homework";
 }
 inline std::string path_of_package(const base::uuid& package_id) // must match the path in v_goods
 {
-    return "/work?package=" + base::to_string(package_id);
+    return "/homework?package=" + base::to_string(package_id);
 }
 inline std::string path_of_own_task(const base::uuid& task_id)
 {
-    return "/work?task=" + base::to_string(task_id);
+    return "/homework?task=" + base::to_string(task_id);
 }
 inline std::string path_of_reply(
     const base::uuid& package_id, const base::uuid& task_id) // as in v_lesson_tasks
@@ -34,11 +34,11 @@ inline std::string path_of_lesson(std::int64_t course_id, std::int64_t lesson_id
 // The staff's pages.
 inline std::string path_of_tasks()
 {
-    return "/admin/work";
+    return "/admin/homework";
 }
 inline std::string path_of_task(const base::uuid& task_id)
 {
-    return "/admin/work/tasks/" + base::to_string(task_id);
+    return "/admin/homework/tasks/" + base::to_string(task_id);
 }
 
 } // namespace coursegate::fulfilment

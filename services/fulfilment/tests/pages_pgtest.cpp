@@ -54,7 +54,7 @@ public:
 
     auto submit_link(const std::string& address, const std::string& comment = "Is the loop right?")
     {
-        return gateway.post(anna, "/work/" + uuid_text(reviews.package_id),
+        return gateway.post(anna, "/homework/" + uuid_text(reviews.package_id),
             {{"once", uuid_text(base::new_uuid())}, {"address", address}, {"comment", comment}});
     }
     std::string get_page(const site::visitor& who, const std::string& path)
@@ -86,7 +86,7 @@ TEST_CASE("a buyer submits a link, staff review it on the site, and the buyer re
     pages_fixture o;
     testkit::avoid_midnight();
     CHECK_THAT(
-        o.get_page(o.anna, "/work"), Contains("Submissions left today: 2") && Contains("name=\"address\""));
+        o.get_page(o.anna, "/homework"), Contains("Submissions left today: 2") && Contains("name=\"address\""));
 
     const auto wrong = o.submit_link("t.me/school");
     CHECK(wrong.status == 422);
@@ -96,8 +96,8 @@ TEST_CASE("a buyer submits a link, staff review it on the site, and the buyer re
     const auto sent = o.redirect_target(o.submit_link("github.com/anna/loops"));
     CHECK_THAT(o.get_page(o.anna, sent), Contains(">Sent</h1>"));
 
-    CHECK_THAT(o.get_page(o.clara, "/admin/work"), Contains("github.com/anna/loops"));
-    const auto task = o.redirect_target(o.gateway.post(o.clara, "/admin/work/next", {}));
+    CHECK_THAT(o.get_page(o.clara, "/admin/homework"), Contains("github.com/anna/loops"));
+    const auto task = o.redirect_target(o.gateway.post(o.clara, "/admin/homework/next", {}));
     const auto token = o.query_value("select token from fulfilment.tasks");
     CHECK_THAT(
         o.get_page(o.clara, task), Contains("value=\"" + token + "\"") && Contains("Is the loop right?"));
@@ -109,9 +109,9 @@ TEST_CASE("a buyer submits a link, staff review it on the site, and the buyer re
 
     CHECK_THAT(o.get_page(o.anna, sent),
         Contains(">Done</h1>") && Contains(">It is.</p>") && Contains("href=\"https://example.org/why\""));
-    CHECK_THAT(o.get_page(o.anna, "/work"), Contains("Submissions left today: 1") && Contains("It is."));
+    CHECK_THAT(o.get_page(o.anna, "/homework"), Contains("Submissions left today: 1") && Contains("It is."));
     o.redirect_target(o.submit_link("github.com/anna/tables"));
-    CHECK_THAT(o.get_page(o.anna, "/work"),
+    CHECK_THAT(o.get_page(o.anna, "/homework"),
         Contains("You have reached your daily limit.") && !Contains("name=\"address\""));
     CHECK(o.submit_link("github.com/anna/trees").status == 422);
     CHECK(o.query_value("select count(*) from fulfilment.tasks") == "2");
@@ -127,9 +127,9 @@ TEST_CASE("homework belongs to a lesson, and its buyer can reply to the feedback
     const auto package = o.uuid_text(o.reviews.package_id);
     const auto send = [&](const site::visitor& who, testkit::fake_gateway::fields entered) {
         entered.emplace_back("once", o.uuid_text(base::new_uuid()));
-        return o.gateway.post(who, "/work/" + package, entered);
+        return o.gateway.post(who, "/homework/" + package, entered);
     };
-    CHECK_THAT(o.get_page(o.anna, "/work?package=" + package + "&lesson=501"),
+    CHECK_THAT(o.get_page(o.anna, "/homework?package=" + package + "&lesson=501"),
         Contains("value=\"501\" selected>Loops") && !Contains("Of another course"));
     CHECK_THAT(send(o.anna, {{"address", "github.com/anna/loops"}, {"lesson", "601"}}).text,
         Contains("id=\"lesson-wrong\">This lesson was not found in the course."));
@@ -144,7 +144,7 @@ TEST_CASE("homework belongs to a lesson, and its buyer can reply to the feedback
     const auto* on_home = "select coalesce(min(title || ' ' || path), '') from fulfilment.v_home_items";
     CHECK(o.query_value(on_home).empty());
     o.send_report(o.wanda, taken, report_kind::done, "Use for.");
-    CHECK(o.query_value(on_home) == "Loops /work?task=" + first);
+    CHECK(o.query_value(on_home) == "Loops /homework?task=" + first);
     CHECK(o.query_value("select string_agg(distinct kind, ' ') from fulfilment.v_library_items") ==
           "homework_package submissions");
     const auto form =
@@ -170,7 +170,7 @@ TEST_CASE("homework belongs to a lesson, and its buyer can reply to the feedback
         o.query_value(
             "select string_agg(sent, ', ' order by number) from fulfilment.v_lesson_tasks where lesson_id = 501") ==
         taken.address + ", Why not while?");
-    CHECK_THAT(o.get_page(o.clara, "/admin/work/tasks/" + o.uuid_text(reply.task_id)),
+    CHECK_THAT(o.get_page(o.clara, "/admin/homework/tasks/" + o.uuid_text(reply.task_id)),
         Contains("Use for.") && Contains("Loops"));
 }
 
@@ -179,7 +179,7 @@ TEST_CASE(
 {
     pages_fixture o;
     o.redirect_target(o.submit_link("github.com/anna/loops"));
-    const auto task = o.redirect_target(o.gateway.post(o.clara, "/admin/work/next", {}));
+    const auto task = o.redirect_target(o.gateway.post(o.clara, "/admin/homework/next", {}));
     const auto token = o.query_value("select token from fulfilment.tasks");
     o.advance_time("2 hours");
     CHECK(o.expire_leases() == 1);
@@ -205,7 +205,7 @@ TEST_CASE(
 TEST_CASE("an author creates a package, and sees which number is invalid", "[pages]")
 {
     pages_fixture o;
-    const auto path = "/admin/work/packages/" + o.uuid_text(base::new_uuid());
+    const auto path = "/admin/homework/packages/" + o.uuid_text(base::new_uuid());
     testkit::fake_gateway::fields entered{{"course", "5"}, {"title", "Consultation"},
         {"submissions_per_day", "0"}, {"lease_minutes", "60"}, {"max_attempts", "3"},
         {"needed_fields", "Group\r\nTopic"}, {"kind-any", "on"}};
@@ -240,14 +240,14 @@ TEST_CASE("a member with the homework permission is notified of a submission, an
     CHECK(notified("1 hour") == "1");
     CHECK(notified("1 day") == "2");
 
-    CHECK(o.gateway.post(seller, "/admin/work/next", {}).status == 403);
-    const auto task = o.redirect_target(o.gateway.post(curator, "/admin/work/next", {}));
+    CHECK(o.gateway.post(seller, "/admin/homework/next", {}).status == 403);
+    const auto task = o.redirect_target(o.gateway.post(curator, "/admin/homework/next", {}));
     CHECK_THAT(o.get_page(curator, task), Contains("/result"));
     CHECK(o.gateway.get(seller, task).status == 404);
-    CHECK_THAT(o.get_page(curator, "/admin/work"), !Contains("package") && Contains("/admin/work/workers"));
+    CHECK_THAT(o.get_page(curator, "/admin/homework"), !Contains("package") && Contains("/admin/homework/workers"));
     CHECK_THAT(
-        o.get_page(seller, "/admin/work/packages"), Contains("Reviews") && !Contains("/admin/work/workers"));
-    CHECK(o.gateway.get(curator, "/admin/work/packages/" + o.uuid_text(o.reviews.package_id)).status == 404);
+        o.get_page(seller, "/admin/homework/packages"), Contains("Reviews") && !Contains("/admin/homework/workers"));
+    CHECK(o.gateway.get(curator, "/admin/homework/packages/" + o.uuid_text(o.reviews.package_id)).status == 404);
 
     o.submit_link("github.com/ann/lists"); // the queue fills again
     CHECK(notified("11 minutes") == "3");

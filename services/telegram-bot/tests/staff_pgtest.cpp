@@ -38,7 +38,7 @@ void stub_responses(staff_fixture& w)
         R"({"courses": [{"course_id": 5, "title": "Python <3", "lessons": [
             {"lesson_id": 501, "title": "Hello", "state": "open", "stage": "open", "sentence": "…"},
             {"lesson_id": 502, "title": "Loops", "state": "locked", "stage": "steps_missing", "sentence": "…"}]}]})");
-    w.responses["GET /v1/why"] = nlohmann::json::parse(R"({"open": false, "stage": "revoked",
+    w.responses["GET /v1/access-explanation"] = nlohmann::json::parse(R"({"open": false, "stage": "revoked",
         "user": {"user_id": ")" + staff_anna + R"(", "email": "anna@example.org", "stepik_user_id": 900},
         "course": {"course_id": 5, "title": "Python <3", "state": "connected"},
         "lesson": {"lesson_id": 502, "title": "Loops", "module_title": "m"},
@@ -118,7 +118,7 @@ TEST_CASE("an unlock request that cannot complete immediately says what it is wa
     staff_fixture w;
     w.add_staff(11, "author", 5);
     stub_responses(w);
-    auto& media = w.responses["GET /v1/why"]["trail"]["media"];
+    auto& media = w.responses["GET /v1/access-explanation"]["trail"]["media"];
     auto& student = w.responses["GET /v1/users/" + staff_anna];
     w.responses["GET /v1/requests/" + request]["state"] = "pending";
     const auto open = "staff_open_" + encode_short_uuid(*base::parse_uuid(staff_anna)) + "_5_502";

@@ -31,7 +31,7 @@ struct explain_fixture
 
     reply explain_access(const std::string& query)
     {
-        auto response = g.call("GET", "/v1/why?" + query);
+        auto response = g.call("GET", "/v1/access-explanation?" + query);
         REQUIRE(response.status == 200);
         return response;
     }
@@ -187,7 +187,7 @@ TEST_CASE("connection problems are reported to operators and not blamed on the s
 TEST_CASE("the explanation uses the requested language, else the caller's, else the student's")
 {
     explain_fixture s;
-    const auto target = "/v1/why?lesson=501&user=" + s.anna;
+    const auto target = "/v1/access-explanation?lesson=501&user=" + s.anna;
     const auto language = [&](const std::string& more, const char* accept) {
         header_list headers;
         if (accept != nullptr)
@@ -206,7 +206,7 @@ TEST_CASE("an invalid explanation request is rejected with the field name")
     explain_fixture s;
     auto& g = s.g;
     const auto refusal = [&](const std::string& query) {
-        return g.call("GET", "/v1/why?" + query).error_summary();
+        return g.call("GET", "/v1/access-explanation?" + query).error_summary();
     };
     const auto user = "user=" + s.anna;
     CHECK(refusal(user) == "400 missing_field lesson");
@@ -222,7 +222,7 @@ TEST_CASE("an invalid explanation request is rejected with the field name")
     CHECK(refusal(user + "&lesson=501&why=1") == "400 unknown_field why");
 
     g.add_course(6); // the same lessons in another course
-    const auto both = g.call("GET", "/v1/why?lesson=501&" + user);
+    const auto both = g.call("GET", "/v1/access-explanation?lesson=501&" + user);
     CHECK(both.error_summary() == "409 course_ambiguous course");
     CHECK(both.at("/message").find("5, 6") != std::string::npos);
     g.call("PUT", "/v1/courses/7", R"({"stepik_client_id": "a", "stepik_client_secret": "b"})");

@@ -101,15 +101,15 @@ TEST_CASE("the lesson page has the lesson list, the next video and the homework"
       from accounts.users, fulfilment.packages where first_name = 'Anna';
     create table fixture.tasks (like accounts.v_homework_tasks);
     create or replace view accounts.v_homework_tasks as table fixture.tasks;
-    insert into fixture.tasks select 'fulfilment', who, 5, 501, 7, 'loops.py', 'done', said, now(), '/work?task=t',
-      '/work?package=' || item_id || '&reply_to=t' from fixture.v_bought_goods,
+    insert into fixture.tasks select 'fulfilment', who, 5, 501, 7, 'loops.py', 'done', said, now(), '/homework?task=t',
+      '/homework?package=' || item_id || '&reply_to=t' from fixture.v_bought_goods,
       lateral (values (user_id, 'Use <b>for</b>.'), (gen_random_uuid(), 'Of another student')) v (who, said))");
     const auto sent = c.b.get("/lessons/501");
     CHECK(sent.contains(
-        "href=\"/work?package=00000000-0000-7000-8000-000000000001&amp;lesson=501\">Submit homework</a>"));
+        "href=\"/homework?package=00000000-0000-7000-8000-000000000001&amp;lesson=501\">Submit homework</a>"));
     CHECK(sent.contains(">Use &lt;b&gt;for&lt;/b&gt;.</p>"));
     CHECK(sent.contains(
-        "href=\"/work?package=00000000-0000-7000-8000-000000000001&amp;reply_to=t\">Reply</a>"));
+        "href=\"/homework?package=00000000-0000-7000-8000-000000000001&amp;reply_to=t\">Reply</a>"));
     CHECK_FALSE(sent.contains("Of another student"));
     CHECK_FALSE(c.b.get("/lessons/502").contains("loops.py"));
 
@@ -118,14 +118,14 @@ TEST_CASE("the lesson page has the lesson list, the next video and the homework"
         "insert into fulfilment.tasks (task_id, package_id, order_id, user_id, day)"
         " select gen_random_uuid(), item_id, order_id, user_id, current_date from fixture.v_bought_goods");
     CHECK(c.b.get("/lessons/501").contains("You have reached the daily limit."));
-    CHECK_FALSE(c.b.get("/lessons/501").contains("href=\"/work?package="));
+    CHECK_FALSE(c.b.get("/lessons/501").contains("href=\"/homework?package="));
     c.g.sql("update fulfilment.buyer_days set ends_at = now()");
     CHECK(c.b.get("/lessons/501").contains("Submit homework"));
 
     c.g.sql("update fixture.v_bought_goods set until = now()"); // the answer stays
     const auto later = c.b.get("/lessons/501");
     CHECK(later.contains("loops.py"));
-    CHECK_FALSE(later.contains("/work?package="));
+    CHECK_FALSE(later.contains("/homework?package="));
 }
 
 TEST_CASE("a video is played through a link that works once and is kept nowhere")
@@ -312,7 +312,7 @@ TEST_CASE("the student finds the code for the player on the lesson's page, and n
     CHECK(c.b.get(next, iframe_headers).status == 503);
 }
 
-TEST_CASE("a locked lesson gives the same explanation as GET /v1/why")
+TEST_CASE("a locked lesson gives the same explanation as GET /v1/access-explanation")
 {
     classroom c;
     c.sign_in();
@@ -320,7 +320,7 @@ TEST_CASE("a locked lesson gives the same explanation as GET /v1/why")
     CHECK(c.b.get("/lessons/504").contains("data-updating=\"false\""));
     for (const int lesson : {502, 504}) {
         const auto id = std::to_string(lesson);
-        const auto why = c.g.call("GET", "/v1/why?user=" + c.anna + "&course=5&lang=en&lesson=" + id);
+        const auto why = c.g.call("GET", "/v1/access-explanation?user=" + c.anna + "&course=5&lang=en&lesson=" + id);
         const auto page = c.b.get("/lessons/" + id);
         CHECK(page.contains(why.at("/student/sentence")));
         CHECK_FALSE(page.contains("/watch\""));

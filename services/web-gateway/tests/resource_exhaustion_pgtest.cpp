@@ -104,7 +104,7 @@ TEST_CASE("on every route an anonymous visitor's 5 KB are rejected before they a
     site.wiring().urls.has_mini_app = true;
     upstream_client behind(g.executor(), all.daemons);
     const auto table = with_upstream_routes(site.wiring(), behind, routes(site.wiring()));
-    REQUIRE(std::ranges::count(table, std::string("/app/work/{package}"), &http::route::pattern) == 1);
+    REQUIRE(std::ranges::count(table, std::string("/app/homework/{package}"), &http::route::pattern) == 1);
 
     // No body follows, so a server that reads on gives no response.
     const std::string declared = "Content-Length: 5000\r\n";

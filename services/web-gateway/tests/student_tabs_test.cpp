@@ -35,7 +35,7 @@ TEST_CASE("every page has the same five tabs, and marks the one that it lies bel
     for (const auto* path : {"/dashboard", "/lessons/5"})
         CHECK(tab_bar_at(all, path) == "*Home Library Catalog Help Profile");
     for (const auto* path :
-        {"/library", "/tickets", "/purchases/1", "/exams/1", "/work", "/channels", "/live/1"})
+        {"/library", "/tickets", "/purchases/1", "/exams/1", "/homework", "/channels", "/live/1"})
         CHECK(tab_bar_at(all, path) == "Home *Library Catalog Help Profile");
     for (const auto* path : {"/shop", "/shop/1", "/shops/1/terms", "/events/1"})
         CHECK(tab_bar_at(all, path) == "Home Library *Catalog Help Profile");

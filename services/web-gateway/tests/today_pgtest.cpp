@@ -125,7 +125,7 @@ TEST_CASE("a slice's row without a time stops neither Today nor the menu")
     s.g.run([&] { return refresh_menu_state(s.g.wiring()); });
     const auto page = s.boris.get("/admin");
     CHECK(page.status == 200);
-    CHECK(page.text.substr(0, page.text.find("</nav>")).find("/admin/work") != std::string::npos);
+    CHECK(page.text.substr(0, page.text.find("</nav>")).find("/admin/homework") != std::string::npos);
 }
 
 TEST_CASE(
@@ -141,7 +141,7 @@ TEST_CASE(
             page.find("href=\"/admin/problems\"") != std::string::npos); // in the bar, or among the settings
         return page.substr(0, page.find("</nav>"));
     };
-    CHECK(bar_of(s.boris).find("/admin/work") != std::string::npos);
+    CHECK(bar_of(s.boris).find("/admin/homework") != std::string::npos);
     CHECK(bar_of(s.boris).find("/admin/problems") == std::string::npos);
     CHECK(s.boris.get("/admin").contains("All caught up."));
 

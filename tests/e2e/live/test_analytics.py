@@ -57,7 +57,7 @@ def add_concert(school, guest, viewer):
     """A show in a venue with one seat, which `guest` takes. `viewer` takes a ticket for the stream only."""
     show = add_show(school, hours=3, title="Концерт", is_live=True, capacity=1, state="draft")
     show = put_show(school.world, show, CONCERT_TICKET_TYPES, state="announced")
-    pages = [f"{show['path']}?kind={kind['ticket_type_id']}" for kind in show["ticket_types"]]
+    pages = [f"{show['path']}?ticket_type={kind['ticket_type_id']}" for kind in show["ticket_types"]]
     eventually(120, "all kinds are on sale", lambda: sum("/order" in guest.get(page) for page in pages) == 3)
     assert all(
         text in guest.get(show["path"])
@@ -73,7 +73,7 @@ def test_ticket_admits_to_the_hall_or_to_the_stream(school):
     guest, viewer, subscriber = (add_person(school) for _ in range(3))
     show = add_concert(school, guest, viewer)
     both = show["ticket_types"][2]["ticket_type_id"]
-    assert f"/shop/{both}/waitlist" in subscriber.get(f"{show['path']}?kind={both}")
+    assert f"/shop/{both}/waitlist" in subscriber.get(f"{show['path']}?ticket_type={both}")
     live = f"/live/{show['show_id']}"
     assert [request_token(person, show)["verdict"] for person in (guest, viewer, subscriber)] == [
         "no_ticket",

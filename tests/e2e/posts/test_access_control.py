@@ -128,7 +128,7 @@ def requests_of(owner, post, channel, draft):
         "approve": {"revision": 1, "facts_digest": "0"},
         "plain-texts": {"platform": "vk", "variant": 1},
         "drafts": {"kind": "text", "prompt": "short"},
-        "take": {"revision": 1, "variant": 1},
+        "apply": {"revision": 1, "variant": 1},
     }
     for daemon in ("telegram-bot", "publisher"):
         for route in declarations()[daemon]["routes"]:

@@ -152,7 +152,7 @@ def test_draft_is_requested_corrected_and_taken_without_javascript(school, post,
         "approved",
     ), "the draft has changed the post"
     accept_draft(world, post, draft, expect=(412,))
-    author.send(page, f"{page}/{draft['draft_id']}/take")
+    author.send(page, f"{page}/{draft['draft_id']}/apply")
     taken = read_draft(world, post)
     assert taken["texts"][0].startswith("Давно собирались") and taken["state"] == "draft", f"taking gives {taken}"
     trusted = world.gateway(
@@ -165,7 +165,7 @@ def test_draft_is_requested_corrected_and_taken_without_javascript(school, post,
 
     image, _ = generate_draft(world, post, kind="picture")
     author.get(f"{page}/{image['draft_id']}/picture")
-    author.send(page, f"{page}/{image['draft_id']}/take")
+    author.send(page, f"{page}/{image['draft_id']}/apply")
     assert world.sql("select is_by_model from posts.pictures where post_id = %s", post["post_id"]) == [
         (True,)
     ], "the poster lacks the image"
@@ -179,7 +179,7 @@ def test_other_author_cannot_reach_the_drafts(school, post, rival):
         (page, None),
         (f"{page}/{image['draft_id']}/picture", None),
         (page, {"csrf": csrf, "prompt": ""}),
-        (f"{page}/{image['draft_id']}/take", {"csrf": csrf, "revision": "1"}),
+        (f"{page}/{image['draft_id']}/apply", {"csrf": csrf, "revision": "1"}),
     ):
         assert ": 404" in expect_rejection(lambda: rival.get(path, fields)), f"a rival author reaches {path}"
 

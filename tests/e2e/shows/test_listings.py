@@ -98,7 +98,7 @@ def test_course_without_a_seller_offers_only_free_seats(school):
     show = add_show(school, ticket_types=(("Место", "0", 5), ("Первый ряд", "300", None)), course_id=85)
     assert world.gateway("GET", f"/v1/shows/{show['show_id']}")["missing"][0] == "seller"
     buy(school, guest, show)
-    assert "/order" not in guest.get(f"{show['path']}?kind={show['ticket_types'][1]['ticket_type_id']}")
+    assert "/order" not in guest.get(f"{show['path']}?ticket_type={show['ticket_types'][1]['ticket_type_id']}")
     assert "Первый ряд" not in seller(school).get("/admin/sales/products") and guest.email not in seller(school).get(
         "/admin/sales/orders"
     )

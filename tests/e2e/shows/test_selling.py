@@ -99,7 +99,7 @@ def test_changes_and_cancellation_reach_buyers_and_the_waitlist(school):
     after_sign_in = f"/shop/{balcony}?payment_method=yookassa%20RUB%2030000"
     assert "data-may-go-on" in waiter.get(after_sign_in)
     assert "data-may-go-on" not in buyer.get(after_sign_in) and "У вас уже есть билет" in buyer.get(after_sign_in)
-    waiter.send(f"{show['path']}?kind={stalls}", f"/shop/{stalls}/waitlist")
+    waiter.send(f"{show['path']}?ticket_type={stalls}", f"/shop/{stalls}/waitlist")
     assert "Your waitlist position: 1" in waiter.get(show["path"])
     assert "сообщим об этом 2 участникам" in author.get(f"/admin{show['path']}/edit")
 

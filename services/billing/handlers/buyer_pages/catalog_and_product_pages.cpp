@@ -475,7 +475,7 @@ void add_quantity_links(nlohmann::json& data, const product_view& v, checkout_fi
         auto path = checkout_path(v.what.product_id, entered);
         if (entered.is_box_only) { // the buyer stays on the page that includes the box
             std::ranges::replace(path, '?', '&');
-            path = v.what.listed_path + "?kind=" + path.substr(path.find('/', 1) + 1) + "#buy";
+            path = v.what.listed_path + "?ticket_type=" + path.substr(path.find('/', 1) + 1) + "#buy";
         }
         data["quantities"].push_back(
             {{"n", entered.quantity}, {"chosen", entered.quantity == v.quantity}, {"path", path}});

@@ -64,7 +64,7 @@ std::string tracking_query(const std::string& from, char joiner)
 
 order_params parse_order_params(const http::request& request)
 {
-    order_params out{request.query.get("kind").value_or(""), request.query.get("quantity").value_or(""),
+    order_params out{request.query.get("ticket_type").value_or(""), request.query.get("quantity").value_or(""),
         request.query.get("from").value_or(""), request.query.get("code").value_or("")};
     if (out.quantity != "10" && (out.quantity.size() != 1 || out.quantity < "1" || out.quantity > "9"))
         out.quantity = "1";
@@ -101,7 +101,7 @@ nlohmann::json offer_data(
                       (asked.code.empty() ? "" : "&code=" + base::percent_encode(asked.code));
     nlohmann::json out{{"ticket_type_id", id}, {"ticket_type_title", k.title}, {"price", format_price(tr, k)},
         {"currency", k.currency}, {"decimal", base::to_decimal_string(price_of_offer(k))},
-        {"is_sold_out", is_sold_out(k)}, {"choice_path", s.path() + "?kind=" + id + kept}};
+        {"is_sold_out", is_sold_out(k)}, {"choice_path", s.path() + "?ticket_type=" + id + kept}};
     out["gives"] =
         s.is_live ? describe_admission(tr, !s.is_online && k.admits_to != "stream", k.recording_days) : "";
     if (k.seats_left && !is_sold_out(k))

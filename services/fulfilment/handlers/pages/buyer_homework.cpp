@@ -346,9 +346,9 @@ std::vector<site::inner_route> buyer_page_routes(const context& ctx)
 {
     const auto by = site::with_context(ctx);
     return {
-        {"GET", "/work", by(homework_page)},
-        {"POST", "/work/{package}", by(handle_submit_homework)},
-        {"POST", "/work/{task}/cancel", by(handle_withdraw_submission)},
+        {"GET", "/homework", by(homework_page)},
+        {"POST", "/homework/{package}", by(handle_submit_homework)},
+        {"POST", "/homework/{task}/cancel", by(handle_withdraw_submission)},
     };
 }
 

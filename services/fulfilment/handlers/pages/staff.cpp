@@ -202,19 +202,19 @@ std::vector<site::inner_route> staff_page_routes(const context& ctx)
 {
     const auto by = site::with_context(ctx);
     return {
-        {"GET", "/admin/work", by(task_list_page)},
-        {"POST", "/admin/work/next", by(handle_claim_next_task)},
-        {"GET", "/admin/work/tasks/{id}", by(task_page)},
-        {"GET", "/admin/work/tasks/{id}/file", by(download_task_file)},
-        {"POST", "/admin/work/tasks/{id}/take", by(handle_claim_task)},
-        {"POST", "/admin/work/tasks/{id}/result", by(handle_task_result)},
-        {"POST", "/admin/work/tasks/{id}/retry", by(handle_requeue_task)},
-        {"POST", "/admin/work/tasks/{id}/cancel", by(handle_cancel_task)},
-        {"GET", "/admin/work/packages", by(packages_page)},
-        {"GET", "/admin/work/new-package", by(new_package_page)},
-        {"GET", "/admin/work/packages/{id}", by(edit_package_page)},
-        {"POST", "/admin/work/packages/{id}", by(save_package_form)},
-        {"GET", "/admin/work/workers", by(worker_statistics_page)},
+        {"GET", "/admin/homework", by(task_list_page)},
+        {"POST", "/admin/homework/next", by(handle_claim_next_task)},
+        {"GET", "/admin/homework/tasks/{id}", by(task_page)},
+        {"GET", "/admin/homework/tasks/{id}/file", by(download_task_file)},
+        {"POST", "/admin/homework/tasks/{id}/claim", by(handle_claim_task)},
+        {"POST", "/admin/homework/tasks/{id}/result", by(handle_task_result)},
+        {"POST", "/admin/homework/tasks/{id}/retry", by(handle_requeue_task)},
+        {"POST", "/admin/homework/tasks/{id}/cancel", by(handle_cancel_task)},
+        {"GET", "/admin/homework/packages", by(packages_page)},
+        {"GET", "/admin/homework/new-package", by(new_package_page)},
+        {"GET", "/admin/homework/packages/{id}", by(edit_package_page)},
+        {"POST", "/admin/homework/packages/{id}", by(save_package_form)},
+        {"GET", "/admin/homework/workers", by(worker_statistics_page)},
     };
 }
 

@@ -1,4 +1,4 @@
-// What the staff's pages below /admin/work share.
+// What the staff's pages below /admin/homework share.
 #pragma once
 
 #include "handlers/context.hpp"

@@ -10,6 +10,6 @@ create or replace view v_contact_activity as
         o.lesson_title as detail,
         case t.state when 'waiting' then 'awaiting review' when 'leased' then 'in review' when 'done' then 'reviewed'
             when 'failed' then 'review not completed' else 'submission cancelled' end as note,
-        '/admin/work/tasks/' || task_id as path, t.created_at as at, null::text as time_zone, false as is_at_venue,
+        '/admin/homework/tasks/' || task_id as path, t.created_at as at, null::text as time_zone, false as is_at_venue,
         null::text as currency, null::bigint as amount, null::bigint as paid
     from tasks t join packages p using (package_id) left join task_topics o using (task_id);

@@ -1,5 +1,5 @@
 -- Pages in the staff's search (libs/slices/README.md).
 
 create or replace view v_staff_pages as
-    select '/admin/work/packages' as path, 'Packages' as page_name
-    union all select '/admin/work/workers', 'Reviewers' as page_name;
+    select '/admin/homework/packages' as path, 'Packages' as page_name
+    union all select '/admin/homework/workers', 'Reviewers' as page_name;

@@ -234,11 +234,11 @@ void register_drafts(wiring& w)
     };
     w.add({{"GET", "/admin/posts/{id}/drafts", by(drafts_page)},
         {"POST", "/admin/posts/{id}/drafts", by(handle_prompt_form)},
-        {"POST", "/admin/posts/{id}/drafts/{draft_id}/take", by(handle_apply_draft_form)},
+        {"POST", "/admin/posts/{id}/drafts/{draft_id}/apply", by(handle_apply_draft_form)},
         {"GET", "/admin/posts/{id}/drafts/{draft_id}/picture", by(draft_image_route)},
         {"GET", "/v1/posts/{id}/drafts", by(list_drafts_route)},
         {"POST", "/v1/posts/{id}/drafts", by(request_draft_route)},
-        {"POST", "/v1/posts/{id}/drafts/{draft_id}/take", by(apply_draft_route)},
+        {"POST", "/v1/posts/{id}/drafts/{draft_id}/apply", by(apply_draft_route)},
         {"GET", "/v1/posts/{id}/drafts/{draft_id}/picture", by(draft_image_route)}});
     if (!w.ctx.settings.models.text.url.empty())
         w.daemon.run_periodically(

@@ -47,7 +47,7 @@ struct holder_search
     // The query for `shown`, without the cursor.
     std::string to_query_string(const std::string& shown) const
     {
-        return "?show=" + shown + (only.template_id ? "&design=" + base::to_string(*only.template_id) : "");
+        return "?show=" + shown + (only.template_id ? "&template=" + base::to_string(*only.template_id) : "");
     }
 };
 
@@ -55,7 +55,7 @@ holder_search parse_holder_search(const http::request& request)
 {
     site::query_reader query(request);
     holder_search out{query.text("show").value_or(""), {}};
-    out.only.template_id = query.text("design", site::validate_uuid);
+    out.only.template_id = query.text("template", site::validate_uuid);
     out.only.cursor = query.text("cursor");
     query.reject_unread_fields();
     if (out.show == "week")

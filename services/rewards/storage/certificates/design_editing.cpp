@@ -88,7 +88,7 @@ void audit_design(db::transaction& tx, const site::actor& by, std::string_view w
     const nlohmann::json& before, const nlohmann::json& after)
 {
     site::write_audit(tx, "rewards", by, what,
-        "course/" + std::to_string(d.courses.front()) + "/design/" + base::to_string(d.template_id), before,
+        "course/" + std::to_string(d.courses.front()) + "/certificate_template/" + base::to_string(d.template_id), before,
         after);
 }
 

@@ -31,7 +31,7 @@ constexpr db::statement update_design_off{"rewards.switch_template_off",
 void audit_design_toggle(db::transaction& tx, const site::actor& by, const design& d)
 {
     site::write_audit(tx, "rewards", by, d.is_enabled ? "certificate_template.enable" : "certificate_template.disable",
-        "course/" + std::to_string(d.courses.front()) + "/design/" + base::to_string(d.template_id),
+        "course/" + std::to_string(d.courses.front()) + "/certificate_template/" + base::to_string(d.template_id),
         {{"title", d.title}, {"is_enabled", !d.is_enabled}},
         {{"title", d.title}, {"is_enabled", d.is_enabled},
             {"notifies_past_graduates", d.notifies_past_graduates}});

@@ -5,7 +5,7 @@
 
 namespace coursegate::web_gateway {
 
-// GET /v1/why
+// GET /v1/access-explanation
 async::task<http::response> explain_access_route(gateway& g, api_call& c);
 
 } // namespace coursegate::web_gateway

@@ -142,7 +142,7 @@ struct access_trail
     bool is_entitlement_only() const { return entitlement && current_verdict.allowed_by == reason::entitled; }
 };
 
-// The stage of one student's access to one lesson. Public: `stage` in the response of GET /v1/why.
+// The stage of one student's access to one lesson. Public: `stage` in the response of GET /v1/access-explanation.
 enum class stage
 {
     open,              // every part has its confirmed grant
