@@ -728,15 +728,15 @@ paths:
                     items:
                       type: object
                       additionalProperties: false
-                      required: [name, email, made_by, is_self_made]
+                      required: [name, email, made_by, is_self_registered]
                       properties:
                         name: {type: string}
                         email: {type: string, description: 'Empty: the account has none.'}
                         made_by: {type: string, description: "The staff member's name and email address. Empty for the operator, or if there is none."}
-                        is_self_made: {type: boolean, description: The owner signed up on their own.}
+                        is_self_registered: {type: boolean, description: The owner signed up on their own.}
               example:
                 question: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e90
-                accounts: [{name: Anna Bell, email: anna@example.org, made_by: 'Clara Ross, clara@example.net', is_self_made: false}]
+                accounts: [{name: Anna Bell, email: anna@example.org, made_by: 'Clara Ross, clara@example.net', is_self_registered: false}]
         '400': {$ref: '#/components/responses/BadInput'}
         '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
@@ -1112,11 +1112,11 @@ paths:
                     type: array
                     items:
                       type: object
-                      required: [part, rows, then]
+                      required: [part, rows, treatment]
                       properties:
                         part: {type: string, description: "The section name in the useral data export, such as sessions or billing."}
                         rows: {type: integer, minimum: 1}
-                        then: {type: string}
+                        treatment: {type: string}
               example:
                 user_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e8f
                 dry_run: true
@@ -2004,7 +2004,7 @@ paths:
                         stepik_link_status:
                           type: string
                           nullable: true
-                          enum: [linked, awaited, not_found, several, unclear, linked_to_other_user, others_student]
+                          enum: [linked, awaited, not_found, several, unclear, linked_to_other_user, student_of_other_author]
                           description: The Stepik link status. Null before the start, and for others' accounts.
                         error: {type: string, enum: [invalid_value, missing_field, duplicate, duplicate_in_file]}
                         field: {type: string, description: 'The column; line: there are more cells than columns.'}
@@ -2208,7 +2208,7 @@ paths:
                         title: Hello
                         position: 1
                         gradable_steps: 12
-                        vanished: false
+                        is_removed: false
                         media:
                           - {lesson_id: 1140055, part: 1, boom_media: HOP3CJoH, subscription_code: null, title: Part 1}
                         rule: {rule: on_pass, scope: default, scope_id: null}
@@ -2440,23 +2440,23 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [good, title, faults]
+                required: [is_valid, title, problems]
                 properties:
-                  good: {type: boolean}
+                  is_valid: {type: boolean}
                   title: {type: string, description: The course title on Stepik.}
-                  faults:
+                  problems:
                     type: array
                     items:
                       type: object
-                      required: [fault, sentence]
+                      required: [problem, sentence]
                       properties:
-                        fault: {$ref: '#/components/schemas/CourseProblem'}
+                        problem: {$ref: '#/components/schemas/CourseProblem'}
                         sentence: {type: string}
               example:
-                good: false
+                is_valid: false
                 title: C++ from the start
-                faults:
-                  - {fault: subscription_not_found, sentence: No subscription with this code was found in the project of this API key.}
+                problems:
+                  - {problem: subscription_not_found, sentence: No subscription with this code was found in the project of this API key.}
         '400': {$ref: '#/components/responses/BadInput'}
         '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
@@ -4283,7 +4283,7 @@ paths:
                         kind:
                           type: string
                           description: |
-                            fault, stuck, stuck_student, away, ends. Daemons add their own kinds, such as sales and homework.
+                            problem, stuck, stuck_student, away, ends. Daemons add their own kinds, such as sales and homework.
                         sentence: {type: string}
                         facts: {type: string, description: May be empty.}
                         cause: {type: string, description: The cause of a problem; may be empty.}
@@ -4541,7 +4541,7 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [buyers, count, of_students, next_cursor]
+                required: [buyers, count, total_students, next_cursor]
                 properties:
                   buyers:
                     type: array
@@ -4557,7 +4557,7 @@ paths:
                         is_ignored: {type: boolean, description: Staff chose to ignore this buyer.}
                         user_id: {type: string, format: uuid, nullable: true, description: The student with this email address.}
                   count: {type: integer, minimum: 0}
-                  of_students: {type: integer, minimum: 0}
+                  total_students: {type: integer, minimum: 0}
                   next_cursor: {$ref: '#/components/schemas/NextCursor'}
               example:
                 buyers:
@@ -4569,7 +4569,7 @@ paths:
                     is_ignored: false
                     user_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e8f
                 count: 12
-                of_students: 9
+                total_students: 9
                 next_cursor: null
         '304': {$ref: '#/components/responses/NotModified'}
         '400': {$ref: '#/components/responses/BadInput'}
@@ -5302,7 +5302,7 @@ paths:
                   title: Hello
                   position: 1
                   gradable_steps: 12
-                  vanished: false
+                  is_removed: false
                   module_title: First steps
                 trail:
                   rule: {rule: on_pass, scope: default, scope_id: null}
@@ -5329,7 +5329,7 @@ paths:
                   opens_on: null
                   access_until: null
                   entitlement: null
-                  decision: {open: false, reason: not_passed, detail: Unlocks when all tasks in the lesson are passed on Stepik., by: null, because: null, message_to_student: null, decided_at: '2026-01-02T03:04:05.200000Z'}
+                  decision: {open: false, reason: not_passed, detail: Unlocks when all tasks in the lesson are passed on Stepik., by: null, staff_reason: null, message_to_student: null, decided_at: '2026-01-02T03:04:05.200000Z'}
                   grants: []
                 student:
                   sentence: 'The video unlocks when you solve all tasks in “Hello”: 11 of 12 so far.'
@@ -5994,13 +5994,13 @@ components:
             provider: {$ref: '#/components/schemas/ProviderHealth'}
     Lesson:
       type: object
-      required: [lesson_id, title, position, gradable_steps, vanished]
+      required: [lesson_id, title, position, gradable_steps, is_removed]
       properties:
         lesson_id: {$ref: '#/components/schemas/StepikId'}
         title: {type: string}
         position: {type: integer}
         gradable_steps: {type: integer}
-        vanished: {type: boolean, description: Stepik no longer lists it.}
+        is_removed: {type: boolean, description: Stepik no longer lists it.}
     LessonSummary:
       type: object
       required: [lesson_id, title, module_title]
@@ -6301,7 +6301,7 @@ components:
                 reason: {type: string}
                 detail: {type: string, description: Visible to staff only.}
                 by: {type: string, nullable: true, description: Who manually unlocked or locked it.}
-                because: {type: string, nullable: true, description: The reason. Visible to staff only.}
+                staff_reason: {type: string, nullable: true, description: The reason. Visible to staff only.}
                 message_to_student: {type: string, nullable: true, description: The message shown to the student.}
                 decided_at: {$ref: '#/components/schemas/NullableTime'}
             grants: {type: array, items: {$ref: '#/components/schemas/Grant'}}

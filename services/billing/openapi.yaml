@@ -39,9 +39,9 @@ paths:
                   type: boolean
                   description: Starts a subscription at the regular price. Send it only after the user has agreed to that. Where renewal is not offered, the response is 409 cannot_renew.
                 from: {type: string, description: 'A short tracking tag, stored on the order as tracking_tag.'}
-                opens:
+                unlock_mode:
                   type: string
-                  enum: [no_videos, at_once, on_progress, mixed]
+                  enum: [no_videos, immediate, on_progress, mixed]
                   description: The unlock mode shown to the buyer. If it has changed, no order is created (409 unlock_mode_changed).
             example: {product_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e02, payment_method: yookassa, currency: RUB, amount: '1500'}
       responses:
@@ -184,12 +184,12 @@ paths:
                 until: {type: string, format: date-time, description: The end of access for the term `until`.}
                 capacity: {type: integer, minimum: 0, maximum: 10000, description: 'The capacity, including existing orders. Unlimited if omitted.'}
                 shares_capacity_with: {type: string, format: uuid, description: Another product whose capacity this product shares.}
-                opens:
+                unlock_mode:
                   type: string
-                  enum: [at_once, on_progress]
+                  enum: [immediate, on_progress]
                   description: >-
                     `on_progress` requires a course restricted to buyers. If omitted, the mode is unchanged; a new product defaults to
-                    `on_progress` in restricted courses and `at_once` elsewhere.
+                    `on_progress` in restricted courses and `immediate` elsewhere.
                 state: {$ref: '#/components/schemas/ProductState'}
                 contents:
                   type: array
@@ -614,7 +614,7 @@ paths:
                   minimum: 1
                   maximum: 10
                   description: The number of items to refund, pro rata from the remaining balance. Replaces amount and closes.
-                closes: {type: boolean, description: Whether to revoke access immediately. Defaults to true for a full refund and false for a partial one.}
+                revokes_access: {type: boolean, description: Whether to revoke access immediately. Defaults to true for a full refund and false for a partial one.}
                 reason: {type: string, minLength: 1, maxLength: 500}
             example:
               amount: '1500'
@@ -723,8 +723,8 @@ components:
     Term: {type: string, enum: [forever, days, until, month, year], description: Buyers renew monthly and yearly access manually.}
     UnlockMode:
       type: string
-      enum: [at_once, on_progress, mixed, no_videos]
-      description: How videos unlock. `mixed` means `on_progress` in courses restricted to buyers and `at_once` in the others.
+      enum: [immediate, on_progress, mixed, no_videos]
+      description: How videos unlock. `mixed` means `on_progress` in courses restricted to buyers and `immediate` in the others.
     ProductState: {type: string, enum: [draft, on_sale, withdrawn]}
     OrderState: {type: string, enum: [open, paid, expired, cancelled, refunded]}
     Seller:
@@ -754,7 +754,7 @@ components:
         description: {type: string, description: CommonMark without HTML or images.}
         term: {$ref: '#/components/schemas/Term'}
         days: {type: integer, nullable: true}
-        opens: {$ref: '#/components/schemas/UnlockMode'}
+        unlock_mode: {$ref: '#/components/schemas/UnlockMode'}
         until: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/NullableTime'}
         state: {$ref: '#/components/schemas/ProductState'}
         capacity: {type: integer, nullable: true}
@@ -792,7 +792,7 @@ components:
       properties:
         order_id: {type: string, format: uuid}
         number: {type: integer, format: int64, description: The order number. Starts at 1 for each seller.}
-        opens: {$ref: '#/components/schemas/UnlockMode'}
+        unlock_mode: {$ref: '#/components/schemas/UnlockMode'}
         seller_id: {type: string, format: uuid}
         product_id: {type: string, format: uuid}
         user_id: {type: string, format: uuid}

@@ -23,15 +23,15 @@ try {
 
     using namespace std::chrono_literals;
     grants.sleep_until_work_is_due();
-    daemon.run_periodically(15s, "name_unfinished", [&] { return grants.enqueue_unfinished_students(); });
-    daemon.run_when(student_is_due, "name_due", [&] { return grants.enqueue_due_students(); });
-    daemon.run_periodically(60s, "name_stale", [&] { return grants.enqueue_stale_students(); });
+    daemon.run_periodically(15s, "enqueue-unfinished-students", [&] { return grants.enqueue_unfinished_students(); });
+    daemon.run_when(student_is_due, "enqueue-due-students", [&] { return grants.enqueue_due_students(); });
+    daemon.run_periodically(60s, "enqueue-stale-students", [&] { return grants.enqueue_stale_students(); });
     daemon.run_periodically(15s, "report", [&] { return grants.report_health(); });
-    daemon.run_periodically(15s, "move_old_codes", [&] { return grants.migrate_shared_codes(); });
-    daemon.run_periodically(15s, "move_from_groups", [&] { return grants.migrate_from_groups(); });
+    daemon.run_periodically(15s, "migrate-shared-codes", [&] { return grants.migrate_shared_codes(); });
+    daemon.run_periodically(15s, "migrate-group-buyers", [&] { return grants.migrate_from_groups(); });
     daemon.run_when(
         video_metadata_is_due, "fetch-video-metadata", [&] { return grants.sync_video_metadata(); });
-    daemon.run_periodically(10min, "order_daily_audits", [&] { return grants.request_daily_audits(); });
+    daemon.run_periodically(10min, "schedule-daily-audits", [&] { return grants.request_daily_audits(); });
 
     return daemon.run({grants});
 }

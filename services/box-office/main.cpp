@@ -34,7 +34,7 @@ try {
         std::chrono::seconds(5), "reminders", [&ctx] { return send_reminders(ctx.db, ctx.keys); });
     daemon.run_periodically(std::chrono::hours(1), "purge-reminders",
         [&db]() -> async::task<void> { co_await db.transact(purge_reminders); });
-    daemon.run_periodically(std::chrono::hours(1), "purge-click-marks",
+    daemon.run_periodically(std::chrono::hours(1), "purge-click-fingerprints",
         [&db] { return db.autocommit(purge_click_fingerprints); });
     async::loop deliveries{
         daemon.executor(), "ticket-deliveries", [&ctx] { return deliver_next_tickets(ctx); }};

@@ -21,11 +21,11 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [tickets, awaited]
+                required: [tickets, pending_events]
                 properties:
                   tickets: {type: array, items: {$ref: '#/components/schemas/WalletTicket'}}
-                  awaited: {type: array, items: {type: string}, description: Titles of events whose tickets are paid for but not issued yet.}
-              example: {tickets: [], awaited: []}
+                  pending_events: {type: array, items: {type: string}, description: Titles of events whose tickets are paid for but not issued yet.}
+              example: {tickets: [], pending_events: []}
         '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
@@ -330,11 +330,11 @@ paths:
           application/json:
             schema:
               type: object
-              required: [stolen]
+              required: [is_compromised]
               additionalProperties: false
               properties:
-                stolen: {type: boolean, description: 'Scanners refuse all older keys: every ticket gets a new code, and printed ones stop working.'}
-            example: {stolen: false}
+                is_compromised: {type: boolean, description: 'Scanners refuse all older keys: every ticket gets a new code, and printed ones stop working.'}
+            example: {is_compromised: false}
       responses:
         '201':
           description: The new key.
@@ -443,14 +443,14 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [sold, held, free, waiting, by_season, came, without_ticket, ticket_types, totals, days, sources, funnel]
+                required: [sold, held, free, waiting, by_season, checked_in, without_ticket, ticket_types, totals, days, sources, funnel]
                 properties:
                   sold: {type: integer, description: 'Seats that are paid for or given, less those that were returned.'}
                   held: {type: integer, description: Seats reserved by unpaid orders and waitlist offers.}
                   free: {type: integer, nullable: true, description: 'Null: no limit.'}
                   waiting: {type: integer, description: People on the waitlist.}
                   by_season: {type: integer, description: Tickets that came with a season pass.}
-                  came: {type: integer, description: Tickets checked in.}
+                  checked_in: {type: integer, description: Tickets checked in.}
                   without_ticket: {type: integer, description: Paid orders that lack a ticket.}
                   ticket_types:
                     type: array
@@ -482,7 +482,7 @@ paths:
                       tickets: {$ref: '#/components/schemas/ShowRevenue'}
                       tips: {$ref: '#/components/schemas/ShowRevenue'}
                       products: {$ref: '#/components/schemas/ShowRevenue'}
-              example: {sold: 0, held: 2, free: 98, waiting: 0, by_season: 0, came: 0, without_ticket: 0, ticket_types: [], totals: [], days: [], sources: [], funnel: {clicked: 9, registered: 0, attended: 0, bought: 0, bought_without_attending: 0, tickets: {orders: 0, revenue: []}, tips: {orders: 0, revenue: []}, products: {orders: 0, revenue: []}}}
+              example: {sold: 0, held: 2, free: 98, waiting: 0, by_season: 0, checked_in: 0, without_ticket: 0, ticket_types: [], totals: [], days: [], sources: [], funnel: {clicked: 9, registered: 0, attended: 0, bought: 0, bought_without_attending: 0, tickets: {orders: 0, revenue: []}, tips: {orders: 0, revenue: []}, products: {orders: 0, revenue: []}}}
         '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
@@ -516,7 +516,7 @@ paths:
                     type: array
                     items:
                       type: object
-                      required: [ticket_id, number, name, email, kind, is_free, came_at, free_seats_missed]
+                      required: [ticket_id, number, name, email, kind, is_free, arrived_at, free_seats_missed]
                       properties:
                         ticket_id: {type: string, format: uuid}
                         number: {type: integer}
@@ -524,7 +524,7 @@ paths:
                         email: {type: string}
                         kind: {type: string}
                         is_free: {type: boolean}
-                        came_at: {type: string, format: date-time, nullable: true}
+                        arrived_at: {type: string, format: date-time, nullable: true}
                         free_seats_missed:
                           type: integer
                           description: Other past events of the course with check-in for which the attendee had a free ticket. 0 if they ever attended.
@@ -1162,7 +1162,7 @@ components:
         number: {type: integer}
         name: {type: string, description: Empty for a caller who may not read the holders' names.}
         kind: {type: string}
-        why: {type: string, enum: [double, returned, replaced], description: '`replaced`: the ticket had a newer code.'}
+        why: {type: string, enum: [duplicate, returned, replaced], description: '`replaced`: the ticket had a newer code.'}
         scanned_at: {type: string, format: date-time}
         entrance: {type: string}
         first_at: {type: string, format: date-time, nullable: true, description: 'For a duplicate, the first check-in.'}

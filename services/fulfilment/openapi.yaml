@@ -121,7 +121,7 @@ paths:
       x-scope: tasks
       summary: Report a failed attempt
       description: >-
-        The task is retried after a delay, up to the attempt limit of the package. It then stays failed until staff requeue it. With `again` false, it fails immediately.
+        The task is retried after a delay, up to the attempt limit of the package. It then stays failed until staff requeue it. With `retry` false, it fails immediately.
       requestBody:
         required: true
         content:
@@ -133,7 +133,7 @@ paths:
               properties:
                 token: {type: integer, format: int64}
                 reason: {type: string, minLength: 1, maxLength: 500}
-                again: {type: boolean, default: true}
+                retry: {type: boolean, default: true}
             example: {token: 4711, reason: The page asks for a password.}
       responses: *reported
   /v1/tasks:
@@ -688,11 +688,11 @@ components:
         p95_ms: {type: integer, format: int64, nullable: true, description: From the order to the result.}
     WorkerStatistics:
       type: object
-      required: [worker_id, name, has, leased, done, failed, p95_ms, last_seen_at, silent_since]
+      required: [worker_id, name, active_leases, leased, done, failed, p95_ms, last_seen_at, silent_since]
       properties:
         worker_id: {type: string, format: uuid}
         name: {type: string}
-        has: {type: integer, description: Tasks currently leased.}
+        active_leases: {type: integer, description: Tasks currently leased.}
         leased: {type: integer}
         done: {type: integer}
         failed: {type: integer, description: Includes expired leases.}

@@ -195,7 +195,7 @@ paths:
                     name: Anna Ivanova
                     email: anna@example.org
                     state: in
-                    came_at: '2026-01-03T03:04:05.678901Z'
+                    arrived_at: '2026-01-03T03:04:05.678901Z'
         '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
@@ -270,10 +270,10 @@ components:
           description: Included only when retrieving a single link. Newest first.
           items:
             type: object
-            required: [guest_id, name, email, state, came_at]
+            required: [guest_id, name, email, state, arrived_at]
             properties:
               guest_id: {type: string, format: uuid}
               name: {type: string}
               email: {type: string, nullable: true}
               state: {type: string, enum: [in, declined, removed]}
-              came_at: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/Time'}
+              arrived_at: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/Time'}

@@ -67,7 +67,7 @@ paths:
                 is_trusted: {type: boolean, description: Publish an unedited template without reapproval if its facts change.}
                 approve: {type: boolean, description: Approves in the same transaction; a rejected approval saves nothing.}
                 facts_digest: {type: string, description: The value last read. Approval is rejected if the facts have changed since.}
-                confirms_warnings: {type: boolean, description: Required to approve a text with warnings (`marks`).}
+                confirms_warnings: {type: boolean, description: Required to approve a text with warnings (`warnings`).}
             example: {course_id: 67, subject_kind: course, subject_id: '67', locale: en, texts: ['{{title}}: {{link}}']}
       responses:
         '201': {$ref: '#/components/responses/WholePost'}
@@ -129,7 +129,7 @@ paths:
                 is_trusted: {type: boolean, description: Publish an unedited template without reapproval if its facts change.}
                 approve: {type: boolean, description: Approves in the same transaction; a rejected approval saves nothing.}
                 facts_digest: {type: string, description: The value last read. Approval is rejected if the facts have changed since.}
-                confirms_warnings: {type: boolean, description: Required to approve a text with warnings (`marks`).}
+                confirms_warnings: {type: boolean, description: Required to approve a text with warnings (`warnings`).}
             example: {revision: 1, has_poster: false}
       responses:
         '200': {$ref: '#/components/responses/WholePost'}
@@ -164,7 +164,7 @@ paths:
               properties:
                 revision: {type: integer, minimum: 1, description: The revision last read.}
                 facts_digest: {type: string, description: The value last read. Approval is rejected if the facts have changed since.}
-                confirms_warnings: {type: boolean, description: Required to approve a text with warnings (`marks`).}
+                confirms_warnings: {type: boolean, description: Required to approve a text with warnings (`warnings`).}
             example: {revision: 1}
       responses:
         '200': {$ref: '#/components/responses/WholePost'}
@@ -315,7 +315,7 @@ paths:
               required: [decision]
               additionalProperties: false
               properties:
-                decision: {type: string, enum: [retry, is_there, dismiss]}
+                decision: {type: string, enum: [retry, mark_published, dismiss]}
             example: {decision: retry}
       responses:
         '200':
@@ -509,12 +509,12 @@ paths:
                     type: array
                     items:
                       type: object
-                      required: [html, faults, marks]
+                      required: [html, errors, warnings]
                       properties:
                         html: {type: string, description: Telegram's HTML.}
-                        faults: {type: array, items: {type: string}, description: Errors that prevent approval.}
-                        marks: {type: array, items: {type: string}, description: Warnings that the approver must confirm.}
-              example: {title: Algebra, state: draft, is_published: false, hold_reason: null, revision: 1, facts_digest: 5d41402abc4b2a76, send_at: '2030-01-10T10:00:00.000000Z', poster_url: null, channels: [News], button: Open, link: 'https://school.example/p/3f2a8c7e6b10', texts: [{html: '<b>Algebra</b>', faults: [], marks: []}]}
+                        errors: {type: array, items: {type: string}, description: Errors that prevent approval.}
+                        warnings: {type: array, items: {type: string}, description: Warnings that the approver must confirm.}
+              example: {title: Algebra, state: draft, is_published: false, hold_reason: null, revision: 1, facts_digest: 5d41402abc4b2a76, send_at: '2030-01-10T10:00:00.000000Z', poster_url: null, channels: [News], button: Open, link: 'https://school.example/p/3f2a8c7e6b10', texts: [{html: '<b>Algebra</b>', errors: [], warnings: []}]}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
@@ -660,7 +660,7 @@ components:
       content:
         application/json:
           schema: {$ref: '#/components/schemas/Post'}
-          example: {post_id: 01900000-0000-7000-8000-000000000037, course_id: 67, subject_kind: course, subject_id: '67', subject_title: Algebra, locale: en, time_zone: UTC, texts: ['{{title}}: {{link}}'], ad_label: '', has_poster: true, is_trusted: false, send_at: '2030-01-10T10:00:00.000000Z', if_late: send, state: draft, status: draft, hold_reason: null, revision: 1, approved_at: null, path: /admin/posts/01900000-0000-7000-8000-000000000037, placements: [], similar_posts: [], facts_digest: 0123456789ab, previews: [{html: 'Algebra: https://school.example/p/xxxxxxxxxxxx', length: 46, faults: [], marks: []}]}
+          example: {post_id: 01900000-0000-7000-8000-000000000037, course_id: 67, subject_kind: course, subject_id: '67', subject_title: Algebra, locale: en, time_zone: UTC, texts: ['{{title}}: {{link}}'], ad_label: '', has_poster: true, is_trusted: false, send_at: '2030-01-10T10:00:00.000000Z', if_late: send, state: draft, status: draft, hold_reason: null, revision: 1, approved_at: null, path: /admin/posts/01900000-0000-7000-8000-000000000037, placements: [], similar_posts: [], facts_digest: 0123456789ab, previews: [{html: 'Algebra: https://school.example/p/xxxxxxxxxxxx', length: 46, errors: [], warnings: []}]}
     DraftConflict:
       description: A limit is reached, or the post is published or cancelled.
       content:
@@ -734,12 +734,12 @@ components:
           description: Each text with the current facts; empty if the subject is gone.
           items:
             type: object
-            required: [html, length, faults, marks]
+            required: [html, length, errors, warnings]
             properties:
               html: {type: string}
               length: {type: integer}
-              faults: {$ref: '#/components/schemas/PostFindings'}
-              marks: {$ref: '#/components/schemas/PostFindings'}
+              errors: {$ref: '#/components/schemas/PostFindings'}
+              warnings: {$ref: '#/components/schemas/PostFindings'}
     PostOutcome:
       type: object
       required: [placement_id, channel_id, channel, state, reason, sent_at, url, is_changing, decisions]
@@ -761,7 +761,7 @@ components:
         is_changing: {type: boolean, description: An edit or removal is in progress.}
         decisions:
           type: array
-          items: {type: string, enum: [retry, is_there, dismiss]}
+          items: {type: string, enum: [retry, mark_published, dismiss]}
           description: >-
             The available actions. `retry` sends the post again, or repeats a failed edit; for an `unconfirmed` post it
             means "it is not there". `dismiss` removes the problem from Today; where a held post is published in other channels, it

@@ -330,13 +330,13 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [occasions, gifts, stars, balance, not_given]
+                required: [occasions, gifts, stars, balance, not_sent_gifts]
                 properties:
                   occasions: {type: integer}
                   gifts: {type: integer}
                   stars: {type: integer}
                   balance: {type: integer, nullable: true}
-                  not_given:
+                  not_sent_gifts:
                     type: array
                     items:
                       type: object
@@ -344,7 +344,7 @@ paths:
                       properties:
                         occasions: {type: integer}
                         skip_reason: {$ref: '#/components/schemas/GiftReason'}
-              example: {occasions: 23, gifts: 23, stars: 345, balance: 210, not_given: []}
+              example: {occasions: 23, gifts: 23, stars: 345, balance: 210, not_sent_gifts: []}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
@@ -492,7 +492,7 @@ paths:
         '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
-  /v1/me/attempts/{id}/answers/{nth}:
+  /v1/me/attempts/{id}/answers/{ordinal}:
     put:
       tags: [attempts]
       operationId: saveAnswer
@@ -500,11 +500,11 @@ paths:
       x-scope: me
       summary: Answer a question
       description: >-
-        Of two writes the one with the higher `version` stays, in whatever order they arrive. A write without `picked`
+        Of two writes the one with the higher `version` stays, in whatever order they arrive. A write without `selected_options`
         and `text` clears the answer.
       parameters:
         - {name: id, in: path, required: true, schema: {type: string, format: uuid}}
-        - {name: nth, in: path, required: true, schema: {type: integer, minimum: 0}}
+        - {name: ordinal, in: path, required: true, schema: {type: integer, minimum: 0}}
         - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/IdempotencyKey'
       requestBody:
         required: true
@@ -516,9 +516,9 @@ paths:
               additionalProperties: false
               properties:
                 version: {type: integer, format: int64, minimum: 1, description: The site sends the time in milliseconds since 1970.}
-                picked: {type: array, items: {type: integer}, description: 'For `one` and `several`: indexes of `options`.'}
+                selected_options: {type: array, items: {type: integer}, description: 'For `one` and `several`: indexes of `options`.'}
                 text: {type: string, maxLength: 500, description: For `text` and `number`.}
-            example: {version: 1767323345000, picked: [2]}
+            example: {version: 1767323345000, selected_options: [2]}
       responses:
         '200':
           description: The saved answer.
@@ -623,7 +623,7 @@ paths:
       summary: Create, update, enable or disable a template
       description: >-
         The caller chooses the ID. Enabling a template issues the certificate to everyone who has finished, and so may a
-        change of `courses` or `exam_id`: `dry_run` says to how many, in `forecast.at_once`. Issued certificates never
+        change of `courses` or `exam_id`: `dry_run` says to how many, in `forecast.eligible_now`. Issued certificates never
         change. Only the author of all courses changes the courses of a template that is in use.
       parameters:
         - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/IdempotencyKey'
@@ -985,16 +985,16 @@ paths:
           application/json:
             schema:
               type: object
-              required: [stolen]
+              required: [is_compromised]
               additionalProperties: false
               properties:
-                stolen:
+                is_compromised:
                   type: boolean
                   description: >-
                     True: the older keys are no longer served, and every certificate gets a new version at the same URL.
                     This can't be undone.
                 dry_run: {type: boolean, default: false, description: Changes nothing.}
-            example: {stolen: false}
+            example: {is_compromised: false}
       responses:
         '200':
           description: A dry run.
@@ -1797,13 +1797,13 @@ components:
             questions: {type: array, description: Empty once the attempt is over., items: {$ref: '#/components/schemas/OwnQuestion'}}
     OwnQuestion:
       type: object
-      required: [nth, kind, question, options, picked, text, version]
+      required: [ordinal, kind, question, options, selected_options, text, version]
       properties:
-        nth: {type: integer}
+        ordinal: {type: integer}
         kind: {type: string, enum: [one, several, text, number]}
         question: {type: string}
         options: {type: array, items: {type: string}}
-        picked: {type: array, items: {type: integer}, description: My answer to a question with options.}
+        selected_options: {type: array, items: {type: integer}, description: My answer to a question with options.}
         text: {type: string, description: My answer to another question.}
         version: {type: integer, format: int64, description: '0: no answer yet.'}
         is_case_sensitive: {type: boolean}
@@ -1828,14 +1828,14 @@ components:
         forecast:
           type: object
           description: Not in lists. Each person who has finished is in one count, by the first thing that is missing.
-          required: [at_once, without_account, without_exam, without_purchase, without_name, already, unfinishable]
+          required: [eligible_now, without_account, without_exam, without_purchase, without_name, already_issued, unfinishable]
           properties:
-            at_once: {type: integer, description: Get the certificate as soon as the template is on.}
+            eligible_now: {type: integer, description: Get the certificate as soon as the template is on.}
             without_account: {type: integer}
             without_exam: {type: integer}
             without_purchase: {type: integer}
             without_name: {type: integer}
-            already: {type: integer, description: Have the certificate.}
+            already_issued: {type: integer, description: Have the certificate.}
             unfinishable: {type: array, items: {type: integer, format: int64}, description: Courses without any graded step.}
     HeldCertificate:
       type: object
@@ -1991,7 +1991,7 @@ components:
         text: {type: string}
         asked: {type: integer}
         right: {type: integer}
-        verdict: {type: string, enum: [wrong_answer_wins, best_takers_fail, nearly_nobody_right, everybody_right, fine, too_few]}
+        verdict: {type: string, enum: [wrong_answer_wins, top_scorers_fail, too_hard, too_easy, fine, too_few]}
         chosen: {type: object, additionalProperties: {type: integer}, description: 'How many chose each option, or typed each frequent wrong answer.'}
     ExamParticipant:
       type: object
@@ -2055,7 +2055,7 @@ components:
             is_enabled: false
             since: null
             notifies_past_graduates: false
-            forecast: {at_once: 214, without_account: 3, without_exam: 0, without_purchase: 0, without_name: 1, already: 0, unfinishable: []}
+            forecast: {eligible_now: 214, without_account: 3, without_exam: 0, without_purchase: 0, without_name: 1, already_issued: 0, unfinishable: []}
     HeldCertificate:
       description: The updated certificate.
       content:

@@ -136,7 +136,7 @@ paths:
       x-stability: beta
       x-scope: sales
       summary: Disconnect the encoder and reset the stream key
-      description: A live stream is `away` until an encoder connects with the new key.
+      description: A live stream is `interrupted` until an encoder connects with the new key.
       parameters:
         - {name: show_id, in: path, required: true, schema: {type: string, format: uuid}, example: 01900000-0000-7000-8000-000000000035}
         - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/IdempotencyKey'
@@ -594,7 +594,7 @@ paths:
                 type: object
                 required: [verdict]
                 properties:
-                  verdict: {type: string, enum: [watch, elsewhere, moved, no_ticket, returned, over, cancelled, too_often]}
+                  verdict: {type: string, enum: [watch, elsewhere, moved, no_ticket, returned, ended, cancelled, too_often]}
                   token: {type: string}
                   base: {type: string, description: "`index.m3u8`, `batch/<n>` and `recording/index.m3u8` are relative to this URL."}
                   sentence: {type: string, description: 'Why there is no token, in the language of the account.'}
@@ -972,8 +972,8 @@ components:
         show_id: {type: string, format: uuid}
         state:
           type: string
-          enum: [waiting, rehearsal, live, away, over]
-          description: A `rehearsal` is the private preview, which only staff see. A stream is `away` while its encoder is disconnected.
+          enum: [waiting, rehearsal, live, interrupted, ended]
+          description: A `rehearsal` is the private preview, which only staff see. A stream is `interrupted` while its encoder is disconnected.
         started_at: {type: string, nullable: true, format: date-time}
         ended_at: {type: string, nullable: true, format: date-time}
         is_origin_down: {type: boolean, description: The stream server is not responding.}

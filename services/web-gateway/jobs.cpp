@@ -50,7 +50,7 @@ void schedule_jobs(runtime::slice_daemon& daemon, gateway& g)
     daemon.run_periodically(std::chrono::seconds(2), "school", [&g] { return refresh_branding(g); });
     daemon.run_periodically(std::chrono::seconds(5), "menu", [&g] { return refresh_menu_state_if_used(g); });
     daemon.run_periodically(
-        std::chrono::minutes(1), "people in need", [&g] { return refresh_student_segments(g); });
+        std::chrono::minutes(1), "at-risk-students", [&g] { return refresh_student_segments(g); });
     add_gauge_timers(daemon);
     daemon.run_when(security_alert_is_due, "security-alerts", [&g] { return send_security_alerts(g); });
     daemon.run_periodically(

@@ -18,10 +18,10 @@ function trackChunks() {
   window.fetch = async (url, options) => {
     const response = await send(url, options);
     if (!String(url).endsWith('/browser-stream')) return response;
-    const piece = { filming: options.body.get('filming'), take: Number(options.body.get('take')), number: Number(options.body.get('piece')) };
-    const isRepeated = window.sent.some((p) => p.take === piece.take && p.number === piece.number);
-    window.sent.push({ ...piece, isRepeated });
-    if (piece.number === 1 && !isRepeated) throw new TypeError('the network has changed');
+    const chunk = { browser_stream_id: options.body.get('browser_stream_id'), take: Number(options.body.get('take')), number: Number(options.body.get('chunk')) };
+    const isRepeated = window.sent.some((p) => p.take === chunk.take && p.number === chunk.number);
+    window.sent.push({ ...chunk, isRepeated });
+    if (chunk.number === 1 && !isRepeated) throw new TypeError('the network has changed');
     return response;
   };
 }
@@ -42,7 +42,7 @@ await inBrowser('film', async ({ signedIn, checkPage }) => {
   await page.locator('#film [data-for=rehearsal]').waitFor();
   await page.getByRole('button', { name: 'Выйти в эфир' }).click();
   await page.locator('#film [data-for=live]').waitFor();
-  await page.waitForFunction(() => window.sent.some((piece) => piece.isRepeated));
+  await page.waitForFunction(() => window.sent.some((chunk) => chunk.isRepeated));
   await checkPage(page, 'live');
 
   const before = await page.evaluate(() => window.sent.at(-1));
@@ -52,7 +52,7 @@ await inBrowser('film', async ({ signedIn, checkPage }) => {
   await page.locator('#film [data-for=live]').waitFor();
   const after = await page.evaluate(() => window.sent[0]);
   assert.deepEqual(warnings, ['beforeunload']);
-  assert.ok(after.filming === before.filming && after.take > before.take && after.number === 0, JSON.stringify([before, after]));
+  assert.ok(after.browser_stream_id === before.browser_stream_id && after.take > before.take && after.number === 0, JSON.stringify([before, after]));
 
   await page.locator('#film-button').click();
   await page.locator('#film [data-for=stopped]').waitFor();

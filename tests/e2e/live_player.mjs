@@ -71,13 +71,13 @@ async function withoutScripts(page) {
 
 async function checkRecording(page, checkPage) {
   // The page loads again a second after it has said that the stream is over, so the page notes what it has said.
-  await page.locator('[data-says=over]').evaluate((over) => {
-    const record = () => over.hidden || sessionStorage.setItem('said', 'over');
+  await page.locator('[data-says=ended]').evaluate((over) => {
+    const record = () => over.hidden || sessionStorage.setItem('said', 'ended');
     new MutationObserver(record).observe(over, { attributeFilter: ['hidden'] });
   });
   await backstage('end');
   await page.waitForFunction(() => document.querySelector('[data-recording] > video')?.readyState > 1);
-  assert.equal(await page.evaluate(() => sessionStorage.getItem('said')), 'over');
+  assert.equal(await page.evaluate(() => sessionStorage.getItem('said')), 'ended');
   assert.equal(page.url(), site + path);
   await video(page).evaluate((v) => {
     v.currentTime = 4;

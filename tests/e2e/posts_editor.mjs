@@ -13,7 +13,7 @@ await inBrowser('posts', async ({ signedIn, checkPage }) => {
   await page.locator('.post-bubble img').evaluate((poster) => poster.decode());
   await page.getByLabel('Текст поста').press('Control+End');
   await page.keyboard.type('\nЖдём вас: ');
-  await page.getByRole('button', { name: '{{place}}' }).click();
+  await page.getByRole('button', { name: '{{venue}}' }).click();
   await page.locator('.post-bubble', { hasText: 'Ждём вас: Москва' }).waitFor();
   await page.getByLabel('Новости школы').check();
   // Half a date stops the form in the browser, even after a choice has hidden its field.

@@ -7,7 +7,7 @@ const [site, , what] = process.argv.slice(2);
 const { links, film, papers, queues } = JSON.parse(what);
 const times = {};
 const record = (name, ms) => (times[name] ??= []).push(ms);
-const appearanceOf = (nth) => Object.keys(looks)[nth % 3];
+const appearanceOf = (ordinal) => Object.keys(looks)[ordinal % 3];
 
 // Runs in the page: notes in `began` when the video first shows each scene.
 function recordScenes() {
@@ -25,16 +25,16 @@ function recordScenes() {
 // The holder of printed ticket n is called NnN. Returns the blurred frames.
 async function filmTickets(browser, phone, network, from, count) {
   const opening = { png: papers[0], look: { ...looks.printed, light: looks.printed.dark } }; // no code, while the camera starts
-  const scenes = papers.slice(from, from + count).map((png, nth) => ({ png, look: looks[appearanceOf(nth)] }));
+  const scenes = papers.slice(from, from + count).map((png, ordinal) => ({ png, look: looks[appearanceOf(ordinal)] }));
   const frames = (await makeCameraVideo(browser, film, [opening, ...scenes])).slice(1);
   await phone.evaluate(recordScenes);
   await phone.locator('#start').click();
   await phone.waitForFunction((all) => window.verdicts.filter((one) => one.verdict === 'in').length === all, count, { polling: 200 });
   const { verdicts, began: startedAt } = await phone.evaluate(() => ({ verdicts: window.verdicts, began: window.began }));
-  for (let nth = 0; nth < count; nth++)
-    record(`${network}, ${appearanceOf(nth)}`, verdicts.find((one) => one.text.includes(`N${from + nth}N`)).at - startedAt[nth]);
+  for (let ordinal = 0; ordinal < count; ordinal++)
+    record(`${network}, ${appearanceOf(ordinal)}`, verdicts.find((one) => one.text.includes(`N${from + ordinal}N`)).at - startedAt[ordinal]);
   await phone.again();
-  return frames.filter((_, nth) => appearanceOf(nth) === 'blurred');
+  return frames.filter((_, ordinal) => appearanceOf(ordinal) === 'blurred');
 }
 
 // Runs in a page. jsQR gets the middle square, as our reader does.
@@ -59,10 +59,10 @@ try {
   for (const phone of phones) phone.network.cuts = /./;
   blurred.push(...await filmTickets(browser, phones[0], 'offline', half, half));
   for (const [entrance, phone] of phones.entries()) {
-    for (const [nth, code] of queues[entrance].entries()) {
-      if (nth % 50 === 49) await phone.again();
+    for (const [ordinal, code] of queues[entrance].entries()) {
+      if (ordinal % 50 === 49) await phone.again();
       const seen = await phone.scan(code);
-      assert.equal(seen.verdict, queues[entrance].indexOf(code) < nth ? 'double' : 'in');
+      assert.equal(seen.verdict, queues[entrance].indexOf(code) < ordinal ? 'duplicate' : 'in');
       record('offline, hand scanner', seen.at - seen.typedAt);
     }
     await phone.again(); // else the server could still overrule the last green

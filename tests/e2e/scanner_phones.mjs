@@ -55,9 +55,9 @@ export async function openScanner(browser, site, path, prepare = () => {}) {
   await page.addInitScript(prepare);
   await page.goto(network.origin + path);
   await page.locator('#ready').waitFor();
-  const nthVerdict = async (nth) => {
-    await page.waitForFunction((n) => window.verdicts[n], nth);
-    return page.evaluate((n) => window.verdicts[n], nth);
+  const nthVerdict = async (ordinal) => {
+    await page.waitForFunction((n) => window.verdicts[n], ordinal);
+    return page.evaluate((n) => window.verdicts[n], ordinal);
   };
   return Object.assign(page, {
     screen: 'phone', network, errors, nthVerdict,
@@ -65,7 +65,7 @@ export async function openScanner(browser, site, path, prepare = () => {}) {
       const before = await page.evaluate(() => window.verdicts.length);
       await page.locator('#code').fill(text);
       await page.keyboard.press('Enter');
-      return { ...await nthVerdict(before), nth: before };
+      return { ...await nthVerdict(before), ordinal: before };
     },
     async again() {
       await page.reload();
@@ -129,12 +129,12 @@ export async function makeCameraVideo(browser, file, scenes) {
   const page = await browser.newPage();
   await page.evaluate(jsQR);
   const frames = [];
-  for (const [nth, { png, look: appearance }] of scenes.entries()) {
-    const scene = { png: await readFile(png, 'base64'), mark: nth % 2 * 255 };
+  for (const [ordinal, { png, look: appearance }] of scenes.entries()) {
+    const scene = { png: await readFile(png, 'base64'), mark: ordinal % 2 * 255 };
     const poses = [];
     for (let pose = 0; pose < appearance.poses; pose++) {
       const moved = { ...appearance, turn: appearance.turn + 0.02 * pose, side: appearance.side + 2 * pose };
-      poses.push(await page.evaluate(drawScene, { ...scene, look: moved, seed: nth + 1 + 7 * pose }));
+      poses.push(await page.evaluate(drawScene, { ...scene, look: moved, seed: ordinal + 1 + 7 * pose }));
     }
     frames.push(Array.from({ length: 36 }, (_, frame) => poses[frame % poses.length]));
   }

@@ -37,7 +37,7 @@ async function checkInByName(author, checkPage) {
   assert.match((await entrance.nthVerdict(0)).text, /Проходите Мария Соколова/);
   await entrance.keyboard.press('Escape');
   await entrance.locator('#code').fill('Соколова');
-  await entrance.locator('#matches [data-for=double]').waitFor();
+  await entrance.locator('#matches [data-for=duplicate]').waitFor();
   await entrance.reconnect();
   await reloadUntil(author, author.getByRole('button', { name: 'Снять отметку Мария Соколова' }));
   await press(entrance, 'Снять отметку');

@@ -61,7 +61,7 @@ async function worksOffline(front, yard) {
   assertVerdict(await front.scan(later.sold), 'new', /Проходите Партер Билет настоящий/);
   assertVerdict(await front.scan(codes.returned_later), 'in', /Борис/);
   await front.again();
-  assertVerdict(await front.scan(codes.twice), 'double', /Борис Орлов Партер Первый проход: \d\d:\d\d · Главный вход/);
+  assertVerdict(await front.scan(codes.twice), 'duplicate', /Борис Орлов Партер Первый проход: \d\d:\d\d · Главный вход/);
   await front.screenshot({ path: `${images}/door-red-phone.png`, scale: 'css' });
   assert.equal(await front.locator('#unsent').textContent(), '4');
 
@@ -104,7 +104,7 @@ await inBrowser('entrance', async ({ signedIn, checkPage }) => {
   const author = await signedIn('desk', link);
   const browser = author.context().browser();
   const [main, side] = await makeLinks(author);
-  await makeCameraVideo(browser, film, Object.values(looks).map((one, nth) => ({ png: papers[nth], look: one })));
+  await makeCameraVideo(browser, film, Object.values(looks).map((one, ordinal) => ({ png: papers[ordinal], look: one })));
   const front = await openScanner(browser, site, main);
   const yard = await openScanner(browser, site, side, oldPhone);
 
@@ -112,7 +112,7 @@ await inBrowser('entrance', async ({ signedIn, checkPage }) => {
   assertVerdict(await yard.scan(codes.forged), 'forged', /не настоящий/);
   await checkInvalidCodes(front);
   const green = await yard.scan(codes.in_russian);
-  assertVerdict(await yard.nthVerdict(green.nth + 1), 'double', /Первый проход: \d\d:\d\d · Главный вход/);
+  assertVerdict(await yard.nthVerdict(green.ordinal + 1), 'duplicate', /Первый проход: \d\d:\d\d · Главный вход/);
   await yard.locator('#waiting').waitFor({ state: 'hidden' });
 
   front.network.holds = /\/scans$/;

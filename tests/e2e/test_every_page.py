@@ -142,7 +142,7 @@ def test_every_page_is_accessible_and_fits_the_screen(world):
     eventually(30, "it is parked again", lambda: world.gateway("GET", f"/v1/redrives/{redrive}")["failed_again"] == 1)
     notifications = [
         world.sql(
-            "insert into telegram.unsolicited_notifications (user_id, fact, course_id, senders, is_offer, is_counted) "
+            "insert into telegram.unsolicited_notifications (user_id, deduplication_key, course_id, senders, is_offer, is_counted) "
             "values (%s, %s, %s, %s, true, false) returning token::text",
             ids[0],
             f"guest/course/{course}",

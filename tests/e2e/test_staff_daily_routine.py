@@ -53,8 +53,8 @@ def add_students(world, students, lessons):
     ids = [s["user"] for s in students]
     world.sql(
         """insert into accounts.users (id, email, first_name, last_name, stepik_user_id, locale)
-        select gen_random_uuid(), 'student.' || id || '@example.org', (%s::text[])[1 + nth %% 13], (%s::text[])[1 + nth %% 16], id, 'en'
-        from unnest(%s::bigint[]) with ordinality as s (id, nth)""",
+        select gen_random_uuid(), 'student.' || id || '@example.org', (%s::text[])[1 + ordinal %% 13], (%s::text[])[1 + ordinal %% 16], id, 'en'
+        from unnest(%s::bigint[]) with ordinality as s (id, ordinal)""",
         FIRST_NAMES,
         LAST_NAMES,
         ids,
@@ -159,8 +159,8 @@ def test_team_works_through_a_morning_from_today(world):
         lambda: world.sql("select 1 from learning.v_course_health where last_good_sweep_at is not null"),
     )
     add_students(world, students, lessons)
-    for nth, student in enumerate(students[:PASSING]):
-        for lesson in lessons[: 1 + nth % 3]:
+    for ordinal, student in enumerate(students[:PASSING]):
+        for lesson in lessons[: 1 + ordinal % 3]:
             world.pass_lesson(student["user"], lesson)
         world.gateway("POST", "/v1/syncs", {"course": COURSE, "user": student["email"]})
     buy_and_ask(world, students[0])

@@ -23,10 +23,10 @@ void fuzz(std::string_view bytes)
     catch (const std::invalid_argument&) {
     }
     const callback_args args(bytes);
-    for (std::size_t nth = 0; nth < 5; ++nth) {
-        must(args.string_at(nth).size() <= bytes.size() && args.number_at(nth) >= 0,
+    for (std::size_t ordinal = 0; ordinal < 5; ++ordinal) {
+        must(args.string_at(ordinal).size() <= bytes.size() && args.number_at(ordinal) >= 0,
             "a button's data has words, and ids that can be looked for");
-        if (const auto id = args.uuid_at(nth))
+        if (const auto id = args.uuid_at(ordinal))
             must(callback_args(encode_short_uuid(*id)).uuid_at(0) == id, "an id reads as it was written");
     }
 }

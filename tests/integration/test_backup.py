@@ -42,7 +42,7 @@ insert into tickets.shows (show_id, course_id, title, starts_at, ends_at, time_z
   values (gen_random_uuid(), 5, '', now(), now() + interval '1 day', 'UTC', true);
 insert into tickets.ticket_types (ticket_type_id, show_id, course_id, number, title, currency, amount)
   select show_id, show_id, 5, 1, '', 'RUB', 0 from tickets.shows;
-insert into tickets.tickets (ticket_id, show_id, ticket_type_id, order_id, nth)
+insert into tickets.tickets (ticket_id, show_id, ticket_type_id, order_id, ordinal)
   select show_id, show_id, show_id, show_id, 1 from tickets.shows;
 """
 SUBSCRIPTION = """

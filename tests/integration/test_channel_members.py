@@ -121,7 +121,7 @@ def test_members_match_entitlements_despite_kills():
         assert not banned, f"{len(banned)} bans are left"
         # The ledger repeats a notification whose response a kill has cut off, so the notifications are counted there.
         rows = world.sql(
-            "select count(*), count(distinct user_id) from telegram.notification_requests where fact like 'channel/%'"
+            "select count(*), count(distinct user_id) from telegram.notification_requests where deduplication_key like 'channel/%'"
         )
         assert (
             rows == [(len(lose), len(lose))] and hits

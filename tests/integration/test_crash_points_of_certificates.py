@@ -44,7 +44,7 @@ class CertificateCrashRun(CrashRun):
     def notification_count(self):
         return self.world.sql(
             "select count(*) from accounts.v_event_log where event ->> 'type' = 'notification_requested'"
-            " and event #>> '{data,fact}' like 'certificate/%%/ready'"
+            " and event #>> '{data,deduplication_key}' like 'certificate/%%/ready'"
         )[0][0]
 
     def settled(self):

@@ -65,7 +65,7 @@ class PostCrashRun(CrashRun):
 
     def settled(self):
         return not self.world.sql(
-            "select 1 from posts.placements where state <> 'sent' or is_awaited"
+            "select 1 from posts.placements where state <> 'sent' or is_pending"
             " or post_id <> %s and last_facts #>> '{prices,RUB}' <> '70000'",
             self.post,
         )

@@ -65,7 +65,7 @@ class TicketCrashRun(CrashRun):
         )
         pay(self.school, bought)
         ticket = self.retry_until(
-            "select ticket_id::text from tickets.tickets where order_id = %s and nth = 1", bought, lambda: None
+            "select ticket_id::text from tickets.tickets where order_id = %s and ordinal = 1", bought, lambda: None
         )
         self.retry_until("select 1 from tickets.tickets where holder_id = %s", friend.id, accept)
         self.retry_until(
@@ -93,7 +93,7 @@ class TicketCrashRun(CrashRun):
                 [("paid", 2, 1, n)],
             ),
             "tickets": (
-                world.sql("select nth, issue, state, count(*) from tickets.tickets group by 1, 2, 3 order by 1"),
+                world.sql("select ordinal, issue, state, count(*) from tickets.tickets group by 1, 2, 3 order by 1"),
                 [(1, 2, "returned", n), (2, 1, "valid", n)],
             ),
             "refunds": (world.sql("select amount, count(*) from billing.refunds group by 1"), [(50000, n)]),

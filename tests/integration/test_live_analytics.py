@@ -34,7 +34,7 @@ def test_analytics_are_exact_and_fast():
         show = add_live_show(school, ticket_types=(), audience="course")
         show_id = show["show_id"]
         go_live(school, show)
-        go_live(school, show, "over")
+        go_live(school, show, "ended")
         world.sql(
             """update stage.streams set started_at = date_trunc('minute', now()) - interval '120 minutes'
                 where show_id = %s;

@@ -44,10 +44,10 @@ def access_loss_scenarios(school, show, for_course):
         world.gateway("POST", f"/v1/orders/{order_of(world, person)}/refund", {"amount": "500", "reason": "a test"})
 
     paused = add_live_show(school, (("Free", "0", None),))
-    go_live(school, paused, "away")  # a holder who has watched the live video can't give up the ticket
+    go_live(school, paused, "interrupted")  # a holder who has watched the live video can't give up the ticket
     for cause, where, kind, action in (
         ("given back", paused, 0, return_ticket),
-        ("handed over", paused, 0, transfer_ticket),
+        ("handed ended", paused, 0, transfer_ticket),
         ("refunded", show, 1, refund),
         ("signed out", show, 0, lambda person, _: person.send("/profile", "/logout")),
         (

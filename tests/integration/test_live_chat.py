@@ -52,10 +52,10 @@ class ChatViewer:
 
 def submit_with_retries(work, *args, **fields):
     """Sends a form again under the same key while stage is down, as the page does."""
-    once = str(uuid.uuid4())
+    idempotency_key = str(uuid.uuid4())
     for _ in range(240):
         try:
-            if "error" not in work(*args, once=once, **fields):
+            if "error" not in work(*args, idempotency_key=idempotency_key, **fields):
                 return
         except ConnectionError:
             pass
@@ -110,13 +110,13 @@ class ChatLoadTest:
     async def run_round(self, name, *meanwhile):
         """Returns the 95th percentiles of the delays of near and far viewers in seconds, and the requests a second."""
         run, known = asyncio.get_running_loop().run_in_executor, len(self.sent)
-        texts = [(f"{name} {nth}", nth / 4) for nth in range(4 * SECONDS)]
+        texts = [(f"{name} {ordinal}", ordinal / 4) for ordinal in range(4 * SECONDS)]
         asked, started_at, worked = self.total_batch_requests(), time.monotonic(), time.thread_time()
         await asyncio.gather(
             *(run(self.threads, work) for work in meanwhile),
             *(
-                run(self.threads, self.write, person, texts[nth::WRITERS], started_at)
-                for nth, person in enumerate(self.writers)
+                run(self.threads, self.write, person, texts[ordinal::WRITERS], started_at)
+                for ordinal, person in enumerate(self.writers)
             ),
         )
         pace = (self.total_batch_requests() - asked) / (time.monotonic() - started_at)
@@ -178,8 +178,8 @@ def test_every_viewer_gets_every_message_in_time(load_generator):
         go_live(school, show)
         writers = [chat.add_viewer(school, show) for _ in range(WRITERS)]
         viewers = [
-            ChatViewer(viewer, 0.6 if nth % 10 == 0 else 0)
-            for nth, viewer in enumerate(create_viewers(school, show, VIEWERS))
+            ChatViewer(viewer, 0.6 if ordinal % 10 == 0 else 0)
+            for ordinal, viewer in enumerate(create_viewers(school, show, VIEWERS))
         ]
         (p95, far_p95, calm_pace), (_, _, killed_pace) = asyncio.run(
             ChatLoadTest(school, show, writers, viewers).run_both_rounds()

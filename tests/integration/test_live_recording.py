@@ -51,7 +51,7 @@ def start_encoder(school, show, colour, state="live"):
     progress = school.world.log_dir / f"{colour}.progress"
     before = segment_files(school, show)
     if state == "live":
-        go_live(school, show, "away")  # so that the first frame is live, as after an interruption
+        go_live(school, show, "interrupted")  # so that the first frame is live, as after an interruption
     encoder = Encoder(
         ingest_url(school, show),
         source=f"color={colour}:320x180:{RATE}",
@@ -94,7 +94,7 @@ def record_with_interruptions(school):
             if colour == "blue":
                 school.media.kill("origin")
                 school.media.start_origin()
-    go_live(school, show, "over")
+    go_live(school, show, "ended")
     eventually(60, "stage joins", lambda: "part0.ts" in recording_files(school, show), every=0.002)
     world.stop("stage", signal.SIGKILL)
     assert world.sql("select state from stage.recordings") == [("joining",)], "stage was not killed while it joined"
@@ -194,7 +194,7 @@ def test_full_disk_stops_the_recording_but_not_the_stream(school):
         sent = encoder.frames() / RATE
     if is_mounted:
         fill_disk(0)
-    go_live(school, show, "over")
+    go_live(school, show, "ended")
     if is_mounted:
         await_recording(school, show, state="failed", problem="storage_full")
         assert reported_problems() == [
@@ -234,7 +234,7 @@ def test_recording_begins_at_go_live_whatever_the_encoders_clock(school):
         wait_for_second(6)
         Studio(school, show).start()
         wait_for_second(12)
-    go_live(school, show, "over")
+    go_live(school, show, "ended")
     await_recording(school, show, state="ready")
     got = frames_by_colour(download(seller(school), show))
     assert not got["red"] and got["lime"] >= 3 * RATE, got

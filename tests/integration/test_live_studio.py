@@ -69,7 +69,7 @@ def check_bad_encoders(studio, url):
                 before = encoder
         assert studio.history() == ["rehearsal", "live"], studio.history()
         before.hang()
-        check_duration("the encoder hangs → away", 13, lambda: studio.wait_for_state("away"))
+        check_duration("the encoder hangs → away", 13, lambda: studio.wait_for_state("interrupted"))
         before.kill()
 
 
@@ -85,7 +85,7 @@ def check_unauthorized_encoders(studio, url):
         assert (
             studio.history() == states and studio.status()["encoder_statistics"]
         ), "a stranger has disturbed the stream"
-    check_duration("the encoder dies → away", 1, lambda: studio.wait_for_state("away"))
+    check_duration("the encoder dies → away", 1, lambda: studio.wait_for_state("interrupted"))
 
 
 def check_origin_crash(school, studio, url):
@@ -93,7 +93,7 @@ def check_origin_crash(school, studio, url):
     with Encoder(url):
         studio.wait_for_encoder_stats()
         media.kill("origin")
-        check_duration("the origin is killed → away", 10, lambda: studio.wait_for_state("away"))
+        check_duration("the origin is killed → away", 10, lambda: studio.wait_for_state("interrupted"))
     eventually(60, "the studio says that the origin is away", lambda: studio.status()["is_origin_down"], every=0.3)
     certificate, key = write_certificate(world.log_dir)
     media.start_origin(RTMPS_CERTIFICATE=certificate, RTMPS_KEY=key, RTMPS_PORT=str(port))
@@ -124,7 +124,7 @@ def check_no_false_alarms(school, studio, url):
 def check_stage_outage(school, studio, url):
     world = school.world
     daemon, settings = world.started["stage"]
-    studio.wait_for_state("away")
+    studio.wait_for_state("interrupted")
     world.stop("stage", signal.SIGKILL)
     with Encoder(url) as encoder:
         wait(3)
@@ -136,7 +136,7 @@ def check_stage_outage(school, studio, url):
     wait(22)  # the origin gives its hook up after 20 s
     assert studio.column("state") == "live"
     world.start(daemon, **settings)
-    check_duration("stage is back, the hook is lost → away", 3, lambda: studio.wait_for_state("away"))
+    check_duration("stage is back, the hook is lost → away", 3, lambda: studio.wait_for_state("interrupted"))
 
 
 def check_cancellation(school, studio, url):
@@ -148,7 +148,7 @@ def check_cancellation(school, studio, url):
             5,
             lambda: eventually(60, "the encoder is dropped", encoder.is_refused),
         )
-    assert studio.column("state") == "over"
+    assert studio.column("state") == "ended"
 
 
 def test_studio_follows_a_stream_through_failures():

@@ -204,14 +204,14 @@ def test_killed_command_can_be_completed_or_undone(verb, opposite):
         for one in verb, opposite:
             operator.run("modules", one, "billing")
             expected[one] = operator.state()
-        for nth, at in enumerate(itertools.count(random.randint(1, step), step)):
+        for ordinal, at in enumerate(itertools.count(random.randint(1, step), step)):
             print(f"killed before call {at}")
             killed = operator.attempt("modules", verb, "billing", LD_PRELOAD=crash_library(), CRASHPOINT_AT=str(at))
             if killed.returncode == 0:
                 break
             assert killed.returncode == -signal.SIGKILL, killed.stderr
             assert_billing_is_connected_if_it_can_write(operator)
-            for one in (verb, opposite) if nth % 2 else (opposite,):
+            for one in (verb, opposite) if ordinal % 2 else (opposite,):
                 operator.run("modules", one, "billing")
                 assert operator.state() == expected[one]
-        assert nth > 0
+        assert ordinal > 0

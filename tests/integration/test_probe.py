@@ -220,8 +220,8 @@ def test_the_button_survives_a_crash_and_the_last_result_is_shown(world, probe):
 def test_the_key_check_is_not_good_if_a_needed_call_is_refused(world, probe):
     def reported_problems():
         tried = world.gateway("POST", f"/v1/courses/{COURSE}/key-checks", {**KEYS, "default_subscription": "SBXVIDEO"})
-        assert tried["good"] == (not tried["faults"])
-        return [fault["fault"] for fault in tried["faults"]]
+        assert tried["is_valid"] == (not tried["problems"])
+        return [fault["problem"] for fault in tried["problems"]]
 
     assert reported_problems() == []
     assert probe.project() == probe.before

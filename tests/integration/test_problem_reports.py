@@ -346,7 +346,7 @@ def test_all_faults_reach_status_doctor_metric_and_bot(world, readers, inject):
         inject(name)
     status, doctor = (json.loads(world.ctl(command, "--json", check=False).stdout) for command in ("status", "doctor"))
     of_operators = {name: kind for name, kind in KINDS.items() if "operator" in kind["for"]}
-    assert not status["ok"] and sorted(f["kind"] for f in status["faults"]) == sorted(
+    assert not status["ok"] and sorted(f["kind"] for f in status["problems"]) == sorted(
         of_operators
     ), f"status reports {status['faults']}"
     for name, kind in KINDS.items():

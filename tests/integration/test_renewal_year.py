@@ -127,7 +127,7 @@ class Year:
 
     def note_reminders(self):
         for user, at in self.world.sql(
-            "select user_id, known_at from telegram.notification_requests where fact like '%/reminder/%'"
+            "select user_id, known_at from telegram.notification_requests where deduplication_key like '%/reminder/%'"
         ):
             self.reminded[user].add(at)
 

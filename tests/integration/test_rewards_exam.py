@@ -43,9 +43,9 @@ class ExamParticipant:
         self.version = 0
         self.confirmed = {}  # nth -> version
 
-    def send(self, nth, version, dies=False):
+    def send(self, ordinal, version, dies=False):
         body = urllib.parse.urlencode(
-            {"csrf": self.csrf, "nth": nth, "version": version, "text": "no" if version % 2 else "yes"}
+            {"csrf": self.csrf, "ordinal": ordinal, "version": version, "text": "no" if version % 2 else "yes"}
         )
         try:
             self.connection.request(
@@ -75,13 +75,13 @@ class ExamParticipant:
         stop.wait(random.uniform(0, SECONDS_BETWEEN_TAPS))
         while not stop.is_set():
             self.version += 1
-            nth, started_at = random.randrange(QUESTIONS), time.monotonic()
-            is_saved = self.send(nth, self.version, dies=with_faults and random.random() < 0.1)
+            ordinal, started_at = random.randrange(QUESTIONS), time.monotonic()
+            is_saved = self.send(ordinal, self.version, dies=with_faults and random.random() < 0.1)
             elapsed.append(time.monotonic() - started_at if is_saved else None)
             if is_saved:
-                self.confirmed[nth] = self.version
+                self.confirmed[ordinal] = self.version
                 if with_faults and self.version > 1:
-                    self.send(nth, self.version - 1)
+                    self.send(ordinal, self.version - 1)
             stop.wait(SECONDS_BETWEEN_TAPS * random.uniform(0.5, 1.5))
         return elapsed
 
@@ -129,14 +129,14 @@ def start_attempts(world):
 
 def assert_nothing_lost(world, participants):
     stored = {
-        (attempt_id, nth): (version, given)
-        for attempt_id, nth, version, given in world.sql(
-            "select attempt_id::text, nth, version, given from rewards.answers"
+        (attempt_id, ordinal): (version, given)
+        for attempt_id, ordinal, version, given in world.sql(
+            "select attempt_id::text, ordinal, version, given from rewards.answers"
         )
     }
     for taker in participants:
-        for nth, confirmed in taker.confirmed.items():
-            version, given = stored.get((taker.attempt_id, nth), (0, None))
+        for ordinal, confirmed in taker.confirmed.items():
+            version, given = stored.get((taker.attempt_id, ordinal), (0, None))
             assert version >= confirmed and given == (
                 "no" if version % 2 else "yes"
             ), f"version {confirmed} was confirmed, and {version} is stored with {given!r}"

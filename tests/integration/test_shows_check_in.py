@@ -25,7 +25,7 @@ def test_check_in_reads_every_code_and_reports_duplicates():
     with World("shows_entrance") as world, tempfile.TemporaryDirectory() as folder:
         school = School(world, daemons=("box-office", "billing", "telegram-bot"))
         show = add_show(school, hours=2)
-        filmed = [buy_ticket_codes(school, show, 1, "Гость", f"N{nth}N")[0] for nth in range(2 * FILMED)]
+        filmed = [buy_ticket_codes(school, show, 1, "Гость", f"N{ordinal}N")[0] for ordinal in range(2 * FILMED)]
         codes = [code for _ in range(TICKETS // 10) for code in buy_ticket_codes(school, show, 10)]
         twice = random.sample(codes, len(codes) // 10)
         once = [code for code in codes if code not in twice]

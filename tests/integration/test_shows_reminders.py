@@ -49,7 +49,7 @@ def test_each_student_is_reminded_once_despite_kills():
             600,
             "telegram-bot has every reminder",
             lambda: world.sql(
-                "select count(*) from telegram.notification_requests where starts_with(fact, 'show_reminder/')"
+                "select count(*) from telegram.notification_requests where starts_with(deduplication_key, 'show_reminder/')"
             )[0][0]
             == admitted,
             every=0.5,

@@ -53,12 +53,12 @@ def test_freed_seat_goes_to_the_first_on_the_waitlist():
         rush = [passers.submit(press_buy, world, rival, product, is_over) for rival in rivals]
         times, offer = {"higher limit": [], "declined offer": [], "lapsed offer": []}, None
         try:
-            for nth, person in enumerate(people):
-                cause = list(times)[nth % 3]
+            for ordinal, person in enumerate(people):
+                cause = list(times)[ordinal % 3]
                 if cause == "higher limit":
                     world.sql("update tickets.shows set capacity = capacity + 1 where show_id = %s", show["show_id"])
                 elif cause == "declined offer":
-                    people[nth - 1].send(f"/purchases/{offer}", f"{line}/leave")
+                    people[ordinal - 1].send(f"/purchases/{offer}", f"{line}/leave")
                 else:
                     world.sql("update billing.orders set expires_at = now() where order_id = %s", offer)
                 started_at = time.monotonic()

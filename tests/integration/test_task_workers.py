@@ -70,10 +70,10 @@ class Worker(threading.Thread):
             self.results.setdefault(task["task_id"], result) == result
         ), f"task {task['task_id']} has two accepted results"
         if self.rng.random() < 0.05:
-            again, other = self.send_report(task, "complete", {"result": result}), self.send_report(
+            retry, other = self.send_report(task, "complete", {"result": result}), self.send_report(
                 task, "complete", {"result": "another"}
             )
-            assert (again, other) == (200, 409), f"the same result again: {again}, another one: {other}"
+            assert (retry, other) == (200, 409), f"the same result again: {retry}, another one: {other}"
 
 
 def test_each_task_has_one_accepted_result():

@@ -149,7 +149,7 @@ def buy(school, person, show, kind=0, quantity=1, tracking_tag=None):
         return [
             ticket
             for ticket, in school.world.sql(
-                "select ticket_id::text from tickets.tickets where order_id = %s order by nth", order_id
+                "select ticket_id::text from tickets.tickets where order_id = %s order by ordinal", order_id
             )
         ]
 

@@ -20,13 +20,13 @@ def post(person, show, path, **fields):
     return json.loads(person.get(path.format(**show), {"csrf": person.csrf, "script": "1", **fields}))
 
 
-def send_message(person, show, text, once=None):
+def send_message(person, show, text, idempotency_key=None):
     """{"message": …} or {"error": a sentence}"""
-    return post(person, show, "/live/{show_id}/chat", text=text, once=once or str(uuid.uuid4()))
+    return post(person, show, "/live/{show_id}/chat", text=text, idempotency_key=idempotency_key or str(uuid.uuid4()))
 
 
-def send_reactions(person, show, once=None, **counts):
-    return post(person, show, "/live/{show_id}/reactions", once=once or str(uuid.uuid4()), **counts)
+def send_reactions(person, show, idempotency_key=None, **counts):
+    return post(person, show, "/live/{show_id}/reactions", idempotency_key=idempotency_key or str(uuid.uuid4()), **counts)
 
 
 def moderate(person, show, **fields):

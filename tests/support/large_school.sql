@@ -2,7 +2,7 @@
 -- complicated, the daemon has written one sample (large_school.py), and the students get copies of it.
 create temp table people on commit drop as
   select n, id as user_id, email, first_name, stepik_user_id, telegram_id, now() - mod(n, 719) * interval '1 hour' as at
-    from accounts.users cross join lateral (select (stepik_user_id - %(first)s)::int as n) nth
+    from accounts.users cross join lateral (select (stepik_user_id - %(first)s)::int as n) ordinal
    where n >= 0 order by n;
 analyze people;
 
@@ -26,7 +26,7 @@ insert into accounts.audit_log (at, who, what, target, request_id)
   select at, 'user/' || %(owner)s, 'user.create', 'user/' || user_id, user_id from people;
 insert into accounts.questions (question_id, user_id, course_id, bot, waiting_since, last_at)
   select user_id, user_id, %(course)s, '', case when mod(n, 100) = 3 then at end, at from people where mod(n, 10) = 3;
-insert into accounts.question_messages (message_id, question_id, nth, is_answer, written_by, text)
+insert into accounts.question_messages (message_id, question_id, ordinal, is_answer, written_by, text)
   select question_id, question_id, 1, false, user_id, 'When does the next module open?' from accounts.questions;
 insert into accounts.faq_entries (entry_id, list, position, question, answer)
   values (gen_random_uuid(), 'school', 1, 'Is there a certificate?', 'Yes.');
@@ -79,8 +79,8 @@ insert into webhooks.deliveries (webhook_id, event_id, type, course_id, ordering
   select %(webhook)s, new_id, 'grant_issued', %(course)s, '', '{}', 'delivered', 1, now(), 200 from sales;
 
 -- The show: half of the ticket holders have checked in, and the others have watched the stream for half an hour.
-insert into tickets.tickets (ticket_id, show_id, ticket_type_id, order_id, nth, buyer_id, holder_id, holder_name, created_at)
-  select new_id, show_id, ticket_type_id, new_id, nth, user_id, user_id, first_name, at
+insert into tickets.tickets (ticket_id, show_id, ticket_type_id, order_id, ordinal, buyer_id, holder_id, holder_name, created_at)
+  select new_id, show_id, ticket_type_id, new_id, ordinal, user_id, user_id, first_name, at
     from sales join tickets.tickets on order_id = sample;
 insert into tickets.scans (scan_id, entrance_id, ticket_id, is_admitted, scanned_at)
   select new_id, entrance_id, new_id, true, now() from sales, tickets.entrances where sample = %(ticket_order)s and mod(n, 20) = 0;
@@ -94,7 +94,7 @@ insert into rewards.exam_attempts (attempt_id, exam_id, user_id, questions, pass
     correct_count, is_passed, stepik_user_id)
   select user_id, %(exam)s, user_id, jsonb_build_array(jsonb_build_object('question_id', %(exam_question)s)), 60, at, at, at,
          (mod(n, 10) = 9)::int, mod(n, 10) = 9, stepik_user_id from people where mod(n, 5) = 4;
-insert into rewards.answers (attempt_id, nth, question_id, given, is_correct)
+insert into rewards.answers (attempt_id, ordinal, question_id, given, is_correct)
   select attempt_id, 1, %(exam_question)s, '"3"', is_passed from rewards.exam_attempts;
 insert into rewards.certificates (certificate_id, template_id, user_id, code, state, courses, stepik_user_id, earned_at,
     issued_at, version, name)

@@ -129,7 +129,7 @@ class PurchaseScenario:
         once = str(uuid.uuid4())
         payload = {
             "amount": f"{kopecks // 100}.{kopecks % 100:02}",
-            "closes": kopecks == self.orders[order][1],
+            "revokes_access": kopecks == self.orders[order][1],
             "reason": "a bad day",
         }
 

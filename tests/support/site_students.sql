@@ -6,16 +6,16 @@ create temp table new_students on commit drop as
     from generate_series(%(first)s, %(last)s) n;
 
 create temp table new_progress on commit drop as
-  select s.*, l.lesson_id, l.steps, l.nth < s.passed as is_passed,
-         case when l.nth < s.passed then cardinality(l.steps) when l.nth = s.passed then cardinality(l.steps) / 2 else 0 end as done,
-         case when l.nth + 1 = s.passed and s.n %% 20 = 1 then 'requested' when l.nth + 1 = s.passed and s.n %% 20 = 2 then 'failed'
-              when l.nth < s.passed then 'confirmed' end as grant_state
+  select s.*, l.lesson_id, l.steps, l.ordinal < s.passed as is_passed,
+         case when l.ordinal < s.passed then cardinality(l.steps) when l.ordinal = s.passed then cardinality(l.steps) / 2 else 0 end as done,
+         case when l.ordinal + 1 = s.passed and s.n %% 20 = 1 then 'requested' when l.ordinal + 1 = s.passed and s.n %% 20 = 2 then 'failed'
+              when l.ordinal < s.passed then 'confirmed' end as grant_state
     from new_students s
-   cross join (select lesson_id, row_number() over (order by module_position, lesson_position) - 1 as nth,
+   cross join (select lesson_id, row_number() over (order by module_position, lesson_position) - 1 as ordinal,
                       array(select step_id from learning.v_steps t where t.course_id = v.course_id and t.lesson_id = v.lesson_id
                              order by step_id) as steps
                  from learning.v_structure v where course_id = %(course)s) l
-   order by s.n, l.nth;
+   order by s.n, l.ordinal;
 
 insert into accounts.users (id, email, first_name, boom_code_ciphertext, boom_code_hmac, stepik_user_id, telegram_id, telegram_verified_at, locale, created_at)
   select user_id, 'student.' || n || '@example.org', 'Student ' || n, sha256(n::text::bytea), sha256(n::text::bytea), stepik_user_id,

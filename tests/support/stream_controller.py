@@ -44,11 +44,11 @@ class StreamController:
             self.encoder.kill()
 
     def end(self):
-        go_live(self.school, self.show, "over")
+        go_live(self.school, self.show, "ended")
         self.kill_encoder()
 
     def browse(self, script, actions, **params):
-        """As School.browse. The script may call the three methods above and the functions in `deeds` by name."""
+        """As School.browse. The script may call the three methods above and the functions in `actions_taken` by name."""
         actions = {"start_encoder": self.start_encoder, "kill_encoder": self.kill_encoder, "end": self.end, **actions}
         with serve_callbacks(actions) as url:
             try:

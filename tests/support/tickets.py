@@ -16,12 +16,12 @@ def return_ticket(holder, ticket):
     return holder.send(page, page)
 
 
-def find_notifications(world, fact):
-    """(reader, fact, heading) of the notifications whose fact is like `fact`, as they have reached web-gateway."""
+def find_notifications(world, deduplication_key):
+    """(reader, fact, heading) of the notifications whose fact is like `deduplication_key`, as they have reached web-gateway."""
     return world.sql(
-        "select event #>> '{data,user_id}', event #>> '{data,fact}', event #>> '{data,heading}' from accounts.v_event_log"
-        " where event ->> 'type' = 'notification_requested' and event #>> '{data,fact}' like %s",
-        fact,
+        "select event #>> '{data,user_id}', event #>> '{data,deduplication_key}', event #>> '{data,heading}' from accounts.v_event_log"
+        " where event ->> 'type' = 'notification_requested' and event #>> '{data,deduplication_key}' like %s",
+        deduplication_key,
     )
 
 

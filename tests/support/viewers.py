@@ -77,12 +77,12 @@ class Viewer:
     def status(self, file="index.m3u8"):
         """One request from code that is not asynchronous."""
 
-        async def once():
+        async def idempotency_key():
             status, _ = await self.get(file)
             self.close()
             return status
 
-        return asyncio.run(once())
+        return asyncio.run(idempotency_key())
 
     async def watch(self, seconds, until_refused=False):
         """Loads the playlist each second, and each new segment. Returns the seconds watched."""
@@ -118,7 +118,7 @@ def create_viewers(school, show, count, edge_urls=None):
                 jsonb_populate_record(null::billing.orders, bought || jsonb_build_object('order_id', id, 'user_id', id,
                     'ordinal', nextval(pg_get_serial_sequence('billing.orders', 'ordinal')))) copy),
         tickets as (
-            insert into tickets.tickets (ticket_id, show_id, ticket_type_id, order_id, nth, buyer_id, holder_id)
+            insert into tickets.tickets (ticket_id, show_id, ticket_type_id, order_id, ordinal, buyer_id, holder_id)
             select id, (ticket->>'show_id')::uuid, (ticket->>'ticket_type_id')::uuid, id, 1, id, id from model, people),
         viewings as (insert into stage.viewing_sessions (token_hash, show_id, user_id) select sha256(token::bytea), show_id, id from model, people)
         select token, id::text from people, model""",

@@ -512,7 +512,7 @@ class World:
     def lessons(self):
         """Lesson ids in course order with their number of gradable steps."""
         return self.sql(
-            "select lesson_id, gradable_steps from learning.v_structure where course_id = %s and not vanished "
+            "select lesson_id, gradable_steps from learning.v_structure where course_id = %s and not is_removed "
             "order by module_position, lesson_position",
             COURSE,
         )

@@ -67,15 +67,15 @@ TEST_CASE("a lost response at any call makes no second visitors' buyer")
     free_course c;
     c.run_with_sandbox([&]() -> async::task<void> {
         co_await c.wait_for_buyers(2);
-        for (int nth = 1; nth <= 6; ++nth) {
-            c.inject = [left = nth](const std::string&) mutable {
+        for (int ordinal = 1; ordinal <= 6; ++ordinal) {
+            c.inject = [left = ordinal](const std::string&) mutable {
                 return --left == 0 ? injected_fault::lost_response : injected_fault::nothing;
             };
             c.sql(
                 "update access.visitor_buyers set day = day - 2; update access.free_videos set due_at = now()");
             co_await c.wait_for_buyers(2);
             CHECK(c.live_buyers_in("SINGLE2").size() == 2);
-            CHECK(c.calls["addbuyer"] == 2 + 2 * nth);
+            CHECK(c.calls["addbuyer"] == 2 + 2 * ordinal);
         }
     });
 }

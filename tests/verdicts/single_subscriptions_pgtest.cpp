@@ -72,9 +72,9 @@ TEST_CASE("a trial that is cut off at any call has the right result and leaves n
     c.run_with_sandbox([&]() -> async::task<void> {
         co_await c.wait_for_address_trial();
         for (const auto how : {injected_fault::lost_request, injected_fault::lost_response})
-            for (int nth = 1; nth <= 5; ++nth) {
-                CAPTURE(same_email, how, nth);
-                c.inject = [how, left = nth](const std::string&) mutable {
+            for (int ordinal = 1; ordinal <= 5; ++ordinal) {
+                CAPTURE(same_email, how, ordinal);
+                c.inject = [how, left = ordinal](const std::string&) mutable {
                     return --left == 0 ? how : injected_fault::nothing;
                 };
                 c.sql("delete from access.duplicate_email_probes");

@@ -98,7 +98,7 @@ public:
             course_.state = pick_random<std::string>({"connected", "paused"});
             break;
         case 11:
-            l.vanished = !l.vanished;
+            l.is_removed = !l.is_removed;
             break;
         case 12:
             add_manual_request(id);
@@ -222,7 +222,7 @@ private:
                 });
             };
             const auto& there = buyer.lessons[i];
-            if (terms[i].vanished || there.manual == false || course_.has_ended(now_))
+            if (terms[i].is_removed || there.manual == false || course_.has_ended(now_))
                 continue;
             if (has(false))
                 RC_ASSERT(bought[i].allowed_by.has_value());

@@ -93,11 +93,11 @@ TEST_CASE("two concurrent readers both see all dead letters, and a redriven one 
     CHECK(f.inspect().drain(f.name(), 1'000).size() == count / 2);
 }
 
-TEST_CASE("handled messages are recorded, but for a leaves_traces queue only redriven ones")
+TEST_CASE("handled messages are recorded, but for a uses_inbox queue only redriven ones")
 {
     fixture f;
-    f.wanted.queues[0].leaves_traces = GENERATE(true, false);
-    const std::size_t others = f.wanted.queues[0].leaves_traces ? 0 : 1;
+    f.wanted.queues[0].uses_inbox = GENERATE(true, false);
+    const std::size_t others = f.wanted.queues[0].uses_inbox ? 0 : 1;
     std::vector<std::string> noted;
     f.run([&]() -> async::task<void> {
         events::subscriptions received;

@@ -89,7 +89,7 @@ std::optional<std::size_t> find_entitlement(const student_status& who, const unl
     std::optional<std::size_t> out;
     for (std::size_t i = 0; i < who.entitlements.size(); ++i) {
         const auto& e = who.entitlements[i];
-        const bool is_meant = e.lesson_id == 0 ? !l.vanished || there.lent : e.lesson_id == l.lesson_id;
+        const bool is_meant = e.lesson_id == 0 ? !l.is_removed || there.lent : e.lesson_id == l.lesson_id;
         if (is_meant && e.by_rule == by_rule && e.is_active_at(now) &&
             (!out || end(e) > end(who.entitlements[*out])))
             out = i;
@@ -108,7 +108,7 @@ verdict evaluate_after_days_rule(int days, const student_status& who, base::time
 verdict evaluate_rule(const unlock_conditions& l, const student_status& who, const lesson_status& there,
     const verdict* before, base::time_point now)
 {
-    if (l.vanished)
+    if (l.is_removed)
         return deny_verdict(reason::not_in_course);
     if (who.has_left)
         return deny_verdict(reason::left_course);
@@ -161,7 +161,7 @@ verdict evaluate_lesson(const course& c, const unlock_conditions& l, const stude
     auto out = evaluate_rule(l, who, there, before, now);
     const auto at_once = find_entitlement(who, l, there, false, now);
     const auto with_rule = find_entitlement(who, l, there, true, now);
-    if (has_to_buy(c, l, who) && !l.vanished && !who.has_left) {
+    if (has_to_buy(c, l, who) && !l.is_removed && !who.has_left) {
         if (!at_once && !with_rule)
             out = purchase_required_verdict(out);
         else if (out.allowed_by)
@@ -229,7 +229,7 @@ std::vector<unlock_conditions> unlock_conditions_of(const std::vector<lesson>& s
         const auto rule = rule_for(l, rules);
         unlock_conditions t;
         t.lesson_id = l.id;
-        t.vanished = l.vanished;
+        t.is_removed = l.is_removed;
         t.has_tasks = l.gradable_steps > 0;
         t.rule = rule.rule;
         t.days = rule.days.value_or(0);
@@ -277,7 +277,7 @@ std::vector<verdict> evaluate_access(const course& c, const std::vector<unlock_c
             v.missing) // a confirmed grant stays unlocked even if a prerequisite is missing now
             v.why = there.confirmed ? reason::stays_open : *v.missing;
         out.push_back(v);
-        if (!lessons[i].vanished) // a vanished lesson is never the previous lesson
+        if (!lessons[i].is_removed) // a vanished lesson is never the previous lesson
             previous = i;
     }
     // Afterwards, so that a lesson that has ended does not hold back a bought lesson that unlocks with it.

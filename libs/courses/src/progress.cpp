@@ -13,8 +13,8 @@ void progress_count::add(const visible_lesson& l)
     const auto& t = l.t;
     counts_videos = !t.enrollment;
     open += l.seen == display_state::open ? 1 : 0;
-    const bool counts = counts_videos ? !t.media.empty() && !t.lesson.vanished
-                                      : counts_for_finishing(t.lesson.gradable_steps, t.lesson.vanished);
+    const bool counts = counts_videos ? !t.media.empty() && !t.lesson.is_removed
+                                      : counts_for_finishing(t.lesson.gradable_steps, t.lesson.is_removed);
     if (!counts)
         return;
     ++passable;
@@ -38,7 +38,7 @@ std::string progress_count::summary(const texts::localizer& tr) const
 std::string stepik_benefit_text(const texts::localizer& tr, const student_course& c)
 {
     const auto has_tasks = [](const auto& l) {
-        return counts_for_finishing(l.lesson.gradable_steps, l.lesson.vanished);
+        return counts_for_finishing(l.lesson.gradable_steps, l.lesson.is_removed);
     };
     if (c.enrollment || c.entitlements.empty() || std::ranges::none_of(c.syllabus->lessons, has_tasks))
         return {};

@@ -276,10 +276,10 @@ void for_each_lesson(const student_snapshot& v, const student_course& c,
         // The student only has to wait: the lesson unlocks with the previous lesson, which is unlocked or unlocking.
         const bool follows = at == stage::waits_for_previous && t.current_verdict.allowed_by;
         const auto seen = follows ? display_state::moving : display_state_of(at);
-        if (l.lesson.vanished && seen == display_state::locked && l.lesson.id != named)
+        if (l.lesson.is_removed && seen == display_state::locked && l.lesson.id != named)
             continue; // the lesson has left the course and is not unlocked for this student
         show({t, at, seen, follows});
-        if (!l.lesson.vanished)
+        if (!l.lesson.is_removed)
             t.previous = l.lesson;
     }
 }

@@ -11,7 +11,7 @@ namespace {
 
 constexpr db::statement select_structure{"learning.structure", R"(
     select module_id, module_position, module_title, lesson_id, lesson_position, lesson_title, gradable_steps,
-      vanished
+      is_removed
     from learning.v_structure where course_id = $1
     order by module_position, module_id, lesson_position, lesson_id)"};
 
@@ -51,7 +51,7 @@ std::vector<lesson> load_course_lessons(db::transaction& tx, std::int64_t course
         l.module_title = db::get_optional<std::string>(r, "module_title").value_or("");
         l.module_position = db::get<int>(r, "module_position");
         l.gradable_steps = db::get<int>(r, "gradable_steps");
-        l.vanished = db::get<bool>(r, "vanished");
+        l.is_removed = db::get<bool>(r, "is_removed");
         out.push_back(std::move(l));
     }
     return out;

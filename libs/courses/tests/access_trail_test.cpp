@@ -213,11 +213,11 @@ TEST_CASE("a lesson is at exactly one stage")
                 t.rule = {rule_kind::on_pass, "lesson", 7, {}};
             },
             stage::cannot_be_passed},
-        {"the lesson is gone from Stepik", [](access_trail& t) { t.lesson.vanished = true; },
+        {"the lesson is gone from Stepik", [](access_trail& t) { t.lesson.is_removed = true; },
             stage::not_in_course},
         {"the lesson is gone, and never had a video",
             [](access_trail& t) {
-                t.lesson.vanished = true;
+                t.lesson.is_removed = true;
                 t.media.clear();
             },
             stage::not_in_course},

@@ -15,7 +15,7 @@ namespace {
 // $1: all kinds, in their order; $2: the kinds read in every course; $3: those read in the courses $4 (null: all); $5:
 // the kinds that are reported for each student. In other kinds the rows of several students are one fault.
 constexpr db::statement select_faults{"faults.read", R"(
-    select array_position($1::text[], kind) as nth, course_id, course_title,
+    select array_position($1::text[], kind) as ordinal, course_id, course_title,
       case when kind = any ($5::text[]) then user_id end as user_id, min(since) as since, sum(n)::bigint as n,
       sum(people)::bigint as people, detail, reasons, 1 as rows
     from catalog.v_open_problems
@@ -25,7 +25,7 @@ constexpr db::statement select_faults{"faults.read", R"(
     db::keep_plan({1, 2, 3, 5, 6})};
 
 constexpr db::statement select_by_course{"faults.read_by_course", R"(
-    select array_position($1::text[], kind) as nth, course_id, course_title, null::uuid as user_id, min(since) as since,
+    select array_position($1::text[], kind) as ordinal, course_id, course_title, null::uuid as user_id, min(since) as since,
       sum(n)::bigint as n,
       count(distinct user_id) + coalesce(sum(people) filter (where user_id is null), 0)::bigint as people,
       count(distinct (slice, case when kind = any ($5::text[]) then user_id end, detail, reasons)) as rows,
@@ -45,7 +45,7 @@ template <class... More>
 std::vector<fault> query_visible_faults(
     db::transaction& tx, const db::statement& statement, const readers& who, More... more)
 {
-    std::vector<std::string> all, everywhere, of_authors, of_students;
+    std::vector<std::string> all, everywhere, of_authors, total_students;
     for (const auto& k : kinds()) {
         all.push_back(k.name);
         if (is_visible_in_all_courses(k, who))
@@ -53,14 +53,14 @@ std::vector<fault> query_visible_faults(
         if (is_visible_to(k, "author"))
             of_authors.push_back(k.name);
         if (!k.says_of_student.empty())
-            of_students.push_back(k.name);
+            total_students.push_back(k.name);
     }
     std::vector<fault> out;
     for (const auto& row :
-        tx.exec(statement, all, everywhere, of_authors, who.authors_of, of_students, more...))
+        tx.exec(statement, all, everywhere, of_authors, who.authors_of, total_students, more...))
     {
         auto& f = out.emplace_back(db::read<fault>(row));
-        f.kind = &kinds().at(static_cast<std::size_t>(db::get<int>(row, "nth") - 1));
+        f.kind = &kinds().at(static_cast<std::size_t>(db::get<int>(row, "ordinal") - 1));
         f.reasons = texts::phrases_from_json(db::get<std::string>(row, "reasons"));
     }
     return out;

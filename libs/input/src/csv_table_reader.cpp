@@ -218,7 +218,7 @@ error_message limit_error(std::string_view text, std::size_t limit)
 {
     error_message out;
     out.text = text;
-    out.values = {{"most", std::to_string(limit)}};
+    out.values = {{"max", std::to_string(limit)}};
     return out;
 }
 
@@ -236,7 +236,7 @@ table_row read_row(scanner& rest, std::size_t max_cells, std::size_t max_columns
             continue;
         if (columns >= max_cells)
             throw table_error(
-                limit_error(say("A table can have at most {most} columns. Remove the ones you do not need."),
+                limit_error(say("A table can have at most {max} columns. Remove the ones you do not need."),
                     max_columns));
         out.cells.resize(columns + 1);
         out.cells.back() = std::move(text);
@@ -285,7 +285,7 @@ table read_table(std::string_view bytes, std::size_t max_rows, std::size_t max_c
             continue;
         if (out.rows.size() > max_rows)
             throw table_error(limit_error(
-                say("A table can have at most {most} rows. Split it into smaller tables."), max_rows));
+                say("A table can have at most {max} rows. Split it into smaller tables."), max_rows));
         out.rows.push_back(std::move(row));
     }
     return out;

@@ -24,11 +24,11 @@ constexpr db::statement select_audience_courses{"site.select_audience_courses", 
 constexpr db::statement select_audience_choices{"site.select_audience_choices", R"(
     select kind, subject, title from (
       select kind, subject, min(title) as title,
-        row_number() over (partition by kind order by min(position), min(title), subject) as nth
+        row_number() over (partition by kind order by min(position), min(title), subject) as ordinal
       from (select *, coalesce(item_id::text, number::text, '') as subject from accounts.v_audiences) a
       join jsonb_to_recordset($1) k (kind text, viewable bigint[]) using (kind)
       where viewable is null or guarded_by <@ viewable group by kind, subject) choices
-    where nth <= 200 order by nth)",
+    where ordinal <= 200 order by ordinal)",
     db::keep_plan()};
 
 constexpr db::statement select_audience_members{"site.select_audience_members",

@@ -116,7 +116,7 @@ void add_school_branding(nlohmann::json& out)
 {
     auto s = current_school();
     out["school"] = name_of_school();
-    out["school_mark"] = std::move(s.logo);
+    out["school_logo"] = std::move(s.logo);
     out["school_colours"] = std::move(s.colours);
     out["school_terms"] = s.terms.size() == 1 ? s.terms.front() : std::string();
     out["school_sellers"] =

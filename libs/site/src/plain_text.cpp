@@ -33,8 +33,8 @@ std::string validate_plain_text(std::string_view text, const std::string& field,
     if (utf8_length(out) > limit)
         throw invalid(
             field, input::error_message{
-                       std::string(texts::say("This text is too long. The limit is {most} characters.")),
-                       {{"most", std::to_string(limit)}}});
+                       std::string(texts::say("This text is too long. The limit is {max} characters.")),
+                       {{"max", std::to_string(limit)}}});
     return out;
 }
 

@@ -12,8 +12,8 @@ std::string require_max_length(std::string text, const std::string& field, std::
     if (!is_utf8(text))
         throw invalid(field, "Must be valid UTF-8 text.");
     if (utf8_length(text) > limit)
-        throw validation_error(field, texts::say("This text is too long. The limit is {most} characters."),
-            {{"most", std::to_string(limit)}});
+        throw validation_error(field, texts::say("This text is too long. The limit is {max} characters."),
+            {{"max", std::to_string(limit)}});
     return text;
 }
 

@@ -112,7 +112,7 @@ std::string slice_json_path(const slice& s)
 
 amqp::queue read_queue(const object_reader& m, const std::string& service)
 {
-    m.reject_unknown({"name", "bindings", "prefetch", "max_attempts", "leaves_traces"});
+    m.reject_unknown({"name", "bindings", "prefetch", "max_attempts", "uses_inbox"});
     amqp::queue out;
     out.name = m.text("name", service_form);
     if (!out.name.starts_with(service + "."))
@@ -122,7 +122,7 @@ amqp::queue read_queue(const object_reader& m, const std::string& service)
         m.throw_invalid("bindings", "must not combine '*' with other bindings");
     out.prefetch = m.number("prefetch", out.prefetch);
     out.max_attempts = m.number("max_attempts", out.max_attempts);
-    out.leaves_traces = m.flag("leaves_traces");
+    out.uses_inbox = m.flag("uses_inbox");
     return out;
 }
 
@@ -199,8 +199,8 @@ api_call read_api_call(const object_reader& m, const slice& owner)
         m.throw_invalid("path", fmt::format("'{}' is declared twice", out.path));
     if (const auto as = m.text("as", acting_form); as != "itself")
         out.as = as == "staff" ? acting_as::staff : acting_as::student;
-    if (out.as != acting_as::itself && owner.speaks_for == represented::nobody)
-        m.throw_invalid("as", "requires 'speaks_for': the users that the daemon may act on behalf of");
+    if (out.as != acting_as::itself && owner.acts_for == represented::nobody)
+        m.throw_invalid("as", "requires 'acts_for': the users that the daemon may act on behalf of");
     return out;
 }
 
@@ -214,14 +214,14 @@ std::string read_own_view(const object_reader& m, const char* member, const slic
 
 void read_navigation(const object_reader& m, slice& out)
 {
-    m.reject_unknown({"path", "title", "for", "place", "only_with"});
+    m.reject_unknown({"path", "title", "for", "location", "only_with"});
     navigation_entry one{m.text("path", path_form), m.text("title", title_form), read_audience(m)};
-    if (m.has("place"))
-        one.place = *menu_locations.find(m.text("place", location_form));
+    if (m.has("location"))
+        one.place = *menu_locations.find(m.text("location", location_form));
     if (m.has("only_with")) {
         one.only_with = m.text("only_with", name_form);
         if (one.place != menu_location::health)
-            m.throw_invalid("only_with", "is allowed only on entries whose place is 'health'");
+            m.throw_invalid("only_with", "is allowed only on entries whose location is 'health'");
     }
     const auto leads_here = [&](const route& r) { return r.method == "GET" && r.path == one.path; };
     const auto target = std::ranges::find_if(out.routes, leads_here);
@@ -356,7 +356,7 @@ void read_storage(const object_reader& m, slice& out)
         out.disposable.push_back(first + "." + table);
     out.boxes = builtin_encrypted_columns(first);
     m.for_each_object(
-        "boxes", [&](const object_reader& b) { out.boxes.push_back(read_encrypted_column(b, out)); });
+        "encrypted_columns", [&](const object_reader& b) { out.boxes.push_back(read_encrypted_column(b, out)); });
     m.for_each_object("extension_points",
         [&](const object_reader& p) { out.extension_points.push_back(read_extension_point(p, out)); });
     out.extensions.push_back({out.service, first + ".v_handled", "accounts.v_handled_messages"});
@@ -374,9 +374,9 @@ void read_connections(const object_reader& m, slice& out)
         out.publishes.push_back(key);
     m.for_each_object(
         "queues", [&](const object_reader& q) { out.queues.push_back(read_queue(q, out.service)); });
-    for (const auto& key : m.texts("works", key_form)) {
+    for (const auto& key : m.texts("work_items", key_form)) {
         if (!subscribes_to(out, key))
-            m.throw_invalid("works", "names '" + key + "', which none of its queues subscribes to");
+            m.throw_invalid("work_items", "names '" + key + "', which none of its queues subscribes to");
         out.works.push_back(key);
     }
     m.for_each_object("routes", [&](const object_reader& r) { out.routes.push_back(read_route(r)); });
@@ -395,7 +395,7 @@ void read_integrations(const object_reader& m, const module_set* modules, slice&
         m.throw_invalid("integrations", "is allowed only in core slices");
     m.for_each_key("integrations", service_form, [&](const object_reader& integrations, const char* with) {
         const auto one = integrations.object(with);
-        one.reject_unknown({"reads", "publishes", "queues", "works", "routes", "navigation", "calls",
+        one.reject_unknown({"reads", "publishes", "queues", "work_items", "routes", "navigation", "calls",
             "problem_kinds", "extends"});
         if (modules == nullptr || modules->contains(with))
             read_connections(one, out);
@@ -455,8 +455,8 @@ slice read_slice(
         throw_invalid(file, "invalid JSON");
     const object_reader m(file, "", json);
     m.reject_unknown({"service", "kind", "summary", "requires", "schemas", "reads", "append_only",
-        "disposable", "in_use", "boxes", "extension_points", "extends", "integrations", "publishes", "works",
-        "queues", "redrives", "extra_connections", "routes", "navigation", "scopes", "speaks_for", "calls",
+        "disposable", "in_use", "encrypted_columns", "extension_points", "extends", "integrations", "publishes", "work_items",
+        "queues", "redrives", "extra_connections", "routes", "navigation", "scopes", "acts_for", "calls",
         "audits", "audit_labels", "problem_kinds", "today_lines", "row_kinds", "notification_topics"});
     slice out;
     out.service = m.text("service", service_form);
@@ -467,8 +467,8 @@ slice read_slice(
     out.required_modules = m.texts("requires", service_form);
     if (!out.is_module && m.has("requires"))
         m.throw_invalid("requires", "is allowed only in modules: the core must run without them");
-    if (m.has("speaks_for"))
-        out.speaks_for = m.text("speaks_for", represented_form) == "canary" ? represented::canary
+    if (m.has("acts_for"))
+        out.acts_for = m.text("acts_for", represented_form) == "canary" ? represented::canary
                                                                             : represented::telegram_users;
     read_storage(m, out);
     read_connections(m, out);

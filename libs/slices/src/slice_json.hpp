@@ -14,7 +14,7 @@ namespace coursegate::slices {
 slice read_slice(const std::string& file, const std::string& folder, std::string_view text,
     const module_set* modules = nullptr);
 
-// Checks that each schema and path has one owner, and that no slice listens to another slice's `works`.
+// Checks that each schema and path has one owner, and that no slice listens to another slice's `work_items`.
 // Expands the binding "*". Throws std::logic_error.
 void link_slices(std::vector<slice>& all);
 

@@ -42,7 +42,7 @@ async::task<refund_response> bank_transfer::refund(const provider_account&, cons
 {
     refund_response out;
     out.transition = refund_trigger::refused;
-    out.detail = "by_hand";
+    out.detail = "manual";
     co_return out;
 }
 

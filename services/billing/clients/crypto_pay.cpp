@@ -180,7 +180,7 @@ async::task<refund_response> crypto_pay::refund(const provider_account& a, const
     refund_response out;
     if (!r.payment.telegram_id) {
         out.transition = refund_trigger::refused;
-        out.detail = "by_hand";
+        out.detail = "manual";
         co_return out;
     }
     if (r.is_retry) {

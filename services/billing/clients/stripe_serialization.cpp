@@ -87,9 +87,9 @@ std::string checkout_session_body(const payment_request& p)
         {"metadata[order]", number}, {"payment_intent_data[description]", payment_description(p)},
         // With Stripe's default, the fee may still be unknown when the payment has succeeded.
         {"payment_intent_data[capture_method]", "automatic"}};
-    int nth = 0;
+    int ordinal = 0;
     for (const auto& line : split_into_receipt_lines(p.amount, p.quantity)) {
-        const auto item = "line_items[" + std::to_string(nth++) + "]";
+        const auto item = "line_items[" + std::to_string(ordinal++) + "]";
         out.emplace_back(item + "[quantity]", std::to_string(line.quantity));
         out.emplace_back(item + "[price_data][currency]", base::to_lower(to_string(p.amount.currency)));
         out.emplace_back(item + "[price_data][unit_amount]", std::to_string(line.unit_price.parts));

@@ -101,7 +101,7 @@ async::task<refund_response> stars::refund(const provider_account&, const refund
     refund_response out;
     if (r.amount != r.payment.amount) { // Telegram refunds a payment in full or not at all
         out.transition = refund_trigger::refused;
-        out.detail = "by_hand";
+        out.detail = "manual";
         co_return out;
     }
     const auto body = [&](db::transaction& tx) {
@@ -118,7 +118,7 @@ async::task<refund_response> stars::refund(const provider_account&, const refund
     }
     else if (!charge || charge->refused_request == r.request_key) {
         out.transition = refund_trigger::refused;
-        out.detail = charge ? charge->refusal : "by_hand";
+        out.detail = charge ? charge->refusal : "manual";
     }
     co_return out;
 }

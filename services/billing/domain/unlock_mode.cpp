@@ -7,7 +7,7 @@ namespace coursegate::billing {
 namespace {
 
 constexpr base::enum_names<unlock_mode, 4> unlock_mode_names{
-    {{{unlock_mode::no_videos, "no_videos"}, {unlock_mode::at_once, "at_once"},
+    {{{unlock_mode::no_videos, "no_videos"}, {unlock_mode::immediate, "immediate"},
         {unlock_mode::on_progress, "on_progress"}, {unlock_mode::mixed, "mixed"}}}};
 
 } // namespace
@@ -25,15 +25,15 @@ std::optional<unlock_mode> parse_unlock_mode(std::string_view word)
 unlock_mode validate_unlock_mode(std::string_view word, const std::string& field)
 {
     const auto o = parse_unlock_mode(word);
-    if (o != unlock_mode::at_once && o != unlock_mode::on_progress)
-        throw site::invalid(field, "The unlock mode must be at_once or on_progress.");
+    if (o != unlock_mode::immediate && o != unlock_mode::on_progress)
+        throw site::invalid(field, "The unlock mode must be immediate or on_progress.");
     return *o;
 }
 
 std::string unlock_mode_text(const texts::localizer& tr, unlock_mode o)
 {
     switch (o) {
-    case unlock_mode::at_once:
+    case unlock_mode::immediate:
         return tr.text(texts::say("All videos unlock immediately."));
     case unlock_mode::on_progress:
         return tr.text(texts::say("Videos unlock one by one as lessons are passed on Stepik."));

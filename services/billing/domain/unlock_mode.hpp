@@ -13,13 +13,13 @@ namespace coursegate::billing {
 enum class unlock_mode
 {
     no_videos, // only other daemons' goods
-    at_once,
+    immediate,
     on_progress, // each video by its lesson's rule; only in paywalled courses
-    mixed,       // `on_progress` in its paywalled courses, `at_once` in the others
+    mixed,       // `on_progress` in its paywalled courses, `immediate` in the others
 };
 std::string_view to_string(unlock_mode o);
 std::optional<unlock_mode> parse_unlock_mode(std::string_view word);
-// What a seller may choose: "at_once" or "on_progress". Throws `request_error` naming `field`.
+// What a seller may choose: "immediate" or "on_progress". Throws `request_error` naming `field`.
 unlock_mode validate_unlock_mode(std::string_view word, const std::string& field);
 
 inline bool requires_passed_lessons(unlock_mode o)

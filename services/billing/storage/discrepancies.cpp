@@ -21,9 +21,9 @@ BOOST_DESCRIBE_STRUCT(discrepancy, (), (discrepancy_id, provider, object_id, ord
 namespace {
 
 constexpr base::enum_names<discrepancy_kind, 5> discrepancy_kinds{
-    {{{discrepancy_kind::other_amount, "other_amount"}, {discrepancy_kind::other_order, "other_order"},
+    {{{discrepancy_kind::amount_mismatch, "amount_mismatch"}, {discrepancy_kind::order_mismatch, "order_mismatch"},
         {discrepancy_kind::unknown, "unknown"}, {discrepancy_kind::not_paid, "not_paid"},
-        {discrepancy_kind::refunded_there, "refunded_there"}}}};
+        {discrepancy_kind::refunded_at_provider, "refunded_at_provider"}}}};
 constexpr base::enum_names<resolution, 3> resolution_names{
     {{{resolution::credit, "credit"}, {resolution::refund, "refund"}, {resolution::fine, "fine"}}}};
 
@@ -58,7 +58,7 @@ std::vector<resolution> resolutions_for(discrepancy_kind k, bool can_be_booked)
 {
     if (!can_be_booked || k == discrepancy_kind::not_paid)
         return {resolution::fine};
-    if (k == discrepancy_kind::other_amount || k == discrepancy_kind::other_order)
+    if (k == discrepancy_kind::amount_mismatch || k == discrepancy_kind::order_mismatch)
         return {resolution::credit, resolution::refund, resolution::fine};
     return {resolution::credit, resolution::fine};
 }
@@ -105,7 +105,7 @@ void apply_resolution(
 {
     if (how == resolution::fine)
         return;
-    if (d.kind == discrepancy_kind::refunded_there)
+    if (d.kind == discrepancy_kind::refunded_at_provider)
         return accept_external_refund(tx, by, r, d);
     if (d.kind == discrepancy_kind::unknown)
         return credit_untracked_payment(tx,

@@ -19,17 +19,17 @@ namespace coursegate::billing {
 
 enum class discrepancy_kind
 {
-    other_amount,   // paid at the provider, with another amount or currency than ours
-    other_order,    // paid at the provider, for another order than ours
+    amount_mismatch,   // paid at the provider, with another amount or currency than ours
+    order_mismatch,    // paid at the provider, for another order than ours
     unknown,        // paid at the provider for one of our orders, by a payment that we don't have
     not_paid,       // paid in our records, but not in the provider's
-    refunded_there, // refunded at the provider, with an amount that we can't book
+    refunded_at_provider, // refunded at the provider, with an amount that we can't book
 };
 std::string_view to_string(discrepancy_kind k);
 
 enum class resolution
 {
-    credit, // accept the provider's record; also applies to refunded_there
+    credit, // accept the provider's record; also applies to refunded_at_provider
     refund, // refund the whole amount to the buyer
     fine,   // acknowledge the discrepancy, and change nothing
 };
@@ -39,7 +39,7 @@ std::optional<resolution> parse_resolution(std::string_view word);
 struct discrepancy
 {
     base::uuid discrepancy_id{};
-    discrepancy_kind kind = discrepancy_kind::other_amount;
+    discrepancy_kind kind = discrepancy_kind::amount_mismatch;
     std::string provider;
     std::string object_id;                // the provider's id
     std::optional<base::uuid> order_id{}; // ours
@@ -59,7 +59,7 @@ void resolve_discrepancy(
 // record_discrepancy() records a discrepancy once, however often it is found.
 struct new_discrepancy
 {
-    discrepancy_kind kind = discrepancy_kind::other_amount;
+    discrepancy_kind kind = discrepancy_kind::amount_mismatch;
     base::uuid account_id{};
     std::string object_id;
     std::optional<base::uuid> payment_id{};

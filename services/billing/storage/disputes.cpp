@@ -152,7 +152,7 @@ void record_provider_dispute(
     const auto o = load_order_for_update(tx, db::get<base::uuid>(found[0], "order_id"));
     cancel_subscription_of(tx, o, cancel_reason::dispute);
     if (!listed.amount || listed.amount->parts <= 0 || listed.amount->currency != o.total.currency)
-        return record_discrepancy(tx, {discrepancy_kind::refunded_there, account_id, listed.object_id,
+        return record_discrepancy(tx, {discrepancy_kind::refunded_at_provider, account_id, listed.object_id,
                                           payment_id, o.order_id, o.total, listed.amount});
     tx.exec(adopt_dispute, payment_id, listed.object_id, listed.amount->parts, state);
     const auto noted =

@@ -19,7 +19,7 @@ constexpr db::statement select_duplicate_purchases{"billing.double_purchases", R
       and b.total > 0 and b.given_by is null and coalesce(b.ends_at > now(), true)
       and not exists (select from jsonb_to_recordset(b.contents) as c(item_id uuid) where c.item_id is not null)
       and not exists (select from billing.payments p join billing.refunds r using (payment_id) where p.order_id = b.order_id)
-      and (select least(sum(w.plays_of_stayed), sum(w.plays_of_joined)) > 1 from accounts.v_merged_plays w
+      and (select least(sum(w.plays_of_kept_account), sum(w.plays_of_merged_account)) > 1 from accounts.v_merged_plays w
         where w.user_id = b.user_id and exists (select from billing.entitlements e where e.order_id = b.order_id
           and e.course_id = w.course_id and coalesce(e.lesson_id, w.lesson_id) = w.lesson_id)) is not true
     order by b.number, a.number limit 50)"};

@@ -43,7 +43,7 @@ constexpr db::statement select_landing{"billing.story_of", R"(
     left join billing.product_pages t on t.product_id = $1
     left join (select s.course_id, s.lesson_id, s.lesson_title
       from sold join access.v_free_lessons using (course_id) join learning.v_structure s using (course_id, lesson_id)
-      where not s.vanished order by s.course_id, s.module_position, s.lesson_position limit 1) f on true)"};
+      where not s.is_removed order by s.course_id, s.module_position, s.lesson_position limit 1) f on true)"};
 
 constexpr db::statement select_allowances{"billing.allowances_of", R"(
     select g.title, a.submissions_per_day::int, ceil(a.due_seconds / 3600.0)::int as due_hours
@@ -89,7 +89,7 @@ constexpr db::statement select_first_video{"billing.first_video_of", R"(
     select s.course_id, s.lesson_id, coalesce(s.lesson_title, '') as title
     from billing.orders o join billing.entitlements e using (order_id)
     join learning.v_structure s on s.course_id = e.course_id and s.lesson_id = coalesce(e.lesson_id, s.lesson_id)
-    where o.order_id = $1 and not s.vanished
+    where o.order_id = $1 and not s.is_removed
       and exists (select from catalog.v_lesson_media m where m.course_id = s.course_id and m.lesson_id = s.lesson_id)
     order by (s.lesson_id = (select b.source_lesson_id from billing.orders b
         where b.user_id = o.user_id and b.product_id = o.product_id and b.source_lesson_id is not null
@@ -137,8 +137,8 @@ void save_product_image(
     if (stored + std::ssize(jpeg) > max_image_bytes)
         throw site::limit_reached(kind,
             {std::string(say(
-                 "You can store up to {most} MB of images. Remove images from products you no longer sell.")),
-                {{"most", std::to_string(max_image_bytes / 1'000'000)}}});
+                 "You can store up to {max} MB of images. Remove images from products you no longer sell.")),
+                {{"max", std::to_string(max_image_bytes / 1'000'000)}}});
     tx.exec(upsert_image, product_id, kind, db::bytea_param(std::string(jpeg)));
 }
 

@@ -95,7 +95,7 @@ order read_order(const pqxx::row& r)
     out.code = db::get_optional<std::string>(r, "code").value_or("");
     out.full_price = {db::get<std::int64_t>(r, "full_price"), in};
     out.total = {db::get<std::int64_t>(r, "total"), in};
-    out.opens = parse_unlock_mode(db::get<std::string>(r, "opens")).value();
+    out.opens = parse_unlock_mode(db::get<std::string>(r, "unlock_mode")).value();
     out.state = parse_order_state(db::get<std::string>(r, "state"));
     return out;
 }

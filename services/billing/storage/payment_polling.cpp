@@ -155,9 +155,9 @@ std::optional<base::time_point> next_poll_time(const due_payment& p, const payme
 std::optional<discrepancy_kind> detect_discrepancy(const payment_request& p, const payment_response& a)
 {
     if (a.amount != p.amount)
-        return discrepancy_kind::other_amount;
+        return discrepancy_kind::amount_mismatch;
     if (a.reference != p.reference())
-        return discrepancy_kind::other_order;
+        return discrepancy_kind::order_mismatch;
     return std::nullopt;
 }
 

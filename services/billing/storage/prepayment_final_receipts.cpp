@@ -39,7 +39,7 @@ constexpr db::statement lease_final_receipts{"billing.lease_final_receipts", R"(
 
 constexpr db::statement update_final_receipt{"billing.update_final_receipt", R"(
     update billing.final_receipts set state = $2, next_check_at = $3, object_id = coalesce(nullif($4, ''), object_id), detail = $5,
-      due_at = case when $2 = 'by_hand' then now() else due_at end
+      due_at = case when $2 = 'manual' then now() else due_at end
     where payment_id = $1 and state = 'due')"};
 
 constexpr db::statement select_final_receipts{"billing.select_final_receipts", R"(
@@ -84,7 +84,7 @@ void record_provider_response(db::transaction& tx, const due_receipt& r, const r
     std::optional<base::time_point> next;
     if (!a.is_known)
         next = a.next_poll_at.value_or(base::now() + next_poll_delay(r.poll_count, false));
-    const std::string state = !a.is_known ? "due" : a.is_issued ? "issued" : "by_hand";
+    const std::string state = !a.is_known ? "due" : a.is_issued ? "issued" : "manual";
     tx.exec(update_final_receipt, r.payment.payment_id, state, next, a.object_id, a.detail);
 }
 

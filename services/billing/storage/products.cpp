@@ -115,7 +115,7 @@ product read_product(const pqxx::row& r)
 {
     auto out = db::read<product>(r);
     out.term = parse_term(db::get<std::string>(r, "term")).value();
-    out.opens = parse_unlock_mode(db::get<std::string>(r, "opens")).value();
+    out.opens = parse_unlock_mode(db::get<std::string>(r, "unlock_mode")).value();
     out.is_sold_per_unit = db::get<bool>(r, "is_by_piece");
     out.is_paused = db::get<bool>(r, "is_paused");
     out.listed_path = db::get<std::string>(r, "listed_path");
@@ -240,7 +240,7 @@ product validate_product(db::transaction& tx, product p)
 nlohmann::json product_audit_json(const product& p)
 {
     nlohmann::json out{{"title", p.title}, {"state", p.state}, {"term", to_string(p.term)}};
-    out["opens"] = std::string(to_string(p.opens));
+    out["unlock_mode"] = std::string(to_string(p.opens));
     if (p.days != 0)
         out["days"] = p.days;
     if (p.capacity)
@@ -265,8 +265,8 @@ unlock_mode save_unlock_mode(db::transaction& tx, const product& p)
     tx.exec(update_unlock_mode, p.product_id,
         p.opens == unlock_mode::no_videos ? std::nullopt : std::optional(requires_passed_lessons(p.opens)));
     const auto saved = find_product(tx, p.product_id).value().opens;
-    if (requires_passed_lessons(p.opens) && saved == unlock_mode::at_once)
-        throw validation_error("opens",
+    if (requires_passed_lessons(p.opens) && saved == unlock_mode::immediate)
+        throw validation_error("unlock_mode",
             say("Videos can unlock as lessons are passed only if the course is restricted to buyers."));
     return saved;
 }

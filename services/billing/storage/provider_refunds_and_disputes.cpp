@@ -188,7 +188,7 @@ bool record_external_refund(
         return true;
     found.payment_id = db::get<base::uuid>(r, "payment_id");
     if (!f.amount || f.amount->parts <= 0 || f.amount->currency != found.of.total.currency) {
-        record_discrepancy(tx, {discrepancy_kind::refunded_there, account_id, f.object_id, found.payment_id,
+        record_discrepancy(tx, {discrepancy_kind::refunded_at_provider, account_id, f.object_id, found.payment_id,
                                    found.of.order_id, found.of.total, f.amount});
         return true;
     }

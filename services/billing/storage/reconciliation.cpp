@@ -139,7 +139,7 @@ void reconcile_transaction_page(
             schedule_payment_poll(tx, ours->second.payment_id);
         else if (ours->second.amount != p.amount)
             record_discrepancy(
-                tx, {discrepancy_kind::other_amount, c.account.account_id, p.object_id,
+                tx, {discrepancy_kind::amount_mismatch, c.account.account_id, p.object_id,
                         ours->second.payment_id, ours->second.order_id, ours->second.amount, p.amount});
     }
     for (const auto& f : page.refunds)

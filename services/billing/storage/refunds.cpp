@@ -176,7 +176,7 @@ std::vector<refund> issue_refund(db::transaction& tx, const site::actor& by, con
         revoke_order_access(tx, o.order_id, site::cause_of(by));
     site::write_audit(tx, service, by, "order.refund", order_audit_target(tx, o.seller_id, o.number), nullptr,
         {{"amount", to_decimal_string(d.amount)}, {"currency", to_string(d.amount.currency)},
-            {"closes", closes}, {"reason", d.reason}});
+            {"revokes_access", closes}, {"reason", d.reason}});
     return list_order_refunds(tx, o.order_id);
 }
 

@@ -83,11 +83,11 @@ constexpr db::statement update_due_at{
 // check of seats, because the subscriber has one.
 constexpr db::statement insert_renewal_order{"billing.open_next_period", R"(
     insert into billing.orders (order_id, subscription_id, period, seller_id, product_id, user_id, email, mailbox_id, title,
-      term, days, currency, full_price, total, renewal_consent, is_test, contents, opens, on_progress_courses,
+      term, days, currency, full_price, total, renewal_consent, is_test, contents, unlock_mode, on_progress_courses,
       begins_at, ends_at, counted_from, months, expires_at, state)
     select billing.renewal_order_id($1, s.period + 1), $1, s.period + 1, o.seller_id, o.product_id, o.user_id, o.email,
       o.mailbox_id, o.title, o.term, o.days, o.currency, o.full_price, o.full_price, o.renewal_consent, o.is_test,
-      case when has_grown then today.contents else o.contents end, case when has_grown then mode.opens else o.opens end,
+      case when has_grown then today.contents else o.contents end, case when has_grown then mode.unlock_mode else o.unlock_mode end,
       case when has_grown then mode.on_progress_courses else o.on_progress_courses end,
       n.begins_at, n.ends_at, n.counted_from, n.months, n.ends_at,
       case when s.state <> 'cancelled' then 'open' when s.period < s.lost_period then 'expired' else 'cancelled' end

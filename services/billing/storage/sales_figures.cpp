@@ -18,18 +18,18 @@ constexpr db::statement select_order_source{"billing.order_source", R"(
 constexpr db::statement select_sales_figures{"billing.sales_figures", R"(
     with named as materialized (select tracking_tag, title, note, path, happens_at
         from billing.v_sources join billing.seller_courses using (course_id) where seller_id = $1),
-    sums as (select case when grouping(nth) = 0 then 'bar' when grouping(product_id) = 0 then 'product'
-          when grouping(source) = 0 then 'source' else 'all' end as list, nth, product_id, source,
+    sums as (select case when grouping(ordinal) = 0 then 'bar' when grouping(product_id) = 0 then 'product'
+          when grouping(source) = 0 then 'source' else 'all' end as list, ordinal, product_id, source,
         min(source_title) as source_title, min(note) as note, min(path) as path, min(happens_at) as happens_at,
         (count(*) filter (where is_sale))::int as orders,
         (count(*) filter (where total > 0 and not is_sale))::int as refunded_orders,
         (count(*) filter (where is_free))::int as free_registrations, coalesce(sum(revenue), 0)::bigint as revenue
-      from (select width_bucket(paid_at, $5::timestamptz[]) as nth, product_id, coalesce(n.path, tracking_tag) as source,
+      from (select width_bucket(paid_at, $5::timestamptz[]) as ordinal, product_id, coalesce(n.path, tracking_tag) as source,
           coalesce(n.title, tracking_tag) as source_title, n.note, n.path, n.happens_at, total, revenue, is_sale, is_free
         from billing.v_paid_orders left join named n using (tracking_tag)
         where seller_id = $1 and (currency = $2 and total > 0 or is_free) and paid_at >= $3 and paid_at < $4) o
-      group by grouping sets ((), (nth), (product_id), (source)))
-    select list, nth, product_id, coalesce(p.title, source_title, '') as title, coalesce(note, '') as note,
+      group by grouping sets ((), (ordinal), (product_id), (source)))
+    select list, ordinal, product_id, coalesce(p.title, source_title, '') as title, coalesce(note, '') as note,
       coalesce(path, '') as path, s.happens_at, orders, refunded_orders, free_registrations, revenue
     from (select *, row_number() over (partition by list order by revenue desc, free_registrations desc, source) as place
       from sums) s
@@ -84,7 +84,7 @@ sales_figures load_sales_figures(
         const auto list = db::get<std::string>(r, "list");
         const auto totals = db::read<sales_totals>(r);
         if (list == "bar")
-            out.revenue_by_bar.at(static_cast<std::size_t>(db::get<int>(r, "nth") - 1)) = totals.revenue;
+            out.revenue_by_bar.at(static_cast<std::size_t>(db::get<int>(r, "ordinal") - 1)) = totals.revenue;
         else if (list == "product")
             out.products.push_back(
                 {db::get<base::uuid>(r, "product_id"), db::get<std::string>(r, "title"), totals});

@@ -21,7 +21,7 @@ std::vector<outlined_module> load_course_outline(db::transaction& tx, std::int64
 {
     std::vector<outlined_module> out;
     for (const auto& l : courses::load_course_lessons(tx, course_id)) {
-        if (l.vanished)
+        if (l.is_removed)
             continue;
         if (out.empty() || out.back().module_id != l.module_id)
             out.push_back(

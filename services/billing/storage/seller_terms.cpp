@@ -98,8 +98,8 @@ void save_seller_terms(
     const auto t = validate_terms(std::move(params));
     if (db::get<std::int64_t>(tx.exec(count_terms, seller_id)[0], "n") >= max_terms_updates_per_day)
         throw site::limit_reached("offer",
-            {std::string(say("You can update your terms up to {most} times per day. Try again tomorrow.")),
-                {{"most", std::to_string(max_terms_updates_per_day)}}});
+            {std::string(say("You can update your terms up to {max} times per day. Try again tomorrow.")),
+                {{"max", std::to_string(max_terms_updates_per_day)}}});
     tx.exec(insert_terms, seller_id, t.kind, t.legal_name, t.tax_number, t.offer, t.refunds, t.privacy,
         t.refund_days, t.refund_percents);
     sync_listings(tx); // some may have waited for the terms

@@ -28,7 +28,7 @@ constexpr db::statement select_content_views{"billing.shown_parts", R"(
           where m.course_id = s.course_id and m.lesson_id = s.lesson_id)), 0)::bigint as videos,
         coalesce(sum((select sum(a.seconds) from catalog.v_lesson_media m join access.v_media a using (course_id, boom_media)
           where m.course_id = s.course_id and m.lesson_id = s.lesson_id)), 0)::int as seconds
-      from learning.v_structure s where s.course_id = c.course_id and not s.vanished and c.item_id is null
+      from learning.v_structure s where s.course_id = c.course_id and not s.is_removed and c.item_id is null
         and (c.module_id is null or s.module_id = c.module_id) and (c.lesson_id is null or s.lesson_id = c.lesson_id)) x
     where c.product_id = any ($1)
     order by c.product_id, c.course_id, c.item_id nulls first, c.module_id nulls first, c.lesson_id nulls first)",
@@ -40,7 +40,7 @@ constexpr db::statement select_module_views{"billing.shown_modules", R"(
         when b.purchase_required_since is not null and s.lesson_id = any (b.free_lessons)
         then '/lessons/' || s.lesson_id || '?course=' || s.course_id else '' end
         order by s.lesson_position, s.lesson_id) as free_paths
-    from billing.product_contents c join learning.v_structure s on s.course_id = c.course_id and not s.vanished
+    from billing.product_contents c join learning.v_structure s on s.course_id = c.course_id and not s.is_removed
       and (c.module_id is null or s.module_id = c.module_id) and (c.lesson_id is null or s.lesson_id = c.lesson_id)
     left join billing.seller_courses b on b.course_id = s.course_id
     left join access.v_free_lessons f on f.course_id = s.course_id and f.lesson_id = s.lesson_id
@@ -49,7 +49,7 @@ constexpr db::statement select_module_views{"billing.shown_modules", R"(
 
 constexpr db::statement select_products_with_lesson{"billing.select_products_with_lesson", R"(
     select distinct c.product_id
-    from billing.product_contents c join learning.v_structure s on s.course_id = c.course_id and not s.vanished
+    from billing.product_contents c join learning.v_structure s on s.course_id = c.course_id and not s.is_removed
       and (c.module_id is null or s.module_id = c.module_id) and (c.lesson_id is null or s.lesson_id = c.lesson_id)
     where s.course_id = $1 and s.lesson_id = $2 and c.item_id is null)"};
 

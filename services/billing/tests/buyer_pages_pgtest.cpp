@@ -51,7 +51,7 @@ public:
         const auto response = gateway.post(anna, "/shop/" + base::to_string(product) + "/order",
             {{"once", form_field_value(page, "once")},
                 {"payment_method", form_field_value(page, "payment_method")}, {"email", "anna@example.org"},
-                {"code", code}, {"opens", form_field_value(page, "opens")}});
+                {"code", code}, {"unlock_mode", form_field_value(page, "unlock_mode")}});
         CHECK(response.status == 303);
         return response.headers.get("Location").value_or("");
     }
@@ -176,7 +176,7 @@ TEST_CASE(
     const auto asked = s.gateway.post(s.anna, path + "/order",
         {{"once", s.form_field_value(before, "once")},
             {"payment_method", s.form_field_value(before, "payment_method")}, {"email", "anna@example.org"},
-            {"opens", s.form_field_value(before, "opens")}});
+            {"unlock_mode", s.form_field_value(before, "unlock_mode")}});
     const std::string sentence = "Videos unlock one by one as lessons are passed on Stepik.";
     CHECK(asked.status == 422);
     CHECK(page_contains(asked.text, "The seller has changed how videos unlock."));
@@ -189,7 +189,7 @@ TEST_CASE(
     s.poll_payments();
     const auto notification =
         s.query_value("select body from billing.outbox where type = 'notification_requested'"
-                      " and body::json->'data'->>'fact' like 'order/%/paid'");
+                      " and body::json->'data'->>'deduplication_key' like 'order/%/paid'");
     CHECK(page_contains(notification, "Payment successful. {how}"));
     CHECK(page_contains(notification, "Видео открываются по одному")); // in the language of the account
     const auto receipt = testkit::text_of_pdf(s.get_page(to.substr(0, to.find('?')) + "/receipt"));
@@ -301,12 +301,12 @@ TEST_CASE("an API order reports its unlock mode, and is rejected if the mode has
         return s.gateway
             .call(s.anna, "POST", "/v1/me/purchases",
                 R"({"payment_method": "yookassa", "currency": "RUB", "amount": "1500", "product_id": ")" +
-                    base::to_string(s.product) + R"(", "opens": ")" + opens + "\"}")
+                    base::to_string(s.product) + R"(", "unlock_mode": ")" + opens + "\"}")
             .text;
     };
     CHECK(page_contains(orders("on_progress"), "unlock_mode_changed"));
     CHECK(s.query_value("select count(*) from billing.orders") == "0");
-    CHECK(page_contains(orders("at_once"), "All videos unlock immediately."));
+    CHECK(page_contains(orders("immediate"), "All videos unlock immediately."));
 }
 
 TEST_CASE("a refund request uses the schedule in force at the order, and is refunded once", "[buyer]")
@@ -396,7 +396,7 @@ TEST_CASE("a used attempt has no refund button, and a declined request notifies 
     CHECK(!has_button());
     CHECK(
         s.query_value(
-            "select count(*) from billing.outbox where body::json->'data'->>'fact' like '%/refund-declined'") ==
+            "select count(*) from billing.outbox where body::json->'data'->>'deduplication_key' like '%/refund-declined'") ==
         "1");
     CHECK(s.query_value("select count(*) from billing.refunds") == "0");
     CHECK(s.query_order_state(order_id) == "paid");

@@ -74,7 +74,7 @@ TEST_CASE("an order has one confirmation with its amount, unless its slice confi
         s.pay_in_full(o);
         return s.query_value(
             "select coalesce(string_agg(body::json->'data'->>'details', '|'), '') from billing.outbox"
-            " where body::json->'data'->>'fact' = 'order/" +
+            " where body::json->'data'->>'deduplication_key' = 'order/" +
             seat_shop::uuid_text(o.order_id) + "/paid'");
     };
     CHECK(confirmations() == "Заказ 1. Итого: 2\u00a0975\u00a0₽");

@@ -218,13 +218,13 @@ TEST_CASE("an order keeps its unlock mode, whatever changes afterwards")
         return s.transact(
             [&](db::transaction& tx) { return find_missing_enrollment(tx, o.order_id).has_value(); });
     };
-    CHECK(s.reload_order(early).opens == unlock_mode::at_once);
+    CHECK(s.reload_order(early).opens == unlock_mode::immediate);
     CHECK(by_rule(early) == "false");
     CHECK(!has_to_enrol(early));
     CHECK(s.reload_order(late).opens == unlock_mode::on_progress);
     CHECK(by_rule(late) == "true");
     CHECK(has_to_enrol(late));
-    CHECK(s.place_order_or_throw(anna, "lesson").opens == unlock_mode::at_once); // more than she has
+    CHECK(s.place_order_or_throw(anna, "lesson").opens == unlock_mode::immediate); // more than she has
 }
 
 TEST_CASE("order numbers start at 1 for each seller, and orders are found by every identifier")

@@ -222,7 +222,7 @@ TEST_CASE("a refund is sent once, and one that can't be sent automatically waits
     CHECK(t.ledger_balance("buyer") == "0");
     const auto stuck = t.transact([&](db::transaction& tx) { return list_stuck_refunds(tx, t.seller); });
     REQUIRE(stuck.size() == 1);
-    CHECK(stuck[0].refund.detail == "by_hand");
+    CHECK(stuck[0].refund.detail == "manual");
     t.transact([&](db::transaction& tx) {
         mark_refunded_manually(tx, t.clara, stuck[0].refund.refund_id, "tx 0xabc");
     });

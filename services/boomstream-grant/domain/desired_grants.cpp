@@ -81,7 +81,7 @@ private:
         for (const auto id : strangers) {
             unlock_conditions l;
             l.lesson_id = id;
-            l.vanished = true;
+            l.is_removed = true;
             if (const auto media = course_.media.find(id); media != course_.media.end()) {
                 l.has_video = !media->second.empty();
                 for (const auto& part : media->second)

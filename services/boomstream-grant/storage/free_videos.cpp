@@ -23,7 +23,7 @@ constexpr db::statement sync_with_catalog{"access.follow_free_lessons", R"(
       from catalog.v_free_lesson_requests w join catalog.v_lesson_media m using (course_id, lesson_id)
       join learning.v_structure s using (course_id, lesson_id) join catalog.v_courses c using (course_id)
       where w.subscription_code is not null and c.state = 'connected' and coalesce(c.access_until > now(), true)
-        and not s.vanished),
+        and not s.is_removed),
     unwanted as (
       update free_videos set is_wanted = false, due_at = now() where is_wanted
         and (course_id, boom_media, subscription_code) not in (select course_id, boom_media, subscription_code from wanted))

@@ -129,14 +129,14 @@ constexpr db::statement insert_buyers{"access.insert_buyers", R"(
     select t.buyer_id, t.user_id, t.course_id, t.code, t.media, case when t.asked then 'requested'
       else 'pending' end, t.priority,
       t.code_version, t.hash_ciphertext, t.hash_hmac, t.ends_at,
-      case when not t.asked then now() - (cardinality($1::uuid[]) - t.nth) * interval '1 microsecond' end,
+      case when not t.asked then now() - (cardinality($1::uuid[]) - t.ordinal) * interval '1 microsecond' end,
       case when t.asked then 1 else 0 end, case when t.asked then clock_timestamp() end,
       case when t.asked then now() + $12::bigint * interval '1 millisecond' end, t.follows, t.scope
     from unnest($1::uuid[], $2::uuid[], $3::bigint[], $4::text[], $5::text[], $6::text[], $7::bigint[],
         $8::bytea[], $9::bytea[],
         $10::timestamptz[], $11::boolean[], $13::boolean[], $14::text[])
       with ordinality as t (buyer_id, user_id, course_id, code, media, priority,
-        code_version, hash_ciphertext, hash_hmac, ends_at, asked, follows, scope, nth))"};
+        code_version, hash_ciphertext, hash_hmac, ends_at, asked, follows, scope, ordinal))"};
 
 constexpr db::statement change_moves{"access.change_moves", R"(
     update buyers b set must_move = t.must_move, may_move = false

@@ -54,7 +54,7 @@ const std::vector<table_row> table{
         13, true, reason::passed},
     {"a vanished lesson is nobody's predecessor",
         [](world& w) {
-            w.course.lessons[2].vanished = true;
+            w.course.lessons[2].is_removed = true;
             pass_lesson(w, 12);
         },
         21, true, reason::with_previous},
@@ -195,7 +195,7 @@ const std::vector<table_row> table{
     {"an open lesson stays open when it vanishes",
         [](world& w) {
             w.held[12] = {true, t0 - 10h};
-            w.course.lessons[1].vanished = true;
+            w.course.lessons[1].is_removed = true;
         },
         12, true, reason::stays_open},
 
@@ -366,14 +366,14 @@ const std::vector<table_row> table{
     {"a lesson that has left the course does not come with it",
         [](world& w) {
             w.done.entitlements = {gift_entitlement(0)};
-            w.course.lessons[1].vanished = true;
+            w.course.lessons[1].is_removed = true;
         },
         12, false, reason::not_in_course},
     {"one that was open before does not close for that",
         [](world& w) {
             w.done.entitlements = {gift_entitlement(0)};
             w.held[12] = {true, t0 - 1h, false, true};
-            w.course.lessons[1].vanished = true;
+            w.course.lessons[1].is_removed = true;
         },
         12, true, reason::entitled},
 
@@ -469,10 +469,10 @@ const std::vector<table_row> table{
             w.course.state = "paused";
         },
         12, false, reason::course_paused},
-    {"vanished lesson",
+    {"is_removed lesson",
         [](world& w) {
             pass_lesson(w, 12);
-            w.course.lessons[1].vanished = true;
+            w.course.lessons[1].is_removed = true;
         },
         12, false, reason::not_in_course},
     {"a missing video does not hide that the lesson is not passed",

@@ -21,22 +21,22 @@ TEST_CASE("reconcile_order makes an order's tickets match what billing has sold"
     const std::string reconcile = "select what from tickets.reconcile_order(md5('order')::uuid)";
     const std::string issued = reconcile + ";";
     const std::string one_refunded = issued + "update billing.test_v_bought_goods set returned = 1;";
-    const auto change = [](int nth, const std::string& columns) {
-        return "update tickets.tickets set " + columns + " where nth = " + std::to_string(nth) + ";";
+    const auto change = [](int ordinal, const std::string& columns) {
+        return "update tickets.tickets set " + columns + " where ordinal = " + std::to_string(ordinal) + ";";
     };
     const std::string second_checked_in =
         "insert into tickets.entrances (entrance_id, show_id, title, secret_hash, shows_names)"
         " select gen_random_uuid(), show_id, 'A', 'a', false from tickets.shows;"
         "insert into tickets.scans (scan_id, entrance_id, ticket_id, is_admitted, scanned_at)"
-        " select gen_random_uuid(), entrance_id, ticket_id, true, now() from tickets.entrances, tickets.tickets where nth = 2;";
+        " select gen_random_uuid(), entrance_id, ticket_id, true, now() from tickets.entrances, tickets.tickets where ordinal = 2;";
     const std::string both_valid = "(valid,) (valid,)";
     const std::string second_stays = "(returned,billing) (valid,)";
 
-    testkit::check_sql_cases(s, "box-office", "select state, returned_by from tickets.tickets order by nth",
+    testkit::check_sql_cases(s, "box-office", "select state, returned_by from tickets.tickets order by ordinal",
         {
             {"a new order", "", reconcile, "(made) (made)", both_valid},
             {"a repeated call", issued, reconcile, "", both_valid},
-            {"a missing ticket", issued + "delete from tickets.tickets where nth = 1", reconcile, "(made)",
+            {"a missing ticket", issued + "delete from tickets.tickets where ordinal = 1", reconcile, "(made)",
                 both_valid},
             {"a season has no tickets",
                 "update tickets.ticket_types set show_id = null, season = 'year', season_of = 'course'",
@@ -83,7 +83,7 @@ TEST_CASE("record_scan stores a scan once and reports any objection", "[entrance
     school s;
     s.add_show();
     s.sql(
-        "insert into tickets.tickets (ticket_id, show_id, ticket_type_id, order_id, nth)"
+        "insert into tickets.tickets (ticket_id, show_id, ticket_type_id, order_id, ordinal)"
         " select gen_random_uuid(), show_id, ticket_type_id, gen_random_uuid(), 1 from tickets.ticket_types;"
         "insert into tickets.entrances (entrance_id, show_id, title, secret_hash, shows_names)"
         " select md5(name)::uuid, show_id, name, name::bytea, false from tickets.shows, unnest('{A,B}'::text[]) name");
@@ -106,9 +106,9 @@ TEST_CASE("record_scan stores a scan once and reports any objection", "[entrance
         {
             {"a valid ticket", "", scan("A"), "(,)", "(A,t,)"},
             {"a retry", scan("A"), scan("A"), "(,)", "(A,t,)"},
-            {"a second entry", scan("A"), scan("B"), "(double,A)", "(A,t,) (B,f,double)"},
-            {"a second entry at an offline door", scan("A"), scan("B", "true"), "(double,A)",
-                "(A,t,) (B,t,double)"},
+            {"a second entry", scan("A"), scan("B"), "(duplicate,A)", "(A,t,) (B,f,duplicate)"},
+            {"a second entry at an offline door", scan("A"), scan("B", "true"), "(duplicate,A)",
+                "(A,t,) (B,t,duplicate)"},
             {"a refusal is no entry", scan("A", "false"), scan("B"), "(,)", "(A,f,) (B,t,)"},
             {"a returned ticket", returned, scan("A"), "(returned,)", "(A,f,returned)"},
             {"the code from before a transfer", "update tickets.tickets set issue = 2", scan("A"),
@@ -133,9 +133,9 @@ TEST_CASE("record_scan stores a scan once and reports any objection", "[entrance
     testkit::check_sql_cases(s, "box-office",
         "select is_admitted, count(*) from tickets.scans group by 1 order by 1",
         {
-            {"a door stores ten entries and ten refusals", many_scans, scan("A"), "(double,A)",
+            {"a door stores ten entries and ten refusals", many_scans, scan("A"), "(duplicate,A)",
                 "(f,10) (t,10)"},
-            {"another door has its own limit", many_scans, scan("B"), "(double,A)", "(f,11) (t,10)"},
+            {"another door has its own limit", many_scans, scan("B"), "(duplicate,A)", "(f,11) (t,10)"},
         });
 }
 
@@ -144,7 +144,7 @@ TEST_CASE("a ticket admits once on each of the venue's days", "[entrance]")
     school s;
     s.add_show();
     s.sql(
-        "insert into tickets.tickets (ticket_id, show_id, ticket_type_id, order_id, nth)"
+        "insert into tickets.tickets (ticket_id, show_id, ticket_type_id, order_id, ordinal)"
         " select gen_random_uuid(), show_id, ticket_type_id, gen_random_uuid(), 1 from tickets.ticket_types;"
         "insert into tickets.entrances (entrance_id, show_id, title, secret_hash, shows_names)"
         " select md5('A')::uuid, show_id, 'A', 'a', false from tickets.shows");
@@ -159,19 +159,19 @@ TEST_CASE("a ticket admits once on each of the venue's days", "[entrance]")
                local(time) + ")";
     };
     const auto workshop = lasts("05 09:00", "07 18:00");
-    testkit::check_sql_cases(s, "box-office", "select nth from tickets.entries order by scanned_at",
+    testkit::check_sql_cases(s, "box-office", "select ordinal from tickets.entries order by scanned_at",
         {
             {"the next morning", workshop + scan("05 17:00"), scan("06 08:30"), "()", "(1) (1)"},
-            {"across midnight in UTC", workshop + scan("05 09:00"), scan("05 14:00"), "(double)", "(1) (2)"},
-            {"both ends of a long day", workshop + scan("06 00:10"), scan("06 23:50"), "(double)", "(1) (2)"},
+            {"across midnight in UTC", workshop + scan("05 09:00"), scan("05 14:00"), "(duplicate)", "(1) (2)"},
+            {"both ends of a long day", workshop + scan("06 00:10"), scan("06 23:50"), "(duplicate)", "(1) (2)"},
             {"yesterday's offline scan", workshop + scan("06 09:00"), scan("05 09:00"), "()", "(1) (1)"},
-            {"the night after the end", workshop + scan("07 09:00"), scan("08 00:00"), "(double)", "(1) (2)"},
-            {"a party", lasts("04 22:00", "05 06:00") + scan("04 23:00"), scan("05 01:00"), "(double)",
+            {"the night after the end", workshop + scan("07 09:00"), scan("08 00:00"), "(duplicate)", "(1) (2)"},
+            {"a party", lasts("04 22:00", "05 06:00") + scan("04 23:00"), scan("05 01:00"), "(duplicate)",
                 "(1) (2)"},
             {"an evening and a morning", lasts("04 18:00", "05 12:00") + scan("04 18:00"), scan("05 09:00"),
                 "()", "(1) (1)"},
         });
-    testkit::check_sql_cases(s, "box-office", "select count(*) from tickets.entries where nth = 1",
+    testkit::check_sql_cases(s, "box-office", "select count(*) from tickets.entries where ordinal = 1",
         {{"the bound on scans is per day",
             lasts("01 09:00", "14 18:00") +
                 "select tickets.record_scan(md5('A')::uuid, gen_random_uuid(), 1, 1, true, " +
@@ -186,7 +186,7 @@ TEST_CASE("what was used to watch cannot be returned", "[tickets][with-stage]")
     s.stub_billing_view("v_bought_goods");
     s.sql(
         "insert into stage.streams (show_id) select show_id from tickets.shows;"
-        "insert into tickets.tickets (ticket_id, show_id, ticket_type_id, order_id, nth, buyer_id, holder_id)"
+        "insert into tickets.tickets (ticket_id, show_id, ticket_type_id, order_id, ordinal, buyer_id, holder_id)"
         " select gen_random_uuid(), show_id, ticket_type_id, gen_random_uuid(), n, md5('anna')::uuid, md5('anna')::uuid"
         " from tickets.ticket_types, generate_series(1, 3) n");
     const auto watched = [](int tickets, const std::string& when = "now() - interval '1 hour'") {
@@ -200,7 +200,7 @@ TEST_CASE("what was used to watch cannot be returned", "[tickets][with-stage]")
     const std::string replayed_with_second =
         "insert into tickets.ticket_types (ticket_type_id, show_id, course_id, number, title, currency, amount, recording_days)"
         " select md5('live')::uuid, show_id, 5, 2, 'Live only', 'RUB', 100, 0 from tickets.shows;"
-        "update tickets.tickets set ticket_type_id = md5('live')::uuid where nth = 1;"
+        "update tickets.tickets set ticket_type_id = md5('live')::uuid where ordinal = 1;"
         "insert into stage.replays (show_id, user_id) select show_id, md5('anna')::uuid from tickets.shows";
     const std::string season =
         "insert into tickets.ticket_types (ticket_type_id, course_id, number, title, currency, amount, season, season_of)"
@@ -213,7 +213,7 @@ TEST_CASE("what was used to watch cannot be returned", "[tickets][with-stage]")
         {{"billing sees it", season + no_tickets + watched(1), "select count(*) from billing.v_used_goods",
             "(1)", "(1)"}});
     testkit::check_sql_cases(s, "box-office",
-        "select nth from tickets.ticket_facts where can_return or can_transfer order by 1",
+        "select ordinal from tickets.ticket_facts where can_return or can_transfer order by 1",
         {
             {"nothing", "", used_orders, "(0)", "(1) (2) (3)"},
             {"one device", watched(1), used_orders, "(1)", "(2) (3)"},

@@ -17,10 +17,10 @@ namespace {
 struct reminder_fixture : school
 {
     // Somebody who has held a ticket for a week. `changes` is SQL.
-    site::visitor add_ticket_holder(const std::string& name, const std::string& changes = "nth = 1")
+    site::visitor add_ticket_holder(const std::string& name, const std::string& changes = "ordinal = 1")
     {
         const auto who = add_person(name);
-        sql("insert into tickets.tickets (ticket_id, show_id, ticket_type_id, order_id, nth, buyer_id, holder_id, held_since)"
+        sql("insert into tickets.tickets (ticket_id, show_id, ticket_type_id, order_id, ordinal, buyer_id, holder_id, held_since)"
             " select gen_random_uuid(), show_id, ticket_type_id, gen_random_uuid(), 1, " +
             quoted(clara.user_id) + ", " + quoted(who.user_id) +
             ", now() - interval '7 days' from tickets.ticket_types;"
@@ -44,7 +44,7 @@ struct reminder_fixture : school
             co_await (send_reminders(pool, keys) && send_reminders(pool, keys));
         });
         return query_value(R"(
-            select coalesce(string_agg(concat_ws(' ', u.first_name, split_part(n->>'fact', '/', 4),
+            select coalesce(string_agg(concat_ws(' ', u.first_name, split_part(n->>'deduplication_key', '/', 4),
                 case when (n->'urgent')::boolean then 'urgent' end, case when n ? 'qr_codes' then 'qr' end,
                 case when n ->> 'is_requested' = 'false' then 'unasked' end), ', ' order by u.first_name), '')
             from (select body::jsonb->'data' as n from tickets.outbox) o join accounts.users u on u.id = (n->>'user_id')::uuid)");

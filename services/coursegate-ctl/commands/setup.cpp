@@ -256,9 +256,9 @@ void connect_course(json_api& gateway, const std::string& course, setting_values
     const auto path = "/v1/courses/" + base::percent_encode(course);
     const auto tried = gateway.post(path + "/key-checks", body);
     std::string errors;
-    for (const auto& error : tried["faults"])
+    for (const auto& error : tried["problems"])
         errors += "\n  " + error["sentence"].get<std::string>();
-    if (!tried["good"].get<bool>())
+    if (!tried["is_valid"].get<bool>())
         throw std::runtime_error("course " + course + " is not connected:" + errors);
     gateway.put(path, body);
     fmt::print("course {} is connected: {}{}\n", course, tried["title"].get<std::string>(), errors);

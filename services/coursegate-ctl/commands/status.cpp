@@ -22,11 +22,11 @@ namespace {
 nlohmann::json to_json(const system_state& s)
 {
     nlohmann::json out{{"grants", nlohmann::json::array()}, {"outboxes", nlohmann::json::array()},
-        {"courses", nlohmann::json::array()}, {"faults", nlohmann::json::array()}};
+        {"courses", nlohmann::json::array()}, {"problems", nlohmann::json::array()}};
     out["writes_paused"] = s.writes_paused;
     out["broken"] = s.broken;
     for (const auto& f : s.faults)
-        out["faults"].push_back({{"kind", f.kind->name}, {"what", format_problem(f)}});
+        out["problems"].push_back({{"kind", f.kind->name}, {"what", format_problem(f)}});
     for (const auto& g : s.grants)
         out["grants"].push_back({{"course_id", g.course_id}, {"state", g.state}, {"count", g.count}});
     for (const auto& o : s.outboxes)
@@ -89,7 +89,7 @@ void print_status(const nlohmann::json& s)
             "secrets encrypted with an old key (not the first in SECRET_KEY): {}\n", old.get<std::int64_t>());
     if (const auto away = s["broker"].get<std::string>(); !away.empty())
         fmt::print("NOT OK: could not inspect the broker: {}\n", away);
-    for (const auto& f : s["faults"])
+    for (const auto& f : s["problems"])
         fmt::print("NOT OK: {}\n", f["what"].get<std::string>());
     for (const auto& part : s["broken"])
         fmt::print("NOT OK: {}\n", part.get<std::string>());

@@ -17,7 +17,7 @@ site::request_error text_validation_error(
     const std::string& field, std::string_view text, std::size_t max_length)
 {
     return site::invalid(
-        field, input::error_message{std::string(text), {{"most", std::to_string(max_length)}}});
+        field, input::error_message{std::string(text), {{"max", std::to_string(max_length)}}});
 }
 
 } // namespace
@@ -33,7 +33,7 @@ std::string validate_multiline_text(
         throw text_validation_error(field, say("This field is required."), max_length);
     if (length > max_length)
         throw text_validation_error(
-            field, say("This text is too long. The limit is {most} characters."), max_length);
+            field, say("This text is too long. The limit is {max} characters."), max_length);
     return out;
 }
 

@@ -152,8 +152,8 @@ package save_package(db::transaction& tx, const site::actor& by, const site::vis
     }
     else if (db::get<std::int64_t>(tx.exec(count_packages, p.course_id)[0], "packages") >= max_packages)
         throw site::limit_reached("course_id",
-            {std::string(texts::say("A course can have up to {most} packages. Edit one you no longer sell.")),
-                {{"most", std::to_string(max_packages)}}});
+            {std::string(texts::say("A course can have up to {max} packages. Edit one you no longer sell.")),
+                {{"max", std::to_string(max_packages)}}});
     if (found.empty())
         site::claim_item_id(tx, p.package_id, "package_id");
     const auto after = package_audit_json(p);

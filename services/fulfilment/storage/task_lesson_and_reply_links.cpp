@@ -14,7 +14,7 @@ namespace {
 
 constexpr db::statement select_lessons{"fulfilment.lessons", R"(
     select lesson_id, coalesce(nullif(lesson_title, ''), lesson_id::text) as title from learning.v_structure
-    where course_id = $1 and not vanished order by module_position, lesson_position)"};
+    where course_id = $1 and not is_removed order by module_position, lesson_position)"};
 
 constexpr db::statement insert_topic{"fulfilment.insert_topic",
     "insert into fulfilment.task_topics (task_id, lesson_id, lesson_title, reply_to) values ($1, $2, $3, $4)"};

@@ -16,7 +16,7 @@ namespace {
 using texts::say;
 
 constexpr db::statement select_scores{"fulfilment.scoreboard", R"(
-    with has as (
+    with active_leases as (
       select t.worker_id, count(*)::int as n from fulfilment.tasks t join fulfilment.packages p using (package_id)
       where t.state = 'leased' and ($1::bigint[] is null or p.course_id = any ($1)) group by 1),
     had as (
@@ -25,11 +25,11 @@ constexpr db::statement select_scores{"fulfilment.scoreboard", R"(
         percentile_disc(0.95) within group (order by l.ended_at - l.leased_at) filter (where outcome = 'done') as p95
       from fulfilment.lease_results l join fulfilment.tasks t using (task_id) join fulfilment.packages p using (package_id)
       where l.worker_id is not null and l.ended_at >= $2 and ($1::bigint[] is null or p.course_id = any ($1)) group by 1)
-    select w.worker_id, w.name, w.last_seen_at, w.silent_since, coalesce(has.n, 0) as has,
-      coalesce(has.n, 0) + coalesce(had.n, 0) as leased, coalesce(done, 0) as done, coalesce(failed, 0) as failed,
+    select w.worker_id, w.name, w.last_seen_at, w.silent_since, coalesce(active_leases.n, 0) as active_leases,
+      coalesce(active_leases.n, 0) + coalesce(had.n, 0) as leased, coalesce(done, 0) as done, coalesce(failed, 0) as failed,
       trunc(extract(epoch from p95) * 1000)::bigint as p95
-    from fulfilment.workers w left join has using (worker_id) left join had using (worker_id)
-    where has.n is not null or had.n is not null order by leased desc, w.worker_id)"};
+    from fulfilment.workers w left join active_leases using (worker_id) left join had using (worker_id)
+    where active_leases.n is not null or had.n is not null order by leased desc, w.worker_id)"};
 
 // A row that another transaction writes just now is skipped: that transaction has seen the worker, too.
 constexpr db::statement upsert_worker{"fulfilment.upsert_worker", R"(

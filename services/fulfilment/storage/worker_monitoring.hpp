@@ -22,7 +22,7 @@ struct worker_stats
 {
     base::uuid worker_id{};
     std::string name;
-    int has = 0;    // tasks that the worker holds now
+    int active_leases = 0;    // tasks that the worker holds now
     int leased = 0; // all leases, including the current ones
     int done = 0;
     int failed = 0;                                 // leases that failed or expired
@@ -32,7 +32,7 @@ struct worker_stats
 };
 // Its columns, and members of the API's response.
 BOOST_DESCRIBE_STRUCT(
-    worker_stats, (), (worker_id, name, has, leased, done, failed, last_seen_at, silent_since))
+    worker_stats, (), (worker_id, name, active_leases, leased, done, failed, last_seen_at, silent_since))
 
 // Covers work since `since` in the courses that the staff member sees; the busiest first.
 std::vector<worker_stats> list_worker_stats(

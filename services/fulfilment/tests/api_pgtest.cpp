@@ -103,7 +103,7 @@ TEST_CASE("a worker leases a task, extends the lease and reports the result; ano
 
     const auto other = w.call_api(
         reviewer, "POST", "/v1/tasks/lease", "/v1/tasks/lease", 200, {{"max_tasks", 5}})["tasks"][0];
-    w.post_report(reviewer, other, "fail", 200, {{"reason", "no access"}, {"again", false}});
+    w.post_report(reviewer, other, "fail", 200, {{"reason", "no access"}, {"retry", false}});
     const auto one = "/v1/tasks/" + other["task_id"].get<std::string>();
     CHECK(w.call_api(w.clara, "GET", one, "/v1/tasks/{task_id}", 200)["result"] == "no access");
     w.call_api(w.clara, "POST", one + "/retry", "/v1/tasks/{task_id}/retry", 200);
@@ -175,8 +175,8 @@ TEST_CASE("legacy workers list tasks and report each of their statuses")
     CHECK(list(w.add_api_client(), "limit=1000").size() == 1);
 
     // "<HTTP status> <the task's state> <what the buyer reads>"
-    const auto put = [&](int nth, const std::string& body) {
-        const auto id = tasks[nth]["task_id"].get<std::string>();
+    const auto put = [&](int ordinal, const std::string& body) {
+        const auto id = tasks[ordinal]["task_id"].get<std::string>();
         const auto got = w.gateway.call(old, "PUT", "/api/tasks/" + id + "/status", body);
         return std::to_string(got.status) + " " +
                w.query_value(

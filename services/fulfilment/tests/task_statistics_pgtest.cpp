@@ -49,7 +49,7 @@ public:
 
     struct worker_count
     {
-        int has = 0, ended = 0, done = 0, failed = 0;
+        int active_leases = 0, ended = 0, done = 0, failed = 0;
         std::vector<base::duration> took{};
     };
     struct task_count
@@ -95,7 +95,7 @@ private:
             << sql_literal(created) << ", " << sql_literal(ended) << ", " << sql_literal(due) << ", '"
             << base::to_string(holder) << "', now(), now());";
         if (state == "leased")
-            ++of_workers[{holder, p.course_id}].has;
+            ++of_workers[{holder, p.course_id}].active_leases;
         if (created >= now_ - stats_period) {
             auto& c = of_courses[p.course_id];
             ++c.by_state[state];
@@ -144,7 +144,7 @@ void check_statistics(
     for (const auto& [key, one] : past.of_workers)
         if (may.can_view(key.second)) {
             auto& sum = expected[key.first];
-            sum.has += one.has;
+            sum.active_leases += one.active_leases;
             sum.ended += one.ended;
             sum.done += one.done;
             sum.failed += one.failed;
@@ -155,8 +155,8 @@ void check_statistics(
     CHECK(scores.size() == expected.size());
     for (const auto& s : scores) {
         const auto& e = expected[s.worker_id];
-        CHECK(s.has == e.has);
-        CHECK(s.leased == e.has + e.ended);
+        CHECK(s.active_leases == e.active_leases);
+        CHECK(s.leased == e.active_leases + e.ended);
         CHECK(s.done == e.done);
         CHECK(s.failed == e.failed);
         CHECK(s.p95 == p95_of(e.took));

@@ -107,7 +107,7 @@ nlohmann::json guest_row_json(
     const site::page_translator& tr, const link_guest& g, const site::contact_links& contacts)
 {
     const auto email = g.email.value_or("");
-    nlohmann::json out{{"guest_id", base::to_string(g.guest_id)}, {"day", tr.format_day(g.came_at)},
+    nlohmann::json out{{"guest_id", base::to_string(g.guest_id)}, {"day", tr.format_day(g.arrived_at)},
         {"is_" + g.state, true},
         {"who", !g.name.empty()  ? g.name
                 : !email.empty() ? email

@@ -39,7 +39,7 @@ constexpr db::statement upsert_guest{"guests.invite", R"(
 // merely entered by another author. `opens`: the user is visible to the inviter, or has verified the address since.
 // With $2 the inviter waits for the response, so nothing is written about a user hidden from them.
 constexpr db::statement match_guests{"guests.recognise", R"(
-    update guests.guests g set address_of = m.user_id, user_id = case when m.opens then m.user_id end
+    update guests.guests g set email_owner_id = m.user_id, user_id = case when m.opens then m.user_id end
     from (select distinct on (w.guest_id) w.guest_id, p.user_id, t.is_owner, o.opens
       from guests.guests w join accounts.v_emails p on lower(p.email) = lower(w.email)
       cross join lateral (select p.written_by is null or p.written_by = w.invited_by as is_owner) t
@@ -53,23 +53,23 @@ constexpr db::statement match_guests{"guests.recognise", R"(
         and ($1::uuid is null or lower(w.email) = (select lower(email) from accounts.v_emails where user_id = $1))
       order by w.guest_id, o.opens desc, p.shares_email) m
     where g.guest_id = m.guest_id and g.user_id is null
-      and (m.opens or ($2::uuid is null and g.address_of is distinct from m.user_id))
+      and (m.opens or ($2::uuid is null and g.email_owner_id is distinct from m.user_id))
     returning g.guest_id, g.course_id, m.user_id, m.opens, m.is_owner and coalesce(g.until > now(), true) as may_accept)",
     db::plan_each_call};
 
 constexpr db::statement delete_guest{"guests.remove", "delete from guests.guests where guest_id = $1"};
 
 constexpr db::statement transfer_guests{"guests.follow_account", R"(
-    update guests.guests set address_of = $2, user_id = case when user_id is not null then $2::uuid end
-    where coalesce(user_id, address_of) = $1 returning course_id, user_id is not null as is_guest)"};
+    update guests.guests set email_owner_id = $2, user_id = case when user_id is not null then $2::uuid end
+    where coalesce(user_id, email_owner_id) = $1 returning course_id, user_id is not null as is_guest)"};
 
 constexpr db::statement delete_left{
-    "guests.delete_left", "delete from guests.guests where coalesce(user_id, address_of) = $1"};
+    "guests.delete_left", "delete from guests.guests where coalesce(user_id, email_owner_id) = $1"};
 
 constexpr db::statement select_own{"guests.invitations_of", R"(
     select g.guest_id, g.course_id, coalesce(c.title, '') as title, g.until, g.user_id is null as waits
     from guests.guests g left join catalog.v_course_titles c using (course_id)
-    where coalesce(g.user_id, g.address_of) = $1 and (g.until is null or g.until > now())
+    where coalesce(g.user_id, g.email_owner_id) = $1 and (g.until is null or g.until > now())
       and (g.user_id is not null or exists (select from accounts.v_emails p
         where p.user_id = $1 and lower(p.email) = lower(g.email) and p.written_by is null))
     union all
@@ -82,7 +82,7 @@ constexpr db::statement accept_own{"guests.accept", R"(
     returning guest_id, course_id, email, user_id, user_id is not null as has_account, until, invited_at)"};
 
 constexpr db::statement accept_held{"guests.accept_by_link", R"(
-    update guests.guests set user_id = $2, address_of = $2, accepted_at = now()
+    update guests.guests set user_id = $2, email_owner_id = $2, accepted_at = now()
     where guest_id = $1 and user_id is null and (until is null or until > now())
     returning guest_id, course_id, email, user_id, user_id is not null as has_account, until, invited_at)"};
 
@@ -249,8 +249,8 @@ guest invite_guest(db::transaction& tx, const site::actor& by, const invitation&
     if (db::get<std::int64_t>(tx.exec(count_guests, i.course_id, i.email)[0], "n") >= max_guests)
         throw site::limit_reached(
             "email", {std::string(texts::say(
-                          "A course can have up to {most} guests. Remove guests who no longer need access.")),
-                         {{"most", std::to_string(max_guests)}}});
+                          "A course can have up to {max} guests. Remove guests who no longer need access.")),
+                         {{"max", std::to_string(max_guests)}}});
     const auto row = tx.exec(upsert_guest, base::new_uuid(), i.course_id, i.email, i.until, by.who)[0];
     auto out = db::read<guest>(row);
     auto account = db::get_optional<base::uuid>(row, "user_id");

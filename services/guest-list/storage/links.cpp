@@ -38,9 +38,9 @@ constexpr db::statement update_closed{"guests.close_link",
 
 constexpr db::statement select_link_guests{"guests.guests_of_link", R"(
     select g.guest_id, g.user_id, trim(u.first_name || ' ' || u.last_name) as name,
-      case when e.email not like '%.invalid' then e.email end as email, g.state, g.came_at
+      case when e.email not like '%.invalid' then e.email end as email, g.state, g.arrived_at
     from guests.link_guests g join accounts.v_users u using (user_id) join accounts.v_emails e using (user_id)
-    where g.link_id = $1 order by g.came_at desc, g.guest_id)"};
+    where g.link_id = $1 order by g.arrived_at desc, g.guest_id)"};
 
 // A mailbox gets one use, so one person cannot use a link up.
 constexpr db::statement consume_use{"guests.consume_use", R"(
@@ -69,7 +69,7 @@ constexpr db::statement update_declined{"guests.leave_link", R"(
 
 constexpr db::statement delete_duplicates{"guests.drop_double_link_guests", R"(
     delete from guests.link_guests where guest_id in (select guest_id from (
-      select guest_id, row_number() over (partition by link_id order by state <> 'removed', state <> 'in', came_at) as n
+      select guest_id, row_number() over (partition by link_id order by state <> 'removed', state <> 'in', arrived_at) as n
       from guests.link_guests where user_id in ($1, $2)) g where n > 1))"};
 
 constexpr db::statement transfer_link_guests{"guests.transfer_link_guests", R"(
@@ -147,9 +147,9 @@ guest_link create_link(
         throw site::invalid("course",
             input::error_message{
                 std::string(texts::say(
-                    "You can create up to {most} links per course per day. Several people can use the same "
+                    "You can create up to {max} links per course per day. Several people can use the same "
                     "link.")),
-                {{"most", std::to_string(max_links_per_day)}}});
+                {{"max", std::to_string(max_links_per_day)}}});
     const auto made_by = maker.is_nil() ? std::nullopt : std::optional(maker);
     const auto made = db::read_first<guest_link>(tx.exec(insert_link, base::new_uuid(), params.course_id,
         params.name, made_by, params.uses, params.expires_at, params.until));

@@ -46,11 +46,11 @@ struct link_guest
     std::string name;                   // may be empty
     std::optional<std::string> email{}; // nullopt: the account has none
     std::string state;                  // in, declined, removed
-    base::time_point came_at{};
+    base::time_point arrived_at{};
     base::uuid user_id{}; // not in the API
 };
 // Its columns, and members of the API response.
-BOOST_DESCRIBE_STRUCT(link_guest, (), (guest_id, name, email, state, came_at))
+BOOST_DESCRIBE_STRUCT(link_guest, (), (guest_id, name, email, state, arrived_at))
 
 // ---- For the staff. A link of a course that the staff member does not see is `request_error` (not_found). ----
 

@@ -193,7 +193,7 @@ TEST_CASE("a guest has access until the author removes them, and is notified onc
           303); // the same deduplication key, so telegram-bot notifies once
     CHECK(
         o.query_value(
-            "select string_agg(distinct concat(body::json->'data'->>'fact', ' by ', body::json->'data'->>'sender_course_id'), ', ')"
+            "select string_agg(distinct concat(body::json->'data'->>'deduplication_key', ' by ', body::json->'data'->>'sender_course_id'), ', ')"
             " from guests.outbox where type = 'notification_requested'") == "guest/course/5 by 5");
 }
 

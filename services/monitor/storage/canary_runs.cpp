@@ -19,7 +19,7 @@ constexpr db::statement insert_round{"monitor.begin_round", R"(
     insert into monitor.canary_runs (run_id, user_id, course_id, lesson_id)
     select $1, s.user_id, c.course_id, (select m.lesson_id from catalog.v_lesson_media m
         join learning.v_structure l using (course_id, lesson_id)
-        where m.course_id = c.course_id and not l.vanished and coalesce(m.subscription_code, c.default_subscription) is not null
+        where m.course_id = c.course_id and not l.is_removed and coalesce(m.subscription_code, c.default_subscription) is not null
           and not exists (select from accounts.v_boomstream_pause)
           and not exists (select from monitor.canary_runs r where r.course_id = c.course_id and r.component = ''
             and r.closed_at > now() - $3::bigint * interval '1 second')

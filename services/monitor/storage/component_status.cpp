@@ -66,7 +66,7 @@ constexpr db::statement delete_old_outages{
     "monitor.delete_old_outages", "delete from monitor.outages where ended_at < now() - interval '30 days'"};
 // After a day the student has been reconciled many times, so the lost event no longer matters.
 constexpr db::statement delete_old_awaited{"monitor.delete_old_awaited",
-    "delete from monitor.pending_events where came_at < now() - interval '1 day' and dead_lettered_at is null"};
+    "delete from monitor.pending_events where arrived_at < now() - interval '1 day' and dead_lettered_at is null"};
 constexpr db::statement delete_old_arrivals{
     "monitor.delete_old_arrivals", "delete from monitor.queue_counts where hour < now() - interval '2 days'"};
 

@@ -26,7 +26,7 @@ constexpr db::statement count_arrivals{"monitor.count_arrivals", R"(
 
 // Whatever a course's first sweep finds may wait for long.
 constexpr db::statement await_work{"monitor.await_work", R"(
-    insert into monitor.pending_events (event_id, queue, type, came_at, course_id, lesson_id, stepik_user_id, request_id)
+    insert into monitor.pending_events (event_id, queue, type, arrived_at, course_id, lesson_id, stepik_user_id, request_id)
     select (event->>'id')::uuid, queue, type, recorded_at, (data->>'course_id')::bigint, (data->>'lesson_id')::bigint,
       (data->>'stepik_user_id')::bigint, (data->>'request_id')::uuid
     from monitor.events_between($1, $2, $3, $4)
@@ -38,7 +38,7 @@ constexpr db::statement await_work{"monitor.await_work", R"(
     where data->>'backfill' is distinct from 'true' on conflict do nothing)"};
 
 constexpr db::statement await_inbox_rows{"monitor.await_notes", R"(
-    insert into monitor.pending_events (event_id, queue, type, came_at)
+    insert into monitor.pending_events (event_id, queue, type, arrived_at)
     select (event->>'id')::uuid, queue, type, recorded_at from monitor.events_between($1, $2, $3, $4)
     join unnest($5::text[], $6::text[]) as q (queue, type) using (type) where recorded_at > $7::timestamptz
     on conflict do nothing)"};
@@ -116,7 +116,7 @@ log_batch process_log_batch(db::transaction& tx, base::time_point inbox_expected
     const auto seq = db::get<std::int64_t>(end[0], "seq");
     out.more = db::get<std::int64_t>(end[0], "rows") == page_rows;
     static const auto all = list_queue_bindings([](const amqp::queue&) { return true; });
-    static const auto noted = list_queue_bindings([](const amqp::queue& q) { return !q.leaves_traces; });
+    static const auto noted = list_queue_bindings([](const amqp::queue& q) { return !q.uses_inbox; });
     const std::vector<db::param> page{from_xid, from_seq, xid, seq};
     const auto page_with = [&](const queue_bindings& h) {
         auto args = page;

@@ -18,7 +18,7 @@ constexpr db::statement delete_settled{"monitor.settle_awaited", R"(
       when 'boomstream-grant.passes' then
         not exists (select from accounts.v_students s where s.stepik_user_id = a.stepik_user_id)
         or not exists (select from learning.v_structure l where l.course_id = a.course_id and l.lesson_id = a.lesson_id
-          and not l.vanished)
+          and not l.is_removed)
         or exists (select from accounts.v_unverified_stepik_ids n where n.stepik_user_id = a.stepik_user_id and a.course_id <> all (n.courses))
         or exists (select from accounts.v_students s join access.v_lesson_decision d using (user_id)
           where s.stepik_user_id = a.stepik_user_id and d.course_id = a.course_id and d.lesson_id = a.lesson_id
@@ -38,7 +38,7 @@ constexpr db::statement delete_of_removed_queues{
 // Here and in select_counts: a trace may take 3 seconds.
 constexpr db::statement mark_dead_lettered{"monitor.mark_dead_lettered", R"(
     update monitor.pending_events set dead_lettered_at = now() where (event_id, queue) in (select event_id, queue from monitor.pending_events
-      where queue = $1 and came_at < now() - interval '3 seconds' order by came_at limit $2))"};
+      where queue = $1 and arrived_at < now() - interval '3 seconds' order by arrived_at limit $2))"};
 
 constexpr db::statement delete_dropped{"monitor.delete_dropped", R"(
     with gone as (delete from monitor.pending_events where dead_lettered_at < now() - interval '1 minute' returning queue)
@@ -51,13 +51,13 @@ constexpr db::statement select_counts{"monitor.count_queues", R"(
     from (select queue, sum(received) as received, sum(dropped) as dropped from monitor.queue_counts
       where hour > now() - interval '24 hours' group by queue) c
     full join (select queue, count(*) filter (where dead_lettered_at is null) as unsettled,
-        count(*) filter (where dead_lettered_at is not null and came_at > now() - interval '24 hours') as dead_letter_count
-      from monitor.pending_events where came_at < now() - interval '3 seconds' group by queue) w using (queue))"};
+        count(*) filter (where dead_lettered_at is not null and arrived_at > now() - interval '24 hours') as dead_letter_count
+      from monitor.pending_events where arrived_at < now() - interval '3 seconds' group by queue) w using (queue))"};
 
 constexpr db::statement mark_recovered{"monitor.mark_recovered", R"(
     update monitor.pending_events a set resynced_at = now() from accounts.v_students s
     where s.stepik_user_id = a.stepik_user_id and a.queue = 'boomstream-grant.passes' and a.resynced_at is null
-      and a.dead_lettered_at is null and a.came_at < now() - interval '90 seconds'
+      and a.dead_lettered_at is null and a.arrived_at < now() - interval '90 seconds'
     returning s.user_id, a.course_id)"};
 
 constexpr std::array<std::string_view, 3> traceable_queues{
@@ -67,7 +67,7 @@ constexpr std::array<std::string_view, 3> traceable_queues{
 
 bool is_loss_tracked(const amqp::queue& q)
 {
-    return !q.leaves_traces ||
+    return !q.uses_inbox ||
            std::find(traceable_queues.begin(), traceable_queues.end(), q.name) != traceable_queues.end();
 }
 

@@ -126,7 +126,7 @@ TEST_CASE("an unprocessed lesson_passed counts as missing until it is processed"
     CHECK(s.settle_and_count()["boomstream-grant.passes"].unsettled == 1); // as it was before the pass
     s.in_transaction(recover_lost_passes);
     CHECK(s.query_value("select type from monitor.outbox") == "(none)"); // it may still be in progress
-    s.sql("update monitor.pending_events set came_at = came_at - interval '90 seconds'");
+    s.sql("update monitor.pending_events set arrived_at = arrived_at - interval '90 seconds'");
     s.in_transaction(recover_lost_passes);
     s.in_transaction(recover_lost_passes);
     CHECK(s.query_value("select string_agg(type, ' ') from monitor.outbox") == "entitlement_changed");
@@ -151,7 +151,7 @@ TEST_CASE("dead letters and discarded messages do not count as missing")
     monitor_fixture s;
     s.log_event("lesson_passed", pass, a_while_ago);
     CHECK(s.settle_and_count(1)["boomstream-grant.passes"].unsettled == 0);
-    s.sql("update monitor.pending_events set came_at = came_at - interval '2 days'");
+    s.sql("update monitor.pending_events set arrived_at = arrived_at - interval '2 days'");
     s.in_transaction(purge_old_rows); // a dead letter does not mask another missing event
     CHECK(s.settle_and_count(1)["boomstream-grant.passes"].unsettled == 0);
     CHECK(s.query_value("select count(*) from monitor.pending_events") == "1");

@@ -78,7 +78,7 @@ TEST_CASE("values are never read as placeholders or markup, and lines without a 
 {
     auto f = sample_facts("show");
     CHECK(
-        render_post_text("**{{title}}**\n\n{{place}}\n\n*{{date}}, {{time}}* a_b_c **x _y** z_", f, "uk", "",
+        render_post_text("**{{title}}**\n\n{{venue}}\n\n*{{date}}, {{time}}* a_b_c **x _y** z_", f, "uk", "",
             "Реклама", "!")
             .html ==
         "!\n\n<b>&lt;b&gt;{{price}}&lt;/b&gt; &amp; **C**</b>\n\n<i>1 липня 2030, 02:00 (Київ, UTC+3)</i> a_b_c "

@@ -33,7 +33,7 @@ public:
     std::string notifications_of(const student& who)
     {
         return query_value(
-            "select string_agg(split_part(body::jsonb #>> '{data,fact}', '/', 3), ' ' order by id)"
+            "select string_agg(split_part(body::jsonb #>> '{data,deduplication_key}', '/', 3), ' ' order by id)"
             " from rewards.outbox where type = 'notification_requested' and body::jsonb #>> '{data,user_id}' = " +
             sql_quoted(who.user_id));
     }
@@ -286,7 +286,7 @@ TEST_CASE(
         s.verification_result(stolen.key.sign("any", jose::split_jws(third.jws)->payload + " ")) == "forged");
     const auto new_key = [&](const site::visitor& who, const std::string& is_stolen) {
         const auto made =
-            s.gateway.call(who, "POST", "/v1/certificate-keys", R"({"stolen":)" + is_stolen + "}");
+            s.gateway.call(who, "POST", "/v1/certificate-keys", R"({"is_compromised":)" + is_stolen + "}");
         s.run_issuance_worker();
         return made.status;
     };
@@ -316,7 +316,7 @@ TEST_CASE(
     CHECK(s.gateway.get(s.anonymous_visitor(), file).status == 410);
     CHECK(s.revocation_list().size() == 6); // Anna's four, and the twin's and Boris's under the stolen key
     CHECK(s.query_number(
-              "select count(*) from rewards.certificate_versions where paper ->> 'name' like 'Anna%'") == 0);
+              "select count(*) from rewards.certificate_versions where document ->> 'name' like 'Anna%'") == 0);
 }
 
 TEST_CASE("a revocation by staff survives erasure, unlinking and merging", "[issuing]")

@@ -78,9 +78,9 @@ TEST_CASE_METHOD(school,
     CHECK_THAT(gateway.get(anonymous_visitor(), page).text,
         Contains("verification failed") && !Contains("is authentic"));
     sql("update rewards.certificate_versions set jws = replace(jws, '.eY', '.ey'),"
-        " paper = replace(paper::text, 'scratch', 'Harvard')::jsonb");
+        " document = replace(document::text, 'scratch', 'Harvard')::jsonb");
     CHECK_THAT(gateway.get(anonymous_visitor(), page).text, Contains("verification failed"));
-    sql("update rewards.certificate_versions set paper = replace(paper::text, 'Harvard', 'scratch')::jsonb");
+    sql("update rewards.certificate_versions set document = replace(document::text, 'Harvard', 'scratch')::jsonb");
 
     transact([&](db::transaction& tx) {
         revoke_certificate(tx, staff_actor(), clara.user_id, first.certificate_id, "Copied the answers");

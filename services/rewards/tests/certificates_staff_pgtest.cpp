@@ -106,7 +106,7 @@ TEST_CASE(
 
     const auto other = "/v1/certificate-templates/" + base::to_string(base::new_uuid());
     CHECK(s.call_api(s.clara, "PUT", other, 200,
-              R"({"courses": [5], "is_enabled": true, "dry_run": true})")["forecast"]["at_once"] == 2);
+              R"({"courses": [5], "is_enabled": true, "dry_run": true})")["forecast"]["eligible_now"] == 2);
     s.call_api(s.clara, "GET", other, 404);
     s.call_api(s.clara, "PUT", other, 200, R"({"courses": [5]})");
     s.call_api(s.clara, "DELETE", other, 204);

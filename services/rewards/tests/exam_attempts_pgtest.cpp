@@ -53,9 +53,9 @@ public:
         return "/attempts/" + call_api(who, "POST", page + "/attempts").at("attempt_id").get<std::string>();
     }
     nlohmann::json send_answer(
-        const site::visitor& who, const std::string& attempt, int nth, const char* text, int version = 1)
+        const site::visitor& who, const std::string& attempt, int ordinal, const char* text, int version = 1)
     {
-        return call_api(who, "PUT", attempt + "/answers/" + std::to_string(nth),
+        return call_api(who, "PUT", attempt + "/answers/" + std::to_string(ordinal),
             nlohmann::json{{"text", text}, {"version", version}}.dump());
     }
     bool page_contains(const site::visitor& who, const char* text)
@@ -117,7 +117,7 @@ TEST_CASE("a question's settings reach the student and the grading", "[meaning]"
     CHECK(h.page_contains(h.anna, "capitalization matters"));
     h.send_answer(h.anna, attempt, is_text_first ? 0 : 1, "abc");
     h.call_api(h.anna, "PUT", attempt + (is_text_first ? "/answers/1" : "/answers/0"),
-        R"({"version": 1, "picked": [1]})");
+        R"({"version": 1, "selected_options": [1]})");
     CHECK(h.call_api(h.anna, "POST", attempt + "/submit")["correct_count"] == 1);
     CHECK(h.query_value("select given::text from rewards.answers where is_correct") == "[1]");
 }
@@ -139,12 +139,12 @@ TEST_CASE("an exam is failed, bought again and passed, and no correct answer lea
     CHECK(h.send_answer(anna, first, 0, "newer", 7)["text"] == "newer");
     CHECK(h.send_answer(anna, first, 0, "older", 6)["text"] == "newer");
     CHECK(h.send_answer(anna, first, 0, "same version", 7)["text"] == "newer");
-    CHECK(h.gateway.post(anna, first + "/answers", {{"nth", "0"}, {"version", "5"}, {"text", "older"}})
+    CHECK(h.gateway.post(anna, first + "/answers", {{"ordinal", "0"}, {"version", "5"}, {"text", "older"}})
               .headers.get("Location")
               .value_or("") == h.page + "?overtaken=1");
-    CHECK(h.send_answer(anna, first, 2, "x")["field"] == "nth");
-    CHECK(h.call_api(anna, "PUT", first + "/answers/1", R"({"version": 1, "picked": [0]})")["field"] ==
-          "picked");
+    CHECK(h.send_answer(anna, first, 2, "x")["field"] == "ordinal");
+    CHECK(h.call_api(anna, "PUT", first + "/answers/1", R"({"version": 1, "selected_options": [0]})")["field"] ==
+          "selected_options");
     CHECK(h.send_answer(boris, first, 1, "x")["status"] == 404);
     CHECK(h.call_api(boris, "POST", first + "/submit")["status"] == 404);
     h.send_answer(anna, first, 1, "Sesame");
@@ -262,8 +262,8 @@ TEST_CASE("a failed attempt names the lessons to review, and an open one does no
     CHECK(add_questions(61)["field"] == "lesson_id"); // of another course
     const auto grain = add_questions(53)["questions"][0].value("question_id", "");
     const auto attempt = h.begin_attempt(h.anna);
-    for (int nth = 0; nth < 4; ++nth)
-        h.send_answer(h.anna, attempt, nth, "sesame");
+    for (int ordinal = 0; ordinal < 4; ++ordinal)
+        h.send_answer(h.anna, attempt, ordinal, "sesame");
     CHECK(review() == "[]");
     h.call_api(h.anna, "POST", attempt + "/submit");
     CHECK(review() == R"([{"lesson_id":53,"title":"Lesson 3"}])");

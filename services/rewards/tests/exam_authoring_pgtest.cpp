@@ -37,7 +37,7 @@ struct exam_authoring_fixture : tests::school
             ", jsonb_agg(to_jsonb(q) order by position), 70, now(), now(), " +
             std::to_string(std::ranges::count(picks, '0')) + ", false, " + (is_trial ? "true" : "false") +
             " from rewards.questions q returning attempt_id, questions)"
-            " insert into rewards.answers (attempt_id, nth, question_id, given, is_correct)"
+            " insert into rewards.answers (attempt_id, ordinal, question_id, given, is_correct)"
             " select attempt_id, n::int - 1, (questions -> n::int - 1 ->> 'question_id')::uuid, jsonb_build_array(p::int),"
             " p = '0' from s, string_to_table('" +
             picks + "', null) with ordinality as t (p, n) where p <> '-'");
@@ -119,8 +119,8 @@ TEST_CASE("the author sees problem questions first, and grants a student an extr
     for (int n = 1; n < 12; ++n)
         s.insert_finished_attempt(s.add_student(), n < 6 ? "1110-01" : "0000-11");
     CHECK_THAT(verdicts(),
-        Catch::StartsWith("miskeyed 0/12 wrong_answer_wins; tricky 6/12 best_takers_fail; skipped 0/12"
-                          " nearly_nobody_right; easy 12/12 everybody_right; fine1 6/12 fine; "));
+        Catch::StartsWith("miskeyed 0/12 wrong_answer_wins; tricky 6/12 top_scorers_fail; skipped 0/12"
+                          " too_hard; easy 12/12 too_easy; fine1 6/12 fine; "));
     CHECK_THAT(s.gateway.get(s.clara, s.page).text, Catch::Contains("Students answer “b” more often"));
     auto fixed = s.call_api("GET", s.api)["questions"].back();
     const std::string question_id = fixed["question_id"];

@@ -111,7 +111,7 @@ TEST_CASE("in 10,000 random scenarios no plan exceeds a limit, and the same inpu
         return upto(2) ? std::optional<std::int64_t>(upto(limit)) : std::nullopt;
     };
     std::int64_t bought = 0, errors = 0;
-    for (int nth = 0; nth < 10'000; ++nth) {
+    for (int ordinal = 0; ordinal < 10'000; ++ordinal) {
         bot_snapshot w{noon, {}, maybe(300), upto(60), upto(300)};
         for (const char* id : {"a", "b", "c"})
             w.catalog.push_back({id, "", 1 + upto(40), maybe(3)});
@@ -186,7 +186,7 @@ TEST_CASE("a backtest uses historical prices, and catches up on gifts delayed by
     const auto past = run_backtest(
         {.gift_id = "heart", .max_stars_per_day = 25, .since = noon}, occasions, history, 500, noon);
     CHECK(std::vector{past.occasions, past.gifts, past.stars} == std::vector<std::int64_t>{4, 3, 55});
-    CHECK(past.not_given.at(0).why.code == "gone");
+    CHECK(past.not_sent_gifts.at(0).why.code == "gone");
 }
 
 TEST_CASE("a day of history is back-tested within a second", "[.long]")

@@ -254,7 +254,7 @@ TEST_CASE("an automatic rule gives one gift at a time, keeps the reserve, and st
     s.sql("delete from telegram.gift_calls; update rewards.gift_purchases set state = 'requested',"
           " requested_at = now() - interval '49 hours' where state = 'unknown'");
     s.run_gift_worker();
-    CHECK(s.count_rows("gift_purchases where state = 'not_completed' and holds_occasion") == 1);
+    CHECK(s.count_rows("gift_purchases where state = 'not_completed' and holds_trigger") == 1);
 }
 
 TEST_CASE("a gift counts as new only once: not in the first catalog, after a failed fetch, or when it is "

@@ -253,7 +253,7 @@ TEST_CASE("question quality is assessed only with enough answers")
     CHECK(verdict({10, 4, {}, {{"a", 4}, {"b", 5}}}) == "wrong_answer_wins");
     CHECK(verdict({10, 5, -0.5, {{"a", 5}, {"b", 5}}}) == "fine");
     CHECK(verdict({1000, 500, -0.1, {{"a", 500}}}) == "fine");
-    CHECK(verdict({20, 10, -0.5, {{"a", 10}}}) == "best_takers_fail");
-    CHECK(verdict({10, 0, {}, {{"b", 1}}}) == "nearly_nobody_right");
-    CHECK(verdict({10, 10, {}, {{"a", 10}}}) == "everybody_right");
+    CHECK(verdict({20, 10, -0.5, {{"a", 10}}}) == "top_scorers_fail");
+    CHECK(verdict({10, 0, {}, {{"b", 1}}}) == "too_hard");
+    CHECK(verdict({10, 10, {}, {{"a", 10}}}) == "too_easy");
 }

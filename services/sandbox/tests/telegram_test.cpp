@@ -308,7 +308,7 @@ TEST_CASE("messages are edited and deleted, and the ledger knows when")
     for (const auto& e : ledger["entries"])
         actions.push_back(e["deed"].get<std::string>() + " " + e["text"].get<std::string>());
     CHECK(actions == strings{"sent one", "edited two", "edited two", "deleted "});
-    CHECK(ledger["most"]["to_chat_in_a_second"] == 3);
+    CHECK(ledger["max"]["to_chat_in_a_second"] == 3);
 }
 
 TEST_CASE("a pressed button is answered in time, or not at all")

@@ -40,7 +40,7 @@ std::string time_ago_sql(const std::string& interval)
 
 std::string end_stream_sql(const std::string& interval)
 {
-    return "update stage.streams set state = 'over', ended_at = " + time_ago_sql(interval) + ";";
+    return "update stage.streams set state = 'ended', ended_at = " + time_ago_sql(interval) + ";";
 }
 
 std::string issue_token_sql(const std::string& session, const std::string& old_token, bool takes_over)
@@ -96,10 +96,10 @@ TEST_CASE("issue_playback_token admits one device for each ticket", "[gate]")
             {"staff", insert_viewing_sql() + "update tickets.test_rights set why = 'staff'", on_laptop,
                 "(watch,)", "(new,) (old,)"},
             {"a recording", end_stream_sql("167 hours"), on_laptop, "(watch,)", "(new,)"},
-            {"an expired recording", end_stream_sql("168 hours"), on_laptop, "(over,)", ""},
+            {"an expired recording", end_stream_sql("168 hours"), on_laptop, "(ended,)", ""},
             {"the chat outlasts the video", end_stream_sql("14 min") + no_recording, on_laptop, "(watch,)",
                 "(new,)"},
-            {"the chat has closed", end_stream_sql("15 min") + no_recording, on_laptop, "(over,)", ""},
+            {"the chat has closed", end_stream_sql("15 min") + no_recording, on_laptop, "(ended,)", ""},
         });
     testkit::check_sql_cases(stream, "stage", "select tokens from stage.token_counts",
         {
@@ -107,7 +107,7 @@ TEST_CASE("issue_playback_token admits one device for each ticket", "[gate]")
             {"above the rate limit", tokens(60, "9 min"), on_laptop, "(too_often,)", "(60)"},
             {"a new period", tokens(60, "10 min"), on_laptop, "(watch,)", "(1)"},
         });
-    testkit::check_sql_cases(stream, "stage", "select is_loose from stage.viewing_sessions",
+    testkit::check_sql_cases(stream, "stage", "select allows_any_client from stage.viewing_sessions",
         {
             {"a renewal soon after a refusal", insert_viewing_sql("refused_at = " + time_ago_sql("14 s")),
                 renew, "(watch,)", "(t)"},
@@ -134,7 +134,7 @@ TEST_CASE("authorize_edge_requests authorises requests and counts the seconds wa
             {"the chat is not counted", insert_viewing_sql(), edge_request_sql("chat"), "(t)", "(0)"},
             {"staff are not counted", insert_viewing_sql("is_staff = true"), video, "(t)", "(0)"},
             {"an interruption is not counted",
-                insert_viewing_sql() + "update stage.streams set state = 'away'", video, "(t)", "(0)"},
+                insert_viewing_sql() + "update stage.streams set state = 'interrupted'", video, "(t)", "(0)"},
             {"an ended viewing", insert_viewing_sql("ended = 'returned'"), video, "", "(0)"},
             {"an expired token", insert_viewing_sql("seen_at = " + time_ago_sql("61 s")), video, "", "(0)"},
             {"a rehearsal is hidden", insert_viewing_sql() + rehearsal, video, "(f)", "(0)"},
@@ -142,7 +142,7 @@ TEST_CASE("authorize_edge_requests authorises requests and counts the seconds wa
             {"the last seconds", insert_viewing_sql() + end_stream_sql("4 s"), video, "(t)", "(0)"},
             {"after the end", insert_viewing_sql() + end_stream_sql("5 s"), video, "(f)", "(0)"},
             {"a batch with an unknown token and a wrong show", insert_viewing_sql(),
-                "select nth, is_open from stage.authorize_edge_requests('{unknown,old,old}', array[md5('show'), md5('other'), md5('show')]::uuid[],"
+                "select ordinal, is_open from stage.authorize_edge_requests('{unknown,old,old}', array[md5('show'), md5('other'), md5('show')]::uuid[],"
                 " '{picture,picture,picture}', '{a,a,a}', '{b,b,b}')",
                 "(3,t)", "(2)"},
         });
@@ -154,8 +154,8 @@ TEST_CASE("authorize_edge_requests authorises requests and counts the seconds wa
                 insert_viewing_sql() + "update stage.streams set started_at = to_timestamp(1800000000.0005)",
                 first_segment, "(1800000000001)", "(live)"},
             {"a preview that is ended shows no last seconds",
-                insert_viewing_sql() + rehearsal + ";update stage.streams set state = 'over'", first_segment,
-                "(9999999999999)", "(over)"},
+                insert_viewing_sql() + rehearsal + ";update stage.streams set state = 'ended'", first_segment,
+                "(9999999999999)", "(ended)"},
         });
     const auto paused = insert_viewing_sql() + end_stream_sql("2 hours") + recording +
                         ";update stage.viewing_sessions set seen_at = ";
@@ -205,7 +205,7 @@ TEST_CASE("authorize_edge_requests binds a token to its first client", "[gate]")
 {
     live_stream stream;
     const auto strict = insert_viewing_sql() + edge_request_sql("picture");
-    const auto loose = insert_viewing_sql("is_loose = true") + edge_request_sql("picture");
+    const auto loose = insert_viewing_sql("allows_any_client = true") + edge_request_sql("picture");
     const auto by_ipv6 = edge_request_sql("picture", "2001:db8::/64");
 
     // A rejection is recorded only where a loose token would have avoided it.

@@ -43,14 +43,14 @@ void compare_steps(const known_structure& known, const std::map<std::int64_t, co
         for (const auto& s : l.steps) {
             present_steps.insert(s.id);
             const auto before = known_steps.find(s.id);
-            out.differs |= before == known_steps.end() || before->second->vanished ||
+            out.differs |= before == known_steps.end() || before->second->is_removed ||
                            std::tie(before->second->lesson_id, before->second->position,
                                before->second->block) != std::tie(l.id, s.position, s.block) ||
                            before->second->gradable != s.gradable;
         }
     for (const auto& s : known.steps) {
         // Keep the steps of lessons that were not read (skipped module, unreadable unit).
-        if (s.vanished || present_steps.contains(s.id) || !present_lessons.contains(s.lesson_id))
+        if (s.is_removed || present_steps.contains(s.id) || !present_lessons.contains(s.lesson_id))
             continue;
         out.vanished_steps.push_back(s.id);
         out.differs = true;
@@ -73,7 +73,7 @@ structure_change diff_structure(const known_structure& known, const structure_sn
         modules_before[m.id] = &m;
     std::map<std::int64_t, std::vector<const known_step*>> steps_before;
     for (const auto& s : known.steps)
-        if (!s.vanished)
+        if (!s.is_removed)
             steps_before[s.lesson_id].push_back(&s);
 
     auto module_position = compare_modules(known, reading, modules_before, out);
@@ -104,7 +104,7 @@ structure_change diff_structure(const known_structure& known, const structure_sn
         }
         out.steps += static_cast<int>(l.steps.size());
 
-        if (before == nullptr || before->vanished) {
+        if (before == nullptr || before->is_removed) {
             out.added.push_back(l.id);
             continue;
         }
@@ -118,10 +118,10 @@ structure_change diff_structure(const known_structure& known, const structure_sn
 
     // Lessons missing from the snapshot
     for (const auto& l : known.lessons) {
-        if (l.vanished || present.contains(l.id) || reading.units_incomplete ||
+        if (l.is_removed || present.contains(l.id) || reading.units_incomplete ||
             reading.skipped_modules.contains(l.module_id))
             continue;
-        out.vanished.push_back(l.id);
+        out.is_removed.push_back(l.id);
     }
 
     compare_steps(known, known_steps, present, out);
@@ -129,9 +129,9 @@ structure_change diff_structure(const known_structure& known, const structure_sn
         if (l.gradable_steps() == 0)
             out.lessons_without_tasks.push_back(l.id);
 
-    for (auto* ids : {&out.added, &out.moved, &out.vanished, &out.lessons_without_tasks})
+    for (auto* ids : {&out.added, &out.moved, &out.is_removed, &out.lessons_without_tasks})
         std::sort(ids->begin(), ids->end());
-    out.differs |= !out.added.empty() || !out.moved.empty() || !out.vanished.empty();
+    out.differs |= !out.added.empty() || !out.moved.empty() || !out.is_removed.empty();
     return out;
 }
 

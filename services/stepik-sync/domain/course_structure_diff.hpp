@@ -66,7 +66,7 @@ struct known_lesson
     std::string title;
     int steps_amount = 0;
     int gradable_steps = 0;
-    bool vanished = false;
+    bool is_removed = false;
 };
 struct known_step
 {
@@ -75,7 +75,7 @@ struct known_step
     int position = 0;
     std::string block;
     bool gradable = false;
-    bool vanished = false;
+    bool is_removed = false;
 };
 struct known_structure
 {
@@ -90,7 +90,7 @@ struct structure_change
     course_structure now;               // modules and lessons to store; opaque lessons keep their known steps
     std::vector<std::int64_t> added;    // lessons, ascending
     std::vector<std::int64_t> moved;    // in another module, or at another position
-    std::vector<std::int64_t> vanished; // lessons gone from the course
+    std::vector<std::int64_t> is_removed; // lessons gone from the course
     std::vector<std::int64_t> vanished_modules;
     std::vector<std::int64_t> vanished_steps;
     bool differs = false; // anything changed, including titles and steps

@@ -64,14 +64,14 @@ async::task<base::result<structure_facts>> fetch_course_structure(
     out.reading.skipped_modules = sections->missing;
     const auto sections_by_id = index_by_id(sections->items);
     std::vector<std::int64_t> unit_ids;
-    int nth = 0;
+    int ordinal = 0;
     for (const auto id : course.sections) {
-        ++nth;
+        ++ordinal;
         const auto found = sections_by_id.find(id);
         if (found == sections_by_id.end())
             continue;
         const section_response& section = *found->second;
-        modules.push_back({id, section.position.value_or(nth), section.title});
+        modules.push_back({id, section.position.value_or(ordinal), section.title});
         unit_ids.insert(unit_ids.end(), section.units.begin(), section.units.end());
     }
 

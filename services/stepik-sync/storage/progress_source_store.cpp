@@ -26,7 +26,7 @@ constexpr db::statement use_tokens{"learning.use_student_tokens", R"(
     where course_id = $1)"};
 
 constexpr db::statement enqueue_connected{"learning.list_connected", R"(
-    insert into lookups (course_id, stepik_user_id, was_there, due_at)
+    insert into lookups (course_id, stepik_user_id, was_enrolled, due_at)
     select $1::bigint, t.stepik_user_id, false, now() from student_tokens t
     where t.lost_at is null and not exists (select from enrollments e where e.course_id = $1::bigint
       and e.stepik_user_id = t.stepik_user_id and e.left_at is null and not e.is_teacher)

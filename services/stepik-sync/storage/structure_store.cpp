@@ -12,8 +12,8 @@
 
 namespace coursegate::stepik_sync {
 
-BOOST_DESCRIBE_STRUCT(known_lesson, (), (module_id, position, title, steps_amount, gradable_steps, vanished))
-BOOST_DESCRIBE_STRUCT(known_step, (), (lesson_id, position, block, gradable, vanished))
+BOOST_DESCRIBE_STRUCT(known_lesson, (), (module_id, position, title, steps_amount, gradable_steps, is_removed))
+BOOST_DESCRIBE_STRUCT(known_step, (), (lesson_id, position, block, gradable, is_removed))
 
 namespace {
 
@@ -52,10 +52,10 @@ constexpr db::statement read_modules{"learning.read_modules",
     "$1::bigint and removed_at is null"};
 constexpr db::statement read_lessons{"learning.read_lessons", R"(
     select lesson_id, module_id, position, title, steps_amount, gradable_steps,
-      removed_at is not null as vanished
+      removed_at is not null as is_removed
     from stepik_lessons where course_id = $1::bigint)"};
 constexpr db::statement read_steps{"learning.read_steps",
-    "select step_id, lesson_id, position, block, gradable, removed_at is not null as vanished "
+    "select step_id, lesson_id, position, block, gradable, removed_at is not null as is_removed "
     "from stepik_steps where course_id = $1::bigint"};
 constexpr db::statement read_graded_steps{"learning.read_graded_steps",
     "select distinct unnest(step_ids) as step_id from row_layouts where course_id = $1::bigint"};
@@ -275,8 +275,8 @@ async::task<structure_change> structure_store::save_structure(
             write_structure(tx, course_id, change.now, is_first);
             if (!change.vanished_modules.empty())
                 tx.exec(mark_modules_removed, course_id, change.vanished_modules);
-            if (!change.vanished.empty())
-                tx.exec(mark_lessons_removed, course_id, change.vanished);
+            if (!change.is_removed.empty())
+                tx.exec(mark_lessons_removed, course_id, change.is_removed);
             if (!change.vanished_steps.empty())
                 tx.exec(mark_steps_removed, course_id, change.vanished_steps);
         }
@@ -303,7 +303,7 @@ async::task<structure_change> structure_store::save_structure(
             synced.lessons_without_tasks = change.lessons_without_tasks;
             synced.added = change.added;
             synced.moved = change.moved;
-            synced.vanished = change.vanished;
+            synced.is_removed = change.is_removed;
             outbox::add(tx, "stepik-sync", synced, because);
         }
         return change;

@@ -15,7 +15,7 @@ constexpr int max_retry_seconds = 30;
 constexpr db::statement mark_active{"learning.mark_active", R"(
     with lessons as (
       select lesson_id, gradable_steps, row_number() over (order by module_position, lesson_position) as place
-      from v_structure where course_id = $1::bigint and not vanished and gradable_steps > 0),
+      from v_structure where course_id = $1::bigint and not is_removed and gradable_steps > 0),
       changed as (
       select t.student, max(l.place) as place
       from unnest((select $2::bigint[]), (select $3::bigint[])) as t (student, lesson_id)

@@ -19,14 +19,14 @@ constexpr db::statement delete_resolved{"learning.delete_resolved", R"(
     where l.course_id = $1::bigint and e.course_id = l.course_id and e.stepik_user_id = l.stepik_user_id
       and e.left_at is null and not e.is_teacher and e.last_read_at >= $2::timestamptz)"};
 constexpr db::statement enqueue_missing{"learning.list_missing", R"(
-    insert into lookups (course_id, stepik_user_id, was_there, due_at)
+    insert into lookups (course_id, stepik_user_id, was_enrolled, due_at)
     select course_id, stepik_user_id, true, now() from enrollments
     where course_id = $1::bigint and left_at is null and not is_teacher and last_read_at < $2::timestamptz
     order by stepik_user_id
-    on conflict (course_id, stepik_user_id) do update set was_there = true, due_at = now(), absences = 0)"};
+    on conflict (course_id, stepik_user_id) do update set was_enrolled = true, due_at = now(), absences = 0)"};
 // Keeps the results of earlier lookups. No page lists staff, so they are looked up like unknown students.
 constexpr db::statement enqueue_linked{"learning.list_linked", R"(
-    insert into lookups (course_id, stepik_user_id, was_there, due_at)
+    insert into lookups (course_id, stepik_user_id, was_enrolled, due_at)
     select $1::bigint, s.stepik_user_id, false, now() from accounts.v_students s
     where s.stepik_user_id is not null and not exists (select from enrollments e
       where e.course_id = $1::bigint and e.stepik_user_id = s.stepik_user_id and e.left_at is null
@@ -39,7 +39,7 @@ constexpr db::statement claim_lookup{"learning.claim_lookup", R"(
     with next as (
       select l.course_id, l.stepik_user_id from lookups l join catalog.v_courses v using (course_id)
       where v.state = 'connected' and l.due_at <= now() and coalesce(l.claimed_until < now(), true)
-      order by l.was_there desc, l.absences, l.due_at limit 1 for update of l skip locked),
+      order by l.was_enrolled desc, l.absences, l.due_at limit 1 for update of l skip locked),
       claimed as (
       update lookups l set claimed_until = now() + interval '2 minutes' from next n
       where l.course_id = n.course_id and l.stepik_user_id = n.stepik_user_id
@@ -52,7 +52,7 @@ constexpr db::statement delete_lookup{"learning.delete_lookup",
     "delete from lookups where course_id = $1::bigint and stepik_user_id = $2::bigint"};
 constexpr db::statement postpone_lookup{"learning.postpone_lookup", R"(
     update lookups set due_at = now() + $3::bigint * interval '1 second', absences = $4::int,
-      was_there = false, claimed_until = null
+      was_enrolled = false, claimed_until = null
     where course_id = $1::bigint and stepik_user_id = $2::bigint)"};
 constexpr db::statement deprioritize_lookup{"learning.deprioritize_lookup", R"(
     update lookups set absences = absences + 1, claimed_until = null
@@ -71,7 +71,7 @@ constexpr db::statement read_absence{"learning.read_absence", R"(
     select count(*) filter (where not e.is_teacher)::int as known,
       count(*) filter (where not e.is_teacher and e.last_read_at < c.good_sweep_started_at)::int as missing,
       c.students as listed, c.learners_count as learners,
-      coalesce(bool_or(e.stepik_user_id = $2::bigint), false) as was_there,
+      coalesce(bool_or(e.stepik_user_id = $2::bigint), false) as was_enrolled,
       exists (select from enrollments o where o.stepik_user_id = $2::bigint and o.course_id <> $1::bigint
         and o.left_at is null) as is_elsewhere
     from courses c left join enrollments e on e.course_id = c.course_id and e.left_at is null
@@ -148,7 +148,7 @@ async::task<absence> lookup_store::record_absent(const lookup_claim& claim, base
     const auto body = [&](db::transaction& tx) {
         const auto row = tx.exec(read_absence, course_id, claim.stepik_user_id)[0];
         absence out = absence::remembered;
-        if (db::get<bool>(row, "was_there")) {
+        if (db::get<bool>(row, "was_enrolled")) {
             auto f = db::read<absence_facts>(row);
             if (!is_absence_plausible(f)) {
                 tx.exec(deprioritize_lookup, course_id, claim.stepik_user_id);

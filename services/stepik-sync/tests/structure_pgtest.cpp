@@ -9,9 +9,9 @@ namespace {
 
 // "10:1.1 11:1.2 20:2.1 21:2.2": lesson, module position, lesson position; vanished ones in brackets.
 const char* const order_query = R"(
-    select string_agg(case when vanished then '(' || lesson_id || ')'
+    select string_agg(case when is_removed then '(' || lesson_id || ')'
         else lesson_id || ':' || module_position || '.' ||
-        lesson_position end, ' ' order by vanished, module_position, lesson_position) from v_structure)";
+        lesson_position end, ' ' order by is_removed, module_position, lesson_position) from v_structure)";
 
 } // namespace
 
@@ -108,7 +108,7 @@ TEST_CASE_METHOD(structure_world, "lessons that move, vanish and come back keep 
     stub.modules[0].lessons.push_back(lesson20);
     auto published = resync();
     CHECK(published["moved"] == nlohmann::json{20, 21});
-    CHECK(published["vanished"].empty());
+    CHECK(published["is_removed"].empty());
     CHECK(query_value(order_query) == "10:1.1 11:1.2 20:1.3 21:2.1");
 
     // web-gateway keeps a copy of the structure for as long as this stays.
@@ -116,7 +116,7 @@ TEST_CASE_METHOD(structure_world, "lessons that move, vanish and come back keep 
     stub.modules[0].lessons.pop_back();
     published = resync();
     CHECK(query_value("select last_structure_at from v_course_health") != read_at);
-    CHECK(published["vanished"] == nlohmann::json{20});
+    CHECK(published["is_removed"] == nlohmann::json{20});
     CHECK(query_value(order_query) == "10:1.1 11:1.2 21:2.1 (20)");
     CHECK(query_value("select count(*) from v_steps where lesson_id = 20") == "0");
     stub.find_student(ann).results.erase("20-1"); // and its grades with it
@@ -232,6 +232,6 @@ TEST_CASE_METHOD(structure_world, "a sync that another one overtook changes noth
     structure_facts empty;
     const auto change =
         run_on_loop([&]() { return one->structure.save_structure(claim, empty, events::cause{}); });
-    CHECK(change.vanished.empty());
-    CHECK(query_value("select count(*) from v_structure where vanished") == "0");
+    CHECK(change.is_removed.empty());
+    CHECK(query_value("select count(*) from v_structure where is_removed") == "0");
 }

@@ -105,7 +105,7 @@ async::task<link_result> link_account(gateway_client& gateway, const telegram_us
         out.question = a.body.value("question", "");
         for (const auto& one : a.body.value("accounts", nlohmann::json::array()))
             out.offered.push_back({one.value("name", ""), one.value("email", ""), one.value("made_by", ""),
-                one.value("is_self_made", false)});
+                one.value("is_self_registered", false)});
         co_return out;
     }
     out.status = a.body.value("is_new", true) ? link_status::linked : link_status::already_linked;

@@ -55,7 +55,7 @@ struct account_candidate
     std::string name;    // may be empty
     std::string email;   // may be empty
     std::string made_by; // a person of the staff; empty: the school, or the account's own holder
-    bool is_self_made = false;
+    bool is_self_registered = false;
 };
 struct link_result
 {

@@ -34,23 +34,23 @@ callback_args::callback_args(std::string_view data)
     }
 }
 
-std::string callback_args::string_at(std::size_t nth) const
+std::string callback_args::string_at(std::size_t ordinal) const
 {
-    return nth < args_.size() ? args_[nth] : std::string();
+    return ordinal < args_.size() ? args_[ordinal] : std::string();
 }
 
-std::int64_t callback_args::number_at(std::size_t nth) const
+std::int64_t callback_args::number_at(std::size_t ordinal) const
 {
-    const auto text = string_at(nth);
+    const auto text = string_at(ordinal);
     std::int64_t out = 0;
     const auto* end = text.data() + text.size();
     const auto read = std::from_chars(text.data(), end, out);
     return read.ec == std::errc() && read.ptr == end && out > 0 ? out : 0;
 }
 
-std::optional<base::uuid> callback_args::uuid_at(std::size_t nth) const
+std::optional<base::uuid> callback_args::uuid_at(std::size_t ordinal) const
 {
-    const auto bytes = base::from_base64(string_at(nth));
+    const auto bytes = base::from_base64(string_at(ordinal));
     base::uuid out;
     if (!bytes || bytes->size() != out.bytes.size())
         return std::nullopt;

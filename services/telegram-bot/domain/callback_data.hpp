@@ -23,9 +23,9 @@ class callback_args
 public:
     explicit callback_args(std::string_view data);
 
-    std::string string_at(std::size_t nth) const;             // empty: there is none
-    std::int64_t number_at(std::size_t nth) const;            // 0: none. Ids and pages begin at 1
-    std::optional<base::uuid> uuid_at(std::size_t nth) const; // as encode_short_uuid writes it
+    std::string string_at(std::size_t ordinal) const;             // empty: there is none
+    std::int64_t number_at(std::size_t ordinal) const;            // 0: none. Ids and pages begin at 1
+    std::optional<base::uuid> uuid_at(std::size_t ordinal) const; // as encode_short_uuid writes it
 
 private:
     std::vector<std::string> args_;

@@ -46,7 +46,7 @@ void subscribe_and_schedule(runtime::slice_daemon& daemon, bot_context& ctx, tel
     daemon.run_periodically(1min, "send_automated_messages", [&ctx] { return send_automated_messages(ctx); });
     daemon.run_periodically(5min, "check_channels", [&] { return refresh_due_channels(ctx, telegram); });
     daemon.run_periodically(10min, "sync-bots", [&ctx] { return clean_up_removed_bots(ctx); });
-    daemon.run_periodically(1h, "put_away", [&ctx] { return purge_old_data(ctx); });
+    daemon.run_periodically(1h, "archive", [&ctx] { return purge_old_data(ctx); });
 }
 
 } // namespace coursegate::telegram_bot

@@ -98,11 +98,11 @@ constexpr db::statement update_routes{"telegram.route_recipients", R"(
       from found f where r.broadcast_id = $1 and r.ordinal = any ($2::bigint[]::int[]) and r.ordinal = f.ordinal
       returning r.ordinal, r.chat_id, r.email_id),
     tokens as (
-      insert into telegram.unsolicited_notifications (user_id, fact, course_id, senders, is_offer, is_counted)
+      insert into telegram.unsolicited_notifications (user_id, deduplication_key, course_id, senders, is_offer, is_counted)
       select user_id, 'letters/' || course_id, course_id, array(select 'user/' || a.user_id from accounts.v_roles a
           where a.role = 'author' and a.course_id = f.course_id order by 1) || ('course/' || course_id), false, false
       from found f where bot is not null
-      on conflict (user_id, fact) do update set senders = excluded.senders returning user_id, token)
+      on conflict (user_id, deduplication_key) do update set senders = excluded.senders returning user_id, token)
     select f.user_id, f.bot, r.chat_id, r.email_id, t.token, n.locale, n.time_zone,
       (date_part('epoch', n.quiet_from) / 60)::int as quiet_from, (date_part('epoch', n.quiet_to) / 60)::int as quiet_to,
       x.*, l.lesson_id, coalesce(l.title, '') as lesson_title
@@ -132,7 +132,7 @@ constexpr db::statement select_headers{"telegram.select_headers", R"(
     from telegram.broadcast_recipients r join telegram.broadcasts b using (broadcast_id)
     cross join lateral (select coalesce(r.course_id, b.course_id) as id) course
     join accounts.v_notification_settings n on n.user_id = $1
-    join telegram.unsolicited_notifications u on u.user_id = $1 and u.fact = 'letters/' || course.id
+    join telegram.unsolicited_notifications u on u.user_id = $1 and u.deduplication_key = 'letters/' || course.id
     cross join lateral telegram.delivery_route($1, course.id, b.written_by, b.is_offer, '{}', true) w
     cross join lateral telegram.personalization_data($1, course.id, b.written_by) f
     where r.user_id = $1 and r.email_id = $2 and w.bot is not null)"};
@@ -146,8 +146,8 @@ constexpr db::statement select_outcomes{"telegram.outcomes_of_broadcast", R"(
 constexpr db::statement move_recipient{"telegram.join_readers", R"(
     with letters as (update telegram.broadcast_recipients set user_id = $2 where user_id = $1 and outcome is not null),
       own as (update telegram.broadcasts set student = $2 where student = $1),
-      links as (update telegram.unsolicited_notifications set user_id = $2, fact = fact || '/' || $1::uuid
-        where user_id = $1 and fact like 'letters/%')
+      links as (update telegram.unsolicited_notifications set user_id = $2, deduplication_key = deduplication_key || '/' || $1::uuid
+        where user_id = $1 and deduplication_key like 'letters/%')
     insert into telegram.automated_message_deliveries select $2::uuid, course_id, occasion from telegram.automated_message_deliveries
     where user_id = $1 on conflict do nothing)"};
 

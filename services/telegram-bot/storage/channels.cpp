@@ -41,7 +41,7 @@ constexpr db::statement update_channel_checks{"telegram.claim_channel_checks", R
     returning channel_id, bot, chat_id, checked_at)"};
 
 constexpr db::statement update_checked_rights{"telegram.finish_channel_check", R"(
-    select set_channel_rights(channel_id, $3::text[], held_rights is not null)
+    select set_channel_rights(channel_id, $3::text[], admin_rights is not null)
     from (select * from channels where channel_id = $1 and checked_at = $2 for no key update) c)"};
 
 constexpr db::statement delete_unused_channels{"telegram.delete_unused_channels", R"(
@@ -54,17 +54,17 @@ constexpr db::statement delete_unused_channels{"telegram.delete_unused_channels"
 // else's course learns nothing of that course.
 constexpr db::statement select_channel_views{"telegram.channel_views", R"(
     select c.channel_id, c.bot, c.kind, c.title, c.username, case when is_own then c.course_id end as course_id,
-      case when c.admin_since is null then 'removed' when is_own and c.held_rights is not null then 'held'
+      case when c.admin_since is null then 'removed' when is_own and c.admin_rights is not null then 'held'
         else 'administrator' end as bot_status,
       array(select name from (values ('post', c.can_post), ('invite', c.can_invite), ('restrict', c.can_restrict)) r (name, has)
-        where not has and name <> all (coalesce(c.held_rights, '{}'))) as missing_permissions,
+        where not has and name <> all (coalesce(c.admin_rights, '{}'))) as missing_permissions,
       exists (select from v_goods_terms t where t.item_id = c.channel_id and not t.is_paused) as is_sellable,
       is_own and c.with_course as with_course,
       array(select show_id::text from channel_shows g where is_own and g.channel_id = c.channel_id order by 1) as show_ids,
       case when is_own then channel_buyers(c) else 0 end as buyers
     from channels c,
       lateral (select c.course_id is not null and ($1::bigint[] is null or c.course_id = any ($1)) as is_own) o
-    where ($3::uuid is null or c.channel_id = $3) and (is_own or (c.course_id is null or c.held_rights is not null)
+    where ($3::uuid is null or c.channel_id = $3) and (is_own or (c.course_id is null or c.admin_rights is not null)
       and c.added_by = (select telegram_id from accounts.v_students where user_id = $2))
     order by c.title, c.channel_id limit $4 offset $5)"};
 
@@ -77,7 +77,7 @@ constexpr db::statement renew_channel_row{"telegram.renew_channel", R"(
     insert into channels (bot, chat_id, kind, title, username, added_by, admin_since, can_post, can_invite, can_restrict)
     select bot, chat_id, kind, title, username, added_by, admin_since, can_post or 'post' = any (held),
       can_invite or 'invite' = any (held), can_restrict or 'restrict' = any (held)
-    from gone, coalesce(held_rights, '{}') held where admin_since is not null
+    from gone, coalesce(admin_rights, '{}') held where admin_since is not null
     returning channel_id)"};
 
 constexpr db::statement update_channel_course{"telegram.connect_channel",

@@ -6,8 +6,8 @@ namespace coursegate::telegram_bot {
 namespace {
 
 constexpr db::statement upsert_gone{"telegram.chat_is_gone",
-    "insert into chats as c (bot, chat_id, is_group, gone_at) values ($1, $2::bigint, $2::bigint < 0, now())"
-    " on conflict (bot, chat_id) do update set gone_at = coalesce(c.gone_at, now())"};
+    "insert into chats as c (bot, chat_id, is_group, unreachable_at) values ($1, $2::bigint, $2::bigint < 0, now())"
+    " on conflict (bot, chat_id) do update set unreachable_at = coalesce(c.unreachable_at, now())"};
 
 constexpr db::statement drop_waiting{"telegram.drop_messages",
     "update messages set state = 'dropped', done_at = now(), failure = 'the chat is gone'"
@@ -15,7 +15,7 @@ constexpr db::statement drop_waiting{"telegram.drop_messages",
 
 constexpr db::statement upsert_back{"telegram.chat_is_back",
     "insert into chats (bot, chat_id, is_group) values ($1, $2::bigint, $2::bigint < 0)"
-    " on conflict (bot, chat_id) do update set gone_at = null"};
+    " on conflict (bot, chat_id) do update set unreachable_at = null"};
 
 constexpr db::statement upsert_moved{"telegram.chat_has_moved",
     "insert into chats (bot, chat_id, is_group, moved_to) values ($1, $2, true, $3)"

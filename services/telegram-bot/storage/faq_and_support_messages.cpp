@@ -34,12 +34,12 @@ std::optional<faq_entry> find_faq_entry(db::transaction& tx, const base::uuid& e
     return db::read_first<faq_entry>(tx.exec(select_faq_entry, entry_id));
 }
 
-std::optional<question_message> find_question_message(db::transaction& tx, const std::string& fact)
+std::optional<question_message> find_question_message(db::transaction& tx, const std::string& deduplication_key)
 {
     constexpr std::string_view before = "question/";
-    if (!fact.starts_with(before))
+    if (!deduplication_key.starts_with(before))
         return std::nullopt;
-    const auto id = base::parse_uuid(fact.substr(before.size()));
+    const auto id = base::parse_uuid(deduplication_key.substr(before.size()));
     return id.has_value() ? db::read_first<question_message>(tx.exec(select_question_message, *id))
                           : std::nullopt;
 }

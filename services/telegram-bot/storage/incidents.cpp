@@ -43,14 +43,14 @@ constexpr db::statement claim_resolved{"telegram.incidents_that_ended", R"(
 constexpr db::statement select_staff{"telegram.staff_of_course", R"(
     select distinct c.bot, c.chat_id, n.locale, n.time_zone from accounts.v_staff_permissions r
     join accounts.v_notification_settings n on n.user_id = r.user_id and n.by_telegram
-    join telegram.chats c on c.chat_id = n.telegram_id and not c.is_group and c.gone_at is null
+    join telegram.chats c on c.chat_id = n.telegram_id and not c.is_group and c.unreachable_at is null
     where (r.course_id is null or r.course_id = $1) and r.can_repair @> '{owner}'
     order by c.chat_id, c.bot)"};
 
 constexpr db::statement select_chatless{"telegram.authors_without_chat", R"(
     select distinct r.user_id from accounts.v_roles r
     where r.role = 'author' and r.course_id = $1 and not exists (select from accounts.v_notification_settings n
-      join telegram.chats c on c.chat_id = n.telegram_id and not c.is_group and c.gone_at is null
+      join telegram.chats c on c.chat_id = n.telegram_id and not c.is_group and c.unreachable_at is null
       where n.user_id = r.user_id and n.by_telegram))"};
 
 constexpr db::statement insert_chat{"telegram.insert_chat",

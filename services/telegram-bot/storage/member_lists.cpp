@@ -50,13 +50,13 @@ constexpr db::statement select_listed_members{"telegram.list_members", R"(
 
 // The author's approval confirms a loss of access.
 constexpr db::statement update_managed{"telegram.set_managed", R"(
-    update channel_members m set is_managed = $3, is_held = false, is_sure = $3 and loss is not null,
+    update channel_members m set is_managed = $3, is_held = false, is_confirmed_loss = $3 and loss is not null,
       lost_at = case when loss is not null then now() end
     from (select is_managed from channel_members where channel_id = $1 and telegram_id = $2 for no key update) before
     where channel_id = $1 and telegram_id = $2 and status = 'inside' returning before.is_managed)"};
 
 constexpr db::statement update_held_removals{"telegram.decide_held_removals", R"(
-    update channel_members set is_held = false, is_sure = $2, is_managed = $2, lost_at = now()
+    update channel_members set is_held = false, is_confirmed_loss = $2, is_managed = $2, lost_at = now()
     where channel_id = $1 and is_held and is_managed and status = 'inside')"};
 
 } // namespace

@@ -18,7 +18,7 @@ constexpr db::statement upsert_join_request{"telegram.upsert_join_request", R"(
         by_our_link, due_at)
     select c.channel_id, $3, btrim($4), $5, $6, 'left', clock_timestamp(), coalesce(d.invite_link = $7, false), now()
     from channels c left join channel_invite_links d using (channel_id)
-    where c.bot = $1 and c.chat_id = $2 and c.course_id is not null and (c.held_rights is null
+    where c.bot = $1 and c.chat_id = $2 and c.course_id is not null and (c.admin_rights is null
       or exists (select from channel_members where channel_id = c.channel_id and telegram_id = $3))
     on conflict (channel_id, telegram_id) do update set name = excluded.name, username = excluded.username,
       language_code = excluded.language_code, requested_at = excluded.requested_at, by_our_link = excluded.by_our_link,
@@ -34,7 +34,7 @@ constexpr db::statement upsert_membership{"telegram.upsert_membership", R"(
     insert into channel_members as m (channel_id, telegram_id, name, username, language_code, status, checked_at)
     select c.channel_id, $3, btrim($4), $5, $6, $7, now() from channels c
     where c.bot = $1 and c.chat_id = $2
-      and ((c.course_id is not null and c.held_rights is null and c.username is null and $7 in ('inside', 'manager'))
+      and ((c.course_id is not null and c.admin_rights is null and c.username is null and $7 in ('inside', 'manager'))
       or exists (select from channel_members where channel_id = c.channel_id and telegram_id = $3))
     on conflict (channel_id, telegram_id) do update set seen_at = now(), requested_at = null, stale_since = clock_timestamp(),
       is_managed = m.is_managed and excluded.status in ('inside', 'manager'),

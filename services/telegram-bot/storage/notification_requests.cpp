@@ -10,7 +10,7 @@ namespace {
 
 // The request may arrive after the erasure of the person whom it is about.
 constexpr db::statement insert_request{"telegram.insert_request", R"(
-    insert into telegram.notification_requests (user_id, fact, payload, about_user_id) select $1::uuid, $2, $3, $4::uuid
+    insert into telegram.notification_requests (user_id, deduplication_key, payload, about_user_id) select $1::uuid, $2, $3, $4::uuid
     where not exists (select from accounts.v_closed_accounts where user_id = $4 and merged_into is null)
     on conflict do nothing)"};
 
@@ -27,13 +27,13 @@ constexpr db::statement delete_queued_notification{"telegram.delete_queued_notif
 
 constexpr db::statement select_waiting_requests{"telegram.waiting_wanted", R"(
     select payload, tried_telegram from telegram.notification_requests
-    where user_id = $1 and notification_id is null and dropped is null order by known_at, fact)"};
+    where user_id = $1 and notification_id is null and dropped is null order by known_at, deduplication_key)"};
 
 constexpr db::statement update_dropped_request{"telegram.drop_wanted",
-    "update telegram.notification_requests set dropped = $3, payload = null where user_id = $1 and fact = $2"};
+    "update telegram.notification_requests set dropped = $3, payload = null where user_id = $1 and deduplication_key = $2"};
 
 constexpr db::statement update_notified{"telegram.update_notified",
-    "update telegram.notification_requests set notification_id = $3 where user_id = $1 and fact = $2"};
+    "update telegram.notification_requests set notification_id = $3 where user_id = $1 and deduplication_key = $2"};
 
 constexpr db::statement update_erased{"telegram.update_erased",
     "update telegram.notification_requests set payload = null where notification_id = any ($1::uuid[])"};
@@ -63,7 +63,7 @@ events::notification_requested read_requested_event(const pqxx::row& r)
 void save_notification_request(db::transaction& tx, const events::notification_requested& what)
 {
     const auto data = events::wrap("telegram-bot", what).data;
-    if (tx.exec(insert_request, what.user_id, what.fact, data, what.about_user_id).affected_rows() > 0)
+    if (tx.exec(insert_request, what.user_id, what.deduplication_key, data, what.about_user_id).affected_rows() > 0)
         wake_subscriber(tx, what.user_id, what.urgent, std::chrono::milliseconds(0));
 }
 
@@ -90,13 +90,13 @@ void erase_abandoned_requests(db::transaction& tx)
 void drop_notification_request(
     db::transaction& tx, const events::notification_requested& what, const std::string& why)
 {
-    tx.exec(update_dropped_request, what.user_id, what.fact, why);
+    tx.exec(update_dropped_request, what.user_id, what.deduplication_key, why);
 }
 
 void link_request_to_notification(
     db::transaction& tx, const events::notification_requested& what, const base::uuid& notification_id)
 {
-    tx.exec(update_notified, what.user_id, what.fact, notification_id);
+    tx.exec(update_notified, what.user_id, what.deduplication_key, notification_id);
 }
 
 void erase_request_texts(db::transaction& tx, const std::vector<base::uuid>& notifications)

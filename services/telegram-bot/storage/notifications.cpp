@@ -62,7 +62,7 @@ constexpr db::statement update_subscriber{"telegram.update_subscriber", R"(
       end where user_id = $1)"};
 
 constexpr db::statement select_reachable_bots{"telegram.bots_that_reach",
-    "select bot from telegram.chats where bot = any($1::text[]) and chat_id = $2 and gone_at is null"};
+    "select bot from telegram.chats where bot = any($1::text[]) and chat_id = $2 and unreachable_at is null"};
 
 constexpr db::statement insert_notification{"telegram.insert_notification", R"(
     insert into telegram.notifications (notification_id, user_id, channel, bot, is_urgent, until)

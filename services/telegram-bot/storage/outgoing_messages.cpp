@@ -18,12 +18,12 @@ constexpr db::statement insert_messages{"telegram.insert_messages", R"(
         not_before, secret_ciphertext, state, done_at)
     select g.bot, g.key, coalesce(c.moved_to, g.chat_id), greatest(g.priority, t.priority), g.body,
       nullif(g.edits_message, 0), nullif(g.edits_key, ''), g.twice, greatest(g.not_before, now()), nullif(g.secret_ciphertext, ''::bytea),
-      case when c.gone_at is null then 'waiting' else 'dropped' end,
-      case when c.gone_at is not null then now() end
+      case when c.unreachable_at is null then 'waiting' else 'dropped' end,
+      case when c.unreachable_at is not null then now() end
     from unnest($1::text[], $2::text[], $3::bigint[], $4::bigint[], $5::text[], $6::bigint[], $7::text[],
         $8::boolean[], $9::timestamptz[], $10::bytea[]) with ordinality
       as g (bot, key, chat_id, priority, body, edits_message, edits_key, twice, not_before, secret_ciphertext, place)
-    left join lateral (select moved_to, gone_at from chats
+    left join lateral (select moved_to, unreachable_at from chats
       where bot = g.bot and chat_id = g.chat_id limit 1) c on true
     left join lateral (select priority from messages where g.edits_key <> '' and bot = g.bot
         and key = g.edits_key and state in ('waiting', 'sending') limit 1) t on true

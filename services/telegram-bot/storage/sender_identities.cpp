@@ -11,7 +11,7 @@ namespace {
 constexpr db::statement select_people{"telegram.people", R"(
     select (p.first_name, p.last_name, p.username, p.language_code)
       is distinct from (i.first_name, i.last_name, i.username, i.language_code) as is_new,
-      coalesce(p.language, '') as language, c.chat_id is null or c.gone_at is not null as is_away,
+      coalesce(p.language, '') as language, c.chat_id is null or c.unreachable_at is not null as is_away,
       s.user_id, s.stepik_user_id is not null as has_stepik, s.locale, s.time_zone, r.*,
       d.telegram_id as asked, d.step, d.data
     from unnest($1::text[], $2::bigint[], $3::bigint[], $4::text[], $5::text[], $6::text[], $7::text[])
@@ -40,7 +40,7 @@ constexpr db::statement upsert_chats{"telegram.upsert_chats", R"(
     insert into chats (bot, chat_id, is_group)
     select distinct bot, chat_id, chat_id < 0 from unnest($1::text[], $2::bigint[]) as i (bot, chat_id)
     order by bot, chat_id
-    on conflict (bot, chat_id) do update set gone_at = null)"};
+    on conflict (bot, chat_id) do update set unreachable_at = null)"};
 
 // Every user with stored notifications has a row in `notification_recipients`.
 constexpr db::statement select_deleted_users{"telegram.select_deleted_users",

@@ -21,7 +21,7 @@ constexpr db::statement select_by_id{"students.by_id", R"(
 
 constexpr db::statement select_finisher{"students.finisher", R"(
     select user_id from accounts.v_students where stepik_user_id = $2 and not exists (
-      select lesson_id from learning.v_structure where course_id = $1 and gradable_steps > 0 and not vanished
+      select lesson_id from learning.v_structure where course_id = $1 and gradable_steps > 0 and not is_removed
       except select lesson_id from learning.v_lesson_state where course_id = $1 and stepik_user_id = $2 and passed))"};
 
 constexpr db::statement upsert_language{"students.upsert_language",

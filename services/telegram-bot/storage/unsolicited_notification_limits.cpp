@@ -29,7 +29,7 @@ constexpr db::statement lock_counts{"telegram.lock_counts",
     "select pg_advisory_xact_lock(hashtextextended('telegram.unsolicited_notifications', 0))"};
 
 constexpr db::statement select_sender_status{"telegram.select_sender_status", R"(
-    select (select token from telegram.unsolicited_notifications where user_id = $1 and fact = $2) as token,
+    select (select token from telegram.unsolicited_notifications where user_id = $1 and deduplication_key = $2) as token,
       exists (select from telegram.unsolicited_notifications where user_id = $1 and course_id = $3 and is_offer) as had_offer,
       exists (select from accounts.v_students where user_id = $1 and telegram_id is not null)
         or exists (select from accounts.v_emails where user_id = $1 and verified_at is not null) as has_signed_in,
@@ -40,11 +40,11 @@ constexpr db::statement select_sender_status{"telegram.select_sender_status", R"
           and sender = any ($4::text[]) group by sender) counts) as today)"};
 
 constexpr db::statement insert_admitted{"telegram.insert_admitted", R"(
-    insert into telegram.unsolicited_notifications (user_id, fact, course_id, senders, is_offer, is_counted)
+    insert into telegram.unsolicited_notifications (user_id, deduplication_key, course_id, senders, is_offer, is_counted)
     values ($1, $2, $3, $4::text[], $5, $6) returning token)"};
 
 constexpr db::statement select_block_token{"telegram.select_block_token", R"(
-    select token from telegram.notification_requests join telegram.unsolicited_notifications using (user_id, fact) where notification_id = $1)"};
+    select token from telegram.notification_requests join telegram.unsolicited_notifications using (user_id, deduplication_key) where notification_id = $1)"};
 
 constexpr db::statement select_block{"telegram.select_block", R"(
     select from accounts.v_blocked_senders where user_id = $1 and sender in (select 'course/' || $2::bigint
@@ -61,7 +61,7 @@ bool is_follow_up(const unsolicited_notification& n, const pqxx::row& status)
     constexpr int max_per_day = 5;
     if (n.kind != unsolicited_kind::update)
         return false;
-    const bool is_cancellation = n.fact.ends_with("/cancelled");
+    const bool is_cancellation = n.deduplication_key.ends_with("/cancelled");
     const int sent = db::get<int>(status, "follow_ups");
     if (db::get<bool>(status, "had_offer"))
         return sent < (is_cancellation ? max_per_day : max_per_day - 1);
@@ -74,11 +74,11 @@ std::optional<unsolicited_notification> as_unsolicited(
     db::transaction& tx, const events::notification_requested& n)
 {
     if (n.sender_course_id)
-        return unsolicited_notification{n.user_id, n.fact, *n.sender_course_id, unsolicited_kind::offer};
+        return unsolicited_notification{n.user_id, n.deduplication_key, *n.sender_course_id, unsolicited_kind::offer};
     if (!n.course_id || n.is_requested.value_or(false) ||
         !tx.exec(select_staff_recipient, n.user_id, *n.course_id).empty())
         return std::nullopt;
-    return unsolicited_notification{n.user_id, n.fact, *n.course_id, unsolicited_kind::update};
+    return unsolicited_notification{n.user_id, n.deduplication_key, *n.course_id, unsolicited_kind::update};
 }
 
 std::optional<base::uuid> find_block_token(db::transaction& tx, const base::uuid& notification_id)
@@ -106,17 +106,17 @@ admission check_sender_limits(db::transaction& tx, const unsolicited_notificatio
     senders.push_back("course/" + std::to_string(n.course_id));
 
     tx.exec(lock_counts);
-    const auto sender_status = tx.exec(select_sender_status, n.user_id, n.fact, n.course_id, senders)[0];
+    const auto sender_status = tx.exec(select_sender_status, n.user_id, n.deduplication_key, n.course_id, senders)[0];
     if (const auto token = db::get_optional<base::uuid>(sender_status, "token"))
         return {"", token, is_student};
-    const bool is_ticket = n.fact.starts_with("tickets/"); // each event needs its own
+    const bool is_ticket = n.deduplication_key.starts_with("tickets/"); // each event needs its own
     if (!is_student && is_offer && !is_ticket && db::get<bool>(sender_status, "had_offer"))
         return {"recipient was already notified about the course"};
     const bool is_counted = !is_student && !is_follow_up(n, sender_status);
     if (is_counted && db::get<int>(sender_status, "today") >= daily_unsolicited_limit)
         return {"the sender has reached the daily limit"};
     const auto row =
-        tx.exec(insert_admitted, n.user_id, n.fact, n.course_id, senders, is_offer, is_counted)[0];
+        tx.exec(insert_admitted, n.user_id, n.deduplication_key, n.course_id, senders, is_offer, is_counted)[0];
     return {"", db::get<base::uuid>(row, "token"), is_student};
 }
 

@@ -28,7 +28,7 @@ enum class unsolicited_kind
 struct unsolicited_notification
 {
     base::uuid user_id{};
-    std::string fact; // a fact that comes again, for another channel, counts once
+    std::string deduplication_key; // a fact that comes again, for another channel, counts once
     std::int64_t course_id = 0;
     unsolicited_kind kind = unsolicited_kind::update;
 };

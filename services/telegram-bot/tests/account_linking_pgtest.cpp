@@ -210,7 +210,7 @@ TEST_CASE("a link or a phone number verifies an account, and every rejection say
     // Neither links anything before the user has seen whose account it is and who created it.
     c.responses["/v1/telegram-links"] =
         http::response::json(202, nlohmann::json::parse(R"({"question": "q1", "accounts": [
-        {"name": "<Vera>", "email": "mine@bob.example", "made_by": "Bob, bob@example.net", "is_self_made": false}]})"));
+        {"name": "<Vera>", "email": "mine@bob.example", "made_by": "Bob, bob@example.net", "is_self_registered": false}]})"));
     for (const auto& question :
         {c.run_handler(link_by_token, by_link), c.run_handler(link_by_phone, by_phone)})
     {

@@ -48,7 +48,7 @@ struct webinar_fixture : staff_fixture
       values (pg_temp.id('e1'), 5, 'Webinar', now(), now() + interval '1 hour', 'UTC', false, 'announced');
     insert into tickets.ticket_types (ticket_type_id, show_id, course_id, number, title, currency, amount)
       values (pg_temp.id('b0'), pg_temp.id('e1'), 5, 1, 'Free', 'RUB', 0);
-    insert into tickets.tickets (ticket_id, show_id, ticket_type_id, order_id, nth, buyer_id, holder_id)
+    insert into tickets.tickets (ticket_id, show_id, ticket_type_id, order_id, ordinal, buyer_id, holder_id)
       select user_id, pg_temp.id('e1'), product_id, order_id, 1, user_id, user_id from billing.orders where total = 0;
     insert into tickets.entrances (entrance_id, show_id, title, secret_hash, shows_names)
       values (pg_temp.id('d1'), pg_temp.id('e1'), 'Door', 'x', true);

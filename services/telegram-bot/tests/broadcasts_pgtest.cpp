@@ -45,7 +45,7 @@ TEST_CASE("an author previews a broadcast, and each student gets it once")
     w.add_students(1000, 1200);
     w.add_students(3000, 3010, 6); // another course
     w.sql(R"(
-    update telegram.chats set gone_at = now() where chat_id = 1000;
+    update telegram.chats set unreachable_at = now() where chat_id = 1000;
     update accounts.users set notify_by_telegram = false where telegram_id = 1001;
     delete from telegram.chats where chat_id = 1002;
     update telegram.chats set is_group = true where chat_id = 1003;
@@ -76,7 +76,7 @@ TEST_CASE("an author previews a broadcast, and each student gets it once")
                   .find("new&lt;/b&gt; lesson") != std::string::npos);
         simulate_sending(w, 1, "refused");
         w.sql(
-            "update telegram.chats set gone_at = now() where chat_id = (select chat_id from telegram.messages"
+            "update telegram.chats set unreachable_at = now() where chat_id = (select chat_id from telegram.messages"
             " where priority = 2 and state = 'waiting' order by id limit 1)");
         simulate_sending(w, 1, "refused");
         const bool done = co_await testkit::eventually_async(30s, [&] {
@@ -425,7 +425,7 @@ TEST_CASE("the default message reaches each stuck student by bot or email, in th
         CHECK_THAT(w.query_value("select body from telegram.messages where chat_id = 1000"),
             Catch::Contains("Hello, Ann!") && Catch::Contains("/app/lessons/501") &&
                 Catch::Contains("/block-sender?token="));
-        w.sql("update telegram.chats set gone_at = now() where chat_id = 1002;"
+        w.sql("update telegram.chats set unreachable_at = now() where chat_id = 1002;"
               "update telegram.messages set state = 'refused', done_at = now() where chat_id = 1002");
         co_await run_broadcasts_to_completion(w);
     });

@@ -22,10 +22,10 @@ constexpr auto text = "{address} returned 410 Gone, so it no longer accepts even
 
 struct request_fixture : notification_fixture
 {
-    events::notification_requested make_event(const std::string& fact = "webhook_off/1") const
+    events::notification_requested make_event(const std::string& deduplication_key = "webhook_off/1") const
     {
         events::notification_requested n(
-            events::sender::school(), anna, fact, heading, text, {{"address", "https://a.example.org/<x>"}});
+            events::sender::school(), anna, deduplication_key, heading, text, {{"address", "https://a.example.org/<x>"}});
         n.set_link("/admin/webhooks/1", "View webhook");
         return n;
     }
@@ -111,7 +111,7 @@ TEST_CASE("a notification requested twice is sent once", "[with-all]")
     CHECK(d.count_rows("telegram.outbox") == 0); // notification_sent is about videos
     CHECK(
         d.query_value(
-            "select string_agg(coalesce(left(payload, 1), '-'), '' order by fact) from telegram.notification_requests") ==
+            "select string_agg(coalesce(left(payload, 1), '-'), '' order by deduplication_key) from telegram.notification_requests") ==
         "-{"); // the sent text is erased
 }
 
@@ -119,8 +119,8 @@ TEST_CASE("erasure leaves nothing in a notification to another reader, at any st
 {
     request_fixture d;
     const auto boris = d.add_student(901);
-    const auto mention = [&](const std::string& fact) {
-        auto n = d.make_event(fact);
+    const auto mention = [&](const std::string& deduplication_key) {
+        auto n = d.make_event(deduplication_key);
         n.values["address"] = "Marker";
         n.about_user_id = boris;
         d.request_notification(n);
@@ -176,8 +176,8 @@ TEST_CASE("attachments are bounded, stay encrypted, and are deleted however the 
     }
     n.attachments = {{"ticket.pdf", file}};
     const mail_server server({{{"RCPT", "451 later"}}});
-    const auto request = [&](const std::string& fact) {
-        n.fact = fact;
+    const auto request = [&](const std::string& deduplication_key) {
+        n.deduplication_key = deduplication_key;
         d.request_notification(n);
         CHECK(d.count_copies_of(file) == 1);
         CHECK(d.count_copies_of("admit one") + d.count_copies_of("YWRtaXQgb25l") == 0);
@@ -316,7 +316,7 @@ TEST_CASE("a notification waits for the end of quiet hours unless it is urgent",
         "update telegram.notification_requests set payload = replace(payload, '\"until\":\"20', '\"until\":\"19')");
     d.end_quiet_hours();
     CHECK(d.count_messages() == 2);
-    CHECK(d.query_value("select dropped from telegram.notification_requests where fact = 'stream/1'") ==
+    CHECK(d.query_value("select dropped from telegram.notification_requests where deduplication_key = 'stream/1'") ==
           "notification expired");
 }
 
@@ -467,7 +467,7 @@ TEST_CASE("notifications that an author causes for non-students have a daily lim
     d.sql("insert into accounts.user_roles (user_id, role, course_id) values ('" + bob + "', 'author', 5)");
     if (obstacle.starts_with("limit")) // by another course of Bob's
         d.sql(
-            "insert into telegram.unsolicited_notifications (user_id, fact, course_id, senders, is_offer, is_counted, admitted_at)"
+            "insert into telegram.unsolicited_notifications (user_id, deduplication_key, course_id, senders, is_offer, is_counted, admitted_at)"
             " select gen_random_uuid(), 'f', 6, '{course/6,user/" +
             bob + "}', true, true, now() - interval '" + (obstacle == "limit" ? "23" : "25") +
             " hours' from generate_series(1, " + std::to_string(daily_unsolicited_limit) + ")");
@@ -481,8 +481,8 @@ TEST_CASE("notifications that an author causes for non-students have a daily lim
                                : "array_remove('{news,lessons,expiry}', '" + topic + "'::text)"));
 
     if (kind == "offer")
-        for (const auto* fact : {"gift/1", "gift/2"}) { // a non-student is notified of a course once
-            auto n = d.make_event(fact);
+        for (const auto* deduplication_key : {"gift/1", "gift/2"}) { // a non-student is notified of a course once
+            auto n = d.make_event(deduplication_key);
             n.sender_course_id = 5;
             d.request_notification(n);
         }
@@ -539,7 +539,7 @@ TEST_CASE("a notification with a course obeys blocks, limits and quiet hours by 
     SECTION("48 others were notified today")
     {
         d.sql(
-            "insert into telegram.unsolicited_notifications (user_id, fact, course_id, senders, is_offer, is_counted)"
+            "insert into telegram.unsolicited_notifications (user_id, deduplication_key, course_id, senders, is_offer, is_counted)"
             " select gen_random_uuid(), 'f', 5, '{user/" +
             author + "}', true, true from generate_series(1, 48)");
     }
@@ -559,10 +559,10 @@ TEST_CASE("a notification with a course obeys blocks, limits and quiet hours by 
 TEST_CASE("a guest gets a ticket to a second event, but no second invitation", "[with-all]")
 {
     request_fixture d;
-    const auto arrives = [&](const std::string& fact) {
+    const auto arrives = [&](const std::string& deduplication_key) {
         const int before = d.count_messages();
         d.request_notification(
-            events::notification_requested(events::sender::course(5), d.anna, fact, heading, heading));
+            events::notification_requested(events::sender::course(5), d.anna, deduplication_key, heading, heading));
         return d.count_messages() > before;
     };
     CHECK(arrives("tickets/1/made/1"));
@@ -597,7 +597,7 @@ TEST_CASE("a guest hears of a cancellation although the sender has reached the d
         cancellations = 0;
     }
     d.sql(
-        "insert into telegram.unsolicited_notifications (user_id, fact, course_id, senders, is_offer, is_counted)"
+        "insert into telegram.unsolicited_notifications (user_id, deduplication_key, course_id, senders, is_offer, is_counted)"
         " select gen_random_uuid(), 'f', 5, '{user/" +
         author + "}', true, true from generate_series(1, 50)");
     CHECK(count_delivered(events::sender::course_update(5, false), "/moved") == updates);
@@ -627,11 +627,11 @@ TEST_CASE("an author's students are notified of gifts beyond the daily limit", "
     const auto bob = base::to_string(d.add_student(901));
     d.sql("insert into accounts.user_roles (user_id, role, course_id) values ('" + bob + "', 'author', 5)");
     d.sql(
-        "insert into telegram.unsolicited_notifications (user_id, fact, course_id, senders, is_offer, is_counted)"
+        "insert into telegram.unsolicited_notifications (user_id, deduplication_key, course_id, senders, is_offer, is_counted)"
         " select gen_random_uuid(), 'f', 5, '{user/" +
         bob + "}', true, true from generate_series(1, " + std::to_string(daily_unsolicited_limit) + ")");
-    const auto offer = [&](const char* fact) {
-        auto n = d.make_event(fact);
+    const auto offer = [&](const char* deduplication_key) {
+        auto n = d.make_event(deduplication_key);
         n.sender_course_id = 5;
         d.request_notification(n);
         return d.count_messages();
@@ -659,7 +659,7 @@ TEST_CASE("a support reply goes to the chat of the question regardless of settin
     d.sql(R"(
     update accounts.users set notify_by_telegram = false, notify_by_email = true;
     insert into accounts.questions (question_id, user_id, bot) select id, id, 'main' from accounts.users;
-    insert into accounts.question_messages (message_id, question_id, nth, is_answer, text)
+    insert into accounts.question_messages (message_id, question_id, ordinal, is_answer, text)
     select gen_random_uuid(), question_id, n, n = 2, (array['Why a.test?', '<See> https://a.test'])[n]
     from accounts.questions, generate_series(1, 2) n)");
     d.start_quiet_hours();

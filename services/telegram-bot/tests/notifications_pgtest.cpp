@@ -192,7 +192,7 @@ TEST_CASE("a student with unlocked videos gets one expiry reminder, by the bot o
           "update catalog.courses set access_until = now() + interval '" +
           of_course +
           " days';"
-          "update telegram.chats set gone_at = now() where chat_id = 901");
+          "update telegram.chats set unreachable_at = now() where chat_id = 901");
     query();
     query();
     CHECK(s.count_rows("telegram.notifications") == 2);
@@ -239,7 +239,7 @@ TEST_CASE("a user who has blocked the bot is notified by email, once")
     s.unlock_lesson(501);
     s.advance_time(3s);
     s.notify_due_students();
-    s.sql("update telegram.chats set gone_at = now()"); // as the sender records a 403
+    s.sql("update telegram.chats set unreachable_at = now()"); // as the sender records a 403
     s.simulate_send_outcome("dropped");
     s.notify_due_students();
     CHECK(s.count_rows("telegram.messages") == 1);
@@ -259,7 +259,7 @@ TEST_CASE("a user who has blocked the bot is notified by email, once")
     CHECK(s.count_rows("telegram.messages") == 1);
     CHECK(s.count_rows("telegram.notifications where channel = 'email'") == 2);
     // The student writes to the bot, which then notifies them again.
-    s.sql("update telegram.chats set gone_at = null");
+    s.sql("update telegram.chats set unreachable_at = null");
     s.unlock_lesson(503);
     s.advance_time(61s);
     s.notify_due_students();
@@ -274,7 +274,7 @@ TEST_CASE("a user who blocked one bot is notified by another, and rejected notif
     s.unlock_lesson(501);
     s.advance_time(3s);
     s.notify_due_students();
-    s.sql("update telegram.chats set gone_at = now() where bot = 'main'");
+    s.sql("update telegram.chats set unreachable_at = now() where bot = 'main'");
     s.simulate_send_outcome("dropped");
     s.notify_due_students();
     CHECK(s.query_value("select string_agg(bot, ' ' order by id) from telegram.messages") == "main video");

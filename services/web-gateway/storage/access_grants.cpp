@@ -65,9 +65,9 @@ constexpr db::statement select_audits{"access.audits_of", R"(
 
 constexpr db::statement select_last_audits{"access.last_audits", R"(
     select course_id, dry_run, state, missing, extra, wrong_expiry, repaired, started_at, finished_at, null as findings, detail
-    from (select *, row_number() over (partition by course_id order by started_at desc nulls first) as nth
+    from (select *, row_number() over (partition by course_id order by started_at desc nulls first) as ordinal
       from access.v_audits where $1::bigint[] is null or course_id = any ($1)) a
-    where nth <= 3 order by course_id, nth)"};
+    where ordinal <= 3 order by course_id, ordinal)"};
 
 trail_grant read_grant(const pqxx::row& r)
 {

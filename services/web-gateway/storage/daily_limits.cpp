@@ -46,9 +46,9 @@ void require_sign_in_link_quota(db::transaction& tx, const site::actor& by, cons
         db::get<std::int64_t>(made[0], "for_one") >= max_links_per_account)
         throw site::limit_reached("user",
             {std::string(texts::say(
-                 "You cannot create more sign-in links for this person right now. The daily limit is {most} "
+                 "You cannot create more sign-in links for this person right now. The daily limit is {max} "
                  "in total and {for_one} per person. Use the last link, or contact an admin.")),
-                {{"most", std::to_string(max_links_per_day)},
+                {{"max", std::to_string(max_links_per_day)},
                     {"for_one", std::to_string(max_links_per_account)}}});
 }
 

@@ -155,7 +155,7 @@ TEST_CASE("staff see who revoked a lesson and why, in one sentence")
     const auto w = s.explain_access("user=" + s.anna + "&lesson=501&lang=en");
     CHECK(w.at("/stage") == "revoked");
     CHECK(w.at("/trail/decision/detail") == "revoked by olga: not paid: twice");
-    CHECK(w.at("/trail/decision/because") == "not paid: twice");
+    CHECK(w.at("/trail/decision/staff_reason") == "not paid: twice");
     CHECK(w.at("/student/sentence") == "The video for “Hello” is locked.");
     s.g.sql("delete from fixture.v_enrollments where stepik_user_id = 900"); // a course of nobody's any more
     CHECK(s.explain_access("user=" + s.anna + "&lesson=501").at("/stage") == "revoked");

@@ -57,7 +57,7 @@ struct authorization_fixture : classroom
         g.sql(R"(
     insert into accounts.questions (question_id, user_id, course_id, bot)
     select id, id, 5, '' from accounts.users where last_name = 'Geheimnis';
-    insert into accounts.question_messages (message_id, question_id, nth, is_answer, text)
+    insert into accounts.question_messages (message_id, question_id, ordinal, is_answer, text)
     select gen_random_uuid(), question_id, n, n = 2, 'Geheimnis' from accounts.questions, generate_series(1, 2) n)");
         g.sql(R"(
     insert into tickets.shows (show_id, course_id, title, starts_at, ends_at, time_zone, is_online, is_live, state)

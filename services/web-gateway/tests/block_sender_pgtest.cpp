@@ -10,7 +10,7 @@ TEST_CASE("the link in a notification blocks its sender by a button, without a s
     const std::string token = "7d444840-9dc0-41d1-b245-5ffdce74fad2";
     s.g.sql(
         "with u as (insert into accounts.users (id, email) values (gen_random_uuid(), 'v@example.org') returning id)"
-        " insert into telegram.unsolicited_notifications (user_id, fact, course_id, senders, is_offer, is_counted, token)"
+        " insert into telegram.unsolicited_notifications (user_id, deduplication_key, course_id, senders, is_offer, is_counted, token)"
         " select id, 'guest/course/5', 5, '{user/bob,course/5}', true, true, '" +
         token + "' from u");
     auto b = s.new_browser();

@@ -75,7 +75,7 @@ struct contact_fixture : classroom
     void add_ticket(const std::string& holder, int course, const std::string& buyer)
     {
         add(holder, course,
-            "insert into tickets.tickets (ticket_id, show_id, ticket_type_id, order_id, nth, buyer_id, holder_id)"
+            "insert into tickets.tickets (ticket_id, show_id, ticket_type_id, order_id, ordinal, buyer_id, holder_id)"
             " select gen_random_uuid(), id, id, gen_random_uuid(), 1, '" +
                 buyer + "', :person from :shop");
     }
@@ -95,11 +95,11 @@ struct contact_fixture : classroom
     insert into guests.guests (guest_id, course_id, email, user_id) select id, course, 'anna@example.org', :person from :shop;
     insert into rewards.certificates (certificate_id, template_id, user_id, code, state, earned_at) select id, id, :person, id, 'issued', now() from :shop;
     insert into rewards.exam_attempts (attempt_id, exam_id, user_id, questions, pass_percent, ends_at) select id, id, :person, '[]', 1, now() from :shop;
-    insert into rewards.gift_purchases (purchase_id, bot, user_id, courses, occasion_at, gift_id, emoji, stars, state)
+    insert into rewards.gift_purchases (purchase_id, bot, user_id, courses, triggered_at, gift_id, emoji, stars, state)
       select id, 'bot' || course, :person, array[course], now(), '1', title, 15, 'done' from :shop;
     insert into telegram.broadcast_recipients (broadcast_id, ordinal, chat_id, user_id, outcome) select id, 1, 0, :person, 'sent' from :shop;
     insert into accounts.questions (question_id, user_id, course_id, bot) select id, :person, course, '' from :shop;
-    insert into accounts.question_messages (message_id, question_id, nth, is_answer, text) select id, id, 1, false, title from :shop;
+    insert into accounts.question_messages (message_id, question_id, ordinal, is_answer, text) select id, id, 1, false, title from :shop;
     insert into accounts.contact_notes (note_id, user_id, course_id, text) select id, :person, course, title || ' noted' from :shop)");
     }
 
@@ -160,8 +160,8 @@ TEST_CASE("authors and members read only their own sections of a shared contact"
         CHECK(page.status == (by_right.contains(held) ? 200 : 404));
         CHECK(sections_of(page) == (by_right.contains(held) ? by_right.at(held) : std::set<std::string>()));
         CHECK(page.contains("Total paid") == (held == "sales"));
-        for (const auto* of_students : {"Own thing noted", "79161234567", "progress-map", "/notes"})
-            CHECK(page.contains(of_students) == (held == "students"));
+        for (const auto* total_students : {"Own thing noted", "79161234567", "progress-map", "/notes"})
+            CHECK(page.contains(total_students) == (held == "students"));
         CHECK_FALSE(page.contains("Rival"));
         CHECK(member.get(c.page_of(c.nina)).status == 404);
     }

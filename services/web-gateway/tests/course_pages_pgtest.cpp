@@ -146,11 +146,11 @@ struct course_pages_fixture : classroom
 
     page_response submit_connect_form(const std::string& course, const std::string& id,
         const std::string& secret, const std::string& key, const std::string& subscription,
-        bool is_sure = false)
+        bool is_confirmed_loss = false)
     {
         fields form{{"csrf", csrf}, {"course", course}, {"client_id", id}, {"client_secret", secret},
             {"api_key", key}, {"subscription", subscription}};
-        if (is_sure)
+        if (is_confirmed_loss)
             form.emplace_back("sure", "on");
         return at.post("/admin/courses/connect", form);
     }
@@ -216,9 +216,9 @@ TEST_CASE("an author connects a new course, and each problem has its own message
     const auto tried = o.call_api("POST", "/v1/courses/7/key-checks",
         R"({"stepik_client_id": "right-id", "stepik_client_secret": "right-secret",
             "boomstream_api_key": "wrong-key"})");
-    CHECK(tried.at("/good") == "false");
+    CHECK(tried.at("/is_valid") == "false");
     CHECK(tried.at("/title") == "Of <Stepik>");
-    CHECK(tried.pluck("/faults", "fault") == std::vector<std::string>{"wrong_api_key"});
+    CHECK(tried.pluck("/problems", "problem") == std::vector<std::string>{"wrong_api_key"});
     o.stubs.sees_learners = false; // works, with a warning
     const auto done = o.submit_connect_form("7", " right-id ", "right-secret", "right-key", "GROUP1");
     CHECK(done.header("Location") == "/admin/courses/7?done=connected_noted");
@@ -293,7 +293,7 @@ TEST_CASE("the owner of a free course connects it, and is told who will be visib
     };
     CHECK(try_keys().size("/faults") == 0); // the flag is off, but Stepik responds
     o.stubs.sees_grades = false;
-    CHECK(try_keys().at("/good") == "true");
+    CHECK(try_keys().at("/is_valid") == "true");
     CHECK_THAT(try_keys().at("/faults/0/sentence"), Catch::Contains("Enterprise"));
     CHECK(o.submit_connect_form("10", "right-id", "right-secret", "", "").header("Location") ==
           "/admin/courses/10?done=connected");
@@ -365,7 +365,7 @@ TEST_CASE("a pasted table is shown as a difference and saved as it was shown")
     CHECK(page.contains("3 of 4 lessons have a video"));
     CHECK(page.contains("aria-label=\"Add a video: Tasks\""));
     CHECK(page.contains("(2 lessons). Only the player on this site keeps")); // GROUP1 holds 501 and 502
-    o.g.sql("update fixture.v_structure set vanished = true where lesson_id = 503");
+    o.g.sql("update fixture.v_structure set is_removed = true where lesson_id = 503");
     CHECK(o.at.get("/admin/courses/5/media").contains("Videos without a lesson"));
     const auto same = o.submit_media_form("look", "501,1,AAAAAAAA\n501,2,MMMMMMMM,,A second <part>\n"
                                                   "502,1,BBBBBBBB\n503,1,CCCCCCCC,SCCCCCCCC\n");

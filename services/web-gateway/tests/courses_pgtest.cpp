@@ -218,7 +218,7 @@ TEST_CASE("course details include structure, missing videos, exposed lessons and
     REQUIRE(g.call("PUT", "/v1/courses/5/rules", R"({"scope": "module", "scope_id": 50, "rule": "always"})")
                 .status == 200);
     g.sql(R"(
-    update fixture.v_structure set vanished = true where lesson_id = 502;
+    update fixture.v_structure set is_removed = true where lesson_id = 502;
     update fixture.v_course_health set ok = false, problems = '{"The Stepik secret is wrong."}';insert into
       fixture.v_provider_health values (5, false, 'The Boomstream key is not accepted.', now(), 'open', 5, 3,
         40))");

@@ -557,7 +557,7 @@ TEST_CASE("the dashboard in JSON comes again only when it has changed")
 TEST_CASE("a course that was never read, and a lesson that has left it")
 {
     classroom c;
-    c.g.sql("update fixture.v_structure set vanished = true where lesson_id in (501, 504)");
+    c.g.sql("update fixture.v_structure set is_removed = true where lesson_id in (501, 504)");
     c.sign_in();
     const auto page = c.dashboard();
     CHECK(has(lesson_html(page, 501), "data-state=\"open\"")); // opened stays opened

@@ -123,7 +123,7 @@ TEST_CASE("many messages share few transactions and keep their order")
     CHECK(r.query_value("select count(*) from accounts.event_log") == "500");
     CHECK(std::stoi(r.query_value("select count(distinct xid) from accounts.event_log")) <= 10);
     CHECK(r.query_value(R"(
-    select bool_and(lesson_id = nth) from (select lesson_id, row_number() over (order by xid, seq) as nth
+    select bool_and(lesson_id = ordinal) from (select lesson_id, row_number() over (order by xid, seq) as ordinal
       from accounts.event_log) ordered)") == "t");
 }
 

@@ -347,7 +347,7 @@ TEST_CASE("a student viewing a removed lesson is informed, and finds it in its n
 {
     classroom c;
     c.sign_in();
-    c.g.sql("update fixture.v_structure set vanished = true where lesson_id = 504");
+    c.g.sql("update fixture.v_structure set is_removed = true where lesson_id = 504");
     const auto gone = c.b.get("/lessons/504");
     CHECK(gone.status == 200);
     CHECK(gone.contains("“Tasks” is no longer part of “Course 5” on Stepik."));

@@ -6,11 +6,11 @@ using namespace coursegate::web_gateway;
 
 namespace {
 
-lesson make_lesson(std::int64_t id, bool vanished = false)
+lesson make_lesson(std::int64_t id, bool is_removed = false)
 {
     lesson l;
     l.id = id;
-    l.vanished = vanished;
+    l.is_removed = is_removed;
     return l;
 }
 

@@ -94,7 +94,7 @@ TEST_CASE("an invalid attachment is rejected with its field and position, and ch
     running_gateway g;
     g.add_course();
     REQUIRE(g.call("PUT", lesson_501, parts_body({part_body(1, "AAAAAAAA")})).status == 200);
-    g.sql("update fixture.v_structure set vanished = true where lesson_id = 504");
+    g.sql("update fixture.v_structure set is_removed = true where lesson_id = 504");
     const auto before = g.database_snapshot();
     const auto refusal = [&](const char* path, const std::string& body) {
         return g.call("PUT", path, body).error_summary();
@@ -294,7 +294,7 @@ TEST_CASE("rules are set, changed and removed for the course, a module and a les
     }
     SECTION("a bad rule is rejected with the field name and changes nothing")
     {
-        g.sql("update fixture.v_structure set vanished = true where lesson_id = 504");
+        g.sql("update fixture.v_structure set is_removed = true where lesson_id = 504");
         const auto before = g.database_snapshot();
         CHECK(put(R"({"scope": "course"})").error_summary() == "400 missing_field rule");
         CHECK(put(R"({"rule": "always"})").error_summary() == "400 missing_field scope");

@@ -167,7 +167,7 @@ TEST_CASE("two accounts are merged after a preview, and no unlocked lesson is lo
     CHECK(s.g.query_value(
               "select merged_into from accounts.v_merged_accounts where user_id = '" + s.anna + "'") == id);
     CHECK(
-        s.g.query_value("select string_agg(plays_of_stayed || '+' || plays_of_joined, ' ' order by lesson_id)"
+        s.g.query_value("select string_agg(plays_of_kept_account || '+' || plays_of_merged_account, ' ' order by lesson_id)"
                         " from accounts.v_merged_plays") == "2+3 0+4");
 }
 

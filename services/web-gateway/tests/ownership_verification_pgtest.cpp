@@ -153,9 +153,9 @@ const std::string shares_phone = R"("phone": "79061234567", "ask": true)";
 TEST_CASE("author-issued credentials stop working once the owner signs in by any method", "[with-all]")
 {
     two_authors_fixture s;
-    const std::string method = GENERATE("phone", "invitation", "stepik", "google", "letter");
+    const std::string method = GENERATE("phone", "invitation", "stepik", "google", "email_code");
     INFO(method);
-    const bool by_address = method == "google" || method == "letter";
+    const bool by_address = method == "google" || method == "email_code";
     const std::string email = by_address ? "vera@example.org" : "mine@bob.example";
     const auto trap = s.create_student_as("bob", email, veras_ids);
     const auto kept_link = s.sign_in_link_from_bob(trap);
@@ -174,7 +174,7 @@ TEST_CASE("author-issued credentials stop working once the owner signs in by any
         CHECK(s.confirm_link(asked).at("/user_id") == trap);
         s.sign_in("telegram", vera, "vera");
     }
-    else if (method == "letter")
+    else if (method == "email_code")
         CHECK(s.try_email_link(vera, saved_token));
     else
         s.sign_in(method, vera, method == "stepik" ? "900" : "vera");
@@ -203,9 +203,9 @@ TEST_CASE("an author is signed out of an account when its owner verifies any ide
     two_authors_fixture s;
     const auto trap = s.create_student_as("bob", "mine@bob.example", veras_ids);
     auto bob = s.new_browser();
-    const std::string how = GENERATE("code", "letter", "google");
+    const std::string how = GENERATE("code", "email_code", "google");
     INFO(how);
-    if (how == "letter")
+    if (how == "email_code")
         REQUIRE(s.try_email_sign_in(bob, "mine@bob.example"));
     else
         REQUIRE(bob.sign_in("mine@bob.example", "777777777").status == 303);

@@ -29,7 +29,7 @@ namespace {
 constexpr const char* fixture_views_sql = R"(
 create schema fixture;
 create table fixture.v_structure (course_id bigint, module_id bigint, module_position int, module_title text,
-    lesson_id bigint, lesson_position int, lesson_title text, gradable_steps int, vanished boolean default false);
+    lesson_id bigint, lesson_position int, lesson_title text, gradable_steps int, is_removed boolean default false);
 create table fixture.v_steps (course_id bigint, lesson_id bigint, step_id bigint, position int, gradable boolean);
 create table fixture.v_enrollments (course_id bigint, stepik_user_id bigint, date_joined timestamptz,
     last_viewed timestamptz, last_read_at timestamptz, first_seen_at timestamptz, in_first_sweep boolean,

@@ -188,7 +188,7 @@ TEST_CASE(
 
     const auto reported = s.g.call("GET", "/v1/today?lang=ru");
     CHECK(reported.at("/lines/0/sentence") == "Продажи: 3 заказа на 5\u00a0970\u00a0₽ + 250\u00a0★");
-    CHECK(reported.at("/lines/1/kind") == "fault");
+    CHECK(reported.at("/lines/1/kind") == "problem");
     CHECK(s.g.call("GET", "/v1/today?time_zone=Mars").error_summary() == "400 invalid_value time_zone");
 }
 

@@ -223,12 +223,12 @@ TEST_CASE("grants are listed newest first, filtered and in pages")
     g.add_course();
     const auto anna = g.add_user("anna@example.org", 900);
     const auto boris = g.add_user("boris@example.org", 901);
-    const auto add = [&](int nth, const std::string& user, int lesson, const char* state, const char* cause) {
+    const auto add = [&](int ordinal, const std::string& user, int lesson, const char* state, const char* cause) {
         g.sql(R"(
     insert into fixture.v_grants (grant_id, user_id, course_id, lesson_id, subscription_code, boom_media,
         state,
         cause, priority, attempts, queued_at, updated_at) values ('0190000)" +
-              std::to_string(nth) + "-0000-7000-8000-000000000000', '" + user + "', 5, " +
+              std::to_string(ordinal) + "-0000-7000-8000-000000000000', '" + user + "', 5, " +
               std::to_string(lesson) + ", 'SBX', 'AAAAAAAA', '" + state + "', '" + cause +
               "', 'fresh', 1, now(), now())");
     };

@@ -45,10 +45,10 @@ constexpr db::statement insert_deliveries{"webhooks.add_deliveries", R"(
     insert into webhooks.deliveries (webhook_id, event_id, type, course_id, ordering_key, body)
     select t.webhook_id, t.event_id, t.type, nullif(t.course_id, 0), t.ordering_key, t.body
     from unnest($1::uuid[], $2::uuid[], $3::text[], $4::bigint[], $5::text[], $6::text[])
-    with ordinality as t (webhook_id, event_id, type, course_id, ordering_key, body, nth)
+    with ordinality as t (webhook_id, event_id, type, course_id, ordering_key, body, ordinal)
     join webhooks.webhooks w on w.webhook_id = t.webhook_id
     -- deleted just now
-    order by t.nth on conflict (webhook_id, event_id) do nothing)"};
+    order by t.ordinal on conflict (webhook_id, event_id) do nothing)"};
 
 // Among the waiting deliveries with the same `ordering_key`, makes the first due and the others not due. Skips a
 // group with a leased delivery: settling that delivery runs this statement again.

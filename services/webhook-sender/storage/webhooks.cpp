@@ -27,7 +27,7 @@ constexpr db::statement count_others{"webhooks.count_webhooks", R"(
 
 constexpr db::statement insert_webhook{"webhooks.create_webhook",
     "insert into webhooks.webhooks (webhook_id, user_id, url, types, course_id, state, secret_ciphertext, with_contacts,"
-    " of_member) values ($1, $2, $3, $4, $5, $6, $7, $8, webhooks.is_member($2, $5))"};
+    " is_owned_by_member) values ($1, $2, $3, $4, $5, $6, $7, $8, webhooks.is_member($2, $5))"};
 
 constexpr db::statement select_seen{"webhooks.webhooks_of", R"(
     select w.webhook_id, w.url, w.types, w.course_id, w.with_contacts, w.state, w.disabled_reason, w.failing_since, w.created_at,
@@ -50,7 +50,7 @@ constexpr db::statement lock_one{"webhooks.lock_webhook", R"(
 
 constexpr db::statement update_settings{"webhooks.change_webhook",
     "update webhooks.webhooks set url = $2, types = $3, course_id = $4, with_contacts = $5,"
-    " of_member = webhooks.is_member(user_id, $4) where webhook_id = $1"};
+    " is_owned_by_member = webhooks.is_member(user_id, $4) where webhook_id = $1"};
 
 constexpr db::statement update_state{"webhooks.change_webhook_state",
     "update webhooks.webhooks set state = $2, disabled_reason = null, failing_since = null where webhook_id = "

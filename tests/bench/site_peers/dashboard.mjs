@@ -23,7 +23,7 @@ select s.module_id, s.module_title, s.lesson_id, s.lesson_title, p.passed, p.ste
   left join catalog.lesson_media m on m.course_id = s.course_id and m.lesson_id = s.lesson_id and m.part = 1
   left join access.v_grants g
     on g.user_id = $3 and g.course_id = s.course_id and g.lesson_id = s.lesson_id
- where s.course_id = $1 and not s.vanished
+ where s.course_id = $1 and not s.is_removed
  order by s.module_position, s.lesson_position`};
 
 const nothing = () => '';

@@ -40,7 +40,7 @@ select s.module_id, s.module_title, s.lesson_id, s.lesson_title, p.passed, p.ste
   left join catalog.lesson_media m on m.course_id = s.course_id and m.lesson_id = s.lesson_id and m.part = 1
   left join access.v_grants g
     on g.user_id = %(id)s and g.course_id = s.course_id and g.lesson_id = s.lesson_id
- where s.course_id = %(course_id)s and not s.vanished
+ where s.course_id = %(course_id)s and not s.is_removed
  order by s.module_position, s.lesson_position"""
 
 STATE_LABELS = {  # state, label, reason, action

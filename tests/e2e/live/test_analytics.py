@@ -102,8 +102,8 @@ def test_sold_ticket_keeps_what_it_admits_to(school):
     def error_of(ticket_types, **changes):
         return str(put_show(world, show, ticket_types, expect=range(400, 500), **changes))
 
-    def changed(nth, **more):
-        return [{**kind, **more} if n == nth else kind for n, kind in enumerate(ticket_types)]
+    def changed(ordinal, **more):
+        return [{**kind, **more} if n == ordinal else kind for n, kind in enumerate(ticket_types)]
 
     assert "ticket_types[1].recording_days" in error_of(changed(1, recording_days=29))
     assert "ticket_types[1].admits_to" in error_of(changed(1, admits_to="both", amount="1"))
@@ -354,7 +354,7 @@ def test_minutes_sales_and_ratings_reach_the_authors_analytics(school, show, peo
     offer_and_buy(school, show, people)
     assert "Сейчас смотрят" in seller(school).get(f"/admin{show['path']}/live/analytics")
 
-    go_live(school, show, "over")
+    go_live(school, show, "ended")
     live = f"/live/{show['show_id']}"
     replay(school, show, boris)
     request_token(absent, show)

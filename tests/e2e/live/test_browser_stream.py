@@ -23,10 +23,10 @@ def has_segment(school, show):
     return any((school.media.folder / "hls" / show["show_id"]).glob("*.m3u8"))
 
 
-def send_chunk(author, show, filming, take, piece, content=b"x", kind="video/webm;codecs=vp8,opus"):
+def send_chunk(author, show, browser_stream_id, take, chunk, content=b"x", kind="video/webm;codecs=vp8,opus"):
     path = f"/admin{show['path']}/live/browser-stream"
     return json.loads(
-        author.send(path, path, filming=filming, take=str(take), piece=str(piece), type=kind, bytes=content)
+        author.send(path, path, browser_stream_id=browser_stream_id, take=str(take), chunk=str(chunk), type=kind, bytes=content)
     )["answer"]
 
 
@@ -43,10 +43,10 @@ def test_repeated_missing_and_foreign_chunks(school, author):
     half = len(video) // 2
 
     def send_take():  # a machine that stands still for seconds loses a take, as it should
-        filming = str(uuid.uuid4())
+        browser_stream_id = str(uuid.uuid4())
         responses = [
-            send_chunk(author, show, filming, 0, *piece)
-            for piece in ((0, video[:half]), (0, video[:half]), (1, video[half:]))
+            send_chunk(author, show, browser_stream_id, 0, *chunk)
+            for chunk in ((0, video[:half]), (0, video[:half]), (1, video[half:]))
         ]
         # ffmpeg has only two seconds after the take's end, so the end waits for the segments.
         eventually(
@@ -55,21 +55,21 @@ def test_repeated_missing_and_foreign_chunks(school, author):
             lambda: has_segment(school, show)
             or school.world.sql(
                 "select 1 from stage.ingest_sessions where browser_stream_id = %s and (outcome is not null or last_chunk_at < now() - interval '10 s')",
-                filming,
+                browser_stream_id,
             ),
         )
-        responses.append(send_chunk(author, show, filming, 0, 2, b""))
+        responses.append(send_chunk(author, show, browser_stream_id, 0, 2, b""))
         return (
             has_segment(school, show)
             and responses[:2] == ["begun", "taken"]
             and set(responses[2:]) <= {"taken", "aired"}
-            and filming
+            and browser_stream_id
         )
 
-    filming = eventually(120, "a take with a repeated piece becomes segments", send_take)
+    browser_stream_id = eventually(120, "a take with a repeated piece becomes segments", send_take)
 
     assert send_chunk(author, show, other, 0, 0) == "begun", "the button of another page"
-    assert send_chunk(author, show, filming, 1, 0) == "replaced", "the first page's next take"
+    assert send_chunk(author, show, browser_stream_id, 1, 0) == "replaced", "the first page's next take"
     assert send_chunk(author, show, other, 0, 2) == "lost", "a gap"
     assert expect_rejection(send_chunk, author, show, other, 1, 0, kind="application/vnd.apple.mpegurl")
     assert school.world.sql(
@@ -83,14 +83,14 @@ def test_only_one_ffmpeg_runs_for_a_show(school, author):
     key = world.gateway("GET", f"/v1/streams/{show['show_id']}/key")["key"]
 
     def begin_take():
-        filming = str(uuid.uuid4())
-        send_chunk(author, show, filming, 0, 0)
+        browser_stream_id = str(uuid.uuid4())
+        send_chunk(author, show, browser_stream_id, 0, 0)
         eventually(
             120,
             "the take is claimed",
             lambda: world.sql(
                 "select 1 from stage.ingest_sessions where browser_stream_id = %s and claimed_since is not null",
-                filming,
+                browser_stream_id,
             ),
         )
 
@@ -124,5 +124,5 @@ def test_author_streams_from_the_browser(school):
     eventually(
         120,
         "the stream is away after the button",
-        lambda: world.gateway("GET", f"/v1/streams/{show['show_id']}")["state"] == "away",
+        lambda: world.gateway("GET", f"/v1/streams/{show['show_id']}")["state"] == "interrupted",
     )

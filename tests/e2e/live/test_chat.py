@@ -44,14 +44,14 @@ def wait_for_batch(reader, what, probe):
 
 def test_messages_and_reactions_arrive_once_in_batches(school, show, anna, host):
     reader = Reader(school, anna, show)
-    once = str(uuid.uuid4())
-    first = send_message(anna, show, "<b>Привет</b>", once)
-    assert send_message(anna, show, "<b>Привет</b>", once) == first and first["message"]["name"] == "Анна П.", first
+    idempotency_key = str(uuid.uuid4())
+    first = send_message(anna, show, "<b>Привет</b>", idempotency_key)
+    assert send_message(anna, show, "<b>Привет</b>", idempotency_key) == first and first["message"]["name"] == "Анна П.", first
     assert "error" in send_message(anna, show, " ") and "error" in send_message(anna, show, "я" * 301)
     assert send_message(host, show, "Начинаем")["message"].items() >= {"name": "Вера Иванова", "is_staff": True}.items()
     assert (
-        send_reactions(anna, show, once, heart="3")
-        == send_reactions(anna, show, once, heart="3")
+        send_reactions(anna, show, idempotency_key, heart="3")
+        == send_reactions(anna, show, idempotency_key, heart="3")
         == send_reactions(host, show, heart="1", clap="2")
         == {}
     )
@@ -181,12 +181,12 @@ def test_chat_by_the_api(school, show):
         r"cgk_[\w-]{20,}", person.send("/profile/api-keys", "/profile/api-keys", name="chat", **{"scope-me": "on"})
     )[0]
 
-    def call_api(method, path, body=None, once=None):
-        return call(school.world.gateway_url, method, f"/v1/me/streams/{show['show_id']}/{path}", body, key, once=once)
+    def call_api(method, path, body=None, idempotency_key=None):
+        return call(school.world.gateway_url, method, f"/v1/me/streams/{show['show_id']}/{path}", body, key, idempotency_key=idempotency_key)
 
-    response = call_api("POST", "messages", {"text": "Из программы"}, once="one")
+    response = call_api("POST", "messages", {"text": "Из программы"}, idempotency_key="one")
     assert (
-        response[0] == 201 and call_api("POST", "messages", {"text": "Из программы"}, once="one") == response
+        response[0] == 201 and call_api("POST", "messages", {"text": "Из программы"}, idempotency_key="one") == response
     ), response
     assert call_api("POST", "messages", {"text": "Я автор", "is_staff": True})[1]["field"] == "is_staff"
     assert call_api("POST", "reactions", {"laugh": 2})[0] == 204
@@ -209,13 +209,13 @@ def test_chat_in_the_studio_the_mini_app_and_without_javascript(school, show):
 
 def test_chat_closes_a_quarter_of_an_hour_after_the_stream(school, show, anna):
     go_live(school, show)
-    go_live(school, show, "over")
+    go_live(school, show, "ended")
     school.world.sql("update tickets.shows set recording_days = 0 where show_id = %s", show["show_id"])
     assert "message" in send_message(anna, show, "Спасибо!")
     wait_for_batch(
         Reader(school, anna, show),
         "the chat goes on after the end",
-        lambda r: r.batch["state"] == "over" and "Спасибо!" in r.texts(),
+        lambda r: r.batch["state"] == "ended" and "Спасибо!" in r.texts(),
     )
     school.world.sql(
         "update stage.streams set ended_at = now() - interval '16 minutes' where show_id = %s", show["show_id"]

@@ -35,7 +35,7 @@ def test_live_lesson_becomes_a_recording_of_its_course(school):
     assert rows_about(show, student.get("/dashboard")) == [("event", path)]
     go_live(school, show)
     assert rows_about(show, student.get("/dashboard")) == [("live", path)]
-    go_live(school, show, "over")
+    go_live(school, show, "ended")
     await_recording(school, show, state="failed")  # nothing was sent
     assert rows_about(show, student.get("/dashboard")) == []
 

@@ -102,7 +102,7 @@ def launch(school, publisher):
         pay(school, order)
     world.gateway("POST", f"/v1/orders/{kept}/refund", {"amount": "400", "reason": "a discount", "closes": False})
     world.gateway("POST", f"/v1/orders/{refunded}/refund", {"amount": "2000", "reason": "changed their mind"})
-    go_live(school, show, "over")
+    go_live(school, show, "ended")
     yield {"show": show, "post": post, "before": before, "kept": kept, "overview": f"/admin{show['path']}"}
     author.send(f"/admin/sales/products/{product}", f"/admin/sales/products/{product}/state", state="withdrawn")
 

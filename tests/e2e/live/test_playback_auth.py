@@ -194,7 +194,7 @@ def test_second_device_takes_over(g, anna, on_air):
 def test_each_ticket_serves_one_device(g, anna, on_air):
     """Boris transfers his ticket to Anna, who returns it."""
     boris = g.add_ticket_holder()
-    go_live(g.school, g.show, "away")  # a minute of the live video would use his ticket up
+    go_live(g.school, g.show, "interrupted")  # a minute of the live video would use his ticket up
     his = g.start_watching(boris)
     offer = create_transfer_link(boris, boris.tickets[0])
     anna.send(offer, offer)
@@ -209,8 +209,8 @@ def test_recording_expires_and_minutes_outlast_the_account(g, anna, on_air):
     viewer = g.start_watching(anna)
     g.change(anna, "counted_at = now() - interval '7 seconds'")
     assert g.stage_status(viewer) == 204
-    g.world.sql("update stage.streams set state = 'over' where show_id = %s", g.id)
-    for days, recording, verdict in ((6, 204, "watch"), (7, 403, "over")):
+    g.world.sql("update stage.streams set state = 'ended' where show_id = %s", g.id)
+    for days, recording, verdict in ((6, 204, "watch"), (7, 403, "ended")):
         g.world.sql(
             "update stage.streams set ended_at = now() - %s * interval '24 hours' where show_id = %s", days, g.id
         )

@@ -77,7 +77,7 @@ def test_page_of_a_cancelled_ended_or_missed_stream(school):
             for kind in show["ticket_types"]
         ]
 
-    assert [on_sale(state) for state in ("live", "over", "away", "waiting", "over")] == [
+    assert [on_sale(state) for state in ("live", "ended", "interrupted", "waiting", "ended")] == [
         [True, True],
         [True, False],
         [True, True],
@@ -98,12 +98,12 @@ def test_page_of_a_cancelled_ended_or_missed_stream(school):
 def test_guests_are_notified_again_when_a_postponed_stream_begins(school):
     show, guest = add_live_show(school, ticket_types=(("Эфир", "0", None),)), add_person(school)
     buy(school, guest, show)
-    for nth in (1, 2):
+    for ordinal in (1, 2):
         go_live(school, show)
         eventually(
             120,
-            f"the guest has notification {nth}",
-            lambda nth=nth: nth
+            f"the guest has notification {ordinal}",
+            lambda ordinal=ordinal: ordinal
             == sum(
                 reader == guest.id
                 for reader, _, _ in find_notifications(school.world, f"stream_began/{show['show_id']}%")

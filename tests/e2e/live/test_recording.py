@@ -93,13 +93,13 @@ def status_at_edge(school, show, token, file="index.m3u8"):
 
 
 def notified_users(school, show):
-    fact = f"recording/{recording_of(school, show)['version']}"
+    deduplication_key = f"recording/{recording_of(school, show)['version']}"
     eventually(
         120,
         "a holder is notified, and the staff last",
-        lambda: find_notifications(school.world, f"{fact}/staff") and find_notifications(school.world, fact),
+        lambda: find_notifications(school.world, f"{deduplication_key}/staff") and find_notifications(school.world, deduplication_key),
     )
-    return [reader for reader, _, _ in find_notifications(school.world, fact)]
+    return [reader for reader, _, _ in find_notifications(school.world, deduplication_key)]
 
 
 def assemble_recording(school, show, then):
@@ -111,7 +111,7 @@ def assemble_recording(school, show, then):
     write_segment(school, show, then + 20, 1, encode_video(("blue", 1), size="160x160", has_sound=False))
     write_segment(school, show, then + 30, 2, encode_video(("white", 2))[:-100])
     eventually(120, "the rehearsal's piece is deleted", lambda: len(segment_files(school, show)) == 4)
-    set_stream_state(school, show, "over", then + 40)
+    set_stream_state(school, show, "ended", then + 40)
     created = await_recording(school, show, state="ready")
     assert (created["seconds"], created["skipped"], created["encoded"]) == (7, 1, 1), created
     video = download(seller(school), show)
@@ -174,7 +174,7 @@ def reassemble_recording(school, show, then, scenes):
     )
     set_stream_state(school, show, "live", then + 50)
     write_segment(school, show, then + 50, 1, encode_video(("lime", 1)))
-    go_live(school, show, "over")
+    go_live(school, show, "ended")
     await_recording(school, show, state="ready", seconds=8)
     assert scenes_of(download(seller(school), show)) == [*scenes, ("lime", 10)]
 
@@ -256,7 +256,7 @@ def record(school, segments):
     set_stream_state(school, show, "live", then)
     for number, content in enumerate(segments):
         write_segment(school, show, then + 20 * number, 10, content)
-    set_stream_state(school, show, "over", then + 60)
+    set_stream_state(school, show, "ended", then + 60)
     return show
 
 

@@ -24,7 +24,7 @@ def post_order(person, product, payment_method, **fields):
     csrf = re.search(r'name="csrf" value="([^"]+)"', person.get("/profile"))[1]
     page = person.get(
         f"/shop/{product}/order",
-        {"csrf": csrf, "once": str(uuid.uuid4()), "payment_method": payment_method, "email": person.email, **fields},
+        {"csrf": csrf, "idempotency_key": str(uuid.uuid4()), "payment_method": payment_method, "email": person.email, **fields},
     )
     return (re.search(r"/purchases/([0-9a-f-]{36})", page) or [None, None])[1]
 
@@ -354,7 +354,7 @@ def refund_and_check_totals(e, anna, boris, by_card):
     )
 
     go_live(e.school, e.show)
-    go_live(e.school, e.show, "over")
+    go_live(e.school, e.show, "ended")
     world.gateway("PATCH", e.api, {"product_id": e.product})
     assert "data-price>990,50" in boris.get(e.page)
 

@@ -142,16 +142,16 @@ def test_state_follows_the_schedule(school):
     assert "Пора начинать" in school.seller.get(studio.page)
     assert studio.run_action("start")["state"] == "live" and "Пора начинать" not in school.seller.get(studio.page)
     url = ingest_url(school, show)
-    assert [after(-60, "away", 20), after(-20, since=40), after(-60, since=40)] == ["away", "away", "over"]
+    assert [after(-60, "interrupted", 20), after(-20, since=40), after(-60, since=40)] == ["interrupted", "interrupted", "ended"]
     assert not accepts_stream(school, url) and world.gateway("GET", f"{studio.api}/key")["key"] is None
-    assert studio.run_action("reopen")["state"] == "away" and not accepts_stream(school, url)
+    assert studio.run_action("reopen")["state"] == "interrupted" and not accepts_stream(school, url)
     assert after(24 * 60) == "waiting"  # postponed
     assert after(-9 * 60) == "waiting" and world.gateway("GET", f"{studio.api}/key")["key"] is None
-    assert studio.run_action("end")["state"] == "over" and studio.run_action("reopen", 409)
+    assert studio.run_action("end")["state"] == "ended" and studio.run_action("reopen", 409)
     assert after(48 * 60) == "waiting"
     url = ingest_url(school, show)
     world.sql("update tickets.shows set state = 'cancelled' where show_id = %s", studio.id)
-    assert studio.status()["state"] == "over" and not accepts_stream(school, url) and studio.run_action("reopen", 409)
+    assert studio.status()["state"] == "ended" and not accepts_stream(school, url) and studio.run_action("reopen", 409)
 
 
 def test_author_rehearses_goes_live_and_ends_the_stream(school, studio, address, encoder):
@@ -186,15 +186,15 @@ def test_author_rehearses_goes_live_and_ends_the_stream(school, studio, address,
         120,
         "the author is notified of the absence",
         lambda: world.sql(
-            "select 1 from telegram.notification_requests n join accounts.users u on u.id = n.user_id where fact like %s and u.email = %s",
-            f"%stream-away/{studio.id}/%",
+            "select 1 from telegram.notification_requests n join accounts.users u on u.id = n.user_id where deduplication_key like %s and u.email = %s",
+            f"%stream-interrupted/{studio.id}/%",
             box_office.SELLER,
         ),
     )
     studio.run_action("end")
     eventually(
         120,
-        "the deeds are in the audit log",
+        "the actions_taken are in the audit log",
         lambda: world.sql(
             "select 1 from accounts.audit_log where target like %s having count(distinct what) = 4",
             f"%/stream/{studio.id}",

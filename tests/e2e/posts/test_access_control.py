@@ -365,7 +365,7 @@ def test_former_administrator_keeps_no_hold_on_the_channel(school, author, rival
     post = add_post(school, [channel], show, send_at=in_hours(30))
     tg.remove_bot(school, chat)
     tg.set_rights(school, chat, by=rival.phone)
-    known(chat, "held_rights is not null")
+    known(chat, "admin_rights is not null")
     world.sql("update posts.posts set send_at = now() where post_id = %s", post["post_id"])
     wait_for_outcome(school, post["post_id"], state="refused")
     assert "Taken" in rival.get("/admin/channels")

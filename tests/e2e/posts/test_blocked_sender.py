@@ -12,14 +12,14 @@ def test_holder_of_a_given_ticket_hears_nothing_after_a_block(school):
     for person in (blocker, buyer):
         world.sql("insert into accounts.blocked_senders values (%s, %s)", person.id, f"course/{COURSE}")
 
-    def outcome(person, fact):
+    def outcome(person, deduplication_key):
         query = """select coalesce(dropped, case when token is null then 'sent' else 'sent with a block button' end)
-            from telegram.notification_requests left join telegram.unsolicited_notifications using (user_id, fact)
-            where user_id = %s and fact like %s and num_nonnulls(dropped, notification_id) > 0"""
-        return eventually(120, f"the bot has handled {fact}", lambda: world.sql(query, person.id, fact))[0][0]
+            from telegram.notification_requests left join telegram.unsolicited_notifications using (user_id, deduplication_key)
+            where user_id = %s and deduplication_key like %s and num_nonnulls(dropped, notification_id) > 0"""
+        return eventually(120, f"the bot has handled {deduplication_key}", lambda: world.sql(query, person.id, deduplication_key))[0][0]
 
-    def check(fact):
-        assert [outcome(person, fact) for person in people] == [
+    def check(deduplication_key):
+        assert [outcome(person, deduplication_key) for person in people] == [
             "recipient blocked the sender",
             "sent with a block button",
             "sent",

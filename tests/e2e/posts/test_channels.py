@@ -306,7 +306,7 @@ def test_sales_stop_when_the_bot_is_removed_or_the_owner_changes(school, author,
     )
 
     tg.set_rights(school, chat, by=rival.phone)
-    stored_channel(world, chat, "held_rights is not null")
+    stored_channel(world, chat, "admin_rights is not null")
     assert not works() and "may have a new owner" in author.get(path) and "Buyers" not in rival.get(path)
     assert "has buyers in another course" in expect_rejection(lambda: rival.send(path, path))
     tg.remove_bot(school, chat)
@@ -319,7 +319,7 @@ def test_sales_stop_when_the_bot_is_removed_or_the_owner_changes(school, author,
     assert access_reasons(world, channel, buyer.id) == set()
     tg.remove_bot(school, chat)
     tg.set_rights(school, chat, by=rival.phone)
-    stored_channel(world, chat, "held_rights is not null")
+    stored_channel(world, chat, "admin_rights is not null")
     assert "new-product?item" in rival.send(path, path)
     assert stored_channel(world, chat, f"course_id = {OTHER_COURSE}") != channel and " 404 " in expect_rejection(
         lambda: author.get(path)

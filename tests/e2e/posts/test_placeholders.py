@@ -87,7 +87,7 @@ def brightness(school, name, jpeg):
 def test_facts_of_a_product_and_a_course(school):
     world, product_id = school.world, str(uuid.uuid4())
     ((seller_id,),) = world.sql("select seller_id::text from billing.seller_courses where course_id = %s", COURSE)
-    ((lessons,),) = world.sql("select count(*) from learning.v_structure where course_id = %s and not vanished", COURSE)
+    ((lessons,),) = world.sql("select count(*) from learning.v_structure where course_id = %s and not is_removed", COURSE)
 
     def sell(**changes):
         world.gateway(
@@ -167,7 +167,7 @@ def test_facts_and_poster_of_a_show(school):
         ends_at=f"{YEAR}-03-05T18:00:00Z",
     )
     post = draft(
-        school, "show", show["show_id"], "date time place price seats_left", channel_ids=[connect_channel(school)[1]]
+        school, "show", show["show_id"], "date time venue price seats_left", channel_ids=[connect_channel(school)[1]]
     )
     expected = [LONG_TITLE, f"5 марта {YEAR}", "19:00 (Москва, UTC+3)", "Москва, Тверская, 7"]
     assert lines_of(school, post) == [*expected, "От 500 ₽", "Осталось 5 мест"], "a show whose kinds share five places"

@@ -62,8 +62,8 @@ class Case:
         self.assert_notified(f"post_waits/{self.post}/%")
         assert not self.messages()
 
-    def assert_notified(self, fact):
-        eventually(240, f"the notification {fact}", lambda: find_notifications(self.world, fact))
+    def assert_notified(self, deduplication_key):
+        eventually(240, f"the notification {deduplication_key}", lambda: find_notifications(self.world, deduplication_key))
 
     def messages(self):
         return posts_in(self.school, self.chat)
@@ -255,7 +255,7 @@ DISCONNECTIONS = {
         "channel_gone",
     ),
     "other_owner": (
-        lambda c: c.world.sql("update telegram.channels set held_rights = '{}' where channel_id = %s", c.channel),
+        lambda c: c.world.sql("update telegram.channels set admin_rights = '{}' where channel_id = %s", c.channel),
         "chat not found",
     ),
 }
@@ -508,10 +508,10 @@ def lost_plain_post_is_found(c):
 def first_post_is_unconfirmed(c):
     yield
     yield from drop_response(c)
-    c.has(state="unconfirmed", decisions=["is_there", "retry"])
+    c.has(state="unconfirmed", decisions=["mark_published", "retry"])
     c.assert_notified(f"post_unconfirmed/{c.post}/%")
     assert "Пост есть в канале?" in c.page() and c.is_in_today("post_unconfirmed")
-    c.press("is_there")
+    c.press("mark_published")
     c.has(state="sent", reason="unknown_message")
     assert len(c.messages()) == 1 and not c.is_in_today("post_unconfirmed")
 

@@ -15,7 +15,7 @@ def add_attempts(school, exam_id, count):
             with s as (insert into rewards.exam_attempts (attempt_id, exam_id, user_id, questions, pass_percent, ends_at, submitted_at, correct_count, is_passed)
               select gen_random_uuid(), exam_id, %s, jsonb_agg(to_jsonb(q)), 70, now(), now(), 3, false
               from rewards.questions q where exam_id = %s and kind = 'one' group by exam_id returning attempt_id, questions)
-            insert into rewards.answers (attempt_id, nth, question_id, given, is_correct)
+            insert into rewards.answers (attempt_id, ordinal, question_id, given, is_correct)
             select attempt_id, n - 1, (q ->> 'question_id')::uuid, '[0]', (q #>> '{options,0,is_correct}')::boolean
             from s, jsonb_array_elements(questions) with ordinality as drawn (q, n)""",
             student["id"],

@@ -131,7 +131,7 @@ def test_scanner_link_finds_names_and_undoes_only_its_own_check_ins(school):
         {**manual, "scan_id": own, "is_undone": True},
         {**manual, "scan_id": str(uuid.uuid4())},
         {**manual, "scan_id": str(uuid.uuid4()), "number": number + 1000},
-    ) == ["undone", "double", "unknown"]
+    ) == ["undone", "duplicate", "unknown"]
     assert "Прошли 0 из 1" in helper.get(front, {"csrf": "", "once": own, "number": number, "undo": "yes"})
     assert upload_scans(world, front, {**manual, "scan_id": own, "is_admitted": True}) == ["undone"]
 

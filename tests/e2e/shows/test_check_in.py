@@ -74,7 +74,7 @@ def earlier_check_ins(school, show, codes):
     world = school.world
     front, yard = (add_entrance(world, show, title) for title in ("Главный вход", "Двор"))
     assert upload_scans(world, front, scan(codes["slow"]), scan(codes["twice"])) == ["in", "in"]
-    assert upload_scans(world, yard, scan(codes["twice"])) == ["double"]
+    assert upload_scans(world, yard, scan(codes["twice"])) == ["duplicate"]
 
 
 def test_two_phones_scan_online_and_offline(school, show, codes):
@@ -131,7 +131,7 @@ def test_check_in_without_javascript(school, link, codes, earlier_check_ins):
         page = helper.get(link, form)
         assert 'data-verdict="in"' in page and "Борис Орлов" in page and "Прошли 3 из 6" in page, page
     page = helper.send(link, link, code=code)
-    assert 'data-verdict="double"' in page and re.search(r"\d\d:\d\d · Касса", page), page
+    assert 'data-verdict="duplicate"' in page and re.search(r"\d\d:\d\d · Касса", page), page
     assert 'data-verdict="garbage"' in helper.send(link, link, code="https://example.org/menu")
 
 
@@ -177,7 +177,7 @@ def test_scanner_link_is_limited_in_what_it_sends_and_reads(school, show, link, 
     )
     assert upload_scans(world, "/entrance/unknown", scan(codes["slow"])) == 404 and stored() == before
     assert (
-        upload_scans(world, link, *[scan(codes["slow"], False) for _ in range(200)]) == ["double"] * 200
+        upload_scans(world, link, *[scan(codes["slow"], False) for _ in range(200)]) == ["duplicate"] * 200
         and stored() == before + 10
     )
 
@@ -185,7 +185,7 @@ def test_scanner_link_is_limited_in_what_it_sends_and_reads(school, show, link, 
     scans = [scan(fresh) for _ in range(8)]
     with concurrent.futures.ThreadPoolExecutor(8) as phones:
         verdicts = [one for one, in phones.map(lambda one: upload_scans(world, link, one), scans)]
-    assert sorted(verdicts) == ["double"] * 7 + ["in"], verdicts
+    assert sorted(verdicts) == ["duplicate"] * 7 + ["in"], verdicts
     assert (
         upload_scans(world, link, *[{**one, "is_admitted": False} for one in scans]) == verdicts
         and stored() == before + 18
@@ -218,7 +218,7 @@ def test_scanned_ticket_is_valid_again_when_the_show_is_postponed(school):
     link, (code,) = add_entrance(world, show, "Вход"), buy_ticket_codes(school, show, 1)
     assert upload_scans(world, link, scan(code)) == ["in"]
     show = update_show(school, show, starts_at=in_hours(3), ends_at=in_hours(5))
-    assert upload_scans(world, link, scan(code, False)) == ["double"], "an hour later is the same evening"
+    assert upload_scans(world, link, scan(code, False)) == ["duplicate"], "an hour later is the same evening"
     show = update_show(school, show, starts_at=in_hours(7 * 24), ends_at=in_hours(7 * 24 + 2))
     update_show(school, show, starts_at=in_hours(2), ends_at=in_hours(4))  # the new day has come
     assert upload_scans(world, link, scan(code)) == ["in"]
@@ -230,7 +230,7 @@ def test_ticket_admits_on_each_day_of_a_show(school):
     zone = f"Etc/GMT{datetime.datetime.now(datetime.timezone.utc).hour - 12:+d}"  # it is noon there
     update_show(school, show, starts_at=in_hours(-25), ends_at=in_hours(2), time_zone=zone)
     assert upload_scans(world, link, scan(code, at=in_hours(-24)), scan(absent_today, at=in_hours(-24))) == ["in"] * 2
-    assert upload_scans(world, link, scan(code), scan(code)) == ["in", "double"]
+    assert upload_scans(world, link, scan(code), scan(code)) == ["in", "duplicate"]
     listed = call(world.gateway_url, "GET", f"{link}/list")[1]
     ((number, entered_at, _),), (midnight,) = listed["entries"], listed["day_starts"]
     assert number == ticket_number(code) and 12 <= (entered_at - midnight) / 3600 < 14

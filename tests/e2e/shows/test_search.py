@@ -19,7 +19,7 @@ def sale(school):
         "select order_id::text, number from billing.orders where user_id = %s", buyer.id
     )
     ((ticket,),) = school.world.sql(
-        "update tickets.tickets set holder_name = 'Ярополк Жуковский' where order_id = %s and nth = 2 returning number",
+        "update tickets.tickets set holder_name = 'Ярополк Жуковский' where order_id = %s and ordinal = 2 returning number",
         order,
     )
     return types.SimpleNamespace(

@@ -38,7 +38,7 @@ def notifications(world, show):
     """(account, sequence) of each notification about the show that has reached the bot."""
     return sorted(
         world.sql(
-            "select user_id::text, split_part(fact, '/', 3)::int from telegram.notification_requests where fact like %s",
+            "select user_id::text, split_part(deduplication_key, '/', 3)::int from telegram.notification_requests where deduplication_key like %s",
             f"show/{show['show_id']}/%",
         )
     )

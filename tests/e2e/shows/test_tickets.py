@@ -269,9 +269,9 @@ def test_only_a_stolen_signing_key_changes_the_codes(school):
     show = add_show(school, ticket_types=(("Вход", "0", None),))
     (ticket,) = buy(school, anna, show)
     (old,) = codes_of(anna)
-    world.gateway("POST", "/v1/ticket-keys", {"stolen": False})
+    world.gateway("POST", "/v1/ticket-keys", {"is_compromised": False})
     assert codes_of(anna) == {old}
-    number = world.gateway("POST", "/v1/ticket-keys", {"stolen": True})["number"]
+    number = world.gateway("POST", "/v1/ticket-keys", {"is_compromised": True})["number"]
     (new,) = codes_of(anna)
     assert decode_ticket_code(world, new) == (
         number,

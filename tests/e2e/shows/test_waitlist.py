@@ -31,7 +31,7 @@ def assert_notified(world, person, what):
         120,
         f"the person is notified: {what}",
         lambda: world.sql(
-            "select 1 from telegram.notification_requests where user_id = %s and fact like %s",
+            "select 1 from telegram.notification_requests where user_id = %s and deduplication_key like %s",
             person.id,
             f"%waiting/%/{what}",
         ),
@@ -137,7 +137,7 @@ def test_staff_read_analytics_and_attendees(school, sold_show):
         ("tg", 2, "1000.00", "0.00"),
         ("vk", 2, "1000.00", "100.00"),
     ], numbers
-    assert (numbers["came"], sum(day["capacity"] for day in numbers["days"]), numbers["totals"][0]["paid"]) == (
+    assert (numbers["checked_in"], sum(day["capacity"] for day in numbers["days"]), numbers["totals"][0]["paid"]) == (
         1,
         4,
         "2000.00",

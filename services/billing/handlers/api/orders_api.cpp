@@ -134,7 +134,7 @@ async::task<http::response> refund_order_route(const context& ctx, http::request
     site::body_reader body(request);
     const auto quantity = body.optional_integer("unit_count", 1, max_order_quantity);
     const auto amount = quantity ? body.optional_text("amount").value_or("") : body.text("amount");
-    const auto closes = body.optional_flag("closes");
+    const auto closes = body.optional_flag("revokes_access");
     const auto reason = validate_form_line(body.reason(), "reason", 500);
     body.reject_unread_fields();
     if (quantity && (closes || !amount.empty()))

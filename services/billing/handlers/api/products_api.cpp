@@ -32,8 +32,8 @@ product parse_product_body(site::body_reader& body)
     out.term = *t;
     out.days = body.optional_integer("days", 0, 3650).value_or(0);
     out.until = body.optional_text("until", site::validate_time);
-    if (const auto opens = body.optional_text("opens"))
-        out.opens = validate_unlock_mode(*opens, "opens");
+    if (const auto opens = body.optional_text("unlock_mode"))
+        out.opens = validate_unlock_mode(*opens, "unlock_mode");
     out.capacity = body.optional_integer("capacity", 0, max_product_capacity);
     out.shares_capacity_with = body.optional_text("shares_capacity_with", site::validate_uuid);
     out.state = body.optional_text("state").value_or("draft");

@@ -9,7 +9,7 @@ nlohmann::json json_of(const product& p)
 {
     auto out = site::json_of(p);
     out.update({{"term", json_of(p.term)}, {"days", json_or_null(p.days)}, {"prices", json_of(p.prices)}});
-    out["opens"] = std::string(to_string(p.opens));
+    out["unlock_mode"] = std::string(to_string(p.opens));
     out["contents"] = nlohmann::json::array();
     for (const auto& c : p.contents)
         out["contents"].push_back({{"course_id", c.course_id}, {"module_id", json_or_null(c.module_id)},
@@ -31,7 +31,7 @@ nlohmann::json json_of(const order& o)
         {"title", o.title}, {"total", json_of(o.total)}, {"code", json_or_null(o.code)},
         {"state", json_of(o.state)}, {"is_complimentary", o.is_complimentary}, {"is_test", o.is_test},
         {"created_at", json_of(o.created_at)}, {"paid_at", json_of(o.paid_at)},
-        {"ends_at", json_of(o.ends_at)}, {"opens", std::string(to_string(o.opens))}, {"quantity", o.quantity},
+        {"ends_at", json_of(o.ends_at)}, {"unlock_mode", std::string(to_string(o.opens))}, {"quantity", o.quantity},
         {"returned", o.returned}, {"tracking_tag", json_or_null(o.tracking_tag)}};
 }
 

@@ -262,9 +262,9 @@ money parse_custom_amount(db::transaction& tx, const base::uuid& seller_id, cons
         all.max_amount.parts = std::max(all.max_amount.parts, limits.max_amount.parts);
     }
     if (amount.parts < all.min_amount.parts || amount.parts > all.max_amount.parts)
-        throw site::validation_error("amount", say("Enter an amount from {least} to {most}."),
+        throw site::validation_error("amount", say("Enter an amount from {least} to {max}."),
             {{"least", format_money(all.min_amount, who.language)},
-                {"most", format_money(all.max_amount, who.language)}});
+                {"max", format_money(all.max_amount, who.language)}});
     return amount;
 }
 
@@ -492,7 +492,7 @@ nlohmann::json product_page_data(const context& ctx, const site::page_translator
         {"once", base::to_string(base::new_uuid())}, {"in_app", is_in_mini_app(who)}};
     if (v.what.unlocks_lessons())
         data["to_videos"] = path_to_videos(v.what);
-    data["opens"] = to_string(v.what.opens);
+    data["unlock_mode"] = to_string(v.what.opens);
     data["unlock_description"] = unlock_mode_text(tr, v.what.opens);
     data["adds_nothing"] = v.gain.adds_nothing;
     if (!v.renewal_start || v.gain.adds_nothing) // a renewal says until when it lasts

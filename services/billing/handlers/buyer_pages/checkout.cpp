@@ -162,7 +162,7 @@ async::task<http::response> handle_checkout(const context& ctx, http::request& r
     const auto option = f.text_if_sent("payment_method"); // nothing: the buyer wants to see the price first
     const auto once = option ? f.text("once") : f.text_or("once", "");
     const auto opens = f.text_if_sent(
-        "opens"); // the unlock mode that the page showed; nothing: a page from the previous version
+        "unlock_mode"); // the unlock mode that the page showed; nothing: a page from the previous version
     checkout_fields entered;
     entered.email = f.text_or("email", "");
     entered.code = f.text_or("code", "");
@@ -206,7 +206,7 @@ async::task<http::response> handle_checkout(const context& ctx, http::request& r
         if (placed.refusal)
             return;
         if (opens && *opens != to_string(placed.order.opens)) // the rollback takes the order back
-            throw validation_error("opens",
+            throw validation_error("unlock_mode",
                 texts::say("The seller has changed how videos unlock. Review the new terms before you buy."));
         if (entered.full_name)
             save_attendee_name(tx, who, *entered.full_name, placed.order.is_free());
@@ -291,9 +291,9 @@ async::task<http::response> buy_product_route(const context& ctx, http::request&
         throw site::invalid("payment_method", "A payment method is required unless the price is 0.");
     params.quantity = body.optional_integer("quantity", 1, max_order_quantity).value_or(1);
     params.tracking_tag = site::normalize_source_tag(body.optional_text("from").value_or(""));
-    const auto opens = body.optional_text("opens");
+    const auto opens = body.optional_text("unlock_mode");
     if (opens && !parse_unlock_mode(*opens))
-        throw site::invalid("opens", "Must be one of no_videos, at_once, on_progress, mixed.");
+        throw site::invalid("unlock_mode", "Must be one of no_videos, immediate, on_progress, mixed.");
     const bool renews = body.optional_flag("renews").value_or(false);
     body.reject_unread_fields();
     if (renews) {
@@ -315,7 +315,7 @@ async::task<http::response> buy_product_route(const context& ctx, http::request&
         if (!out.refusal && opens &&
             *opens != to_string(out.order.opens)) // the rollback takes the order back
             throw site::request_error(site::error_kind::conflict, "unlock_mode_changed",
-                "The seller has changed how videos unlock.", "opens");
+                "The seller has changed how videos unlock.", "unlock_mode");
         return out;
     };
     const auto placed = co_await ctx.db.transact(place);

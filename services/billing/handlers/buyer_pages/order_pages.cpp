@@ -413,7 +413,7 @@ nlohmann::json purchase_page_data(const site::page_translator& tr, const purchas
     data["came"] = v.came == checkout_return::cancelled ? "cancelled"
                    : v.came == checkout_return::back    ? "back"
                                                         : "";
-    data["no_way"] = can_pay && data["first"].empty();
+    data["no_payment_method"] = can_pay && data["first"].empty();
     data["has_others"] = !options.empty();
     data["others"] = std::move(options);
     if (v.has_open_amount())
@@ -546,7 +546,7 @@ async::task<http::response> purchase_page(const context& ctx, http::request& req
     data["in_app"] = is_in_mini_app(who);
     if (is_in_mini_app(who) && view.order.total.currency != currency::stars && view.left.parts > 0) {
         data["on_site"] = ctx.site_url + path_of_purchase(order_id); // Telegram allows only Stars in the app
-        for (const auto* method : {"pay_url", "no_way"})
+        for (const auto* method : {"pay_url", "no_payment_method"})
             data.erase(method);
     }
     co_return to_response(ctx.pages.render_content("purchase", data, reader_of(who)));

@@ -230,7 +230,7 @@ void add_waitlist_offer(
             {{"by", tr.format_event_time(o.expires_at)}});
     }
     if (o.total.parts == 0)
-        for (const auto* about_paying : {"first", "no_way", "has_others"})
+        for (const auto* about_paying : {"first", "no_payment_method", "has_others"})
             data.erase(about_paying);
 }
 

@@ -71,7 +71,7 @@ async::task<http::response> handle_refund_order(
     auto f = site::submitted_form(request);
     const auto call = site::form_idempotency_key(who, request, f);
     const auto amount = f.text_or("amount", "0");
-    const bool closes = f.text_or("closes", "") == "on";
+    const bool closes = f.text_or("revokes_access", "") == "on";
     const auto reason = f.text("reason");
     const auto returned = f.text_if_sent("returned");
     f.reject_unread_fields();

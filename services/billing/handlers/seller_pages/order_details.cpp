@@ -172,7 +172,7 @@ struct order_presenter : shop_translator
             if (r.state == refund_state::stuck)
                 out.push_back({{"refund_id", base::to_string(r.refund_id)}, {"total", money_text(r.amount)},
                     {"payment_method", provider_label(r.provider)},
-                    {"detail", r.detail == "by_hand" ? std::string() : r.detail}});
+                    {"detail", r.detail == "manual" ? std::string() : r.detail}});
         return out;
     }
 
@@ -192,7 +192,7 @@ struct order_presenter : shop_translator
             {"total", money_text(r.amount)}, {"day", r.happens_at ? format_day(*r.happens_at) : ""}};
         if (r.state == "issued")
             return text(say("YooKassa issued the final receipt for {total}."), values);
-        if (r.state == "by_hand")
+        if (r.state == "manual")
             return text(say("Issue the final receipt for the prepayment of {total}."), values);
         if (!r.happens_at)
             return text(

@@ -23,15 +23,15 @@ std::string discrepancy_text(const shop_translator& tr, const discrepancy& x)
         {"provider", tr.provider_label(x.provider)}, {"ours", x.ours ? tr.money_text(*x.ours) : "–"},
         {"theirs", x.theirs ? tr.money_text(*x.theirs) : "–"}};
     switch (x.kind) {
-    case discrepancy_kind::other_amount:
+    case discrepancy_kind::amount_mismatch:
         return tr.text(say("Order {number}: {ours} was billed, but {theirs} was paid"), with);
-    case discrepancy_kind::other_order:
+    case discrepancy_kind::order_mismatch:
         return tr.text(say("A payment of {theirs} belongs to a different order, not order {number}"), with);
     case discrepancy_kind::unknown:
         return tr.text(say("A payment of {theirs} for order {number} is not recorded here"), with);
     case discrepancy_kind::not_paid:
         return tr.text(say("Order {number} is marked as paid here, but not in {provider}"), with);
-    case discrepancy_kind::refunded_there:
+    case discrepancy_kind::refunded_at_provider:
         return tr.text(say("{theirs} for order {number} was refunded directly in {provider}"), with);
     }
     return {};

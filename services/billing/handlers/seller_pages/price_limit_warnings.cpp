@@ -11,9 +11,9 @@ std::string format_payment_limits(const shop_translator& tr, std::string_view pr
     const auto l = payment_limits_of(provider, c);
     if (!l)
         return {};
-    return tr.text(texts::say("{provider} accepts amounts from {least} to {most}."),
+    return tr.text(texts::say("{provider} accepts amounts from {least} to {max}."),
         {{"provider", tr.provider_label(provider)}, {"least", tr.money_text(l->min_amount)},
-            {"most", tr.money_text(l->max_amount)}});
+            {"max", tr.money_text(l->max_amount)}});
 }
 
 std::vector<std::string> price_limit_warnings(const shop_translator& tr,
@@ -50,9 +50,9 @@ std::string format_stock_level(const shop_translator& tr, const std::optional<st
     if (!stock)
         return {};
     return tr.text(stock->held == 0
-                       ? texts::say("Seats taken: {taken} of {most}")
-                       : texts::say("Seats taken: {taken} of {most}, including {held} awaiting payment"),
-        {{"taken", std::to_string(stock->taken)}, {"most", std::to_string(stock->max_count)},
+                       ? texts::say("Seats taken: {taken} of {max}")
+                       : texts::say("Seats taken: {taken} of {max}, including {held} awaiting payment"),
+        {{"taken", std::to_string(stock->taken)}, {"max", std::to_string(stock->max_count)},
             {"held", std::to_string(stock->held)}});
 }
 

@@ -78,7 +78,7 @@ product_fields read_product_fields(site::form& f)
         if (auto price = f.text_or(("price-" + std::string(to_string(c))).c_str(), ""); !price.empty())
             out.prices[c] = std::move(price);
     out.opening = f.text_or("opening", "");
-    const auto opens = f.checked_boxes("opens-");
+    const auto opens = f.checked_boxes("unlock_mode-");
     out.opens = {opens.begin(), opens.end()};
     return out;
 }
@@ -89,7 +89,7 @@ product_fields to_form_fields(const product& p, const site::reader& seen_by)
     out.title = p.title;
     out.description = p.description;
     out.term = to_string(p.term);
-    out.opening = requires_passed_lessons(p.opens) ? "on_progress" : "at_once";
+    out.opening = requires_passed_lessons(p.opens) ? "on_progress" : "immediate";
     out.days = p.days == 0 ? "" : std::to_string(p.days);
     if (p.until)
         out.until = site::format_iso_date(texts::within_last_day(*p.until), seen_by);
@@ -292,7 +292,7 @@ void add_capacity_fields(
     nlohmann::json& data, const shop_translator& tr, const product_form& f, const product_fields& entered)
 {
     data["level"] = format_stock_level(tr, f.stock);
-    data["shows_places"] = !entered.capacity.empty() || !entered.shares_capacity_with.empty();
+    data["shows_ranks"] = !entered.capacity.empty() || !entered.shares_capacity_with.empty();
     data["can_share"] = !f.with_capacity.empty();
     for (const auto& p : f.with_capacity) {
         const auto id = base::to_string(p.product_id);
@@ -348,11 +348,11 @@ async::task<http::response> render_product_form(const context& ctx, const visito
     data["is_owner"] = f.shops.is_owner();
     data["shop_name"] = f.shops.current().name;
     add_form_error(data, error,
-        {"title", "contents", "prices", "days", "until", "description", "opens", "capacity",
+        {"title", "contents", "prices", "days", "until", "description", "unlock_mode", "capacity",
             "shares_capacity_with"});
     data["can_pass"] = std::ranges::any_of(f.shops.current().courses,
         [](const sold_course& c) { return c.purchase_required_since.has_value(); });
-    for (const auto o : {unlock_mode::at_once, unlock_mode::on_progress})
+    for (const auto o : {unlock_mode::immediate, unlock_mode::on_progress})
         data["openings"].push_back({{"value", std::string(to_string(o))}, {"text", unlock_mode_text(tr, o)},
             {"chosen", (entered.opening == "on_progress") == requires_passed_lessons(o)}});
     data["heading"] = f.saved ? f.saved->title : tr.text(say("New product"));

@@ -88,8 +88,8 @@ std::string format_discount(const shop_translator& tr, const promo_code& c)
 
 std::string format_code_usage(const shop_translator& tr, const promo_code& c)
 {
-    return c.max_redemptions ? tr.text(say("uses: {taken} of {most}"),
-                                   {{"taken", tr.number(c.taken)}, {"most", tr.number(*c.max_redemptions)}})
+    return c.max_redemptions ? tr.text(say("uses: {taken} of {max}"),
+                                   {{"taken", tr.number(c.taken)}, {"max", tr.number(*c.max_redemptions)}})
                              : tr.text(say("uses: {taken}"), {{"taken", tr.number(c.taken)}});
 }
 

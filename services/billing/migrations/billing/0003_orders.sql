@@ -30,7 +30,7 @@ create table orders (
     ends_at timestamptz, -- null: never
     reminded boolean not null default false, -- the expiry reminder was sent
     -- with on_progress_courses: what product_unlock_mode() said when the order was placed
-    opens text not null default 'no_videos' check (opens in ('no_videos', 'at_once', 'on_progress', 'mixed')),
+    unlock_mode text not null default 'no_videos' check (unlock_mode in ('no_videos', 'immediate', 'on_progress', 'mixed')),
     on_progress_courses bigint[] not null default '{}',
     ordinal bigint generated always as identity unique, -- across all sellers: the ledger check iterates by it
     counted_from timestamptz, -- when the first of these months began; null: at begins_at
@@ -70,7 +70,7 @@ create index orders_given on orders (seller_id, created_at) where given_by is no
 create unique index orders_by_seller on orders (seller_id, number desc);
 create index orders_with_consent on orders (user_id) where offers_consent is not null;
 create index orders_by_payment on orders (paid_at) where paid_at is not null;
-create index orders_with_seats on orders (product_id) include (user_id, state, opens, quantity, returned)
+create index orders_with_seats on orders (product_id) include (user_id, state, unlock_mode, quantity, returned)
     where state in ('open', 'paid') and not has_released_seat;
 create index orders_to_release_seat on orders (ends_at)
     where state = 'paid' and ends_at is not null and not has_released_seat;

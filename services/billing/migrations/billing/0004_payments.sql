@@ -118,7 +118,7 @@ create index disputes_by_payment on disputes (payment_id);
 -- Discrepancies between a provider's records and ours, which staff resolve.
 create table discrepancies (
     discrepancy_id uuid primary key,
-    kind text not null check (kind in ('other_amount', 'other_order', 'unknown', 'not_paid', 'refunded_there')),
+    kind text not null check (kind in ('amount_mismatch', 'order_mismatch', 'unknown', 'not_paid', 'refunded_at_provider')),
     account_id uuid not null references provider_accounts,
     object_id text not null,
     payment_id uuid references payments,
@@ -159,12 +159,12 @@ create table refund_requests (
     answer text not null default '' -- why the seller declined
 );
 
--- One row for each prepayment that has arrived. `not_needed`: everything was refunded before the event. `by_hand`: the
+-- One row for each prepayment that has arrived. `not_needed`: everything was refunded before the event. `manual`: the
 -- provider makes no receipts, or has rejected this receipt, so the seller issues it.
 create table final_receipts (
     payment_id uuid primary key references payments on delete cascade, -- also the key of the call to the provider
     product_id uuid not null references products,
-    state text not null default 'waiting' check (state in ('waiting', 'due', 'issued', 'by_hand', 'not_needed')),
+    state text not null default 'waiting' check (state in ('waiting', 'due', 'issued', 'manual', 'not_needed')),
     amount bigint, -- what was left of the payment on the day; null while it waits
     earlier_refunds uuid[] not null default '{}', -- which `amount` leaves out: these refunds return a prepayment
     due_at timestamptz,
@@ -175,7 +175,7 @@ create table final_receipts (
 );
 create index final_receipts_that_wait on final_receipts (product_id) where state = 'waiting';
 create index final_receipts_to_look_at on final_receipts (next_check_at) where next_check_at is not null;
-create index final_receipts_by_hand on final_receipts (due_at) where state = 'by_hand';
+create index final_receipts_by_hand on final_receipts (due_at) where state = 'manual';
 
 -- Payments and refunds whose fiscal receipt the provider has not registered. A row is deleted when it does.
 create table missing_receipts (

@@ -20,14 +20,14 @@ create or replace function entitlements_in(contents jsonb)
 returns table (course_id bigint, lesson_id bigint, module_id bigint) language sql stable as $$
     select c.course_id, coalesce(c.lesson_id, s.lesson_id), c.module_id
     from jsonb_to_recordset(contents) as c(course_id bigint, module_id bigint, lesson_id bigint, item_id uuid)
-    left join learning.v_structure s on s.course_id = c.course_id and s.module_id = c.module_id and not s.vanished
+    left join learning.v_structure s on s.course_id = c.course_id and s.module_id = c.module_id and not s.is_removed
     where c.item_id is null and (c.module_id is null or s.lesson_id is not null) $$;
 
 -- A product's current unlock mode, and the courses in which it unlocks by passing. Always one row.
-create or replace function product_unlock_mode(of_product uuid) returns table (opens text, on_progress_courses bigint[])
+create or replace function product_unlock_mode(of_product uuid) returns table (unlock_mode text, on_progress_courses bigint[])
 language sql stable as $$
     select case when count(*) = 0 then 'no_videos' when bool_and(by_rule) then 'on_progress'
-            when bool_or(by_rule) then 'mixed' else 'at_once' end,
+            when bool_or(by_rule) then 'mixed' else 'immediate' end,
         coalesce(array_agg(distinct course_id) filter (where by_rule), '{}')
     from (select c.course_id, p.on_progress and s.purchase_required_since is not null as by_rule
         from billing.products p join billing.product_contents c using (product_id)

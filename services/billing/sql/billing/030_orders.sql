@@ -43,7 +43,7 @@ create or replace function is_repeat_purchase(newer orders, older orders) return
 -- An order keeps the unlock mode that its product had when the order was placed. A renewal brings its own.
 create or replace function copy_unlock_mode() returns trigger language plpgsql as $$
 begin
-    select opens, on_progress_courses into new.opens, new.on_progress_courses from billing.product_unlock_mode(new.product_id);
+    select unlock_mode, on_progress_courses into new.unlock_mode, new.on_progress_courses from billing.product_unlock_mode(new.product_id);
     return new;
 end $$;
 create or replace trigger copy_unlock_mode before insert on orders for each row when (new.period is null)

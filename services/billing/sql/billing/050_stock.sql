@@ -12,12 +12,12 @@ set plan_cache_mode = force_generic_plan as $$
 begin
     if of_product then
         select coalesce(sum(n), 0), coalesce(sum(n - paid), 0) into taken, held from (
-            select case when opens = 'no_videos' then sum(quantity - returned) else 1 end as n,
-                case when opens = 'no_videos' then coalesce(sum(quantity - returned) filter (where state = 'paid'), 0)
+            select case when unlock_mode = 'no_videos' then sum(quantity - returned) else 1 end as n,
+                case when unlock_mode = 'no_videos' then coalesce(sum(quantity - returned) filter (where state = 'paid'), 0)
                     else max((state = 'paid')::int) end as paid
-            from (select user_id, state, quantity, returned, case when opens = 'no_videos' then opens end as opens
+            from (select user_id, state, quantity, returned, case when unlock_mode = 'no_videos' then unlock_mode end as unlock_mode
                 from billing.orders where product_id = any (sources) and state in ('open', 'paid') and not has_released_seat) o
-            group by user_id, opens) buyers;
+            group by user_id, unlock_mode) buyers;
     else
         select coalesce(sum(billing.seats_taken_by(o)), 0),
             coalesce(sum(billing.seats_taken_by(o)) filter (where o.state = 'open'), 0) into taken, held
@@ -78,9 +78,9 @@ declare
     own int := 0;
 begin
     if exists (select from billing.orders o where o.user_id = buyer and o.state in ('open', 'paid')) then
-        if s.of_product and (select opens from billing.product_unlock_mode(product)) <> 'no_videos' then
+        if s.of_product and (select unlock_mode from billing.product_unlock_mode(product)) <> 'no_videos' then
             own := exists (select from billing.orders o where o.user_id = buyer and o.product_id = any (s.sources)
-                and o.opens <> 'no_videos' and billing.seats_taken_by(o) > 0)::int;
+                and o.unlock_mode <> 'no_videos' and billing.seats_taken_by(o) > 0)::int;
         else
             select coalesce(sum(o.quantity), 0) into own from billing.orders o
             where o.user_id = buyer and o.product_id = product and o.state = 'open'

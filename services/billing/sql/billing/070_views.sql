@@ -116,7 +116,7 @@ create or replace view v_today as
           select 'final_receipts', o.seller_id, s.due_at,
                  '/admin/sales/orders?seller=' || o.seller_id || '&product=' || s.product_id, p.currency, s.amount
           from final_receipts s join payments p using (payment_id) join orders o using (order_id)
-          where s.state = 'by_hand' and s.due_at > now() - interval '3 days' and not p.is_test) o;
+          where s.state = 'manual' and s.due_at > now() - interval '3 days' and not p.is_test) o;
 
 -- `total` and `revenue` are in whole units of the currency (base/money.hpp has the decimals). `revenue` is what the
 -- seller keeps: what was paid for a paid order and has not been refunded, at most its total. `courses` are all of the
@@ -264,7 +264,7 @@ begin
             b.purchase_required_since is not null and s.course_id not in (
                 select a.course_id from accounts.v_course_students a where a.user_id = buyer and a.has_access) as is_paywalled
         from products p join product_contents c on c.product_id = p.product_id and c.item_id is null
-        join learning.v_structure s on s.course_id = c.course_id and not s.vanished
+        join learning.v_structure s on s.course_id = c.course_id and not s.is_removed
             and coalesce(s.module_id = c.module_id, s.lesson_id = c.lesson_id, true)
         left join seller_courses b on b.course_id = c.course_id
         where p.product_id = any (wanted) and exists (select from held))

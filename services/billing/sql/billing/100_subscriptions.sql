@@ -74,7 +74,7 @@ begin
                 end)
         or not o.contents @? '$[*].item_id' and not exists (select from billing.entitlements_in(o.contents) r
             where r.lesson_id is null or exists (select from learning.v_structure s
-                where s.course_id = r.course_id and s.lesson_id = r.lesson_id and not s.vanished));
+                where s.course_id = r.course_id and s.lesson_id = r.lesson_id and not s.is_removed));
 end $$;
 
 -- Any order of a subscriber may move or end the subscription: a gift extends the term, a lifetime purchase replaces it.

@@ -100,7 +100,7 @@ create table audit_findings (
 -- Progress of replacing codes that several Boomstream projects know. Nobody knows yet whether Boomstream gives one
 -- email a second code: one buyer tries it.
 create table code_migrations (
-    is_one boolean primary key default true check (is_one), -- one row
+    is_singleton boolean primary key default true check (is_singleton), -- one row
     state text not null default 'trying' check (state in ('trying', 'going', 'stopped')),
     course_id bigint, -- of the buyer that stopped it
     detail text not null default '',

@@ -21,8 +21,8 @@ std::string validate_new_entrance(std::string_view title, const std::vector<entr
                 {}});
     if (std::ssize(others) >= max_entrances)
         throw site::limit_reached("title",
-            {std::string(say("An event can have up to {most} entrances. Several phones can share one link.")),
-                {{"most", std::to_string(max_entrances)}}});
+            {std::string(say("An event can have up to {max} entrances. Several phones can share one link.")),
+                {{"max", std::to_string(max_entrances)}}});
     return name;
 }
 

@@ -58,7 +58,7 @@ events::notification_requested show_change_notification(const show& before, cons
         change_notification_heading(before, after), change_notification_text(before, after),
         {{"title", after.title}});
     if (after.is_cancelled()) // telegram-bot lets such a key pass the sender's daily limit
-        n.fact += "/cancelled";
+        n.deduplication_key += "/cancelled";
     if (!after.is_online)
         n.values["venue"] = after.venue;
     n.times = {{"when", after.starts_at}, {"before", before.starts_at}, {"over", after.ends_at}};

@@ -25,7 +25,7 @@ struct ticket
     int kind_number = 0;
     std::string ticket_type_title;
     base::uuid order_id{};
-    int nth = 0;
+    int ordinal = 0;
     std::optional<base::uuid> buyer_id{}; // nullopt, here and for the holder: the account was deleted
     std::optional<base::uuid> holder_id{};
     std::string holder_name; // of a companion; empty: the holder comes in person

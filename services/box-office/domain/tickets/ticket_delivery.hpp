@@ -13,7 +13,7 @@ namespace coursegate::box_office {
 
 struct ticket_delivery
 {
-    std::string fact;     // the notification's deduplication key
+    std::string deduplication_key;     // the notification's deduplication key
     std::string occasion; // made, restored, transferred
     base::uuid recipient_id{};
     texts::user_locale locale{};

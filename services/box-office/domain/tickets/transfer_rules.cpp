@@ -40,8 +40,8 @@ void require_transferable(const ticket& t, base::time_point now)
 void require_transfers_left(const ticket& t)
 {
     if (t.issue > max_transfers)
-        throw site::limit_reached("", {std::string(say("A ticket can be transferred up to {most} times.")),
-                                          {{"most", std::to_string(max_transfers)}}});
+        throw site::limit_reached("", {std::string(say("A ticket can be transferred up to {max} times.")),
+                                          {{"max", std::to_string(max_transfers)}}});
 }
 
 } // namespace coursegate::box_office

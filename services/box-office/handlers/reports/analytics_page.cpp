@@ -37,7 +37,7 @@ nlohmann::json revenue_json(const std::vector<revenue_row>& rows, const std::str
 nlohmann::json analytics_json(const show_analytics& n)
 {
     return {{"sold", n.sold}, {"held", n.held}, {"free", site::json_of(n.free)}, {"waiting", n.waiting},
-        {"by_season", n.by_season}, {"came", n.came}, {"without_ticket", n.without_ticket},
+        {"by_season", n.by_season}, {"checked_in", n.came}, {"without_ticket", n.without_ticket},
         {"ticket_types", site::json_of(n.ticket_types)}, {"totals", revenue_json(n.totals, "")},
         {"days", revenue_json(n.days, "day")}, {"sources", revenue_json(n.sources, "tracking_tag")}};
 }

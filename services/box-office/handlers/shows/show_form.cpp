@@ -104,7 +104,7 @@ nlohmann::json form_data(const site::page_translator& tr, const show_form& f)
         auto one = site::json_of(entered.ticket_types[row]);
         one["admits"] = {{entered.ticket_types[row].admits_to, true}};
         one["row"] = std::to_string(row);
-        one["nth"] = std::to_string(row + 1);
+        one["ordinal"] = std::to_string(row + 1);
         data[row < filled ? "rows" : "spare_rows"].push_back(std::move(one));
     }
     for (const auto& c : f.courses)

@@ -21,9 +21,9 @@ int parse_count(const std::string& text, const std::string& field, int limit, in
     const auto n = input::parse_integer(text).value;
     if (!n || *n < min_value || *n > limit)
         throw site::validation_error(field,
-            min_value == 0 ? say("Enter a whole number from 0 to {most}.")
-                           : say("Enter a whole number from 1 to {most}."),
-            {{"most", std::to_string(limit)}});
+            min_value == 0 ? say("Enter a whole number from 0 to {max}.")
+                           : say("Enter a whole number from 1 to {max}."),
+            {{"max", std::to_string(limit)}});
     return static_cast<int>(*n);
 }
 

@@ -131,7 +131,7 @@ async::task<http::response> rotate_signing_key_route(
         throw site::request_error(
             site::error_kind::forbidden, site::slug::forbidden, "Only an admin can rotate the signing key.");
     site::body_reader body(request);
-    const bool is_stolen = body.flag("stolen");
+    const bool is_stolen = body.flag("is_compromised");
     body.reject_unread_fields();
     const auto by = who.as_actor(request);
     auto change = [&](db::transaction& tx) {

@@ -79,11 +79,11 @@ async::task<http::response> own_tickets_page(const context& ctx, http::request& 
     if (item)
         keep_tickets_of_order(found, request.query.get("order").value_or(""), *item);
     const site::page_translator tr(ctx.pages, who);
-    nlohmann::json data{{"awaited", nlohmann::json::array()}, {"waits", !found.awaited.empty()},
+    nlohmann::json data{{"pending_events", nlohmann::json::array()}, {"waits", !found.awaited.empty()},
         {"has_calendar_link", found.has_calendar_link}, {"earlier", nlohmann::json::array()},
         {"as_of", tr.with_full_dates().format_event_time(tr.now())}};
     for (const auto& title : found.awaited)
-        data["awaited"].push_back({{"show_title", title}});
+        data["pending_events"].push_back({{"show_title", title}});
     bool has_next = false;
     for (const auto& [s, channels, tickets] : found.shows) {
         auto one = ticket_show_data(ctx, s, who);
@@ -108,7 +108,7 @@ async::task<http::response> own_tickets_page(const context& ctx, http::request& 
             s.is_cancelled() && !s.is_over(tr.now()) &&
             std::ranges::any_of(tickets, [](const auto& t) { return t.status != "transferred"; });
         if (is_valid || is_news || watches)
-            data[is_valid ? "ahead" : watches ? "recorded" : "called_off"].push_back(std::move(one));
+            data[is_valid ? "ahead" : watches ? "recorded" : "was_cancelled"].push_back(std::move(one));
         else
             data["earlier"].insert(data["earlier"].begin(), std::move(one));
     }
@@ -131,7 +131,7 @@ async::task<http::response> list_own_tickets(const context& ctx, http::request& 
     const auto text_if = [](bool is, const std::string& text) {
         return is ? nlohmann::json(text) : nlohmann::json();
     };
-    nlohmann::json out{{"tickets", nlohmann::json::array()}, {"awaited", found.awaited}};
+    nlohmann::json out{{"tickets", nlohmann::json::array()}, {"pending_events", found.awaited}};
     for (const auto& [s, channels, tickets] : found.shows)
         for (const auto& [t, status, code] : tickets) {
             const bool is_held = status != "transferred";

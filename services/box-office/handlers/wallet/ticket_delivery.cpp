@@ -19,9 +19,9 @@ struct delivery_draft
     std::string claim_secret{}; // empty: the notification has no claim link
 };
 
-delivery_draft draft_delivery(const context& ctx, db::transaction& tx, const std::string& fact)
+delivery_draft draft_delivery(const context& ctx, db::transaction& tx, const std::string& deduplication_key)
 {
-    const auto d = find_delivery(tx, fact);
+    const auto d = find_delivery(tx, deduplication_key);
     if (!d)
         return {};
     const texts::localizer tr(ctx.pages.translations(), d->locale);
@@ -51,10 +51,10 @@ delivery_draft draft_delivery(const context& ctx, db::transaction& tx, const std
 
 async::task<std::chrono::microseconds> deliver_next_tickets(const context& ctx)
 {
-    const auto fact = co_await ctx.db.transact(take_next_delivery);
-    if (!fact)
+    const auto deduplication_key = co_await ctx.db.transact(take_next_delivery);
+    if (!deduplication_key)
         co_return std::chrono::seconds(10);
-    auto read = [&](db::transaction& tx) { return draft_delivery(ctx, tx, *fact); };
+    auto read = [&](db::transaction& tx) { return draft_delivery(ctx, tx, *deduplication_key); };
     auto draft = co_await ctx.db.snapshot(read);
     std::size_t bytes = 0;
     for (const auto& [name, render] : draft.files) {
@@ -64,7 +64,7 @@ async::task<std::chrono::microseconds> deliver_next_tickets(const context& ctx)
             draft.notification->attachments[name] = events::encrypt_attachment(ctx.keys, file);
     }
     auto finish = [&](db::transaction& tx) {
-        if (finish_delivery(tx, *fact, draft.notification) && !draft.claim_secret.empty())
+        if (finish_delivery(tx, *deduplication_key, draft.notification) && !draft.claim_secret.empty())
             store_claim_link(tx, draft.claimed_ticket_id, draft.claim_secret);
     };
     co_await ctx.db.transact(finish);

@@ -7,7 +7,7 @@ create table tickets (
     show_id uuid not null references shows,
     ticket_type_id uuid not null references ticket_types,
     order_id uuid not null,
-    nth smallint not null, -- which unit of the order, from 1
+    ordinal smallint not null, -- which unit of the order, from 1
     buyer_id uuid, -- null, here and for the holder: the account was deleted
     holder_id uuid,
     holder_name text not null default '', -- of a companion; empty: the name of the holder's account
@@ -27,7 +27,7 @@ create table tickets (
     requested_at timestamptz,
     held_since timestamptz not null default now(),
     name_key text not null generated always as (accounts.search_key(holder_name)) stored,
-    unique (order_id, ticket_type_id, nth)
+    unique (order_id, ticket_type_id, ordinal)
 );
 create index tickets_by_holder on tickets (holder_id);
 create index tickets_by_buyer on tickets (buyer_id);
@@ -73,7 +73,7 @@ create table scans (
     is_admitted boolean not null, -- what the device showed
     -- The server's reason to reject the code when the scan arrived. replaced: the ticket has a newer code.
     -- undone: staff took the check-in back. The row stays, because a device may send the scan again.
-    rejection_reason text check (rejection_reason in ('returned', 'replaced', 'double', 'undone')),
+    rejection_reason text check (rejection_reason in ('returned', 'replaced', 'duplicate', 'undone')),
     is_manual boolean not null default false, -- the ticket was chosen by name or number
     scanned_at timestamptz not null, -- the device's clock, corrected by its difference to ours
     received_at timestamptz not null default now()
@@ -83,7 +83,7 @@ create index scans_by_entrance on scans (entrance_id);
 
 -- Tickets whose notification waits for its PDFs, which are not drawn inside a transaction.
 create table deliveries (
-    fact text primary key, -- the notification's deduplication key
+    deduplication_key text primary key, -- the notification's deduplication key
     occasion text not null check (occasion in ('made', 'restored', 'transferred')),
     ticket_ids uuid[] not null, -- of one order
     created_at timestamptz not null default now(),

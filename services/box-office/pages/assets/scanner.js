@@ -71,7 +71,7 @@ function showMatches(checkIn) {
     row.querySelector('strong').textContent = name;
     row.querySelector('p').textContent = `№ ${number}`;
     row.querySelector('button').addEventListener('click', () => checkIn(number));
-    row.querySelector(scanStore.firstEntryToday(number) ? '[data-for=in]' : '[data-for=double]').remove();
+    row.querySelector(scanStore.firstEntryToday(number) ? '[data-for=in]' : '[data-for=duplicate]').remove();
     return row;
   }));
 }
@@ -178,7 +178,7 @@ async function start() {
     if (!scanStore.isOpen() || !ticket) return void scanStore.refresh();
     const first = scanStore.firstEntryToday(number);
     const scan = first ? undefined : await scanStore.add({ number }, true);
-    showVerdict({ verdict: first ? 'double' : 'in', name: ticket.name, kind: `№ ${number}`, first }, '', scan);
+    showVerdict({ verdict: first ? 'duplicate' : 'in', name: ticket.name, kind: `№ ${number}`, first }, '', scan);
     if (scan) {
       lastManualScan = scan;
       byId('undo-name').textContent = ticket.name || `№ ${number}`;

@@ -62,7 +62,7 @@ export class ScanStore {
     const undone = new Set(this.scans.filter(scan => scan.isUndone && isNews(scan)).map(scan => scan.number));
     this.tickets = new Map(tickets.map(([number, issue, name]) => [number, { issue, name }]));
     this.entries = new Map(entries.filter(([number, seconds]) => this.isToday(seconds * 1000) && !undone.has(number))
-      .map(([number, seconds, nth]) => [number, { at: seconds * 1000, entrance: entrances[nth] }]));
+      .map(([number, seconds, ordinal]) => [number, { at: seconds * 1000, entrance: entrances[ordinal] }]));
     for (const { number, at, is_admitted: isAdmitted, first } of this.scans.filter(scan => this.isToday(scan.at) && isNews(scan)))
       if ((isAdmitted || first) && !this.entries.has(number)) this.entries.set(number, first ?? { at, entrance: entrance });
   }
@@ -147,12 +147,12 @@ export class ScanStore {
         ({ scan_id, ...(isManual ? { number, is_undone: isUndone } : { code }), is_admitted, scanned_at: new Date(at).toISOString() }));
       const response = await this.ask('/scans', { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: JSON.stringify({ scans }) });
       if (response?.status !== 200 || response.body.scans?.length !== batch.length) break;
-      response.body.scans.forEach((verdict, nth) => {
-        const scan = batch[nth];
+      response.body.scans.forEach((verdict, ordinal) => {
+        const scan = batch[ordinal];
         if (verdict.first_at) scan.first = { at: Date.parse(verdict.first_at), entrance: verdict.first_entrance };
         this.answered(scan, verdict);
         scan.sentAt = Date.now();
-        if (scan.is_admitted === scans[nth].is_admitted) delete scan.code;
+        if (scan.is_admitted === scans[ordinal].is_admitted) delete scan.code;
       });
       this.index();
       await this.save(batch);

@@ -43,6 +43,6 @@ export async function validateTicket(text, scanStore, isSigned) {
   let verdict = isNewer ? 'new' : 'in';
   if (known?.issue === 0) verdict = 'returned';
   else if (known && read.issue < known.issue) verdict = 'replaced';
-  else if (first) verdict = 'double';
+  else if (first) verdict = 'duplicate';
   return { verdict, name: isNewer ? '' : known.name, kind: ticket_types[read.kind], first, read };
 }

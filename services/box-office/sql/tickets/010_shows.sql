@@ -34,7 +34,7 @@ $$;
 -- its orders.
 create or replace view sold_ticket_types as
     select k.ticket_type_id, k.show_id, s.course_id, s.title as page_title, s.title || ': ' || k.title as title, s.description,
-        k.currency, k.amount, k.capacity, case when k.admits_to <> 'stream' then s.capacity end as places_of_show,
+        k.currency, k.amount, k.capacity, case when k.admits_to <> 'stream' then s.capacity end as show_capacity,
         s.starts_at, s.ends_at, s.is_online or k.admits_to = 'stream' as is_online,
         k.is_enabled and s.state = 'announced' and (not k.is_pass or exists (select from show_sizes z
             where z.show_id = s.show_id and z.needs_pass and (z.costs_money or s.audience = 'course')))
@@ -66,7 +66,7 @@ create or replace view v_goods_terms as
 -- A show without a limit of its own is as large as its ticket types together, and passes take from those seats.
 create or replace view v_stocks as
     select ticket_type_id as item_id, ticket_type_id as stock_id, capacity as max_count from sold_ticket_types where capacity is not null
-    union all select ticket_type_id, show_id, places_of_show from sold_ticket_types where places_of_show is not null
+    union all select ticket_type_id, show_id, show_capacity from sold_ticket_types where show_capacity is not null
     union all select k.ticket_type_id, pass.ticket_type_id, z.places_of_kinds
     from ticket_types pass join ticket_types k using (show_id) join shows s using (show_id) join show_sizes z using (show_id)
     where pass.is_pass and k.is_enabled and k.admits_to <> 'stream' and s.state <> 'draft' and s.capacity is null

@@ -30,7 +30,7 @@ $$;
 
 create or replace view ticket_facts as
     select t.ticket_id, t.number, t.show_id, s.number as show_number, s.title as show_title, s.course_id, s.starts_at,
-        s.ends_at, t.ticket_type_id, k.number as kind_number, k.title as ticket_type_title, t.order_id, t.nth, t.buyer_id, t.holder_id,
+        s.ends_at, t.ticket_type_id, k.number as kind_number, k.title as ticket_type_title, t.order_id, t.ordinal, t.buyer_id, t.holder_id,
         t.holder_name, t.issue, t.state, t.created_at, c.scanned_at, s.state = 'cancelled' as is_cancelled,
         t.transfer_token_hash is not null and t.offered_at is not null and m.can_transfer
             and not is_link_revoked(t.holder_id, t.offered_at) as has_pending_transfer,
@@ -83,10 +83,10 @@ begin
         where g.order_id = the_order and k.show_id is not null
     loop
         bought := bought || b.ticket_type_id;
-        return query insert into tickets.tickets (ticket_id, show_id, ticket_type_id, order_id, nth, buyer_id, holder_id, is_gift)
+        return query insert into tickets.tickets (ticket_id, show_id, ticket_type_id, order_id, ordinal, buyer_id, holder_id, is_gift)
             select gen_random_uuid(), b.show_id, b.ticket_type_id, the_order, n, b.user_id, b.user_id, tickets.is_gift_order(the_order)
             from generate_series(1, b.quantity) n
-            where not exists (select from tickets.tickets where order_id = the_order and ticket_type_id = b.ticket_type_id and nth = n)
+            where not exists (select from tickets.tickets where order_id = the_order and ticket_type_id = b.ticket_type_id and ordinal = n)
             returning ticket_id, 'made';
         return query update tickets.tickets set state = 'valid', returned_at = null, returned_by = null
             where order_id = the_order and ticket_type_id = b.ticket_type_id and returned_by = 'order' returning ticket_id, 'restored';
@@ -95,7 +95,7 @@ begin
             where ticket_id in (select ticket_id from tickets.ticket_facts
                 where order_id = the_order and ticket_type_id = b.ticket_type_id and state = 'valid'
                 order by scanned_at is null, watched_at is null, holder_id is not distinct from buyer_id,
-                    request = 'requested', not has_pending_transfer, holder_name = '', nth
+                    request = 'requested', not has_pending_transfer, holder_name = '', ordinal
                 offset b.quantity - b.returned)
             returning ticket_id, 'returned';
     end loop;
@@ -115,7 +115,7 @@ create or replace view v_returned_goods as
     select order_id, ticket_type_id as item_id, count(*)::integer as unit_count,
         coalesce((array_agg(return_requested_by order by returned_at desc) filter (where return_requested_by is not null))[1],
             'box-office') as requested_by,
-        array_agg(return_percent::integer order by returned_at, nth) as percents
+        array_agg(return_percent::integer order by returned_at, ordinal) as percents
     from tickets where returned_by <> 'order' group by order_id, ticket_type_id;
 
 -- Refund requests that wait for the seller. A ticket that is scanned meanwhile was used after all.

@@ -24,11 +24,11 @@ create or replace view entrance_facts as
     join shows s using (show_id)
     join check_in_hours w using (show_id);
 
--- Each time that an entrance admitted a ticket. `nth` 1 is the ticket's first entry of the day; the others are duplicates.
+-- Each time that an entrance admitted a ticket. `ordinal` 1 is the ticket's first entry of the day; the others are duplicates.
 create or replace view entries as
     select d.show_id, c.ticket_id, c.scan_id, c.entrance_id, d.title as entrance, c.scanned_at, c.rejection_reason,
         width_bucket(c.scanned_at, s.day_starts) = width_bucket(now(), s.day_starts) as is_today,
-        row_number() over same_day as nth,
+        row_number() over same_day as ordinal,
         first_value(c.scanned_at) over same_day as first_at, first_value(d.title) over same_day as first_entrance
     from scans c join entrances d using (entrance_id) join shows s using (show_id) where c.is_admitted
     window same_day as (partition by d.show_id, c.ticket_id, width_bucket(c.scanned_at, s.day_starts)
@@ -64,7 +64,7 @@ begin
     where c.scan_id = id and c.entrance_id = at_entrance and c.ticket_id = t.ticket_id returning c.rejection_reason into rejection_reason;
     if not found then
         rejection_reason := case when t.state <> 'valid' then 'returned' when code_issue <> t.issue then 'replaced'
-            when first_at is not null then 'double' end;
+            when first_at is not null then 'duplicate' end;
         lets_in := coalesce(said, rejection_reason is null);
         -- The bound: an entrance stores ten entries and ten rejections of a ticket a day.
         insert into scans (scan_id, entrance_id, ticket_id, is_admitted, rejection_reason, scanned_at, is_manual)
@@ -84,11 +84,11 @@ create or replace view entrance_personal_data as
     from scans c join tickets t using (ticket_id) join shows s using (show_id) join entrances d using (entrance_id)
     where t.holder_id is not null;
 
--- Each valid ticket. `came_at`: when an entrance first admitted the ticket, or its holder began to watch.
+-- Each valid ticket. `arrived_at`: when an entrance first admitted the ticket, or its holder began to watch.
 create or replace view attendances as
     select t.ticket_id, t.number, t.show_id, t.holder_id, t.holder_name, k.title as kind, k.amount = 0 as is_free,
         least((select min(scanned_at) from scans where ticket_id = t.ticket_id and is_admitted),
-            case when s.is_live then watched_at(t) end) as came_at
+            case when s.is_live then watched_at(t) end) as arrived_at
     from tickets t join ticket_types k using (ticket_type_id) join shows s on s.show_id = t.show_id where t.state = 'valid';
 
 -- Whether the giver knows the holder of a gift by more than the address that they typed. A team's members create guests'

@@ -36,7 +36,7 @@ constexpr db::statement anonymize_link_viewer_rows{"entrances.anonymize_reader",
     "update tickets.entrance_link_viewers set user_id = gen_random_uuid() where user_id = $1"};
 
 constexpr db::statement count_entries_of_today{"entrances.count_today",
-    "select count(*) as checked_in from tickets.entries where show_id = $1 and nth = 1 and is_today"};
+    "select count(*) as checked_in from tickets.entries where show_id = $1 and ordinal = 1 and is_today"};
 
 constexpr db::statement count_expected_tickets{"entrances.count_tickets", R"(
     select count(*) as tickets from tickets.tickets t join tickets.ticket_types k using (ticket_type_id)
@@ -49,12 +49,12 @@ constexpr db::statement count_by_entrance{"entrances.count_by_entrance", R"(
         and c.rejection_reason is distinct from 'undone') as rejected_scans
     from tickets.entrances d
     left join (select entrance_id, count(*) as checked_in from (select distinct on (ticket_id) entrance_id from tickets.entries
-      where show_id = $1 and nth = 1 order by ticket_id, scanned_at) earliest group by 1) e using (entrance_id)
+      where show_id = $1 and ordinal = 1 order by ticket_id, scanned_at) earliest group by 1) e using (entrance_id)
     where d.show_id = $1 order by d.created_at, d.entrance_id)"};
 
 constexpr db::statement count_by_quarter_hour{"entrances.count_by_time", R"(
     select date_bin('15 minutes', scanned_at, 'epoch') as since, count(*) as checked_in
-    from tickets.entries where show_id = $1 and nth = 1 group by 1 order by 1)"};
+    from tickets.entries where show_id = $1 and ordinal = 1 group by 1 order by 1)"};
 
 constexpr db::statement select_invalid_entries{"entrances.wrong_entries", R"(
     select t.ticket_id, t.number, k.title as kind, w.why, e.scanned_at, e.entrance, f.first_at, f.first_entrance,
@@ -62,9 +62,9 @@ constexpr db::statement select_invalid_entries{"entrances.wrong_entries", R"(
     from tickets.entries e
     join tickets.ticket_names t using (ticket_id)
     join tickets.ticket_types k using (ticket_type_id)
-    join lateral (values ('double', e.nth > 1), ('returned', t.state = 'returned'), ('replaced', e.rejection_reason = 'replaced'))
+    join lateral (values ('duplicate', e.ordinal > 1), ('returned', t.state = 'returned'), ('replaced', e.rejection_reason = 'replaced'))
       w (why, holds) on w.holds
-    left join lateral (select e.first_at, e.first_entrance) f on w.why = 'double'
+    left join lateral (select e.first_at, e.first_entrance) f on w.why = 'duplicate'
     where e.show_id = $1 order by e.scanned_at, e.scan_id)"};
 
 std::string entrance_audit_target(const show& s, const base::uuid& entrance_id)
@@ -135,7 +135,7 @@ check_in_report load_check_in_report(db::transaction& tx, const base::uuid& show
     for (const auto& one : out.by_entrance)
         out.checked_in += one.checked_in;
     for (auto& one : db::read_all<invalid_entry>(tx.exec(select_invalid_entries, show_id, with_names)))
-        (one.why == "double" ? out.duplicates : out.invalid).push_back(std::move(one));
+        (one.why == "duplicate" ? out.duplicates : out.invalid).push_back(std::move(one));
     return out;
 }
 

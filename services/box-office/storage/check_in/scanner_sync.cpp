@@ -31,7 +31,7 @@ constexpr db::statement select_offline_ticket_list{"scans.list", R"(
       'entries', (select coalesce(jsonb_agg(jsonb_build_array(t.number, floor(extract(epoch from e.scanned_at))::bigint,
             (select count(*) from tickets.entrances o where o.show_id = s.show_id and o.entrance_id < e.entrance_id)) order by t.number), '[]')
         from tickets.entries e join tickets.tickets t using (ticket_id)
-        where e.show_id = s.show_id and e.nth = 1 and e.is_today))::text as list
+        where e.show_id = s.show_id and e.ordinal = 1 and e.is_today))::text as list
     from tickets.entrance_facts d join tickets.shows s using (show_id) where d.entrance_id = $1)"};
 
 constexpr db::statement lock_scanned_tickets{"scans.lock_tickets", R"(

@@ -49,7 +49,7 @@ struct scan_result
 BOOST_DESCRIBE_STRUCT(scan_result, (), (scan_id, verdict, name, kind, first_at, first_entrance))
 
 // Verifies the codes, stores each scan id once, and returns a verdict for each scan, in order. The tickets are locked,
-// so of two entrances that scan a ticket at the same moment one gets `double`. A crash before COMMIT stores nothing.
+// so of two entrances that scan a ticket at the same moment one gets `duplicate`. A crash before COMMIT stores nothing.
 // After COMMIT the device may miss the response; it sends the same ids again, and gets the same verdicts.
 std::vector<scan_result> record_scans(db::transaction& tx, const entrance& d, const std::vector<scan>& scans);
 

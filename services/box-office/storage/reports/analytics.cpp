@@ -38,7 +38,7 @@ constexpr db::statement select_revenue{"tickets.select_revenue", R"(
 constexpr db::statement count_show_tickets{"tickets.count_show_tickets", R"(
     select count(*) filter (where t.state = 'valid' and k.is_pass)::int as by_season,
       count(*) filter (where exists (select from tickets.scans where ticket_id = t.ticket_id and is_admitted)
-        or s.is_live and tickets.watched_at(t) is not null)::int as came
+        or s.is_live and tickets.watched_at(t) is not null)::int as checked_in
     from tickets.tickets t join tickets.ticket_types k using (ticket_type_id) join tickets.shows s on s.show_id = t.show_id where t.show_id = $1)"};
 
 } // namespace
@@ -61,7 +61,7 @@ show_analytics load_show_analytics(db::transaction& tx, const show& s)
     }
     const auto counts = tx.exec(count_show_tickets, s.show_id);
     out.by_season = s.is_for_course() ? 0 : db::get<int>(counts[0], "by_season");
-    out.came = db::get<int>(counts[0], "came");
+    out.came = db::get<int>(counts[0], "checked_in");
     if (out.free && s.capacity) // the ticket types and the pass share the show's seats
         out.free = std::clamp(*s.capacity - taken - out.by_season, 0, *out.free);
     for (const auto& r : tx.exec(select_revenue, s.show_id, s.time_zone)) {

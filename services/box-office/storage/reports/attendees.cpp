@@ -7,7 +7,7 @@ namespace coursegate::box_office {
 
 BOOST_DESCRIBE_STRUCT(participant, (), (user_id, is_registered, has_attended, is_waiting, has_bought))
 BOOST_DESCRIBE_STRUCT(attendee_row, (),
-    (ticket_id, number, name, email, kind, is_free, came_at, free_seats_missed, user_id, has_entrance,
+    (ticket_id, number, name, email, kind, is_free, arrived_at, free_seats_missed, user_id, has_entrance,
         checked_in_at, is_in_today, live_seconds, recording_seconds, stars, feedback))
 
 namespace {
@@ -26,7 +26,7 @@ constexpr db::statement select_attendees{"tickets.select_listed_holders", R"(
         select t.ticket_id, t.number, t.ticket_type_id, t.holder_id as user_id, t.name, t.search_key from tickets.ticket_names t
         where t.show_id = $1 and t.state = 'valid' and t.number > $4::bigint
           and ($7::uuid[] is null or coalesce(t.holder_id, $9) = any ($7))
-          and not ($3 and (select came_at is not null from tickets.attendances a where a.ticket_id = t.ticket_id))
+          and not ($3 and (select arrived_at is not null from tickets.attendances a where a.ticket_id = t.ticket_id))
         union all select null, null, null, user_id, coalesce(gift.name, trim(concat_ws(' ', n.first_name, n.last_name))),
           coalesce(gift.search_key, k.search_key)
         from (select unnest($7::uuid[]) as user_id
@@ -39,11 +39,11 @@ constexpr db::statement select_attendees{"tickets.select_listed_holders", R"(
     select coalesce(p.ticket_id, $9) as ticket_id, coalesce(p.number, 0) as number, p.user_id, p.name,
       coalesce((select email from accounts.v_emails where user_id = p.user_id), '') as email, coalesce(k.title, '') as kind,
       coalesce(k.amount = 0, false) as is_free, coalesce(k.admits_to <> 'stream', false) as has_entrance,
-      (select came_at from tickets.attendances where ticket_id = p.ticket_id) as came_at, c.*, w.*, (
-        select case when bool_or(h.came_at is not null) then 0
+      (select arrived_at from tickets.attendances where ticket_id = p.ticket_id) as arrived_at, c.*, w.*, (
+        select case when bool_or(h.arrived_at is not null) then 0
           else count(distinct h.show_id) filter (where h.is_free and s.state = 'announced' and s.ends_at < now()
             and h.show_id <> $1 and exists (select from tickets.attendances a
-              where a.show_id = h.show_id and a.came_at is not null)) end::int
+              where a.show_id = h.show_id and a.arrived_at is not null)) end::int
         from tickets.attendances h join tickets.shows s using (show_id)
         where h.holder_id = p.user_id and s.course_id = this.course_id) as free_seats_missed
     from page p join tickets.shows this on this.show_id = $1 left join tickets.ticket_types k using (ticket_type_id)
@@ -57,11 +57,11 @@ constexpr db::statement select_attendees{"tickets.select_listed_holders", R"(
     order by $7 is not null and (p.number::text = $2) is not true, p.number, p.user_id)",
     db::keep_custom_plan};
 
-// OFFSET has the costly came_at computed once for both counts.
+// OFFSET has the costly arrived_at computed once for both counts.
 constexpr db::statement count_attendance{"tickets.count_attendance", R"(
-    select count(*)::int as tickets, count(*) filter (where came_at is null)::int as absent,
-      count(*) filter (where came_at is null and is_free)::int as absent_free
-    from (select came_at, is_free from tickets.attendances where show_id = $1 offset 0) a)"};
+    select count(*)::int as tickets, count(*) filter (where arrived_at is null)::int as absent,
+      count(*) filter (where arrived_at is null and is_free)::int as absent_free
+    from (select arrived_at, is_free from tickets.attendances where show_id = $1 offset 0) a)"};
 
 // A ticket that its holder has just returned still counts: billing learns of that a moment later.
 constexpr db::statement select_orders_without_ticket{"tickets.select_orders_without_ticket", R"(

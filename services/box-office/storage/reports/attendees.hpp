@@ -25,13 +25,13 @@ struct attendee
     std::string email; // of the holder's account; empty: none, or the account was deleted
     std::string kind;  // its title
     bool is_free = false;
-    std::optional<base::time_point> came_at{}; // to an entrance or to the stream
+    std::optional<base::time_point> arrived_at{}; // to an entrance or to the stream
     // The course's past shows with an entrance or a stream for which the holder took a free seat. 0 if the holder came
     // to any show.
     int free_seats_missed = 0;
 };
 BOOST_DESCRIBE_STRUCT(
-    attendee, (), (ticket_id, number, name, email, kind, is_free, came_at, free_seats_missed))
+    attendee, (), (ticket_id, number, name, email, kind, is_free, arrived_at, free_seats_missed))
 
 // A row of the page: a ticket, or a person without one, whose `number` is 0.
 struct attendee_row : attendee
@@ -54,7 +54,7 @@ std::vector<participant> list_participants(
 struct attendee_filter
 {
     std::string text{};       // a ticket's number, or a part of a name or an email; empty: all
-    bool only_absent = false; // tickets without `came_at`
+    bool only_absent = false; // tickets without `arrived_at`
     std::int64_t after = 0;   // the last ticket number of the previous page
     std::optional<int> limit{};
     int offset = 0;

@@ -17,18 +17,18 @@ namespace coursegate::box_office {
 
 inline constexpr const char* deliveries_topic = "tickets.deliveries"; // for pool::on_commit
 
-void queue_delivery(db::transaction& tx, const std::string& fact, const std::string& occasion,
+void queue_delivery(db::transaction& tx, const std::string& deduplication_key, const std::string& occasion,
     const std::vector<ticket>& tickets);
 
 // Returns the fact of the first delivery, and moves it to the end, so that one that fails blocks no other.
 std::optional<std::string> take_next_delivery(db::transaction& tx);
 
 // Nullopt if it is done, or its recipient has been erased.
-std::optional<ticket_delivery> find_delivery(db::transaction& tx, const std::string& fact);
+std::optional<ticket_delivery> find_delivery(db::transaction& tx, const std::string& deduplication_key);
 
 // Publishes the notification, if any, unless another instance has finished the delivery first.
 // Returns whether this call queued the notification.
-bool finish_delivery(db::transaction& tx, const std::string& fact,
+bool finish_delivery(db::transaction& tx, const std::string& deduplication_key,
     const std::optional<events::notification_requested>& notification);
 
 } // namespace coursegate::box_office

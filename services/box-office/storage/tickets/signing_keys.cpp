@@ -62,7 +62,7 @@ int rotate_signing_key(
     if (are_others_stolen)
         tx.exec(update_compromised_keys, number);
     site::write_audit(tx, "box-office", by, "ticket.rotate_key", "ticket-key/" + std::to_string(number), nullptr,
-        {{"stolen", are_others_stolen}});
+        {{"is_compromised", are_others_stolen}});
     return number;
 }
 

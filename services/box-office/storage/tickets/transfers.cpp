@@ -73,7 +73,7 @@ std::optional<ticket> accept_transfer(
     auto accepted = find_ticket(tx, t->ticket_id);
     const auto completed = transfer_completed_notification(*t);
     outbox::add(tx, "box-office", completed);
-    queue_delivery(tx, completed.fact, "transferred", {*t});
+    queue_delivery(tx, completed.deduplication_key, "transferred", {*t});
     audit_ticket(tx, by, "ticket.transfer", *t);
     return accepted;
 }

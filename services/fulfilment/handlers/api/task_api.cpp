@@ -73,7 +73,7 @@ api_result fail_task_route(const context& ctx, http::request& request, const vis
     site::body_reader body(request);
     const auto token = body.integer("token");
     auto reason = site::validate_line(body.text("reason"), "reason", max_reason_length, 1);
-    const bool again = body.optional_flag("again").value_or(true);
+    const bool again = body.optional_flag("retry").value_or(true);
     body.reject_unread_fields();
     return handle_worker_report(ctx, request, who,
         again ? report_kind::failed : report_kind::failed_permanently, token, std::move(reason));

@@ -110,8 +110,8 @@ int parse_number_field(const package_fields& entered, const std::string& input, 
         if (const int n = std::stoi(text); n >= min_value && n <= max_value)
             return n;
     throw site::invalid(input,
-        input::error_message{std::string(say("“{typed}”: enter a number from {least} to {most}.")),
-            {{"typed", text}, {"least", std::to_string(min_value)}, {"most", std::to_string(max_value)}}});
+        input::error_message{std::string(say("“{typed}”: enter a number from {least} to {max}.")),
+            {{"typed", text}, {"least", std::to_string(min_value)}, {"max", std::to_string(max_value)}}});
 }
 
 // Returns `p` updated with the entered fields.
@@ -153,10 +153,10 @@ std::string format_storage_usage(
     const auto in_mb = [](std::int64_t bytes) {
         return std::to_string((bytes + bytes_in_mb - 1) / bytes_in_mb);
     };
-    return tr.text(say("This package uses {used} of {most} MB. All packages by this author use {all_used} of "
-                       "{all_most} MB."),
-        {{"used", in_mb(stored.of_package)}, {"most", std::to_string(limits.package)},
-            {"all_used", in_mb(stored.of_author)}, {"all_most", std::to_string(limits.author)}});
+    return tr.text(say("This package uses {used} of {max} MB. All packages by this author use {all_used} of "
+                       "{max_total} MB."),
+        {{"used", in_mb(stored.of_package)}, {"max", std::to_string(limits.package)},
+            {"all_used", in_mb(stored.of_author)}, {"max_total", std::to_string(limits.author)}});
 }
 
 struct package_view

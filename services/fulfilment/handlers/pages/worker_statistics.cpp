@@ -31,7 +31,7 @@ page_response worker_statistics_page(const context& ctx, http::request& request,
         {"none", found.empty()}, {"site", ctx.site_url}, {"workers", nlohmann::json::array()}};
     for (const auto& w : found)
         data["workers"].push_back(
-            {{"worker", w.name.empty() ? tr.text(say("someone")) : w.name}, {"has", tr.number(w.has)},
+            {{"worker", w.name.empty() ? tr.text(say("someone")) : w.name}, {"active_leases", tr.number(w.active_leases)},
                 {"leased", tr.number(w.leased)}, {"done", tr.number(w.done)}, {"failed", tr.number(w.failed)},
                 {"p95", w.p95 ? site::format_duration(*w.p95, ctx.pages, tr.seen_by) : "–"},
                 {"seen", tr.time_ago(w.last_seen_at)}, {"is_silent", w.silent_since.has_value()}});

@@ -9,9 +9,9 @@ create table guests (
     invited_at timestamptz not null default now(),
     invited_by text not null default '', -- the actor, as in the audit log
     accepted_at timestamptz, -- null: not yet, or the guest needed no confirmation
-    address_of uuid -- the account with this address, if any
+    email_owner_id uuid -- the account with this address, if any
 );
 create unique index guests_key on guests (course_id, lower(email));
 create index guests_by_user on guests (user_id);
-create index guests_by_holder on guests (coalesce(user_id, address_of));
+create index guests_by_holder on guests (coalesce(user_id, email_owner_id));
 create index guests_awaited on guests (lower(email)) where user_id is null;

@@ -21,7 +21,7 @@ create table link_guests (
     link_id uuid not null references links,
     user_id uuid not null,
     state text not null default 'in', -- a removed guest keeps the row and cannot use the link again
-    came_at timestamptz not null default now(),
+    arrived_at timestamptz not null default now(),
     constraint link_guests_state_known check (state in ('in', 'declined', 'removed'))
 );
 create unique index link_guests_key on link_guests (link_id, user_id);

@@ -6,20 +6,20 @@ create or replace view v_entitlements as
            'guest list' as cause, false as by_rule
     from guests where user_id is not null
     union all
-    select g.user_id, l.course_id, null::bigint, g.came_at, l.until, g.guest_id::text, 'guest list', false
+    select g.user_id, l.course_id, null::bigint, g.arrived_at, l.until, g.guest_id::text, 'guest list', false
     from link_guests g join links l using (link_id) where g.state = 'in';
 
 create or replace view v_acceptances as
     select user_id, course_id, accepted_at from guests where accepted_at is not null
     union all
-    select g.user_id, l.course_id, g.came_at from link_guests g join links l using (link_id) where g.state = 'in';
+    select g.user_id, l.course_id, g.arrived_at from link_guests g join links l using (link_id) where g.state = 'in';
 
 create or replace view v_personal_data as
     select user_id, jsonb_build_object('course_id', course_id, 'email', email, 'until', until, 'invited_at', invited_at) as data,
         null::bigint[] as courses
     from guests where user_id is not null
     union all
-    select g.user_id, jsonb_build_object('course_id', l.course_id, 'until', l.until, 'came_by_link_at', g.came_at,
+    select g.user_id, jsonb_build_object('course_id', l.course_id, 'until', l.until, 'came_by_link_at', g.arrived_at,
         'state', g.state), null::bigint[]
     from link_guests g join links l using (link_id)
     union all

@@ -15,6 +15,6 @@ create or replace view v_contact_activity as
     from (select user_id, course_id, '' as detail, 'in' as state, until, '/admin/guests/addresses/' || guest_id as path,
             invited_at as at
         from guests
-        union all select g.user_id, l.course_id, l.name, g.state, l.until, '/admin/guests/links/' || link_id, g.came_at
+        union all select g.user_id, l.course_id, l.name, g.state, l.until, '/admin/guests/links/' || link_id, g.arrived_at
         from link_guests g join links l using (link_id)) g
     left join catalog.v_course_titles c using (course_id);

@@ -22,7 +22,7 @@ create table pending_events (
     event_id uuid not null,
     queue text not null,
     type text not null,
-    came_at timestamptz not null,
+    arrived_at timestamptz not null,
     course_id bigint,
     lesson_id bigint,
     stepik_user_id bigint,

@@ -158,7 +158,7 @@ std::vector<placeholder> placeholders_of(const post_facts& f, std::string_view l
         out.push_back({"date", v.format_day(*f.starts_at), true});
         out.push_back({"time", v.format_clock(*f.starts_at), true});
         out.push_back(
-            {"place", f.is_online ? v.text(say("Online")) : sanitize_line(f.place, max_value_length)});
+            {"venue", f.is_online ? v.text(say("Online")) : sanitize_line(f.place, max_value_length)});
     }
     if (f.kind != "lesson" && f.has_subject()) {
         const auto description = site::render_message(description_lines(f)).plain;

@@ -20,7 +20,7 @@ std::vector<std::string> changed_material_facts(const post_facts& before, const 
     if (before.starts_at != now.starts_at || before.time_zone != now.time_zone)
         out.emplace_back("time");
     if (before.place != now.place || before.is_online != now.is_online)
-        out.emplace_back("place");
+        out.emplace_back("venue");
     if (before.is_cancelled != now.is_cancelled)
         out.emplace_back("cancelled");
     return out;

@@ -99,46 +99,46 @@ constexpr std::array<template_row, 36> template_rows{{
     {"show", "en", "Announcement",
         "Save the date: **{{title}}**\n\n"
         "{{description}}\n\n"
-        "🗓 {{date}}, {{time}}\n📍 {{place}}\n🎟 {{price}}\n\n"
+        "🗓 {{date}}, {{time}}\n📍 {{venue}}\n🎟 {{price}}\n\n"
         "Details and booking: {{link}}"},
     {"show", "en", "Invitation",
         "Join us for **{{title}}**. We would love to see you there.\n"
         "\n"
         "When: {{date}}, {{time}}\n"
-        "Where: {{place}}\n"
+        "Where: {{venue}}\n"
         "Admission: {{price}}\n"
         "{{seats_left}}\n"
         "\n"
         "Book your seat: {{link}}"},
     {"show", "en", "Reminder",
         "A reminder: **{{title}}** starts on {{date}} at {{time}}.\n\n"
-        "Where: {{place}}\n{{seats_left}}\n\n"
+        "Where: {{venue}}\n{{seats_left}}\n\n"
         "All you need to know: {{link}}"},
     {"show", "ru", "Анонс",
         "Отметьте в календаре: **{{title}}**\n\n"
         "{{description}}\n\n"
-        "🗓 {{date}}, {{time}}\n📍 {{place}}\n🎟 {{price}}\n\n"
+        "🗓 {{date}}, {{time}}\n📍 {{venue}}\n🎟 {{price}}\n\n"
         "Подробности и запись: {{link}}"},
     {"show", "ru", "Приглашение",
         "Приходите, будем рады вас видеть: **{{title}}**\n\n"
-        "Когда: {{date}}, {{time}}\nГде: {{place}}\nУчастие: {{price}}\n{{seats_left}}\n\n"
+        "Когда: {{date}}, {{time}}\nГде: {{venue}}\nУчастие: {{price}}\n{{seats_left}}\n\n"
         "Занять место: {{link}}"},
     {"show", "ru", "Напоминание",
         "Не пропустите: **{{title}}**\n\n"
-        "Начинаем {{date}} в {{time}}.\nГде: {{place}}\n{{seats_left}}\n\n"
+        "Начинаем {{date}} в {{time}}.\nГде: {{venue}}\n{{seats_left}}\n\n"
         "Всё нужное по ссылке: {{link}}"},
     {"show", "uk", "Анонс",
         "Занотуйте собі дату: **{{title}}**\n\n"
         "{{description}}\n\n"
-        "🗓 {{date}}, {{time}}\n📍 {{place}}\n🎟 {{price}}\n\n"
+        "🗓 {{date}}, {{time}}\n📍 {{venue}}\n🎟 {{price}}\n\n"
         "Подробиці й реєстрація: {{link}}"},
     {"show", "uk", "Запрошення",
         "Щиро запрошуємо: **{{title}}**\n\n"
-        "Коли: {{date}}, {{time}}\nДе: {{place}}\nУчасть: {{price}}\n{{seats_left}}\n\n"
+        "Коли: {{date}}, {{time}}\nДе: {{venue}}\nУчасть: {{price}}\n{{seats_left}}\n\n"
         "Долучайтеся: {{link}}"},
     {"show", "uk", "Нагадування",
         "Не проґавте: **{{title}}**\n\n"
-        "Початок: {{date}}, {{time}}\nДе: {{place}}\n{{seats_left}}\n\n"
+        "Початок: {{date}}, {{time}}\nДе: {{venue}}\n{{seats_left}}\n\n"
         "Усе потрібне за посиланням: {{link}}"},
     {"lesson", "en", "Announcement",
         "We have opened a lesson from “{{course}}” to everyone: **{{title}}**\n\nWatch it here: {{link}}"},

@@ -23,7 +23,7 @@ std::string format_change_note(const texts::catalogue& catalogue, std::string_vi
             out += (out.empty() ? "" : " ") + catalogue.text(locale, sentence);
     };
     add("time", say("The time has changed."));
-    add("place", say("The venue has changed."));
+    add("venue", say("The venue has changed."));
     if (shows_price)
         add("price", now.prices.empty() ? say("The sale has ended.") : say("The price has changed."));
     return out;

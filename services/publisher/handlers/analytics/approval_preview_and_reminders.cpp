@@ -43,8 +43,8 @@ nlohmann::json preview_json(
     for (std::size_t i = 0; i < p.texts.size(); ++i)
         out["texts"].push_back(
             {{"html", render_post_text(p.texts[i], *review.current, p.locale, link, p.ad_label).html},
-                {"faults", sentences(review.checks[i].errors)},
-                {"marks", sentences(review.checks[i].warnings)}});
+                {"errors", sentences(review.checks[i].errors)},
+                {"warnings", sentences(review.checks[i].warnings)}});
     return out;
 }
 

@@ -157,11 +157,11 @@ async::task<http::response> analytics_page(const context& ctx, http::request& re
         {"channels", channel_stats_data(tr, all)},
         {"may_export", site::rights_of(who, site::right::exports).is_staff()}};
     conversion_stats sum;
-    for (int nth = 0; const auto& r : all) {
+    for (int ordinal = 0; const auto& r : all) {
         sum += r.totals;
-        if (++nth > skipped + analytics_page_size)
+        if (++ordinal > skipped + analytics_page_size)
             data["older"] = skipped + analytics_page_size;
-        else if (nth > skipped) {
+        else if (ordinal > skipped) {
             auto one = conversion_stats_data(tr, r.totals);
             one.update({{"post_id", base::to_string(r.post_id)}, {"name", r.title},
                 {"when", tr.format_time(r.send_at)},

@@ -62,9 +62,9 @@ nlohmann::json preview_data(
                 static_cast<std::int64_t>(max_text_length - length));
         for (const auto& error : review.checks[i].errors)
             if (!p.texts[i].empty()) // a new plain post
-                one["faults"].push_back(texts::translate(tr, error.sentence));
+                one["errors"].push_back(texts::translate(tr, error.sentence));
         for (const auto& mark : review.checks[i].warnings)
-            one["marks"].push_back(texts::translate(tr, mark.sentence));
+            one["warnings"].push_back(texts::translate(tr, mark.sentence));
         out["texts"].push_back(std::move(one));
     }
     return out;

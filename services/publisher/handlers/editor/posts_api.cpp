@@ -43,8 +43,8 @@ nlohmann::json post_details_json(db::transaction& tx, const context& ctx, const 
         const auto filled = render_post_text(
             p.texts[i], *review.current, p.locale, ctx.settings.site_url + sample_link, p.ad_label);
         out["previews"].push_back({{"html", filled.html}, {"length", filled.length},
-            {"faults", findings_json(review.checks[i].errors)},
-            {"marks", findings_json(review.checks[i].warnings)}});
+            {"errors", findings_json(review.checks[i].errors)},
+            {"warnings", findings_json(review.checks[i].warnings)}});
     }
     return out;
 }

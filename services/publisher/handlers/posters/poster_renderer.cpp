@@ -42,7 +42,7 @@ std::vector<poster_row> poster_text_rows(
     std::vector<poster_row> out{{heading, "DejaVu Sans 32px", 0xdbe6ff, 48},
         {render("{{title}}"), "DejaVu Sans Bold 72px", 0xffffff, 190},
         {render("{{date}}, {{time}}"), "DejaVu Sans 40px", 0xffffff, 50},
-        {render("{{place}}"), "DejaVu Sans 34px", 0xdbe6ff, 56},
+        {render("{{venue}}"), "DejaVu Sans 34px", 0xdbe6ff, 56},
         {offer, "DejaVu Sans Bold 48px", f.is_cancelled ? 0xff9d94U : 0xffd666U, 60}};
     std::erase_if(out, [](const poster_row& row) { return row.text.empty(); });
     return out;

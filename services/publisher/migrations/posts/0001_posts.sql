@@ -58,7 +58,7 @@ create table placements (
     quick_edits integer not null default 0, -- in a row, each within 15 minutes of the last
     not_after timestamptz, -- as in post_requested
     requested_content text not null default '', -- text and image of the last post_requested
-    is_awaited boolean not null default false, -- the last post_requested has no outcome yet
+    is_pending boolean not null default false, -- the last post_requested has no outcome yet
     first_facts jsonb, -- with which the post was published
     last_facts jsonb, -- the last that were known
     is_gone boolean not null default false, -- the post says that its subject is gone
@@ -68,7 +68,7 @@ create table placements (
     retried_at timestamptz,
     unique (post_id, channel_id)
 );
-create index placements_awaited on placements (requested_at) where is_awaited;
+create index placements_awaited on placements (requested_at) where is_pending;
 create index placements_followed on placements (follows_until) where follows_until is not null;
 create index placements_stale on placements (post_id) where is_stale;
 create index placements_in_trouble on placements (problem_since) where problem_since is not null;

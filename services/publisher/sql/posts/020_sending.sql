@@ -63,7 +63,7 @@ create or replace view sending_problems as
     from (select post_id, course_id, due_at as since from due_posts
             where send_at < now() - interval '2 minutes' and due_at < now() - interval '2 minutes'
         union all select post_id, p.course_id, l.requested_at from placements l join posts p using (post_id)
-            where l.is_awaited and l.requested_at < now() - interval '10 minutes') overdue
+            where l.is_pending and l.requested_at < now() - interval '10 minutes') overdue
     group by course_id;
 
 -- What a course may advertise: its seller's products that hold a part of the course. A ticket is advertised as its
@@ -78,7 +78,7 @@ language sql stable as $$
             'seats_left', w.seats_left,
             'term', t.term, 'days', coalesce(t.days, 0), 'until', floor(extract(epoch from t.until))::bigint,
             'lessons', (select count(*) from learning.v_structure s
-                where s.course_id = any (w.whole_courses) and not s.vanished and w.courses <@ w.whole_courses))
+                where s.course_id = any (w.whole_courses) and not s.is_removed and w.courses <@ w.whole_courses))
     from billing.v_seller_courses c
     join billing.v_storefront w on w.seller_id = c.seller_id and c.course_id = any (w.courses)
     join billing.v_product_terms t using (product_id) join billing.v_product_descriptions d using (product_id)
@@ -87,7 +87,7 @@ $$;
 
 -- The price is the lowest of the ticket types that have seats left, or of all ticket types once the show is sold out.
 -- Types may share the show's seats, so their sum is only an upper bound.
-create or replace function ticket_facts(show uuid, show_places integer) returns jsonb language plpgsql stable
+create or replace function ticket_facts(show uuid, show_capacity integer) returns jsonb language plpgsql stable
 set plan_cache_mode = force_generic_plan as $$
 begin
     return (
@@ -104,7 +104,7 @@ begin
                 select p.key as currency, min(p.value::bigint) as amount
                 from offered, jsonb_each_text(prices) p group by p.key) lowest),
             'is_lowest_price', (select count(distinct prices) > 1 from offered),
-            'seats_left', (select greatest(max(seats_left), least(sum(seats_left), show_places
+            'seats_left', (select greatest(max(seats_left), least(sum(seats_left), show_capacity
                     - coalesce((select taken + held from billing.v_stocks where stock_id = show), 0)))
                 from kinds having bool_and(seats_left is not null))));
 end $$;
@@ -130,7 +130,7 @@ begin
         select jsonb_build_object('title', s.title, 'description', left(s.description, 1500), 'path', s.path,
                 'time_zone', s.time_zone,
                 'starts_at', floor(extract(epoch from s.starts_at))::bigint,
-                'place', case when s.is_online then '' else s.venue end, 'is_online', s.is_online,
+                'venue', case when s.is_online then '' else s.venue end, 'is_online', s.is_online,
                 'is_cancelled', s.state = 'cancelled')
             || case when s.state = 'cancelled' then '{}' else posts.ticket_facts(s.show_id, s.capacity) end into known
         from tickets.v_shows s
@@ -140,9 +140,9 @@ begin
     elsif kind = 'lesson' then
         select jsonb_build_object('title', s.lesson_title, 'path', '/free/' || course || '/' || as_number) into known
         from access.v_free_lessons f join learning.v_structure s using (course_id, lesson_id)
-        where f.course_id = course and f.lesson_id = as_number and not s.vanished;
+        where f.course_id = course and f.lesson_id = as_number and not s.is_removed;
     end if;
     return jsonb_build_object('kind', kind, 'description', '', 'course', coalesce(course_title, ''), 'prices', '{}'::jsonb,
-        'is_lowest_price', false, 'term', '', 'days', 0, 'until', null, 'starts_at', null, 'time_zone', '', 'place', '',
+        'is_lowest_price', false, 'term', '', 'days', 0, 'until', null, 'starts_at', null, 'time_zone', '', 'venue', '',
         'is_online', false, 'is_cancelled', false, 'seats_left', null, 'lessons', 0) || known;
 end $$;

@@ -36,8 +36,8 @@ constexpr db::statement select_link_results{"posts.select_link_results", R"(
     from chosen join posts.posts p using (post_id) join posts.links l on l.post_id = p.post_id and l.is_published
     left join telegram.v_channels h on h.channel_id = l.channel_id
     left join lateral (select currency, sum(revenue)::bigint as amount, count(*) filter (where is_sale) as orders,
-        count(*) filter (where is_free) as registrations, count(*) filter (where nth = 1) as buyers
-      from (select s.*, row_number() over (partition by s.user_id) as nth from billing.v_course_sales_by_source s
+        count(*) filter (where is_free) as registrations, count(*) filter (where ordinal = 1) as buyers
+      from (select s.*, row_number() over (partition by s.user_id) as ordinal from billing.v_course_sales_by_source s
         where s.course_id = p.course_id and s.tracking_tag = 'post-' || l.code) s
       group by currency) o on true
     order by p.send_at desc, p.post_id, l.variant, l.channel_id is null, channel, l.platform, l.code)",

@@ -158,8 +158,8 @@ void validate_post_input(post_input& params)
     params.channel_ids.erase(
         std::unique(params.channel_ids.begin(), params.channel_ids.end()), params.channel_ids.end());
     if (params.channel_ids.size() > max_channels_per_post)
-        throw site::validation_error("channel_ids", say("Select up to {most} channels."),
-            {{"most", std::to_string(max_channels_per_post)}});
+        throw site::validation_error("channel_ids", say("Select up to {max} channels."),
+            {{"max", std::to_string(max_channels_per_post)}});
 }
 
 bool has_same_content(const post& a, const post& b)
@@ -287,9 +287,9 @@ post save_post(db::transaction& tx, const site::visitor& who, const site::actor&
              max_posts_per_course)
         throw site::limit_reached("course_id",
             {std::string(say(
-                 "A course can have up to {most} posts. Posts are deleted two years after their scheduled "
+                 "A course can have up to {max} posts. Posts are deleted two years after their scheduled "
                  "date.")),
-                {{"most", std::to_string(max_posts_per_course)}}});
+                {{"max", std::to_string(max_posts_per_course)}}});
     p.subject_title = title_in_lists(p, require_current_facts(check_post_facts_and_texts(tx, p)));
     if (p.is_trusted && !uses_only_template_texts(p))
         throw site::validation_error("is_trusted",

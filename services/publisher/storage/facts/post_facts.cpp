@@ -32,7 +32,7 @@ constexpr db::statement select_post_subjects{"posts.subjects_of", R"(
         select 3, null, 'product', product_id::text, course_id, title from products
         union
         select 4, null, 'lesson', lesson_id::text, course_id, lesson_title
-        from access.v_free_lessons join learning.v_structure using (course_id, lesson_id) where not vanished
+        from access.v_free_lessons join learning.v_structure using (course_id, lesson_id) where not is_removed
     ) s join catalog.v_course_titles c using (course_id)
     where $1::bigint[] is null or course_id = any ($1)
     order by s.rank, s.starts_at, c.title, s.title limit 500)"};
@@ -70,7 +70,7 @@ nlohmann::json facts_to_json(const post_facts& f)
     out["until"] = to_unix_seconds(f.until);
     out["starts_at"] = to_unix_seconds(f.starts_at);
     out["time_zone"] = f.time_zone;
-    out["place"] = f.place;
+    out["venue"] = f.place;
     out["is_online"] = f.is_online;
     out["is_cancelled"] = f.is_cancelled;
     out["seats_left"] = f.seats_left ? nlohmann::json(*f.seats_left) : nlohmann::json();
@@ -97,7 +97,7 @@ post_facts facts_from_json(const nlohmann::json& json)
     out.until = from_unix_seconds(json.at("until"));
     out.starts_at = from_unix_seconds(json.at("starts_at"));
     json.at("time_zone").get_to(out.time_zone);
-    json.at("place").get_to(out.place);
+    json.at("venue").get_to(out.place);
     json.at("is_online").get_to(out.is_online);
     json.at("is_cancelled").get_to(out.is_cancelled);
     if (!json.at("seats_left").is_null())

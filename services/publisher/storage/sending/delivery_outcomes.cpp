@@ -17,7 +17,7 @@ namespace {
 
 constexpr db::statement select_answered_placements{"posts.select_answered_placements", R"(
     select placement_id from placements l join telegram.v_posts t using (placement_id)
-    where l.is_awaited and t.is_settled and t.revision = l.requested_revision limit 2000)"};
+    where l.is_pending and t.is_settled and t.revision = l.requested_revision limit 2000)"};
 
 constexpr db::statement select_post_of_placement{
     "posts.select_post_of_placement", "select post_id from placements where placement_id = $1"};
@@ -25,7 +25,7 @@ constexpr db::statement select_post_of_placement{
 // A post that the bot has missed waits again, so that its own rule decides. If the bot cannot identify the message of
 // a post that counts as sent, the post stays sent, and the edit has failed.
 constexpr db::statement update_placement_answered{"posts.update_placement_answered", R"(
-    update placements l set is_awaited = false, state = a.state, reason = a.reason,
+    update placements l set is_pending = false, state = a.state, reason = a.reason,
       sent_at = coalesce(t.sent_at, l.sent_at), url = case when a.state = 'sent' then t.url end,
       follows_until = case when a.state in ('sent', 'unconfirmed') then l.follows_until end,
       problem_since = case when a.state in ('refused', 'unconfirmed') or a.state = 'sent' and a.reason <> ''
@@ -35,7 +35,7 @@ constexpr db::statement update_placement_answered{"posts.update_placement_answer
           when t.state = 'deleted' then 'withdrawn' when t.state = 'missed' then 'waiting' else t.state end as state,
         case when was.state = 'sent' and t.state in ('unconfirmed', 'missed') then 'unknown_message'
           when t.state = 'deleted' then 'deleted_manually' when t.state = 'unconfirmed' then '' else t.reason end as reason) a
-    where l.placement_id = $1 and t.placement_id = $1 and l.is_awaited and t.is_settled and t.revision = l.requested_revision
+    where l.placement_id = $1 and t.placement_id = $1 and l.is_pending and t.is_settled and t.revision = l.requested_revision
     returning l.state, l.channel_id, coalesce(l.problem_since = now(), false) as is_new_trouble, now())"};
 
 constexpr db::statement update_post_due_again{"posts.update_post_due_again",
@@ -50,12 +50,12 @@ constexpr db::statement update_post_no_longer_held{"posts.update_post_no_longer_
 constexpr db::statement select_post_outcomes{"posts.select_post_outcomes", R"(
     select l.placement_id, l.channel_id, c.title as channel, l.reason, l.sent_at, l.url,
       case when l.state = 'waiting' and p.state = 'cancelled' then 'withdrawn' else l.state end as state,
-      l.state = 'sent' and (l.is_awaited or l.is_stale) as is_changing,
+      l.state = 'sent' and (l.is_pending or l.is_stale) as is_changing,
       array_remove(array[
-        case when l.state = 'unconfirmed' then 'is_there' end,
+        case when l.state = 'unconfirmed' then 'mark_published' end,
         case when l.reason = 'show_cancelled' or l.reason = 'channel_gone' and not may_post_in(p, l.channel_id) then null
           when l.state = 'unconfirmed' or l.state in ('refused', 'missed') and p.state in ('approved', 'held', 'done')
-          or l.state = 'sent' and l.reason not in ('', 'unknown_message') and not l.is_awaited then 'retry' end,
+          or l.state = 'sent' and l.reason not in ('', 'unknown_message') and not l.is_pending then 'retry' end,
         case when l.state <> 'unconfirmed' and l.problem_since is not null
           or l.state = 'waiting' and p.state = 'held' and $2 then 'dismiss' end], null) as decisions
     from placements l join posts p using (post_id) left join telegram.v_channels c
@@ -66,12 +66,12 @@ constexpr db::statement select_post_outcomes{"posts.select_post_outcomes", R"(
 // skips that channel.
 constexpr db::statement update_placement_decided{"posts.update_placement_decided", R"(
     update placements set problem_since = null,
-      state = case when $2 = 'is_there' then 'sent' when $2 = 'retry' and state <> 'sent' then 'waiting'
+      state = case when $2 = 'mark_published' then 'sent' when $2 = 'retry' and state <> 'sent' then 'waiting'
         when state = 'waiting' then 'missed' else state end,
-      reason = case when $2 = 'is_there' then 'unknown_message' when $2 = 'retry' then ''
+      reason = case when $2 = 'mark_published' then 'unknown_message' when $2 = 'retry' then ''
         when state = 'waiting' then 'skipped' else reason end,
-      sent_at = case when $2 = 'is_there' then requested_at else sent_at end,
-      is_awaited = is_awaited and $2 <> 'retry', is_stale = is_stale or $2 = 'retry' and state = 'sent',
+      sent_at = case when $2 = 'mark_published' then requested_at else sent_at end,
+      is_pending = is_pending and $2 <> 'retry', is_stale = is_stale or $2 = 'retry' and state = 'sent',
       requested_content = case when $2 = 'retry' then '' else requested_content end,
       retried_at = case when $2 = 'retry' then now() else retried_at end
     where placement_id = $1 returning state)"};
@@ -132,8 +132,8 @@ void apply_placement_decision(db::transaction& tx, const site::visitor& who, con
     const base::uuid& post_id, const base::uuid& placement_id, const std::string& decision)
 {
     const auto p = lock_editable_post(tx, who, post_id);
-    if (decision != "is_there" && decision != "retry" && decision != "dismiss")
-        throw site::invalid("decision", "decision must be is_there, retry or dismiss.");
+    if (decision != "mark_published" && decision != "retry" && decision != "dismiss")
+        throw site::invalid("decision", "decision must be mark_published, retry or dismiss.");
     const auto all = list_post_outcomes(tx, post_id);
     const auto was = std::ranges::find(all, placement_id, &post_outcome::placement_id);
     if (was == all.end())

@@ -41,7 +41,7 @@ BOOST_DESCRIBE_STRUCT(requested_placement, (),
 
 constexpr db::statement select_sending_work{"posts.select_sending_work", R"(
     select (select extract(epoch from min(send_at) - now())::float8 from posts where state = 'approved') as seconds_to_next,
-      exists (select from placements where is_awaited) as has_awaited,
+      exists (select from placements where is_pending) as has_awaited,
       exists (select from placements where is_stale) as has_stale,
       exists (select from placements where follows_until > now()) as has_followed)"};
 
@@ -71,7 +71,7 @@ constexpr db::statement update_placements_asked{"posts.update_placements_asked",
     where post_id = $1 and state = 'waiting' returning *)"};
 
 constexpr db::statement update_placement_request{"posts.update_placement_request", R"(
-    update placements set requested_revision = requested_revision + 1, requested_content = $2, not_after = $3, is_awaited = true,
+    update placements set requested_revision = requested_revision + 1, requested_content = $2, not_after = $3, is_pending = true,
       quick_edits = case when requested_at > now() - interval '15 minutes' then quick_edits + 1 else 0 end, requested_at = now()
     where placement_id = $1)"};
 

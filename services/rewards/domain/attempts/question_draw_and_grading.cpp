@@ -17,18 +17,18 @@ student_answer validate_answer(const question& to, student_answer sent)
 {
     if (!to.is_multiple_choice()) {
         if (!sent.picked.empty())
-            throw site::invalid("picked", "This question has no options. Send `text`.");
+            throw site::invalid("selected_options", "This question has no options. Send `text`.");
         sent.text = site::validate_line(sent.text, "text", max_answer_length);
         return sent;
     }
     if (!sent.text.empty())
-        throw site::invalid("text", "This question has options. Send `picked`.");
+        throw site::invalid("text", "This question has options. Send `selected_options`.");
     std::sort(sent.picked.begin(), sent.picked.end());
     sent.picked.erase(std::unique(sent.picked.begin(), sent.picked.end()), sent.picked.end());
     for (const auto index : sent.picked)
-        site::validate_range(index, "picked", 0, std::ssize(to.options) - 1);
+        site::validate_range(index, "selected_options", 0, std::ssize(to.options) - 1);
     if (to.kind == question_kind::one && sent.picked.size() > 1)
-        throw site::invalid("picked", "This question accepts only one option.");
+        throw site::invalid("selected_options", "This question accepts only one option.");
     return sent;
 }
 

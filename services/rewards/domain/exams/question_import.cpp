@@ -100,12 +100,12 @@ input::parse_result<parsed_questions> parse_questions(std::string_view text, con
 {
     const auto plain = normalize_line_endings(text);
     if (static_cast<std::size_t>(std::ranges::count(plain, '\n')) > max_pasted_lines)
-        return {{}, error_message(say("You can paste up to {most} lines at a time."), max_pasted_lines)};
+        return {{}, error_message(say("You can paste up to {max} lines at a time."), max_pasted_lines)};
     auto out = detect_format_and_parse(plain, labels);
     if (out.drafts.empty())
         return {{}, error_message(say("Paste the questions or select a file first."))};
     if (out.drafts.size() > max_drafts)
-        return {{}, error_message(say("An exam can have up to {most} questions."), max_questions)};
+        return {{}, error_message(say("An exam can have up to {max} questions."), max_questions)};
     for (auto& d : out.drafts)
         d.reject(validate_question(d.parsed).message);
     return {std::move(out)};

@@ -32,7 +32,7 @@ std::string top_wrong_answer_over_correct(const question& q, question_statistics
 std::string_view to_string(question_quality v)
 {
     constexpr std::array<std::string_view, 6> names{
-        "wrong_answer_wins", "best_takers_fail", "nearly_nobody_right", "everybody_right", "fine", "too_few"};
+        "wrong_answer_wins", "top_scorers_fail", "too_hard", "too_easy", "fine", "too_few"};
     return names.at(static_cast<std::size_t>(v));
 }
 
@@ -47,9 +47,9 @@ assessed_question assess_question(question q, question_statistics results)
     // passes that test, and still means nothing to the author.
     const bool misleads = r.correlation.value_or(0) < std::min(-0.15, -2 / std::sqrt(r.asked));
     out.verdict = !out.top_wrong_answer.empty() ? question_quality::wrong_answer_wins
-                  : misleads                    ? question_quality::best_takers_fail
-                  : r.right * 5 <= r.asked      ? question_quality::nearly_nobody_right
-                  : r.right == r.asked          ? question_quality::everybody_right
+                  : misleads                    ? question_quality::top_scorers_fail
+                  : r.right * 5 <= r.asked      ? question_quality::too_hard
+                  : r.right == r.asked          ? question_quality::too_easy
                                                 : question_quality::fine;
     return out;
 }

@@ -27,9 +27,9 @@ struct question_statistics
 enum class question_quality
 {
     wrong_answer_wins,
-    best_takers_fail,
-    nearly_nobody_right,
-    everybody_right,
+    top_scorers_fail,
+    too_hard,
+    too_easy,
     fine,
     too_few,
 };

@@ -26,7 +26,7 @@ input::error_message validate_options(const question& q)
         return error_message(say("A question needs at least two options."));
     for (const auto& o : q.options) {
         if (site::utf8_length(o.text) > max_option_length)
-            return error_message(say("An option can have up to {most} characters."), max_option_length);
+            return error_message(say("An option can have up to {max} characters."), max_option_length);
         if (!seen.insert(o.text).second)
             return {std::string(say("The option “{option}” appears twice.")), {{"option", o.text}}};
     }
@@ -42,7 +42,7 @@ input::error_message validate_accepted_answers(const question& q)
     for (const auto& o : q.options) {
         if (site::utf8_length(o.text + o.tolerance) > max_accepted_answer_length ||
             o.text.find('\n') != o.text.npos)
-            return error_message(say("A short answer must be a single line of up to {most} characters."),
+            return error_message(say("A short answer must be a single line of up to {max} characters."),
                 max_accepted_answer_length);
         const bool is_number =
             parse_decimal(o.text) && (o.tolerance.empty() || parse_decimal(o.tolerance).value_or(-1) >= 0);
@@ -89,7 +89,7 @@ input::error_message error_message(std::string_view text)
 
 input::error_message error_message(std::string_view text, std::size_t limit)
 {
-    return {std::string(text), {{"most", std::to_string(limit)}}};
+    return {std::string(text), {{"max", std::to_string(limit)}}};
 }
 
 input::error_message ambiguous_number_error(std::string_view text)
@@ -139,12 +139,12 @@ question_error validate_question(question& q)
         return {"text", error_message(say("The question has no text."))};
     if (site::utf8_length(q.text) > max_question_length)
         return {
-            "text", error_message(say("A question can have up to {most} characters."), max_question_length)};
+            "text", error_message(say("A question can have up to {max} characters."), max_question_length)};
     if (is_broken)
         return {
             "text", error_message(say("This question contains unreadable characters. Enter them again."))};
     if (q.options.size() > max_options)
-        return {"options", error_message(say("A question can have up to {most} options."), max_options)};
+        return {"options", error_message(say("A question can have up to {max} options."), max_options)};
     return {"options", q.is_multiple_choice() ? validate_options(q) : validate_accepted_answers(q)};
 }
 
@@ -194,7 +194,7 @@ void mark_duplicates(std::vector<question_draft>& drafts, const std::vector<ques
                 d.error = error_message(say("This question already exists with a different correct answer."));
         }
         else if (++count > max_questions)
-            d.error = error_message(say("An exam can have up to {most} questions."), max_questions);
+            d.error = error_message(say("An exam can have up to {max} questions."), max_questions);
         else
             known.emplace(key, &d.parsed);
     }

@@ -63,7 +63,7 @@ struct question_draft
 // questions are the same if they come from one step, or have the same text and options in any order.
 void mark_duplicates(std::vector<question_draft>& drafts, const std::vector<question>& present);
 
-// A translatable message without placeholders, and with the placeholder {most}.
+// A translatable message without placeholders, and with the placeholder {max}.
 input::error_message error_message(std::string_view text);
 input::error_message error_message(std::string_view text, std::size_t limit);
 

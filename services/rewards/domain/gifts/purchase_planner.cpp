@@ -163,15 +163,15 @@ gift_plan plan_gifts(const bot_snapshot& w, ledger spent, const std::vector<rule
 
     gift_plan out{{}, std::move(spent)};
     std::set<std::pair<std::size_t, std::optional<std::string>>> served; // occasion and channel
-    for (std::size_t nth = 0; nth < rules.size(); ++nth)
+    for (std::size_t ordinal = 0; ordinal < rules.size(); ++ordinal)
         for (const auto index : order) {
-            const auto& r = rules[nth];
+            const auto& r = rules[ordinal];
             const auto& o = occasions[index];
             if (!rule_applies_to(r, o) || served.contains({index, r.channel}))
                 continue;
             auto& d = out.decisions.emplace_back(choose_gift(w, ranked, out.spent, r, o));
             d.occasion = index;
-            d.rule = nth;
+            d.rule = ordinal;
             if (d.chosen_gift && !d.skip_reason) {
                 out.spent.add_expense(make_expense(r, o, *d.chosen_gift));
                 served.emplace(index, r.channel);

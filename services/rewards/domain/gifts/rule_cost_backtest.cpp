@@ -48,7 +48,7 @@ public:
         for (const auto& why : reasons_)
             by_code[why.code] = {why, by_code[why.code].occasions + 1};
         for (const auto& [code, counted] : by_code)
-            out.not_given.push_back(counted);
+            out.not_sent_gifts.push_back(counted);
         return out;
     }
 

@@ -29,7 +29,7 @@ struct backtest
     std::int64_t occasions = 0; // of the rule's kind and course
     std::int64_t gifts = 0;
     std::int64_t stars = 0;
-    std::vector<reason_count> not_given{}; // by code
+    std::vector<reason_count> not_sent_gifts{}; // by code
 };
 
 // Plans each occasion at its own time, and those that got nothing again once a day. The rule's limits and the

@@ -35,14 +35,14 @@ nlohmann::json student_exam_or_question_json(const exam_taker& t)
 }
 
 // The options of a `text` or `number` question are its correct answers, so they are not sent.
-nlohmann::json student_exam_or_question_json(const answered_question& q, std::int64_t nth)
+nlohmann::json student_exam_or_question_json(const answered_question& q, std::int64_t ordinal)
 {
     auto options = nlohmann::json::array();
     if (q.content.is_multiple_choice())
         for (std::size_t n = 0; n < q.content.options.size(); ++n)
             options.push_back(labelled_option(q.content, n));
-    return {{"nth", nth}, {"kind", to_string(q.content.kind)}, {"question", q.content.text},
-        {"options", options}, {"picked", q.given.picked}, {"text", q.given.text}, {"version", q.version},
+    return {{"ordinal", ordinal}, {"kind", to_string(q.content.kind)}, {"question", q.content.text},
+        {"options", options}, {"selected_options", q.given.picked}, {"text", q.given.text}, {"version", q.version},
         {"is_case_sensitive", q.content.is_case_sensitive},
         {"clarification", clarifying_question(q.content, q.given).in_english()}};
 }
@@ -112,9 +112,9 @@ async::task<http::response> put_answer_route(const context& ctx, http::request& 
 {
     const auto id = site::path_uuid(request, "id");
     answer_input write;
-    write.nth = site::validate_number(request.path_parameters.at("nth"), "nth", 0, max_answer_version);
+    write.ordinal = site::validate_number(request.path_parameters.at("ordinal"), "ordinal", 0, max_answer_version);
     site::body_reader sent(request);
-    write.given = {sent.optional_integers("picked", 100), sent.optional_text("text").value_or("")};
+    write.given = {sent.optional_integers("selected_options", 100), sent.optional_text("text").value_or("")};
     write.version = sent.integer("version");
     sent.reject_unread_fields();
     const auto by = who.as_actor(request);
@@ -123,7 +123,7 @@ async::task<http::response> put_answer_route(const context& ctx, http::request& 
         if (!saved.stored)
             throw site::request_error(
                 site::error_kind::conflict, "attempt_over", "This exam attempt has ended.");
-        return site::json_response(200, student_exam_or_question_json(*saved.stored, write.nth));
+        return site::json_response(200, student_exam_or_question_json(*saved.stored, write.ordinal));
     };
     co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, work);
 }
@@ -137,7 +137,7 @@ async::task<http::response> submit_attempt_route(
     auto work = [&](db::transaction& tx) {
         if (const auto unclear = submit_own_attempt(tx, require_student_id(who), id))
             throw site::request_error(site::error_kind::conflict, "unclear_answer",
-                unclear->clarification.in_english(), "answers/" + std::to_string(unclear->nth));
+                unclear->clarification.in_english(), "answers/" + std::to_string(unclear->ordinal));
         return site::json_response(200, load_attempt_json(tx, who, id));
     };
     co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, work);
@@ -153,7 +153,7 @@ std::vector<site::inner_route> attempt_api_routes(const context& ctx)
         {"GET", "/v1/me/exams/{id}", by(own_exam_route)},
         {"POST", "/v1/me/exams/{id}/attempts", by(start_attempt_route)},
         {"GET", "/v1/me/attempts/{id}", by(own_attempt_route)},
-        {"PUT", "/v1/me/attempts/{id}/answers/{nth}", by(put_answer_route)},
+        {"PUT", "/v1/me/attempts/{id}/answers/{ordinal}", by(put_answer_route)},
         {"POST", "/v1/me/attempts/{id}/submit", by(submit_attempt_route)},
     };
 }

@@ -88,9 +88,9 @@ nlohmann::json answer_status_data(const context& ctx, const visitor& who, const 
     return {{"state", "unclear"}, {"clarification", site::translate_error(ctx.pages, who.language, asked)}};
 }
 
-nlohmann::json question_form_data(const answered_question& q, std::size_t nth, std::int64_t now_ms)
+nlohmann::json question_form_data(const answered_question& q, std::size_t ordinal, std::int64_t now_ms)
 {
-    nlohmann::json out{{"nth", nth}, {"number", nth + 1}, {"question", q.content.text},
+    nlohmann::json out{{"ordinal", ordinal}, {"number", ordinal + 1}, {"question", q.content.text},
         {"typed", q.given.text}, {"has_choice", q.content.is_multiple_choice()},
         {"is_case_sensitive", q.content.is_case_sensitive},
         {"version", std::min(max_answer_version, std::max(q.version + 1, now_ms))}, {"stored", q.version}};
@@ -121,10 +121,10 @@ site::page_part render_attempt(const context& ctx, const visitor& who, const exa
         {"now_ms", now_ms}, {"minutes", s.ms_left / 60'000}, {"moment", tr.format_event_time(s.ends_at)},
         {"answered", answered}, {"of", s.question_count}, {"is_complete", answered == s.question_count},
         {"was_overtaken", was_overtaken}, {"longest", max_answer_length}});
-    for (std::size_t nth = 0; nth < questions.size(); ++nth)
+    for (std::size_t ordinal = 0; ordinal < questions.size(); ++ordinal)
         data["questions"]
-            .emplace_back(question_form_data(questions[nth], nth, now_ms))
-            .update(answer_status_data(ctx, who, questions[nth]));
+            .emplace_back(question_form_data(questions[ordinal], ordinal, now_ms))
+            .update(answer_status_data(ctx, who, questions[ordinal]));
     auto part = ctx.pages.render_content("exam_attempt", data, tr.seen_by);
     part.scripts = {ctx.pages.asset_path("exam.js")};
     return part;
@@ -182,13 +182,13 @@ answer_input parse_answer_form(const http::request& request)
         return site::validate_number(text, field, 0, max_answer_version);
     };
     answer_input out;
-    out.nth = number(f.text("nth"), "nth");
+    out.ordinal = number(f.text("ordinal"), "ordinal");
     out.version = number(f.text("version"), "version");
     out.given.text = f.text_or("text", "");
-    if (const auto one = f.text_if_sent("picked"))
-        out.given.picked.push_back(number(*one, "picked"));
+    if (const auto one = f.text_if_sent("selected_options"))
+        out.given.picked.push_back(number(*one, "selected_options"));
     for (const auto& index : f.checked_boxes("picked_"))
-        out.given.picked.push_back(number(index, "picked"));
+        out.given.picked.push_back(number(index, "selected_options"));
     f.reject_unread_fields();
     return out;
 }
@@ -206,7 +206,7 @@ async::task<http::response> handle_save_answer(const context& ctx, http::request
         auto out = attempt_timer_json(saved.attempt);
         if (stored) {
             out.update(answer_status_data(ctx, who, *stored));
-            out.update({{"was_overtaken", was_overtaken}, {"picked", stored->given.picked},
+            out.update({{"was_overtaken", was_overtaken}, {"selected_options", stored->given.picked},
                 {"text", stored->given.text}, {"version", stored->version}});
         }
         co_return http::response::json(200, out);
@@ -215,7 +215,7 @@ async::task<http::response> handle_save_answer(const context& ctx, http::request
     if (was_overtaken)
         next += "?overtaken=1";
     else if (stored) // the student sees that the answer is saved, and the next question below it
-        next += "#question-" + std::to_string(write.nth + 1);
+        next += "#question-" + std::to_string(write.ordinal + 1);
     co_return http::response::redirect(next);
 }
 
@@ -245,9 +245,9 @@ async::task<http::response> handle_submit_attempt(
     auto out = attempt_timer_json(attempt);
     auto next = student_exam_path(attempt.exam_id);
     if (unclear) {
-        out["unclear"] = {{"nth", unclear->nth}, {"text", unclear->text},
+        out["unclear"] = {{"ordinal", unclear->ordinal}, {"text", unclear->text},
             {"clarification", site::translate_error(ctx.pages, who.language, unclear->clarification)}};
-        next += "#question-" + std::to_string(unclear->nth + 1);
+        next += "#question-" + std::to_string(unclear->ordinal + 1);
     }
     if (is_from_exam_script(request))
         co_return http::response::json(200, out);

@@ -206,10 +206,10 @@ nlohmann::json document_view_data(
     const auto w = localize_document_labels(translations, p, site_url);
     const auto code = images::make_qr_code(w.url);
     // The names differ from those of the frame (`school`, `name`, `title`, `lang`).
-    return {{"paper_language", p.language}, {"paper_school", p.school}, {"heading", w.heading},
+    return {{"document_language", p.language}, {"document_school", p.school}, {"heading", w.heading},
         {"holder", p.name}, {"holder_step", font_size_step_for_length(p.name, {18, 25, 50, 110})},
-        {"paper_text", p.text}, {"text_step", font_size_step_for_length(p.text, {110})},
-        {"paper_title", p.title}, {"title_step", font_size_step_for_length(p.title, {58, 130})},
+        {"document_text", p.text}, {"text_step", font_size_step_for_length(p.text, {110})},
+        {"document_title", p.title}, {"title_step", font_size_step_for_length(p.title, {58, 130})},
         {"done", w.done}, {"done_step", font_size_step_for_length(w.done, {220})}, {"date", w.date},
         {"date_label", w.date_label}, {"signer", p.signer}, {"signer_role", p.signer_role},
         {"signature", p.signature.value_or("")}, {"is_signed", !p.signer.empty() || p.signature},

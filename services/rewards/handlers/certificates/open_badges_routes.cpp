@@ -134,7 +134,7 @@ async::task<http::response> rotate_signing_key_route(
         throw site::request_error(
             site::error_kind::forbidden, site::slug::forbidden, "Only an admin can rotate the signing key.");
     site::body_reader sent(request);
-    const bool is_stolen = sent.flag("stolen");
+    const bool is_stolen = sent.flag("is_compromised");
     const bool is_dry = sent.optional_flag("dry_run").value_or(false);
     sent.reject_unread_fields();
     const auto by = who.as_actor(request);

@@ -59,8 +59,8 @@ nlohmann::json certificate_details_data(
 {
     const texts::localizer at_holder(
         ctx.pages.translations(), {tr.language(), p.time_zone}); // the day that the document has
-    nlohmann::json out{{"holder", p.name}, {"paper_language", p.language}, {"paper_text", p.text},
-        {"paper_title", p.title}, {"paper_school", p.school}, {"date", at_holder.format_day(p.date)},
+    nlohmann::json out{{"holder", p.name}, {"document_language", p.language}, {"document_text", p.text},
+        {"document_title", p.title}, {"document_school", p.school}, {"date", at_holder.format_day(p.date)},
         {"number", p.code},
         {"signer", p.signer + (p.signer.empty() || p.signer_role.empty() ? "" : ", ") + p.signer_role}};
     for (const auto& c : p.courses)
@@ -205,7 +205,7 @@ async::task<http::response> render_certificate_page(
     const auto& c = *checked.found;
     const auto& p = *c.newest;
     const site::page_translator tr(ctx.pages, who);
-    nlohmann::json data{{"holder", p.name}, {"paper_title", p.title},
+    nlohmann::json data{{"holder", p.name}, {"document_title", p.title},
         {"facts", certificate_details_data(ctx, p, tr)},
         {"withdrawn_on", c.revoked_at ? tr.format_day(*c.revoked_at) : ""},
         {"is_shared", c.shared_at.has_value()}, {"version", c.version}, {"replaces", c.version > 1},

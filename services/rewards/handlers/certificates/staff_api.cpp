@@ -18,9 +18,9 @@ namespace {
 nlohmann::json design_with_forecast_json(const design& d, const issuance_forecast& f)
 {
     auto out = design_json(d);
-    out["forecast"] = {{"at_once", f.at_once}, {"without_account", f.without_account},
+    out["forecast"] = {{"eligible_now", f.at_once}, {"without_account", f.without_account},
         {"without_exam", f.without_exam}, {"without_purchase", f.without_purchase},
-        {"without_name", f.without_name}, {"already", f.already}, {"unfinishable", f.unfinishable}};
+        {"without_name", f.without_name}, {"already_issued", f.already}, {"unfinishable", f.unfinishable}};
     return out;
 }
 

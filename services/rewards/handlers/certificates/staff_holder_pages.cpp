@@ -85,7 +85,7 @@ nlohmann::json holder_row_data(const context& ctx, const site::page_translator& 
     const texts::localizer at_holder(ctx.pages.translations(), {tr.language(), row.time_zone});
     return {{"path", admin_certificate_path(row.certificate_id)},
         {"holder", site::name_or_email(row.name, row.email)}, {"template_title", row.title},
-        {"finished", at_holder.format_day(row.completed_at)}, {"state_words", holder_status_label(tr, row)},
+        {"finished", at_holder.format_day(row.completed_at)}, {"state_text", holder_status_label(tr, row)},
         {"is_" + row.state, true}};
 }
 
@@ -198,8 +198,8 @@ async::task<http::response> export_holders_csv(const context& ctx, http::request
     only->cursor.reset();
     // The export permission reveals no students whom the member may not view.
     auto rights = site::rights_of(who);
-    const auto of_students = site::rights_of(who, site::right::students);
-    std::erase_if(rights.own, [&](auto id) { return !of_students.can_view(id); });
+    const auto total_students = site::rights_of(who, site::right::students);
+    std::erase_if(rights.own, [&](auto id) { return !total_students.can_view(id); });
     const auto by = who.as_actor(request);
     auto note = [&](db::transaction& tx) {
         std::set<std::int64_t> courses;

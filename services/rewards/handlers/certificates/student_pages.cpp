@@ -73,10 +73,10 @@ async::task<http::response> render_own_certificates(
     nlohmann::json data{
         {"is_empty", found.held.empty() && found.prospects.empty() && found.revoked_titles.empty()}};
     for (const auto& title : found.revoked_titles)
-        data["revoked"].push_back({{"paper_title", title}});
+        data["revoked"].push_back({{"document_title", title}});
     for (const auto& c : found.held) {
         auto one = holder_actions_data(ctx, c, who);
-        one["paper_title"] = c.newest->title;
+        one["document_title"] = c.newest->title;
         if (!c.revoked_at)
             one["paper"] = document_view_data(ctx.pages.translations(), *c.newest, ctx.site_url);
         one["shop_path"] = shop_paths[c.code];
@@ -89,7 +89,7 @@ async::task<http::response> render_own_certificates(
         const bool asks_name = p.code && (is_refused || p.missing == std::vector{requirement::name});
         const bool is_second = data.contains("held") || data.contains("unearned");
         data["unearned"].push_back({{"template_id", base::to_string(p.for_design.template_id)},
-            {"paper_title", p.for_design.title}, {"steps", requirement_checklist(p, tr)},
+            {"document_title", p.for_design.title}, {"steps", requirement_checklist(p, tr)},
             {"code", p.code.value_or("")}, {"asks_name", asks_name}, {"typed", is_refused ? error.value : ""},
             {"error", is_refused ? error.error : ""}, {"is_coming", p.missing.empty()},
             {"is_second", is_second}});

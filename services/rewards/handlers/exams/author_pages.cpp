@@ -87,13 +87,13 @@ std::string question_quality_advice(const site::page_translator& tr, const asses
         return tr.text(
             say("Students answer “{answer}” more often than the correct answer. Check the answer key."),
             {{"answer", q.top_wrong_answer}});
-    case question_quality::best_takers_fail:
+    case question_quality::top_scorers_fail:
         return tr.text(say("Top students miss this question more often than others. It may be ambiguous."));
-    case question_quality::nearly_nobody_right:
+    case question_quality::too_hard:
         return tr.text(
             say("Almost no one answers correctly. Check the answer key and whether the course covers this "
                 "topic."));
-    case question_quality::everybody_right:
+    case question_quality::too_easy:
         return tr.text(say("Everyone answers correctly, so this question may be too easy."));
     default:
         return {};
@@ -107,7 +107,7 @@ nlohmann::json assessed_question_data(const site::page_translator& tr, const ass
     out.update({{"advice", question_quality_advice(tr, q)}, {"asked", r.asked}, {"right", r.right},
         {"has_lesson", q.content.lesson_id.has_value()}, {"was_asked", r.asked > 0},
         {"too_few", q.verdict == question_quality::too_few},
-        {"is_harmless", q.verdict == question_quality::everybody_right}});
+        {"is_harmless", q.verdict == question_quality::too_easy}});
     if (q.content.is_multiple_choice() && r.asked > 0)
         for (auto& o : out["options"]) {
             const auto found = r.chosen.find(o["text"].get<std::string>());
@@ -131,7 +131,7 @@ void add_exam_rules_summary(nlohmann::json& data, const site::page_translator& t
     data["is_empty"] = e.question_count == 0;
     data["settings"] = site::json_of(e);
     for (const auto& s : exam_settings)
-        data["most"][s.name] = s.max_value;
+        data["max"][s.name] = s.max_value;
 }
 
 async::task<http::response> render_admin_exam(
@@ -144,8 +144,8 @@ async::task<http::response> render_admin_exam(
         add_exam_rules_summary(data, tr, e);
         const auto totals = load_exam_totals(tx, id);
         data.update({{"exam_id", base::to_string(id)}, {"participants", totals.participants},
-            {"passed", totals.passed}, {"was_sat", totals.participants > 0},
-            {"sees_takers", rights_of(who, site::right::students).can_view(e.course_id)},
+            {"passed", totals.passed}, {"has_attempts", totals.participants > 0},
+            {"sees_participants", rights_of(who, site::right::students).can_view(e.course_id)},
             {"course_title",
                 site::find_course_title(site::course_titles(tx, std::vector{e.course_id}), e.course_id)}});
         data["sale"] = sale_status_data(find_best_product_for_item(tx, id), who, e.course_id, false);

@@ -94,17 +94,17 @@ nlohmann::json purchase_rows(
     return out;
 }
 
-// The form for the gifts that the rule number `nth` would buy; null if there are none. Each checkbox names its
+// The form for the gifts that the rule number `ordinal` would buy; null if there are none. Each checkbox names its
 // occasion, the gift and the price, so that the author agrees to exactly what the page shows.
 nlohmann::json approval_form_data(const site::page_translator& tr, const planner_input& s, const dry_run& run,
-    std::size_t nth, const site::contact_links& links)
+    std::size_t ordinal, const site::contact_links& links)
 {
-    const auto& r = run.rules[nth];
+    const auto& r = run.rules[ordinal];
     nlohmann::json out;
     std::set<std::string> labels;
     std::int64_t n = 0, stars = 0;
     for (const auto& d : run.decisions) {
-        if (d.rule != nth || d.skip_reason || !d.chosen_gift || n == max_selections)
+        if (d.rule != ordinal || d.skip_reason || !d.chosen_gift || n == max_selections)
             continue;
         const auto& o = s.occasions[d.occasion];
         ++n;
@@ -158,12 +158,12 @@ void add_gift_plan_data(
     data["spent"] = tr.number(s.spent.stars_spent_by_bot(s.snapshot.now - one_day));
     data["limit"] = tr.number(s.snapshot.max_stars_per_day);
     data["reserve"] = s.snapshot.reserve > 0 ? tr.number(s.snapshot.reserve) : "";
-    for (std::size_t nth = 0; nth < run.rules.size(); ++nth)
-        if (auto offer = approval_form_data(tr, s, run, nth, v.links);
-            run.rules[nth].requires_approval && !offer.is_null())
+    for (std::size_t ordinal = 0; ordinal < run.rules.size(); ++ordinal)
+        if (auto offer = approval_form_data(tr, s, run, ordinal, v.links);
+            run.rules[ordinal].requires_approval && !offer.is_null())
         {
             offer["is_first"] = !data.contains("offers");
-            offer["nth"] = nth;
+            offer["ordinal"] = ordinal;
             data["offers"].push_back(std::move(offer));
         }
     data["reasons"] = skip_reasons_data(tr, s, run, run.rules.size() - 1, v.links);

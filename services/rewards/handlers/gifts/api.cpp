@@ -224,9 +224,9 @@ api_response backtest_rule_route(const context& ctx, http::request& request, con
         const auto s = load_planner_input(tx, b, ctx.gift_stars_a_day);
         const auto past = backtest_rule(tx, b, s, validate_rule(r, b));
         nlohmann::json out{{"occasions", past.occasions}, {"gifts", past.gifts}, {"stars", past.stars},
-            {"balance", site::json_of(s.snapshot.balance)}, {"not_given", nlohmann::json::array()}};
-        for (const auto& [why, occasions] : past.not_given)
-            out["not_given"].push_back({{"occasions", occasions}, {"skip_reason", skip_reason_json(why)}});
+            {"balance", site::json_of(s.snapshot.balance)}, {"not_sent_gifts", nlohmann::json::array()}};
+        for (const auto& [why, occasions] : past.not_sent_gifts)
+            out["not_sent_gifts"].push_back({{"occasions", occasions}, {"skip_reason", skip_reason_json(why)}});
         return out;
     });
 }

@@ -70,15 +70,15 @@ std::string format_star_balance(const texts::localizer& tr, const bot_snapshot& 
 }
 
 nlohmann::json skip_reasons_data(const texts::localizer& tr, const planner_input& s, const dry_run& run,
-    std::size_t nth, const site::contact_links& links)
+    std::size_t ordinal, const site::contact_links& links)
 {
     constexpr std::size_t max_names = 20;
     std::map<std::string, std::vector<const occasion*>> by_sentence;
     for (const auto& d : run.decisions) {
-        if (d.rule != nth || !d.skip_reason)
+        if (d.rule != ordinal || !d.skip_reason)
             continue;
         // Manual sending is not a rule that somebody made: earlier graduates are merely too long ago.
-        if (!run.rules[nth].rule_id.is_nil() || d.skip_reason->code != "before_rule")
+        if (!run.rules[ordinal].rule_id.is_nil() || d.skip_reason->code != "before_rule")
             by_sentence[translate(tr, describe_skip_reason(*d.skip_reason))].push_back(
                 &s.occasions[d.occasion]);
     }

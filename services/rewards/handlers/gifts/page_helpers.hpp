@@ -34,8 +34,8 @@ std::string occasion_label(const texts::localizer& tr, const occasion& o);
 // "The bot has 210 ⭐.", or that the balance is not known.
 std::string format_star_balance(const texts::localizer& tr, const bot_snapshot& w);
 
-// For the part gift_skip_reasons: the occasions that get nothing from the rule number `nth` of `run`, by reason.
+// For the part gift_skip_reasons: the occasions that get nothing from the rule number `ordinal` of `run`, by reason.
 nlohmann::json skip_reasons_data(const texts::localizer& tr, const planner_input& s, const dry_run& run,
-    std::size_t nth, const site::contact_links& links);
+    std::size_t ordinal, const site::contact_links& links);
 
 } // namespace coursegate::rewards::gifts

@@ -138,8 +138,8 @@ nlohmann::json backtest_result_data(const site::page_translator& tr, const rule&
                   say("{n} new gifts in the last 30 days: {stars} ⭐."), past.occasions, arguments)
             : tr.plural(say("{n} course completion in the last 30 days: {stars} ⭐."),
                   say("{n} course completions in the last 30 days: {stars} ⭐."), past.occasions, arguments);
-    for (const auto& [why, occasions] : past.not_given)
-        out["not_given"].push_back(
+    for (const auto& [why, occasions] : past.not_sent_gifts)
+        out["not_sent_gifts"].push_back(
             {{"count", tr.number(occasions)}, {"sentence", translate(tr, describe_skip_reason(why))}});
     return out;
 }
@@ -148,8 +148,8 @@ void add_saved_rule_data(nlohmann::json& data, const site::page_translator& tr, 
     const rule& r, const site::contact_links& links)
 {
     const dry_run run(s);
-    const auto nth = std::ranges::find(run.rules, r.rule_id, &rule::rule_id) - run.rules.begin();
-    data["reasons"] = skip_reasons_data(tr, s, run, static_cast<std::size_t>(nth), links);
+    const auto ordinal = std::ranges::find(run.rules, r.rule_id, &rule::rule_id) - run.rules.begin();
+    data["reasons"] = skip_reasons_data(tr, s, run, static_cast<std::size_t>(ordinal), links);
     data["has_reasons"] = !data["reasons"].empty();
     data["heading"] = format_gift_label(tr, r, s.snapshot.catalog);
     data["saved"] = {{"state", rule_status_text(tr, r)}, {"version", r.version},

@@ -58,13 +58,13 @@ create index exam_attempts_by_order on exam_attempts (order_id, exam_id) where o
 
 create table answers (
     attempt_id uuid not null references exam_attempts on delete cascade,
-    nth integer not null, -- the question's index in sittings.questions, from 0
+    ordinal integer not null, -- the question's index in sittings.questions, from 0
     question_id uuid not null,
     given jsonb not null, -- one, several: the options' indexes as drawn; text, number: a string
     is_correct boolean, -- null until the attempt is submitted
     version bigint not null default 0, -- of two writes the one with the higher number stays
     answered_at timestamptz not null default now(),
-    primary key (attempt_id, nth)
+    primary key (attempt_id, ordinal)
 );
 
 -- Attempts that the staff gave to a person, beside those that everybody has and those that were bought.

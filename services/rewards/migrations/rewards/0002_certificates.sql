@@ -64,8 +64,8 @@ create table keys (
 create table certificate_versions (
     certificate_id uuid not null references certificates on delete cascade,
     version integer not null,
-    paper jsonb not null, -- domain/certificates/document_content.hpp
-    name_key text generated always as (accounts.search_key(paper ->> 'name')) stored,
+    document jsonb not null, -- domain/certificates/document_content.hpp
+    name_key text generated always as (accounts.search_key(document ->> 'name')) stored,
     credential_id uuid not null unique, -- the credential's id, which the revocation list names
     key_number integer not null references keys,
     jws text not null,

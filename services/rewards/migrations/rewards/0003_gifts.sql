@@ -72,9 +72,9 @@ create table gift_purchases (
     erased_user_id uuid, -- that account, for a year: the gift counts for the person's next account
     courses bigint[] not null, -- sorted; empty for a new gift
     new_gift_id text,
-    occasion_at timestamptz not null,
+    triggered_at timestamptz not null,
     channel text, -- the recipient; null: the person
-    holds_occasion boolean not null default true, -- false after a failure that allows another attempt
+    holds_trigger boolean not null default true, -- false after a failure that allows another attempt
     gift_id text not null,
     emoji text not null,
     stars bigint not null,
@@ -85,9 +85,9 @@ create table gift_purchases (
     answered_at timestamptz
 );
 create unique index gift_purchases_once on gift_purchases (user_id, courses, new_gift_id, channel) nulls not distinct
-    where holds_occasion and (user_id is not null or new_gift_id is not null);
+    where holds_trigger and (user_id is not null or new_gift_id is not null);
 create index gift_purchases_by_bot on gift_purchases (bot, purchase_id);
 create index gift_purchases_by_user on gift_purchases (user_id);
 create index gift_purchases_by_person on gift_purchases (coalesce(user_id, erased_user_id));
-create index gift_purchases_by_occasion on gift_purchases (occasion_at);
+create index gift_purchases_by_occasion on gift_purchases (triggered_at);
 create index gift_purchases_by_rule on gift_purchases (rule_id, answered_at);

@@ -32,12 +32,12 @@ function saveUnsent({ path, unsent }) {
 
 const choicesOf = (form) => [...form.querySelectorAll('.tick input')];
 const readAnswer = (form) => ({
-  picked: choicesOf(form).flatMap((choice, index) => (choice.checked ? [index] : [])),
+  selected_options: choicesOf(form).flatMap((choice, index) => (choice.checked ? [index] : [])),
   text: form.elements.text?.value ?? '',
 });
 
-function fillForm(form, { picked, text }) {
-  choicesOf(form).forEach((choice, index) => { choice.checked = picked.includes(index); });
+function fillForm(form, { selected_options, text }) {
+  choicesOf(form).forEach((choice, index) => { choice.checked = selected_options.includes(index); });
   if (form.elements.text) form.elements.text.value = text;
 }
 
@@ -50,7 +50,7 @@ function render(s) {
   };
   const seconds = Math.ceil(msLeft(s) / 1000);
   setText('[role=timer]', `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, '0')}`);
-  const answered = s.forms.map(readAnswer).filter(({ picked, text }) => picked.length > 0 || text.trim()).length;
+  const answered = s.forms.map(readAnswer).filter(({ selected_options, text }) => selected_options.length > 0 || text.trim()).length;
   setText('[data-answered]', String(answered));
   const gaps = s.end.elements.with_gaps;
   gaps.disabled = answered === s.forms.length;
@@ -86,13 +86,13 @@ async function post(s, action, fields = {}) {
   return null;
 }
 
-async function sendAnswer(s, nth, answer) {
-  const form = s.forms[nth];
-  const fields = { nth, version: answer.version, text: answer.text };
-  for (const index of answer.picked) fields[`picked_${index}`] = 'on';
+async function sendAnswer(s, ordinal, answer) {
+  const form = s.forms[ordinal];
+  const fields = { ordinal, version: answer.version, text: answer.text };
+  for (const index of answer.selected_options) fields[`picked_${index}`] = 'on';
   const reply = await post(s, 'answers', fields);
-  if (reply?.is_open && s.unsent.get(nth) === answer) { // else the student has changed the answer meanwhile
-    s.unsent.delete(nth);
+  if (reply?.is_open && s.unsent.get(ordinal) === answer) { // else the student has changed the answer meanwhile
+    s.unsent.delete(ordinal);
     saveUnsent(s);
     form.dataset.state = reply.state;
     form.dataset.stored = reply.version;
@@ -103,8 +103,8 @@ async function sendAnswer(s, nth, answer) {
 }
 
 // The server has not submitted the exam, because it has a question about an answer, perhaps one from another device.
-function askAboutAnswer(s, { nth, text, clarification }) {
-  const form = s.forms[nth];
+function askAboutAnswer(s, { ordinal, text, clarification }) {
+  const form = s.forms[ordinal];
   s.isHandingIn = false;
   render(s);
   form.dataset.state = 'unclear';
@@ -145,12 +145,12 @@ async function syncWithServer(s) {
 // ---- What the student does ----
 
 function onAnswerChanged(s, field) {
-  const nth = s.forms.indexOf(field.form);
-  if (nth < 0) return;
+  const ordinal = s.forms.indexOf(field.form);
+  if (ordinal < 0) return;
   // The server's time of the tap, so that the later of two devices wins.
   const now = Number(s.root.dataset.now) + Math.max(0, Date.now() - s.begunAt);
-  const version = Math.max(now, Number(field.form.dataset.stored) + 1, (s.unsent.get(nth)?.version ?? 0) + 1);
-  s.unsent.set(nth, { ...readAnswer(field.form), version });
+  const version = Math.max(now, Number(field.form.dataset.stored) + 1, (s.unsent.get(ordinal)?.version ?? 0) + 1);
+  s.unsent.set(ordinal, { ...readAnswer(field.form), version });
   saveUnsent(s);
   field.form.dataset.state = 'unsent';
   render(s);
@@ -176,9 +176,9 @@ function initAttempt(root) {
     isOver: false,
   };
   for (const one of root.querySelectorAll('[data-without-script]')) one.hidden = true;
-  for (const [nth, answer] of s.unsent) {
-    fillForm(s.forms[nth], answer);
-    s.forms[nth].dataset.state = 'unsent';
+  for (const [ordinal, answer] of s.unsent) {
+    fillForm(s.forms[ordinal], answer);
+    s.forms[ordinal].dataset.state = 'unsent';
   }
   root.addEventListener('input', (event) => onAnswerChanged(s, event.target));
   root.addEventListener('submit', (event) => {

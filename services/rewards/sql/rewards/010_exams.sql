@@ -56,10 +56,10 @@ create or replace view attempts_personal_data as
         'questions', jsonb_array_length(s.questions), 'right', s.correct_count, 'is_passed', s.is_passed,
         'stepik_user_id', s.stepik_user_id,
         'answers', (
-            select jsonb_agg(jsonb_build_object('question', s.questions -> a.nth -> 'text',
+            select jsonb_agg(jsonb_build_object('question', s.questions -> a.ordinal -> 'text',
                 'answer', case when jsonb_typeof(a.given) = 'string' then a.given else (
-                    select jsonb_agg(s.questions -> a.nth -> 'options' -> picked::integer -> 'text')
-                    from jsonb_array_elements(a.given) picked) end) order by a.nth)
+                    select jsonb_agg(s.questions -> a.ordinal -> 'options' -> selected_options::integer -> 'text')
+                    from jsonb_array_elements(a.given) selected_options) end) order by a.ordinal)
             from answers a where a.attempt_id = s.attempt_id)) as data,
         array[e.course_id] as courses
     from exam_attempts s join exams e using (exam_id);

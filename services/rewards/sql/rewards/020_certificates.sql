@@ -35,9 +35,9 @@ $$;
 
 -- `missing`: what an earned certificate waits for, of exam, purchase and name. The page is /certificates/<code>.
 create or replace view v_certificates as
-    select c.user_id, c.template_id, d.courses, coalesce(i.paper ->> 'title', d.title) as title, d.exam_id, c.code,
+    select c.user_id, c.template_id, d.courses, coalesce(i.document ->> 'title', d.title) as title, d.exam_id, c.code,
            c.state, c.missing, c.earned_at, c.issued_at, c.shared_at is not null as is_shared,
-           (i.paper ->> 'date')::timestamptz as completed_at
+           (i.document ->> 'date')::timestamptz as completed_at
     from certificates c join certificate_templates d using (template_id)
     left join certificate_versions i using (certificate_id, version)
     where d.is_enabled or c.state <> 'earned' or (d.is_sold and 'purchase' <> all (c.missing));
@@ -46,7 +46,7 @@ create or replace view certificates_personal_data as
     select c.user_id, jsonb_strip_nulls(jsonb_build_object('certificate', d.title, 'code', c.code, 'state', c.state,
         'earned_at', c.earned_at, 'name', c.name, 'shared_at', c.shared_at, 'revoked_at', c.revoked_at,
         'revocation_reason', c.revocation_reason, 'stepik_user_id', c.stepik_user_id,
-        'versions', (select jsonb_agg(i.paper || jsonb_build_object('jws', i.jws) order by i.version)
+        'versions', (select jsonb_agg(i.document || jsonb_build_object('jws', i.jws) order by i.version)
             from certificate_versions i where i.certificate_id = c.certificate_id))) as data,
         null::bigint[] as courses
     from certificates c join certificate_templates d using (template_id);

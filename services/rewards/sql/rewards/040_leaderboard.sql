@@ -21,7 +21,7 @@ returns table (stepik_user_id bigint, points integer, month_points integer, reac
 language sql stable as $$
     with lessons as (
         select lesson_id, module_id, count(*) over (partition by module_id) as in_module, count(*) over () as in_course
-        from learning.v_structure where course_id = course and gradable_steps > 0 and not vanished),
+        from learning.v_structure where course_id = course and gradable_steps > 0 and not is_removed),
     modules as materialized (
         select p.stepik_user_id, l.in_course, count(*) as passed, count(*) = l.in_module as is_finished,
             max(p.passed_before) filter (where not p.backfill) as last_at,

@@ -5,7 +5,7 @@
 create or replace view counted_lessons as
     select course_id, module_id, module_title, lesson_id, by_video
     from learning.v_structure s, (values (false), (true)) modes (by_video)
-    where not vanished and case when by_video
+    where not is_removed and case when by_video
         then exists (select from catalog.v_lesson_media m where m.course_id = s.course_id and m.lesson_id = s.lesson_id offset 0)
         else gradable_steps > 0 end;
 

@@ -1,10 +1,10 @@
 -- Certificates, exam results and pages in the staff's search (libs/slices/README.md).
 
 create or replace view searchable_certificates as
-    select c.certificate_id, c.version, c.code, c.name_key, d.courses, coalesce(i.paper ->> 'title', d.title) as title,
+    select c.certificate_id, c.version, c.code, c.name_key, d.courses, coalesce(i.document ->> 'title', d.title) as title,
         '/admin/rewards/certificates/' || c.certificate_id as path,
         case c.state when 'earned' then 'Awaiting certificate' when 'withdrawn' then 'Certificate revoked' end as note,
-        c.user_id, coalesce(i.paper ->> 'name', c.name) as name, c.earned_at, i.name_key as issued_name_key
+        c.user_id, coalesce(i.document ->> 'name', c.name) as name, c.earned_at, i.name_key as issued_name_key
     from certificates c join certificate_templates d using (template_id) left join certificate_versions i using (certificate_id, version)
     where d.is_enabled or c.state <> 'earned';
 

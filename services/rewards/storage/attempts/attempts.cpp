@@ -72,7 +72,7 @@ constexpr db::statement select_attempt_questions{"rewards.select_attempt_questio
     select q.asked, a.given, coalesce(a.version, 0) as version
     from rewards.exam_attempts s
     cross join jsonb_array_elements(s.questions) with ordinality as q (asked, rank)
-    left join rewards.answers a on a.attempt_id = s.attempt_id and a.nth = q.rank - 1
+    left join rewards.answers a on a.attempt_id = s.attempt_id and a.ordinal = q.rank - 1
     where s.attempt_id = $1 order by q.rank)"};
 
 // Uses each question's current lesson, so one that the author adds later also helps those who have already failed.
@@ -81,9 +81,9 @@ constexpr db::statement select_lesson_results{"rewards.lesson_results", R"(
         count(*) filter (where a.is_correct is not true) as missed
     from rewards.exam_attempts s
     cross join jsonb_array_elements(s.questions) with ordinality as drawn (question, rank)
-    left join rewards.answers a on a.attempt_id = s.attempt_id and a.nth = drawn.rank - 1
+    left join rewards.answers a on a.attempt_id = s.attempt_id and a.ordinal = drawn.rank - 1
     left join rewards.questions q on q.question_id = (drawn.question ->> 'question_id')::uuid
-    left join learning.v_structure l on l.course_id = $2 and l.lesson_id = q.lesson_id and not l.vanished
+    left join learning.v_structure l on l.course_id = $2 and l.lesson_id = q.lesson_id and not l.is_removed
     where s.attempt_id = $1 group by 1, 2 order by min(l.module_position), min(l.lesson_position))"};
 
 // This lock serializes saving answers and submitting an attempt, so every confirmed answer is graded.
@@ -92,13 +92,13 @@ constexpr db::statement lock_attempt_question{"rewards.lock_attempt_question", R
 
 constexpr db::statement upsert_answer{"rewards.save_answer", R"(
     with written as (
-        insert into rewards.answers as a (attempt_id, nth, question_id, given, version) values ($1, $2, $3, $4, $5)
-        on conflict (attempt_id, nth) do update set given = excluded.given, version = excluded.version, answered_at = now()
+        insert into rewards.answers as a (attempt_id, ordinal, question_id, given, version) values ($1, $2, $3, $4, $5)
+        on conflict (attempt_id, ordinal) do update set given = excluded.given, version = excluded.version, answered_at = now()
             where a.version < excluded.version
         returning given, version)
     select given, version from written
     union all
-    select given, version from rewards.answers where attempt_id = $1 and nth = $2 and not exists (select from written))"};
+    select given, version from rewards.answers where attempt_id = $1 and ordinal = $2 and not exists (select from written))"};
 
 constexpr db::statement lock_open_attempt{"rewards.lock_open_attempt", R"(
     select s.exam_id, s.user_id, s.pass_percent, s.is_trial, e.title, e.course_id
@@ -106,7 +106,7 @@ constexpr db::statement lock_open_attempt{"rewards.lock_open_attempt", R"(
     where s.attempt_id = $1 and s.submitted_at is null for no key update of s)"};
 
 constexpr db::statement close_attempt{"rewards.close_attempt", R"(
-    with graded as (update rewards.answers set is_correct = ($2::boolean[])[nth + 1] where attempt_id = $1)
+    with graded as (update rewards.answers set is_correct = ($2::boolean[])[ordinal + 1] where attempt_id = $1)
     update rewards.exam_attempts set submitted_at = clock_timestamp(), correct_count = $3, is_passed = $4 where attempt_id = $1)"};
 
 constexpr db::statement select_colliding_attempts{"rewards.select_colliding_attempts", R"(
@@ -235,17 +235,17 @@ std::vector<answered_question> list_attempt_questions(db::transaction& tx, const
 saved_answer save_answer(
     db::transaction& tx, const base::uuid& user_id, const base::uuid& attempt_id, const answer_input& write)
 {
-    site::validate_range(write.nth, "nth", 0, 1'000'000);
+    site::validate_range(write.ordinal, "ordinal", 0, 1'000'000);
     site::validate_range(write.version, "version", 1, max_answer_version);
-    const auto locked = tx.exec(lock_attempt_question, attempt_id, user_id, write.nth);
+    const auto locked = tx.exec(lock_attempt_question, attempt_id, user_id, write.ordinal);
     saved_answer out{find_own_attempt(tx, user_id, attempt_id)};
     if (!out.attempt.is_open)
         return out;
-    site::validate_range(write.nth, "nth", 0, out.attempt.question_count - 1);
+    site::validate_range(write.ordinal, "ordinal", 0, out.attempt.question_count - 1);
     auto asked = question_from_json(parse_json_column(locked.at(0), "asked"));
     const auto given = answer_to_json(asked, validate_answer(asked, write.given));
     const auto stored =
-        tx.exec(upsert_answer, attempt_id, write.nth, asked.question_id, given.dump(), write.version);
+        tx.exec(upsert_answer, attempt_id, write.ordinal, asked.question_id, given.dump(), write.version);
     out.stored = with_stored_answer(std::move(asked), stored.at(0));
     return out;
 }
@@ -283,10 +283,10 @@ std::optional<unclear_answer> submit_own_attempt(
         attempt.is_open && attempt.ms_left > 0)
     {
         const auto questions = list_attempt_questions(tx, attempt_id);
-        for (std::size_t nth = 0; nth < questions.size(); ++nth)
-            if (auto asked = clarifying_question(questions[nth].content, questions[nth].given);
+        for (std::size_t ordinal = 0; ordinal < questions.size(); ++ordinal)
+            if (auto asked = clarifying_question(questions[ordinal].content, questions[ordinal].given);
                 !asked.empty())
-                return unclear_answer{nth, questions[nth].given.text, std::move(asked)};
+                return unclear_answer{ordinal, questions[ordinal].given.text, std::move(asked)};
     }
     submit_attempt(tx, attempt_id);
     return std::nullopt;

@@ -46,7 +46,7 @@ std::vector<answered_question> list_attempt_questions(db::transaction& tx, const
 
 struct answer_input
 {
-    std::int64_t nth = 0; // from 0
+    std::int64_t ordinal = 0; // from 0
     student_answer given{};
     std::int64_t version = 0; // above 0; a later tap has a higher one
 };
@@ -70,7 +70,7 @@ void delete_user_attempts(db::transaction& tx, const base::uuid& user_id);
 
 struct unclear_answer
 {
-    std::size_t nth = 0;
+    std::size_t ordinal = 0;
     std::string text{};
     input::error_message clarification{};
 };

@@ -25,15 +25,15 @@ namespace {
 constexpr int max_certificate_versions = 50;
 
 constexpr db::statement select_certificate_by_id{"rewards.certificate", R"(
-    select c.*, i.paper, i.jws from rewards.certificates c left join rewards.certificate_versions i using (certificate_id, version)
+    select c.*, i.document, i.jws from rewards.certificates c left join rewards.certificate_versions i using (certificate_id, version)
     where certificate_id = $1)"};
 
 constexpr db::statement select_certificate_by_code{"rewards.certificate_by_code", R"(
-    select c.*, i.paper, i.jws from rewards.certificates c left join rewards.certificate_versions i using (certificate_id, version)
+    select c.*, i.document, i.jws from rewards.certificates c left join rewards.certificate_versions i using (certificate_id, version)
     where c.code = $1)"};
 
 constexpr db::statement select_certificates_of_user{"rewards.certificates_of_user", R"(
-    select c.*, i.paper, i.jws from rewards.certificates c left join rewards.certificate_versions i using (certificate_id, version)
+    select c.*, i.document, i.jws from rewards.certificates c left join rewards.certificate_versions i using (certificate_id, version)
     where c.user_id = $1 and c.code in (select code from rewards.v_certificates where user_id = $1)
     order by c.earned_at desc, certificate_id desc)"};
 
@@ -52,7 +52,7 @@ constexpr db::statement update_certificate_name{"rewards.name_certificate",
 certificate certificate_from_row(const pqxx::row& row)
 {
     auto out = db::read<certificate>(row);
-    if (const auto stored = db::get_optional<std::string>(row, "paper")) {
+    if (const auto stored = db::get_optional<std::string>(row, "document")) {
         out.newest = deserialize_document(*stored);
         out.jws = db::get<std::string>(row, "jws");
     }

@@ -56,7 +56,7 @@ constexpr db::statement update_signature{"rewards.set_signature",
 constexpr db::statement delete_unused_signature{"rewards.drop_signature", R"(
     delete from rewards.signature_pictures where sha256 = $1
       and not exists (select from rewards.certificate_templates where signature = $1)
-      and not exists (select from rewards.certificate_versions where paper ->> 'signature' = $1))"};
+      and not exists (select from rewards.certificate_versions where document ->> 'signature' = $1))"};
 
 constexpr db::statement select_design_use{"rewards.template_use", R"(
     select from rewards.certificates where template_id = $1 and state <> 'earned'
@@ -105,8 +105,8 @@ void validate_design_courses(db::transaction& tx, const site::staff_rights& righ
     d.courses.erase(std::unique(d.courses.begin(), d.courses.end()), d.courses.end());
     if (d.courses.empty() || d.courses.size() > max_courses_per_design)
         throw site::invalid(
-            "courses", input::error_message{std::string(texts::say("Select 1 to {most} courses.")),
-                           {{"most", std::to_string(max_courses_per_design)}}});
+            "courses", input::error_message{std::string(texts::say("Select 1 to {max} courses.")),
+                           {{"max", std::to_string(max_courses_per_design)}}});
     for (const auto id : d.courses)
         site::require_can_edit(rights, id, "courses");
     if (site::course_titles(tx, d.courses).size() != d.courses.size())
@@ -259,8 +259,8 @@ design save_template(
         !tx.exec(select_full_course, id, wanted.courses, max_designs_per_course).empty())
         throw site::limit_reached("courses",
             {std::string(texts::say(
-                 "A course can have up to {most} certificate templates. Edit or delete an existing one.")),
-                {{"most", std::to_string(max_designs_per_course)}}});
+                 "A course can have up to {max} certificate templates. Edit or delete an existing one.")),
+                {{"max", std::to_string(max_designs_per_course)}}});
 
     if (wanted.is_enabled && wanted.exam_id && find_exam(tx, *wanted.exam_id).value().attempt_size() == 0)
         throw site::invalid("exam_id",

@@ -13,10 +13,10 @@ BOOST_DESCRIBE_STRUCT(issuance_state, (),
 namespace {
 
 constexpr db::statement select_design_lessons{"rewards.lessons_of_template", R"(
-    select c.course_id, coalesce(h.title, '') as title, s.lesson_id, s.gradable_steps, s.vanished
-    from unnest($1::bigint[]) with ordinality as c (course_id, nth)
+    select c.course_id, coalesce(h.title, '') as title, s.lesson_id, s.gradable_steps, s.is_removed
+    from unnest($1::bigint[]) with ordinality as c (course_id, ordinal)
     left join catalog.v_course_titles h using (course_id) left join learning.v_structure s using (course_id)
-    order by c.nth, s.module_position, s.lesson_position)"};
+    order by c.ordinal, s.module_position, s.lesson_position)"};
 
 // $1: the design, $2: its courses, $3: its exam. $4 and $5: course and id of each lesson that counts. $6: the people;
 // null: everybody who has a certificate's row or has passed the last of these lessons, since nobody else can have
@@ -52,9 +52,9 @@ constexpr db::statement select_issuance_states{"rewards.certificate_cases", R"(
     from people p
     left join rewards.certificates c on c.template_id = $1 and c.user_id = p.user_id
     cross join lateral (
-      select array_agg(one.passed order by d.nth) as passed, max(one.last_passed_at) as last_passed_at,
+      select array_agg(one.passed order by d.ordinal) as passed, max(one.last_passed_at) as last_passed_at,
         coalesce(bool_and(one.is_backfill), false) as is_backfill
-      from unnest($2) with ordinality as d (course_id, nth) cross join lateral (
+      from unnest($2) with ordinality as d (course_id, ordinal) cross join lateral (
         select count(*) as passed, max(l.passed_before) as last_passed_at, bool_and(l.backfill) as is_backfill
         from learning.v_lesson_state l
         where l.course_id = d.course_id and l.stepik_user_id = p.stepik_user_id and l.passed
@@ -97,7 +97,7 @@ required_lessons load_required_lessons(db::transaction& tx, const design& d)
             out.courses.push_back({course_id, db::get<std::string>(row, "title")});
         const auto lesson_id = db::get_optional<std::int64_t>(row, "lesson_id");
         if (!lesson_id || !courses::counts_for_finishing(
-                              db::get<int>(row, "gradable_steps"), db::get<bool>(row, "vanished")))
+                              db::get<int>(row, "gradable_steps"), db::get<bool>(row, "is_removed")))
             continue;
         ++out.courses.back().passable;
         out.course_ids.push_back(course_id);

@@ -34,8 +34,8 @@ constexpr db::statement upsert_due_pass{"rewards.mark_pass_due", R"(
 // what Telegram takes from a bot, so no queue of messages builds up in front of other notifications.
 constexpr db::statement upsert_due_batch{"rewards.mark_batch_due", R"(
     insert into rewards.issuance_queue as u (template_id, user_id, is_bulk, since)
-    select $1, user_id, true, now() + case when $3 then greatest(0, nth - 50) else 0 end * interval '100 ms'
-    from unnest($2::uuid[]) with ordinality as p (user_id, nth) order by 2
+    select $1, user_id, true, now() + case when $3 then greatest(0, ordinal - 50) else 0 end * interval '100 ms'
+    from unnest($2::uuid[]) with ordinality as p (user_id, ordinal) order by 2
     on conflict (template_id, user_id) do update set since = u.since)"};
 
 constexpr db::statement claim_due_rows{"rewards.claim_due_rows", R"(

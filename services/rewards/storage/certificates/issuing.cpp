@@ -34,7 +34,7 @@ constexpr db::statement delete_earned_certificate{
 
 constexpr db::statement insert_signed_version{"rewards.add_version", R"(
     with added as (
-      insert into rewards.certificate_versions (certificate_id, version, paper, credential_id, key_number, jws)
+      insert into rewards.certificate_versions (certificate_id, version, document, credential_id, key_number, jws)
       values ($1, $2, $3, $4, $5, $6))
     update rewards.certificates set version = $2, issued_at = coalesce(issued_at, now()),
       state = case state when 'earned' then 'issued' else state end

@@ -14,7 +14,7 @@ using texts::say;
 
 struct certificate_notification
 {
-    std::string fact; // below "certificate/<id>/"
+    std::string deduplication_key; // below "certificate/<id>/"
     std::string_view heading;
     std::string_view text;
     std::string_view button;
@@ -25,7 +25,7 @@ void notify_certificate_holder(db::transaction& tx, const design& d, const certi
     const certificate_notification& content)
 {
     events::notification_requested n(events::sender::course_if(is_unasked, d.courses.front()), c.user_id,
-        "certificate/" + base::to_string(c.certificate_id) + "/" + content.fact, content.heading,
+        "certificate/" + base::to_string(c.certificate_id) + "/" + content.deduplication_key, content.heading,
         content.text, {{"title", c.newest ? c.newest->title : d.title}});
     n.topic = "certificates";
     if (c.revocation_reason)
@@ -79,7 +79,7 @@ void notify_certificate_state(db::transaction& tx, const design& d, const certif
     if (c.state == "earned")
         content = missing_step_notification(d, c.missing.at(0));
     if (c.revoked_at) {
-        content.fact = unique_notification_key("withdrawn");
+        content.deduplication_key = unique_notification_key("withdrawn");
         content.heading = say("Your certificate has been revoked");
         content.text = c.is_refunded()
                            ? say("The certificate “{title}” was refunded. Buy it again to restore it.")

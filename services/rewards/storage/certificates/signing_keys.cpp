@@ -79,7 +79,7 @@ public_key rotate_signing_key(
             enqueue_design_candidates(tx, d.template_id);
     }
     site::write_audit(tx, "rewards", by, "certificate.rotate_key", "certificate-key/" + std::to_string(number),
-        nullptr, {{"stolen", are_others_stolen}});
+        nullptr, {{"is_compromised", are_others_stolen}});
     return list_public_keys(tx).front();
 }
 

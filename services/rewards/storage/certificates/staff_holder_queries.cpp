@@ -11,16 +11,16 @@ BOOST_DESCRIBE_STRUCT(holder_counts, (), (template_id, issued, earned, withdrawn
 namespace {
 
 constexpr db::statement select_holders{"rewards.holders", R"(
-    select c.*, d.courses, coalesce(i.paper ->> 'title', d.title) as title, e.email,
-      c.shared_at is not null as is_shared, shown.name, coalesce((i.paper ->> 'date')::timestamptz, c.earned_at) as completed_at,
-      coalesce(i.paper ->> 'time_zone', (select s.time_zone from accounts.v_students s where s.user_id = c.user_id), 'UTC') as time_zone
+    select c.*, d.courses, coalesce(i.document ->> 'title', d.title) as title, e.email,
+      c.shared_at is not null as is_shared, shown.name, coalesce((i.document ->> 'date')::timestamptz, c.earned_at) as completed_at,
+      coalesce(i.document ->> 'time_zone', (select s.time_zone from accounts.v_students s where s.user_id = c.user_id), 'UTC') as time_zone
     from (select certificate_id, template_id, user_id, code, state, missing, version, shared_at, earned_at, issued_at,
         revoked_at, revocation_reason, name as typed_name, name_key from rewards.certificates) c
     join rewards.certificate_templates d using (template_id)
     join accounts.v_emails e using (user_id)
     join accounts.v_names n using (user_id)
     left join rewards.certificate_versions i using (certificate_id, version),
-    lateral (select coalesce(i.paper ->> 'name', c.typed_name, trim(concat_ws(' ', n.first_name, n.last_name)))
+    lateral (select coalesce(i.document ->> 'name', c.typed_name, trim(concat_ws(' ', n.first_name, n.last_name)))
       as name) shown
     where ($1::bigint[] is null or d.courses <@ $1) and (d.is_enabled or c.state <> 'earned')
       and ($2::uuid is null or c.certificate_id = $2) and ($3::uuid is null or c.template_id = $3)

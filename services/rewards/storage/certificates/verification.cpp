@@ -19,14 +19,14 @@ BOOST_DESCRIBE_STRUCT(revocation, (), (credential_id, reason))
 namespace {
 
 constexpr db::statement select_signed_version{"rewards.signed_version", R"(
-    select certificate_id, paper from rewards.certificate_versions where credential_id = $1 and jws = $2)"};
+    select certificate_id, document from rewards.certificate_versions where credential_id = $1 and jws = $2)"};
 
 constexpr db::statement select_revocations{"rewards.revocations", R"(
     select credential_id, reason from rewards.revoked_versions
     union all select credential_id, reason from rewards.erased_credentials order by 1)"};
 
 constexpr db::statement select_latest_document{"rewards.select_latest_document", R"(
-    select i.paper from rewards.certificate_versions i where i.version = 1 and i.certificate_id = (
+    select i.document from rewards.certificate_versions i where i.version = 1 and i.certificate_id = (
       select certificate_id from rewards.certificates where template_id = $1 and issued_at is not null
       order by issued_at desc limit 1))"};
 
@@ -76,7 +76,7 @@ verification verify_jws(db::transaction& tx, std::string_view jws)
                 was_revoked_before_erasure(tx, code) ? authenticity::withdrawn : authenticity::erased;
         return out;
     }
-    out.signed_document = deserialize_document(db::get<std::string>(rows[0], "paper"));
+    out.signed_document = deserialize_document(db::get<std::string>(rows[0], "document"));
     // Pages show the stored document beside the verdict, so the document must say what was signed.
     for (const auto* content :
         {&out.signed_document->name, &out.signed_document->title, &out.signed_document->school})
@@ -97,7 +97,7 @@ std::vector<revocation> list_revocations(db::transaction& tx)
 
 std::optional<certificate_document> find_latest_document(db::transaction& tx, const base::uuid& template_id)
 {
-    const auto stored = db::get_first<std::string>(tx.exec(select_latest_document, template_id), "paper");
+    const auto stored = db::get_first<std::string>(tx.exec(select_latest_document, template_id), "document");
     return stored ? std::optional(deserialize_document(*stored)) : std::nullopt;
 }
 

@@ -105,7 +105,7 @@ exam create_exam(db::transaction& tx, const site::actor& by, exam desired)
     if (std::ssize(list_exams(tx, std::vector{desired.course_id})) >= max_exams)
         throw site::limit_reached("course_id",
             error_message(
-                say("A course can have up to {most} exams. Delete one you no longer need."), max_exams));
+                say("A course can have up to {max} exams. Delete one you no longer need."), max_exams));
     desired.exam_id = base::new_uuid();
     const auto made =
         tx.exec(insert_exam, desired.exam_id, desired.course_id, desired.title, desired.questions_per_attempt,
@@ -184,7 +184,7 @@ question save_question(db::transaction& tx, const site::actor& by, const exam& e
     std::vector<question_draft> one{question_draft{q}};
     if (is_new && std::cmp_greater_equal(e.question_count, max_questions))
         throw site::limit_reached(
-            "text", error_message(say("An exam can have up to {most} questions."), max_questions));
+            "text", error_message(say("An exam can have up to {max} questions."), max_questions));
     if (is_new)
         import_question_drafts(tx, by, e, one);
     else {

@@ -27,7 +27,7 @@ constexpr db::statement select_questions_of_exam{"rewards.questions_of",
 
 constexpr db::statement select_exam_lessons{"rewards.exam_lessons", R"(
     select lesson_id, format('%s.%s %s', module_position, lesson_position, lesson_title) as title
-    from learning.v_structure where course_id = $1 and not vanished order by module_position, lesson_position)"};
+    from learning.v_structure where course_id = $1 and not is_removed order by module_position, lesson_position)"};
 
 } // namespace
 

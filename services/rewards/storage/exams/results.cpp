@@ -31,11 +31,11 @@ constexpr db::statement select_question_results{"rewards.question_results", R"(
             where exam_id = $1 and submitted_at is not null and not is_trial order by started_at desc limit 1000) s
       cross join jsonb_array_elements(s.questions) with ordinality as d (drawn, n)
       join rewards.questions q on q.question_id = (d.drawn ->> 'question_id')::uuid and q.updated_at <= s.started_at
-      left join rewards.answers a on a.attempt_id = s.attempt_id and a.nth = d.n - 1
+      left join rewards.answers a on a.attempt_id = s.attempt_id and a.ordinal = d.n - 1
       order by q.question_id, s.user_id, s.started_at),
     chosen as (
-      select question_id, options -> picked::int ->> 'text' as text, count(*) as n
-      from met, jsonb_array_elements_text(case when jsonb_typeof(given) = 'array' then given end) as picked
+      select question_id, options -> selected_options::int ->> 'text' as text, count(*) as n
+      from met, jsonb_array_elements_text(case when jsonb_typeof(given) = 'array' then given end) as selected_options
       group by 1, 2
       union all
       select question_id, lower(trim(given #>> '{}') collate "und-x-icu"), count(*) from met
@@ -122,7 +122,7 @@ int grant_extra_attempt(db::transaction& tx, const site::actor& by, const site::
         throw site::not_found("This student has not taken the exam.", "user");
     if (*given > max_granted_attempts)
         throw site::limit_reached("user",
-            error_message(say("A student can be granted up to {most} attempts."), max_granted_attempts));
+            error_message(say("A student can be granted up to {max} attempts."), max_granted_attempts));
     const auto id = base::to_string(e.exam_id);
     events::notification_requested n(events::sender::course(e.course_id), user_id,
         "exam/" + id + "/try/" + std::to_string(*given), say("You have an extra exam attempt"),

@@ -64,16 +64,16 @@ constexpr db::statement select_occasions{"gifts.occasions", R"(
         select gift_id, seen_at, null, emoji, '{}', true, gift_id from rewards.gift_catalog_changes
         where bot = $1 and is_new and seen_at > now() - interval '30 days'),
     without_account as materialized (
-        select * from rewards.gift_purchases p where p.occasion_at >= (select min(at) from occasions)
+        select * from rewards.gift_purchases p where p.triggered_at >= (select min(at) from occasions)
             and not exists (select from accounts.v_students s where s.user_id = p.user_id))
     select o.*, coalesce(p.closed_for, '{}') as closed_for, p.failed_at
     from occasions o, lateral (
         select array_agg(coalesce(p.channel, '')) filter (
-                where p.holds_occasion or p.state in ('requested', 'unknown', 'done')) as closed_for,
+                where p.holds_trigger or p.state in ('requested', 'unknown', 'done')) as closed_for,
             max(p.answered_at) filter (where p.state in ('refused', 'not_completed')) as failed_at
         from (select * from rewards.gift_purchases where coalesce(user_id, erased_user_id) = any (array(
                 select other_id from accounts.v_same_person where user_id = o.user_id))
-            union all select * from without_account where occasion_at = o.at) p
+            union all select * from without_account where triggered_at = o.at) p
         where p.courses = o.courses and p.new_gift_id is not distinct from o.new_gift_id) p)",
     db::keep_custom_plan};
 

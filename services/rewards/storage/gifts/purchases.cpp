@@ -31,7 +31,7 @@ constexpr db::statement select_purchases{"gifts.purchases", R"(
     order by p.purchase_id desc limit $5)"};
 
 constexpr db::statement insert_purchase{"gifts.add_purchase", R"(
-    insert into rewards.gift_purchases (purchase_id, bot, rule_id, user_id, courses, new_gift_id, occasion_at, channel,
+    insert into rewards.gift_purchases (purchase_id, bot, rule_id, user_id, courses, new_gift_id, triggered_at, channel,
         gift_id, emoji, stars, state)
     values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12) on conflict do nothing returning purchase_id)"};
 
@@ -41,7 +41,7 @@ constexpr db::statement update_outcomes{"gifts.update_outcomes", R"(
     update rewards.gift_purchases p set state = c.state, stars = c.stars, detail = c.detail,
         reason = case when c.state <> 'done' then nullif(c.reason, '') end,
         answered_at = coalesce(c.settled_at, now()),
-        holds_occasion = p.holds_occasion
+        holds_trigger = p.holds_trigger
             and (c.state in ('done', 'unknown') or c.reason in ('receiver_declines', 'not_in_their_country'))
     from telegram.v_gift_calls c, rewards.gift_purchases old
     where p.bot = $1 and c.purchase_id = p.purchase_id and old.purchase_id = p.purchase_id
@@ -74,8 +74,8 @@ planner_input load_input_for_approval(
 {
     if (a.selections.empty() || a.selections.size() > max_selections)
         throw site::invalid(
-            "gifts", input::error_message{std::string(texts::say("Select 1 to {most} recipients.")),
-                         {{"most", std::to_string(max_selections)}}});
+            "gifts", input::error_message{std::string(texts::say("Select 1 to {max} recipients.")),
+                         {{"max", std::to_string(max_selections)}}});
     lock_bot(tx, b);
     auto s = load_planner_input(tx, b, max_stars_per_day);
     std::erase_if(s.rules, [&a](const rule& r) { return r.rule_id != a.rule_id; });

@@ -127,8 +127,8 @@ rule save_rule(db::transaction& tx, const site::actor& by, const bot& b, const r
     const auto before = find_rule(tx, r.rule_id);
     if (!before && std::ssize(list_rules(tx, b)) >= max_rules)
         throw site::limit_reached(
-            "bot", {std::string(say("A bot can have up to {most} rules. Delete one first.")),
-                       {{"most", std::to_string(max_rules)}}});
+            "bot", {std::string(say("A bot can have up to {max} rules. Delete one first.")),
+                       {{"max", std::to_string(max_rules)}}});
     const auto saved = db::read_first<rule>(tx.exec(upsert_rule, r.rule_id, b.name, r.occasion, r.course_id,
         r.gift_id, r.stars_from, r.stars_to, r.total_from, r.total_to, r.channel, r.text, r.max_stars_per_day,
         r.max_gifts_per_person, r.max_total_stars, r.author_id));

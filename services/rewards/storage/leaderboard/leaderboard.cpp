@@ -29,7 +29,7 @@ constexpr db::statement select_own_points{"leaderboards.own_points", R"(
       exists (select from rewards.leaderboard_opt_outs x where x.user_id = $1 and x.course_id = r.course_id) as is_hidden,
       array(select min(s.module_title) from learning.v_structure s left join learning.v_lesson_state l
           on l.course_id = s.course_id and l.lesson_id = s.lesson_id and l.stepik_user_id = c.stepik_user_id and l.passed
-        where s.course_id = r.course_id and s.gradable_steps > 0 and not s.vanished
+        where s.course_id = r.course_id and s.gradable_steps > 0 and not s.is_removed
         group by s.module_id having count(l.lesson_id) = count(*) order by min(s.module_position)) as medals
     from rewards.ranked_courses r join catalog.v_course_titles h using (course_id),
       rewards.leaderboard_participants(r.course_id) c, rewards.count_points(r.course_id, array[c.stepik_user_id]) p

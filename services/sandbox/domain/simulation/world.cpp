@@ -110,14 +110,14 @@ base::result<classroom*> world::add_course(const course_request& r)
         return base::fail(world_errc::taken, "course " + std::to_string(r.id));
     if (applications_.contains(r.client_id))
         return base::fail(world_errc::taken, "client_id " + r.client_id);
-    const auto nth = static_cast<std::int64_t>(classrooms_.size());
+    const auto ordinal = static_cast<std::int64_t>(classrooms_.size());
     const auto& original = classrooms_.front()->course;
     auto entry = std::make_unique<classroom>(
-        original.clone(r.id, nth * 10'000'000, original.learners_group + nth, r.same_lessons));
+        original.clone(r.id, ordinal * 10'000'000, original.learners_group + ordinal, r.same_lessons));
     if (!r.title.empty())
         entry->course.title = r.title;
-    entry->course.owner = original.owner + nth * 10; // each course has its own author
-    add_person(entry->course.owner, "Автор", "Песочницы", "author" + std::to_string(nth) + "@example.org");
+    entry->course.owner = original.owner + ordinal * 10; // each course has its own author
+    add_person(entry->course.owner, "Автор", "Песочницы", "author" + std::to_string(ordinal) + "@example.org");
     applications_[r.client_id] = {r.client_id, r.client_secret, entry->course.owner};
     entry->project_key = r.project_key.empty() ? std::string(sample_key) : r.project_key;
     if (find_project(entry->project_key) == nullptr)

@@ -299,7 +299,7 @@ http::response show_bot_ledger(world& w, const http::request& r)
     const auto last = w.messenger.ledger.empty() ? std::nullopt : std::optional(w.messenger.ledger.back().at);
     return control_response(json{{"entries", entries}, {"sent", sent}, {"last_at", time_or_null(last)},
         {"refused", refused}, {"hasty", hasty},
-        {"most", {{"of_bot_in_a_second", peaks.of_bot}, {"to_chat_in_a_second", peaks.to_chat},
+        {"max", {{"of_bot_in_a_second", peaks.of_bot}, {"to_chat_in_a_second", peaks.to_chat},
                      {"to_group_in_a_minute", peaks.to_group}}}});
 }
 

@@ -34,7 +34,7 @@ struct stream
     std::string venue{};                          // the venue address; empty for an online show
 
     bool has_begun() const { return started_at.has_value(); }
-    bool is_over() const { return state == "over"; }
+    bool is_over() const { return state == "ended"; }
     bool is_late(base::time_point now) const { return !has_begun() && !is_over() && starts_at <= now; }
 
     std::string viewer_page_path() const { return "/live/" + base::to_string(show_id); }

@@ -29,7 +29,7 @@ async::task<http::response> browser_stream_page(
     auto draw = [&](db::transaction& tx) {
         const auto s = stream_for_staff_action(tx, who, show_id);
         nlohmann::json data{{"show_id", base::to_string(show_id)}, {"title", s.title},
-            {"may_film", may_encoder_publish(s, base::now())}};
+            {"may_stream_from_browser", may_encoder_publish(s, base::now())}};
         std::vector<std::string> scripts{ctx.pages.asset_path("live_camera.js")};
         add_chat_data(tx, ctx, s, who, data, scripts);
         if (may_encoder_publish(
@@ -47,9 +47,9 @@ video_chunk parse_video_chunk(const site::multipart& form)
 {
     constexpr std::int64_t max_value = 1'000'000'000;
     video_chunk chunk;
-    chunk.browser_stream_id = site::validate_uuid(form.text("filming"), "filming");
+    chunk.browser_stream_id = site::validate_uuid(form.text("browser_stream_id"), "browser_stream_id");
     chunk.take = site::validate_number(form.text("take"), "take", 0, max_value);
-    chunk.number = site::validate_number(form.text("piece"), "piece", 0, max_value);
+    chunk.number = site::validate_number(form.text("chunk"), "chunk", 0, max_value);
     const auto type = form.text("type"); // as MediaRecorder names it
     if (!type.starts_with("video/webm") && !type.starts_with("video/x-matroska") &&
         !type.starts_with("video/mp4"))
@@ -71,7 +71,7 @@ async::task<http::response> receive_video_chunk(
         const auto s = stream_for_staff_action(tx, who, show_id);
         if (chunk.number == 0)
             ensure_stream_row(tx, show_id);
-        const auto outcome = may_encoder_publish(s, base::now()) ? accept_chunk(tx, show_id, chunk) : "over";
+        const auto outcome = may_encoder_publish(s, base::now()) ? accept_chunk(tx, show_id, chunk) : "ended";
         if (outcome == "begun")
             audit_stream_action(tx, who.as_actor(request), s, "stream.start_in_browser");
         return http::response::json(

@@ -1,6 +1,6 @@
 // Runs the ffmpeg processes that relay browser ingest sessions to the origin. Only an instance with MEDIA_DIR has it.
 //
-// A crash kills the processes, and the stream becomes `away`. The page finds its chunks unfetched and begins a new
+// A crash kills the processes, and the stream becomes `interrupted`. The page finds its chunks unfetched and begins a new
 // session.
 #pragma once
 

@@ -109,7 +109,7 @@ nlohmann::json submit_message_form(
 {
     const auto by = require_participant(tx, request, who);
     return {
-        {"message", add_chat_message(tx, by, f.text("text"), site::validate_uuid(f.text("once"), "once"))}};
+        {"message", add_chat_message(tx, by, f.text("text"), site::validate_uuid(f.text("idempotency_key"), "idempotency_key"))}};
 }
 
 nlohmann::json submit_reaction_form(
@@ -119,7 +119,7 @@ nlohmann::json submit_reaction_form(
     for (const auto* kind : reaction_kinds)
         counts.push_back(site::validate_number(f.text_or(kind, "0"), kind, 0, max_reactions));
     add_reactions(
-        tx, require_participant(tx, request, who), counts, site::validate_uuid(f.text("once"), "once"));
+        tx, require_participant(tx, request, who), counts, site::validate_uuid(f.text("idempotency_key"), "idempotency_key"));
     return nlohmann::json::object();
 }
 
@@ -199,7 +199,7 @@ void add_chat_data(db::transaction& tx, const context& ctx, const stream& s, con
                 m.at("is_staff") == false && (m.at("tip").is_null() || m.at("name").is_string())}});
     const auto rights = site::rights_of(who, site::right::students);
     const int slow = chat["rules"].value("slow_mode_seconds", 0);
-    chat.update({{"show", base::to_string(s.show_id)}, {"once", base::to_string(base::new_uuid())},
+    chat.update({{"show", base::to_string(s.show_id)}, {"idempotency_key", base::to_string(base::new_uuid())},
         {"is_host", reader->is_staff}, {"is_slow", slow > 0}, {"moderates", rights.can_edit(s.course_id)},
         {"blank", {{"writer", ""}, {"text", ""}, {"sum", ""}, {"number", 0}, {"is_staff", false},
                       {"speaker", "#"}}},

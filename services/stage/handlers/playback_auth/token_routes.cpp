@@ -39,7 +39,7 @@ std::string token_denial_message(const site::page_translator& tr, const token_de
     if (v.verdict == "returned")
         return tr.text(
             say("Your ticket was returned or transferred, or your access to this stream has expired."));
-    if (v.verdict == "over")
+    if (v.verdict == "ended")
         return tr.text(say("The live stream has ended."));
     if (v.verdict == "cancelled")
         return tr.text(say("This event has been cancelled."));

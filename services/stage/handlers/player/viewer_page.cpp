@@ -29,7 +29,7 @@ std::int64_t epoch_milliseconds(base::time_point t)
 
 nlohmann::json stream_header_view(const context& ctx, const stream& s, const visitor& who)
 {
-    const bool is_enabled = s.state == "live" || s.state == "away";
+    const bool is_enabled = s.state == "live" || s.state == "interrupted";
     return {{"show_id", base::to_string(s.show_id)}, {"title", s.title}, {"path", s.viewer_page_path()},
         {"show_path", s.show_page_path()},
         {"when", site::page_translator(ctx.pages, who).format_event_time(s.starts_at, {s.time_zone})},

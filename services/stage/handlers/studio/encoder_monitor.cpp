@@ -156,7 +156,7 @@ async::task<std::chrono::microseconds> poll_streams(const context& ctx, std::sha
     auto round = co_await ctx.db.transact(advance_stream_states);
     if (!round.counts_by_state.empty() || !round.encoders.empty())
         co_await poll_origin(ctx, *origin, round);
-    for (const auto* state : {"waiting", "rehearsal", "live", "away"})
+    for (const auto* state : {"waiting", "rehearsal", "live", "interrupted"})
         metrics::get_gauge(
             "coursegate_streams", "Streams that are live or start within three hours", {{"state", state}})
             .set(static_cast<double>(round.counts_by_state[state]));

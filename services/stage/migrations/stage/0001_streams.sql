@@ -4,7 +4,7 @@
 -- The row is made when it is first needed. Until then the stream is waiting.
 create table streams (
     show_id uuid primary key,
-    state text not null default 'waiting' check (state in ('waiting', 'rehearsal', 'live', 'away', 'over')),
+    state text not null default 'waiting' check (state in ('waiting', 'rehearsal', 'live', 'interrupted', 'ended')),
     state_since timestamptz not null default now(),
     started_at timestamptz, -- when the stream first became live
     ended_at timestamptz,
@@ -14,7 +14,7 @@ create table streams (
     encoder_since timestamptz, -- set until the origin is known to have no connection for this show
     notified_offline_since timestamptz, -- the `state_since` of the last signal loss that staff were notified about
     created_at timestamptz not null default now(),
-    check ((state = 'over') = (ended_at is not null))
+    check ((state = 'ended') = (ended_at is not null))
 );
 
 -- Each change of a stream's state. A state lasts until the next row of the show.

@@ -16,7 +16,7 @@ create table viewing_sessions (
     played_at timestamptz, -- the last request for the live video or the recording
     devices_per_ticket integer not null default 1,
     clients jsonb not null default '{}', -- the IP address and user agents that the token is bound to
-    is_loose boolean not null default false, -- see bound_clients()
+    allows_any_client boolean not null default false, -- see bound_clients()
     refused_at timestamptz, -- the last rejection that a loose token would have avoided
     device text check (device in ('phone', 'tablet', 'computer')), -- null: no edge has seen the viewing
     ended text check (ended in ('moved', 'returned', 'signed_out'))

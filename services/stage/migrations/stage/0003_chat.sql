@@ -26,7 +26,7 @@ create table messages (
     is_staff boolean not null,
     text text not null,
     html text, -- the text with clickable links; only for staff
-    once uuid, -- the form's idempotency key
+    idempotency_key uuid, -- the form's idempotency key
     order_id uuid unique, -- set for a tip
     currency text,
     amount text, -- a decimal: "500.00"

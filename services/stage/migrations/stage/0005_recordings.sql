@@ -5,7 +5,7 @@
 create table recordings (
     show_id uuid primary key references streams on delete cascade,
     state text not null default 'pending' check (state in ('pending', 'joining', 'ready', 'failed', 'deleted')),
-    over_at timestamptz not null default clock_timestamp(), -- when the stream last ended
+    stream_ended_at timestamptz not null default clock_timestamp(), -- when the stream last ended
     problem text check (problem in ('nothing', 'storage_full', 'broken')),
     attempt_count integer not null default 0,
     retry_at timestamptz,

@@ -64,7 +64,7 @@ export class ViewingSession {
 }
 
 // What the server renders differently once the stream is over, is open again, or has got its recording.
-const renderKey = (box) => [box?.dataset.state === 'over', box?.dataset.recording, box?.dataset.coming].join();
+const renderKey = (box) => [box?.dataset.state === 'ended', box?.dataset.recording, box?.dataset.coming].join();
 
 class Player {
   #isPlaying = false;
@@ -79,7 +79,7 @@ class Player {
     Object.assign(this, { box, root, video, modules, signal, state: box.dataset.state });
     this.viewing = new ViewingSession(`/live/${root.dataset.live}/token`, box.dataset.csrf, signal, () => this.#tokenChanged());
     this.picture = new modules.LivePlayback(modules.Hls, video, this.viewing, {
-      isExpected: () => this.state !== 'away',
+      isExpected: () => this.state !== 'interrupted',
       onPlayingChange: (is) => {
         if (is === this.#isPlaying) return;
         this.#isPlaying = is;
@@ -90,9 +90,9 @@ class Player {
     modules.countDown(box.querySelector('.live-countdown'), Number(box.dataset.now), Number(box.dataset.starts), signal);
     this.#listen();
     this.#update();
-    if (this.state === 'over') this.#awaitChange();
+    if (this.state === 'ended') this.#awaitChange();
     const hasOpenChat = root.querySelector('[data-rule=closed][hidden]');
-    if (this.state !== 'over' || box.dataset.recording || !root.dataset.path || hasOpenChat) this.viewing.requestToken();
+    if (this.state !== 'ended' || box.dataset.recording || !root.dataset.path || hasOpenChat) this.viewing.requestToken();
   }
 
   #listen() {
@@ -132,14 +132,14 @@ class Player {
   }
 
   #isLive() {
-    return this.state === 'live' || this.state === 'away' || (this.state === 'rehearsal' && 'staff' in this.box.dataset);
+    return this.state === 'live' || this.state === 'interrupted' || (this.state === 'rehearsal' && 'staff' in this.box.dataset);
   }
 
   #tokenChanged() {
     const { base } = this.viewing;
     if (base) this.root.dataset.base = base;
     else delete this.root.dataset.base;
-    if (['over', 'cancelled'].includes(this.viewing.response.verdict)) this.state = 'over';
+    if (['ended', 'cancelled'].includes(this.viewing.response.verdict)) this.state = 'ended';
     document.dispatchEvent(new CustomEvent('live-token', { detail: { base } }));
     if (!base) this.#stop();
     this.#update();
@@ -155,14 +155,14 @@ class Player {
 
   #update() {
     const { box, viewing } = this;
-    const isDraining = this.state === 'over' && this.#isPlaying && !this.#isPaused; // the video is some seconds behind
+    const isDraining = this.state === 'ended' && this.#isPlaying && !this.#isPaused; // the video is some seconds behind
     if (box.dataset.recording) {
       if (viewing.base) this.#recording ??= new this.modules.Recording(this.modules.Hls, this.video, viewing, box.dataset.recording, this.root.dataset.live);
     } else if (viewing.base && this.#isLive()) {
       if (this.#isPaused) this.picture.suspend();
       else this.picture.follow();
     } else if (!isDraining && this.picture.isInUse) this.#stop();
-    if ((this.state === 'over') !== (box.dataset.state === 'over') && !isDraining) this.#reloadPage();
+    if ((this.state === 'ended') !== (box.dataset.state === 'ended') && !isDraining) this.#reloadPage();
     this.#render(this.#overlayName());
   }
 
@@ -171,10 +171,10 @@ class Player {
     if (response?.verdict === 'signed_out') return 'signed-out';
     if (response?.sentence) return 'refused';
     if (this.#recording || this.#isPlaying || this.#isPaused) return null;
-    if (this.state === 'over' && !this.box.dataset.recording) return 'over';
-    if (this.state !== 'over' && !this.#isLive()) return 'waiting';
+    if (this.state === 'ended' && !this.box.dataset.recording) return 'ended';
+    if (this.state !== 'ended' && !this.#isLive()) return 'waiting';
     if (!navigator.onLine) return 'offline';
-    return this.state === 'away' ? 'away' : 'connecting';
+    return this.state === 'interrupted' ? 'interrupted' : 'connecting';
   }
 
   #render(message) {

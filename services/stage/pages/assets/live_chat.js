@@ -102,7 +102,7 @@ class Reactions {
       const counts = Object.entries(this.unsent).map(([kind, count]) => [kind, Math.min(count, maxReactions)]);
       for (const [kind, count] of counts) this.unsent[kind] -= count;
       const csrf = this.chat.querySelector('[name=csrf]').value;
-      await post(`${this.chat.dataset.chat}/reactions`, [...counts, ['once', newIdempotencyKey()], ['csrf', csrf]]).catch(() => {});
+      await post(`${this.chat.dataset.chat}/reactions`, [...counts, ['idempotency_key', newIdempotencyKey()], ['csrf', csrf]]).catch(() => {});
     }
     this.isSending = false;
   }
@@ -129,7 +129,7 @@ class Chat {
     if (form.isBusy) return;
     const fields = new FormData(form);
     if (pressed?.name) fields.append(pressed.name, pressed.value);
-    const { text, once } = form.elements;
+    const { text, idempotency_key } = form.elements;
     form.isBusy = Boolean(text);
     const response = await post(new URL(form.action).pathname, fields).catch(() => ({ error: this.root.dataset.unsent }));
     form.isBusy = false;
@@ -142,7 +142,7 @@ class Chat {
     if (response.message.number > (this.last ?? 0)) this.log.add(response.message); // else a batch has brought it, or hidden it
     this.log.scroller.scrollTop = 0;
     if (text.value.startsWith(fields.get('text'))) text.value = text.value.slice(fields.get('text').length);
-    once.value = newIdempotencyKey();
+    idempotency_key.value = newIdempotencyKey();
   }
 
   showError(sentence) {
@@ -213,7 +213,7 @@ class Chat {
     this.applyRules(batch.rules);
     this.showPinned(batch.pinned);
     const viewers = this.root.querySelector('[data-viewers]');
-    viewers.hidden = batch.state === 'over';
+    viewers.hidden = batch.state === 'ended';
     viewers.lastElementChild.textContent = batch.viewers.toLocaleString(language());
     if (this.root.isConnected) document.dispatchEvent(new CustomEvent('live-batch', { detail: batch }));
   }

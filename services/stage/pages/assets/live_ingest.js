@@ -28,7 +28,7 @@ export class BrowserStream {
     this.reportStatus('connecting');
     for (;;) {
       const why = await this.sendSession();
-      if (['over', 'replaced', 'refused'].includes(why)) return this.reportStatus(why);
+      if (['ended', 'replaced', 'refused'].includes(why)) return this.reportStatus(why);
       if (this.isStopped) return this.reportStatus('stopped');
       if (why === 'slow') this.level = Math.min(this.level + 1, BITRATES.length - 1);
       if (why === 'fast') this.level -= 1;
@@ -51,7 +51,7 @@ export class BrowserStream {
   record() {
     // Until the server has answered once, each session is the first of its stream, which alone may replace another
     // sender.
-    const take = { filming: this.mark?.filming ?? crypto.randomUUID(), number: this.mark ? this.mark.take + 1 : 0, blobs: [], isWhole: false };
+    const take = { browser_stream_id: this.mark?.browser_stream_id ?? crypto.randomUUID(), number: this.mark ? this.mark.take + 1 : 0, blobs: [], isWhole: false };
     if (this.mark) this.mark.take = take.number;
     this.recorder = new MediaRecorder(this.media(), {
       mimeType: supportedMimeType(), videoBitsPerSecond: BITRATES[this.level], audioBitsPerSecond: 64_000, videoKeyFrameIntervalDuration: 1000 });
@@ -79,16 +79,16 @@ export class BrowserStream {
     }
     try {
       let promptSince = performance.now();
-      for (let piece = 0; ; piece += 1) {
+      for (let chunk = 0; ; chunk += 1) {
         while (take.blobs.length === 0 && !take.isWhole) await new Promise((wake) => { take.wake = wake; });
         // All that waits goes as one chunk, so a long round trip makes no queue. An empty chunk ends the session.
         const at = take.blobs[0]?.at ?? performance.now();
         const waiting = new Blob(take.blobs.splice(0).map((blob) => blob.data));
         if (waiting.size > MAX_CHUNK_BYTES) take.blobs.push({ data: waiting.slice(MAX_CHUNK_BYTES), at });
-        if (waiting.size === 0 && piece === 0) return await pause(CHUNK_MS);
-        const { answer: response, state, is_late: isLate } = await this.sendChunk(take, piece, waiting.slice(0, MAX_CHUNK_BYTES), at + MAX_LAG_MS);
+        if (waiting.size === 0 && chunk === 0) return await pause(CHUNK_MS);
+        const { answer: response, state, is_late: isLate } = await this.sendChunk(take, chunk, waiting.slice(0, MAX_CHUNK_BYTES), at + MAX_LAG_MS);
         if (waiting.size === 0 || !['begun', 'taken', 'aired'].includes(response)) return response;
-        this.mark ??= { filming: take.filming, take: take.number };
+        this.mark ??= { browser_stream_id: take.browser_stream_id, take: take.number };
         if (response === 'aired') this.failures = 0;
         const isShown = response === 'aired' && ['live', 'rehearsal'].includes(state);
         this.reportStatus(isShown ? (isLate && 'late') || state : this.waitingStatus);
@@ -101,9 +101,9 @@ export class BrowserStream {
   }
 
   // Repeats the chunk until the server responds or the deadline passes.
-  async sendChunk(take, piece, bytes, deadline) {
+  async sendChunk(take, chunk, bytes, deadline) {
     const body = new FormData();
-    const fields = { csrf: this.csrf, filming: take.filming, take: take.number, piece, type: supportedMimeType(), bytes };
+    const fields = { csrf: this.csrf, browser_stream_id: take.browser_stream_id, take: take.number, chunk, type: supportedMimeType(), bytes };
     for (const [name, value] of Object.entries(fields)) body.append(name, value);
     let hasFailed = false;
     while (performance.now() < deadline) {

@@ -17,7 +17,7 @@ async function refreshStatus() {
   const now = await response.json();
   const before = state.dataset.state;
   state.dataset.state = now.state;
-  if ((now.state === 'over') !== (before === 'over')) window.location.replace(path); // the key has ended, or is new
+  if ((now.state === 'ended') !== (before === 'ended')) window.location.replace(path); // the key has ended, or is new
   if (before !== now.state && ['rehearsal', 'live'].includes(now.state)) {
     document.getElementById('studio-obs')?.removeAttribute('open');
   }
@@ -29,7 +29,7 @@ async function refreshStatus() {
 async function poll(failures = 0) {
   const failed = document.hidden ? failures : await refreshStatus().then(() => 0, () => failures + 1);
   lost.hidden = failed < 3;
-  setTimeout(poll, state.dataset.state === 'over' ? 15_000 : 2000, failed);
+  setTimeout(poll, state.dataset.state === 'ended' ? 15_000 : 2000, failed);
 }
 setTimeout(poll, 2000);
 

@@ -4,12 +4,12 @@
 create or replace function record_stream_state() returns trigger language plpgsql as $$
 begin
     new.state_since := now();
-    new.ended_at := case when new.state = 'over' then coalesce(new.ended_at, now()) end;
+    new.ended_at := case when new.state = 'ended' then coalesce(new.ended_at, now()) end;
     new.started_at := case when new.state = 'live' then coalesce(new.started_at, now())
         when new.state <> 'waiting' then new.started_at end;
     new.planned_at := case when new.state not in ('waiting', 'rehearsal') then
         coalesce(new.planned_at, (select starts_at from tickets.v_shows where show_id = new.show_id)) end;
-    if new.state = 'over' then
+    if new.state = 'ended' then
         new.key_salt := gen_random_uuid();
         new.encoder_id := null;
     end if;
@@ -26,32 +26,32 @@ create or replace function live_shows() returns table (
     venue text)
 language sql stable as $$
     select s.show_id, s.number, s.course_id, s.title, s.starts_at, s.ends_at, s.time_zone, s.poster_path,
-        s.state = 'cancelled', case when s.state = 'cancelled' then 'over' else coalesce(t.state, 'waiting') end,
+        s.state = 'cancelled', case when s.state = 'cancelled' then 'ended' else coalesce(t.state, 'waiting') end,
         t.started_at, coalesce(t.ended_at, case when s.state = 'cancelled' then s.updated_at end), s.venue
     from tickets.v_shows s left join stage.streams t using (show_id) where s.is_live
 $$;
 
 -- Only the author makes a stream live. After an interruption it resumes by itself.
 create or replace function state_with_encoder(state text) returns text language sql immutable as $$
-    select case state when 'waiting' then 'rehearsal' when 'away' then 'live' else state end
+    select case state when 'waiting' then 'rehearsal' when 'interrupted' then 'live' else state end
 $$;
 
 create or replace function state_without_encoder(state text) returns text language sql immutable as $$
-    select case state when 'live' then 'away' when 'rehearsal' then 'waiting' else state end
+    select case state when 'live' then 'interrupted' when 'rehearsal' then 'waiting' else state end
 $$;
 
 -- Applies state transitions caused by time and by changes to the show.
 create or replace function advance_stream_states() returns void language sql as $$
     with due as (
         select t.show_id, t.state as seen, case
-            when s.state = 'cancelled' then 'over'
-            when t.state in ('away', 'over') and s.starts_at > greatest(t.planned_at, now() + interval '30 minutes')
+            when s.state = 'cancelled' then 'ended'
+            when t.state in ('interrupted', 'ended') and s.starts_at > greatest(t.planned_at, now() + interval '30 minutes')
                 then 'waiting' -- the show was postponed
-            when t.state = 'away' and now() > greatest(t.state_since, s.starts_at) + interval '30 minutes' then 'over'
+            when t.state = 'interrupted' and now() > greatest(t.state_since, s.starts_at) + interval '30 minutes' then 'ended'
             when s.is_live is not true then stage.state_without_encoder(t.state)
             else t.state end as state, s.is_live is true as is_live
         from stage.streams t left join tickets.v_shows s using (show_id)
-        where t.state <> 'over' or s.starts_at > now())
+        where t.state <> 'ended' or s.starts_at > now())
     update stage.streams t set state = d.state, encoder_id = case when d.is_live then t.encoder_id end
     from due d where d.show_id = t.show_id and t.state = d.seen and d.state <> d.seen
 $$;
@@ -97,7 +97,7 @@ begin
             update stage.streams set encoder_id = null, state = stage.state_without_encoder(state)
             where show_id = t.show_id and is_hanging;
             update stage.streams set state = stage.state_with_encoder(state)
-            where show_id = t.show_id and not is_hanging and state in ('waiting', 'away');
+            where show_id = t.show_id and not is_hanging and state in ('waiting', 'interrupted');
         elsif t.encoder_since < requested_at - interval '5 seconds' then
             update stage.streams set state = stage.state_without_encoder(state)
             where show_id = t.show_id and encoder_id is not null;
@@ -137,8 +137,8 @@ language plpgsql stable security definer set search_path = stage, pg_temp as $$
 begin
     return query select show_id, s.course_id, s.starts_at, s.updated_at, coalesce(t.state, 'waiting')
     from tickets.v_shows s left join streams t using (show_id)
-    where s.is_live and s.state <> 'cancelled' and t.state is distinct from 'over'
-        and (t.state in ('live', 'away') or s.starts_at < now() + interval '3 hours' and s.ends_at > now());
+    where s.is_live and s.state <> 'cancelled' and t.state is distinct from 'ended'
+        and (t.state in ('live', 'interrupted') or s.starts_at < now() + interval '3 hours' and s.ends_at > now());
 end $$;
 
 -- The origin's last response also grows old while no stage runs, and then no encoder is let in either.
@@ -149,7 +149,7 @@ create or replace view studio_problems as
     where greatest(answered_at, updated_at) < now() - interval '1 minute' group by course_id;
 
 create or replace view studio_today as
-    select case when c.state in ('live', 'away') then 'stream_running' else 'stream_soon' end as kind,
+    select case when c.state in ('live', 'interrupted') then 'stream_running' else 'stream_soon' end as kind,
         array[c.course_id] as courses, c.starts_at as since, '/admin/events/' || show_id || '/live' as path,
         null::text as currency, null::bigint as amount, s.title, s.time_zone, not s.is_online as is_at_venue
     from current_streams() c join tickets.v_shows s using (show_id);

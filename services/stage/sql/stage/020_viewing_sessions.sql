@@ -31,7 +31,7 @@ $$;
 -- The people who see the video now, or who wait for it on the page. Staff are not counted.
 create or replace function viewer_count(show uuid) returns integer language sql stable as $$
     select count(distinct v.user_id)::integer from stage.viewing_sessions v join stage.streams s using (show_id)
-    where show_id = show and v.ended is null and not v.is_staff and s.state <> 'over'
+    where show_id = show and v.ended is null and not v.is_staff and s.state <> 'ended'
         and case when s.state = 'live' then v.counted_at > now() - interval '10 seconds'
             else v.seen_at > now() - interval '40 seconds' end
 $$;
@@ -61,9 +61,9 @@ begin
             then 'returned' else 'no_ticket' end;
         return;
     end if;
-    if (a.recording_until > now()) is not true and exists (select from stage.streams where show_id = show and state = 'over')
+    if (a.recording_until > now()) is not true and exists (select from stage.streams where show_id = show and state = 'ended')
         and not (stage.chat_rules(show) -> 'is_open')::boolean then -- the chat outlasts the video
-        verdict := 'over';
+        verdict := 'ended';
         return;
     end if;
     devices := stage.device_limit(a.is_staff, a.ticket_count, per_ticket);
@@ -81,7 +81,7 @@ begin
 
     if mine.viewing_id is not null and mine.ended is null and mine.session_id is not distinct from session then
         update stage.viewing_sessions set token_hash = new_hash, seen_at = now(), clients = '{}', refused_at = null,
-            is_loose = (refused_at > now() - interval '15 seconds') is true
+            allows_any_client = (refused_at > now() - interval '15 seconds') is true
         where viewing_id = mine.viewing_id;
     elsif mine.ended = 'moved' and not takes_over then -- else two pages would take the video from each other forever
         verdict := 'moved';
@@ -136,11 +136,11 @@ $$;
 -- null if the token belongs to another client. A phone's own player has a different user agent from its browser, so
 -- each purpose has its own. A token is loose if its page has asked for it right after a rejection. A loose token takes
 -- one address for each purpose and version of IP, because a phone may alternate between IPv4 and IPv6.
-create or replace function bound_clients(clients jsonb, is_loose boolean, purpose text, network text, program text) returns jsonb
+create or replace function bound_clients(clients jsonb, allows_any_client boolean, purpose text, network text, program text) returns jsonb
 language sql stable as $$
     select case when mine || clients = clients || mine then clients || mine end
     from jsonb_build_object(purpose || ' program', program,
-        case when not is_loose then 'address' when network like '%/64' then purpose || ' IPv6' else purpose || ' IPv4' end,
+        case when not allows_any_client then 'address' when network like '%/64' then purpose || ' IPv6' else purpose || ' IPv4' end,
         network) mine
 $$;
 
@@ -184,7 +184,7 @@ end $$;
 -- or viewing session brings no new allowance of connections. Segments are named by their start in ms since 1970, and
 -- those before `first_segment` belong to the private preview.
 create or replace function authorize_edge_requests(hashes bytea[], shows uuid[], purposes text[], networks text[], programs text[])
-returns table (nth bigint, is_open boolean, device_slot text, first_segment bigint) language plpgsql
+returns table (ordinal bigint, is_open boolean, device_slot text, first_segment bigint) language plpgsql
 set enable_seqscan = off as $$ -- the cached plans may date from the minute before a show, when the tables were empty
 declare
     q record;
@@ -196,16 +196,16 @@ begin
     perform from stage.viewing_sessions where token_hash = any(hashes) order by viewing_id for no key update;
     for q in
         select a.*, w.viewing_id, s.state, s.started_at, s.ended_at
-        from unnest(hashes, shows, purposes, networks, programs) with ordinality a (token_hash, show_id, purpose, network, program, nth)
+        from unnest(hashes, shows, purposes, networks, programs) with ordinality a (token_hash, show_id, purpose, network, program, ordinal)
             join stage.viewing_sessions w using (token_hash, show_id) join stage.streams s using (show_id)
-        where w.token_hash = any(hashes) and w.ended is null order by show_id, w.user_id, a.nth
+        where w.token_hash = any(hashes) and w.ended is null order by show_id, w.user_id, a.ordinal
     loop
         select * into v from stage.viewing_sessions where viewing_id = q.viewing_id;
         -- An unused token expires. The player of a recording loads far ahead and may be paused, so its token lasts
         -- longer.
         continue when v.seen_at < now() - case when v.clients ? 'recording program' then interval '1 hour' else interval '1 minute' end;
         continue when q.purpose = 'recording' and (stage.recording_until(v.is_staff, v.recording_days, q.ended_at) > now()) is not true;
-        bound := stage.bound_clients(v.clients, v.is_loose, q.purpose, q.network, q.program);
+        bound := stage.bound_clients(v.clients, v.allows_any_client, q.purpose, q.network, q.program);
         if bound is null then
             -- Recorded only where a loose token would help. A plain change of network keeps the next token strict.
             update stage.viewing_sessions set refused_at = now() where viewing_id = v.viewing_id
@@ -219,13 +219,13 @@ begin
         end if;
         update stage.viewing_sessions set seen_at = now(), clients = bound, device = coalesce(device, stage.device_type(q.program)),
             played_at = case when q.purpose = 'recording' or q.purpose = 'picture' and q.state = 'live' then now() else played_at end,
-            counted_at = case when q.purpose = 'picture' and q.state in ('live', 'away') then greatest(counted_at, now()) else counted_at end
+            counted_at = case when q.purpose = 'picture' and q.state in ('live', 'interrupted') then greatest(counted_at, now()) else counted_at end
         where viewing_id = v.viewing_id;
-        nth := q.nth;
+        ordinal := q.ordinal;
         select md5(v.user_id || '/' || count(*) filter (where o.show_id = v.show_id and o.viewing_id < v.viewing_id))
         into device_slot from stage.viewing_sessions o where o.user_id = v.user_id and o.ended is null;
         -- The video is some seconds behind, so the last seconds arrive after the end.
-        is_open := q.purpose in ('chat', 'recording') or v.is_staff or q.state in ('live', 'away')
+        is_open := q.purpose in ('chat', 'recording') or v.is_staff or q.state in ('live', 'interrupted')
             or (q.ended_at > now() - interval '5 seconds') is true;
         first_segment := case when v.is_staff then 0 else coalesce(ceil(extract(epoch from q.started_at) * 1000), 9999999999999) end;
         return next;
@@ -254,7 +254,7 @@ begin
         select r.*, s.show_id from stage.live_shows() s, lateral (
             select user_id, bool_or(why = 'staff') as is_staff
             from tickets.v_stream_rights where show_id = s.show_id group by user_id) r
-        where s.state in ('live', 'away') or s.state <> 'over' and now() between s.starts_at - interval '30 minutes' and s.ends_at),
+        where s.state in ('live', 'interrupted') or s.state <> 'ended' and now() between s.starts_at - interval '30 minutes' and s.ends_at),
     gone as (
         delete from stage.live_guests g
         where not exists (select from admitted a where (a.user_id, a.show_id) = (g.user_id, g.show_id)))

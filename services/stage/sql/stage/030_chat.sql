@@ -41,9 +41,9 @@ $$;
 create or replace function chat_rules(show uuid) returns jsonb language sql stable as $$
     select jsonb_build_object('slow_mode_seconds', coalesce(c.slow_mode_seconds, 0), 'is_questions_only', coalesce(c.is_questions_only, false),
         'is_open', not s.is_cancelled and case s.state
-            when 'over' then now() < s.ended_at + interval '15 minutes'
+            when 'ended' then now() < s.ended_at + interval '15 minutes'
             when 'live' then true
-            when 'away' then true
+            when 'interrupted' then true
             else now() between s.starts_at - interval '1 hour' and s.ends_at + interval '1 hour' end)
     from stage.live_shows() s left join stage.chats c using (show_id) where s.show_id = show
 $$;
@@ -68,7 +68,7 @@ create or replace function append_message(show uuid, person uuid, staff boolean,
     paid_by uuid default null, paid_in text default null, paid text default null,
     linked text default null) returns messages language sql as $$
     with c as (update stage.chats set last_number = last_number + 1, is_changed = true where show_id = show returning *)
-    insert into stage.messages (show_id, number, batch, user_id, speaker, name, is_staff, text, once, order_id, currency, amount, html)
+    insert into stage.messages (show_id, number, batch, user_id, speaker, name, is_staff, text, idempotency_key, order_id, currency, amount, html)
     select show, c.last_number, c.n + 1, person,
         coalesce((select min(speaker) from stage.messages where user_id = person and show_id = show and not is_anonymous),
             c.last_number),
@@ -84,7 +84,7 @@ declare
     own record;
 begin
     select stage.message_json(m) into message from stage.messages m
-    where user_id = person and show_id = show and once = form_key and text = comment;
+    where user_id = person and show_id = show and idempotency_key = form_key and text = comment;
     if found then return; end if;
     select count(*) as total, count(*) filter (where sent_at > clock_timestamp() - interval '10 seconds') as recent,
         max(sent_at) as last into own

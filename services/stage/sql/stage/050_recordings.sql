@@ -3,12 +3,12 @@
 create or replace function queue_recording() returns trigger language plpgsql as $$
 begin
     insert into stage.recordings (show_id) values (new.show_id) on conflict (show_id) do update
-        set state = 'pending', over_at = excluded.over_at, problem = null, attempt_count = 0, retry_at = null, warned_at = null,
+        set state = 'pending', stream_ended_at = excluded.stream_ended_at, problem = null, attempt_count = 0, retry_at = null, warned_at = null,
             is_notified = false, notified_up_to = null;
     return null;
 end $$;
 create or replace trigger queue_recording_on_end after update of state on streams
-    for each row when (old.state <> 'over' and new.state = 'over' and new.started_at is not null)
+    for each row when (old.state <> 'ended' and new.state = 'ended' and new.started_at is not null)
     execute function queue_recording();
 
 create or replace function paused_times() returns tstzmultirange language sql stable as $$
@@ -19,7 +19,7 @@ $$;
 create or replace function aired_times(show uuid) returns tstzmultirange language sql stable as $$
     select coalesce(range_agg(tstzrange(at, next_at)), '{}')
     from (select state, at, lead(at) over (order by at) as next_at from stage.stream_states where show_id = show) h
-    where state in ('live', 'away')
+    where state in ('live', 'interrupted')
 $$;
 
 -- The times whose segments a show's recording still needs, in seconds since 1970. Segments of a show that is unknown
@@ -64,11 +64,11 @@ begin
 end $$;
 
 create or replace function recordings_of_shows()
-returns table (show_id uuid, course_id bigint, title text, state text, problem text, over_at timestamptz, version uuid)
+returns table (show_id uuid, course_id bigint, title text, state text, problem text, stream_ended_at timestamptz, version uuid)
 language plpgsql stable security definer set search_path = stage, pg_temp as $$
 #variable_conflict use_column
 begin
-    return query select r.show_id, s.course_id, s.title, r.state, r.problem, r.over_at, r.version
+    return query select r.show_id, s.course_id, s.title, r.state, r.problem, r.stream_ended_at, r.version
     from stage.recordings r join tickets.v_shows s using (show_id);
 end $$;
 
@@ -82,11 +82,11 @@ create or replace function shows_low_on_disk() returns table (course_id bigint, 
 language plpgsql stable security definer set search_path = stage, pg_temp as $$
 #variable_conflict use_column
 begin
-    return query select s.course_id, p.is_paused and s.state in ('live', 'away')
+    return query select s.course_id, p.is_paused and s.state in ('live', 'interrupted')
     from (select (select hours_left from stage.recording_disk) as hours_left,
         exists (select from stage.recording_pauses where ended_at is null) as is_paused) p, stage.live_shows() s
-    where (p.is_paused or p.hours_left < 24) and s.state <> 'over'
-        and (s.state in ('live', 'away') or s.starts_at < now() + interval '7 days' and s.ends_at > now())
+    where (p.is_paused or p.hours_left < 24) and s.state <> 'ended'
+        and (s.state in ('live', 'interrupted') or s.starts_at < now() + interval '7 days' and s.ends_at > now())
         and (p.is_paused or make_interval(hours => p.hours_left - 2) < s.ends_at - greatest(s.starts_at, now()));
 end $$;
 
@@ -95,5 +95,5 @@ create or replace view recording_problems as
         null::uuid as user_id, null::timestamptz as since, count(*) as n, null::bigint as people, null::text as detail,
         null::jsonb as reasons
     from shows_low_on_disk() group by is_stopped, course_id
-    union all select 'recording_failed', course_id, null, min(over_at), count(*), null, string_agg(title, ', '), null
+    union all select 'recording_failed', course_id, null, min(stream_ended_at), count(*), null, string_agg(title, ', '), null
     from recordings_of_shows() where problem in ('storage_full', 'broken') group by course_id;

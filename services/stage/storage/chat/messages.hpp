@@ -28,7 +28,7 @@ struct chat_participant
     bool is_staff = false;
 };
 
-// Returns the message as batches have it. The same `once` with the same text returns the first message again. Throws
+// Returns the message as batches have it. The same `idempotency_key` with the same text returns the first message again. Throws
 // `request_error` naming "text" if the text, a rule of the chat or a limit forbids the message.
 nlohmann::json add_chat_message(
     db::transaction& tx, const chat_participant& by, const std::string& text, const base::uuid& once);
@@ -38,7 +38,7 @@ nlohmann::json add_chat_message(
 void add_tip_message(db::transaction& tx, const base::uuid& show_id, const base::uuid& user_id,
     const base::uuid& order_id, const base::money& amount, const std::string& text, bool is_anonymous);
 
-// `counts` are in the order of reaction_kinds. The same `once` counts once. Throws `request_error` as add_chat_message().
+// `counts` are in the order of reaction_kinds. The same `idempotency_key` counts once. Throws `request_error` as add_chat_message().
 void add_reactions(db::transaction& tx, const chat_participant& by, const std::vector<std::int64_t>& counts,
     const base::uuid& once);
 

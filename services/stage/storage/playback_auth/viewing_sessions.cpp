@@ -96,7 +96,7 @@ std::vector<edge_auth_decision> authorize_edge_requests(
     std::vector<edge_auth_decision> out(requests.size(), {edge_auth_status::denied});
     for (const auto& row : tx.exec(call_authorize_edge_requests, db::bytea_array_param(hashes), shows,
              purposes, networks, programs))
-        out.at(static_cast<std::size_t>(db::get<int>(row, "nth") - 1)) = {
+        out.at(static_cast<std::size_t>(db::get<int>(row, "ordinal") - 1)) = {
             db::get<bool>(row, "is_open") ? edge_auth_status::allowed : edge_auth_status::no_video,
             db::get<std::string>(row, "device_slot"), db::get<std::int64_t>(row, "first_segment")};
     return out;

@@ -21,7 +21,7 @@ constexpr db::statement select_is_hidden{"stage.select_is_hidden", R"(
         and not exists (select from tickets.v_show_insiders where show_id = $1 and user_id = $2))"};
 constexpr db::statement select_viewer_streams{"stage.select_streams_of_guest", R"(
     select s.* from stage.live_guests g join stage.live_shows() s using (show_id)
-    where g.user_id = $1 and s.state <> 'over' order by s.starts_at, s.number)"};
+    where g.user_id = $1 and s.state <> 'ended' order by s.starts_at, s.number)"};
 constexpr db::statement select_viewer_recordings{"stage.select_viewer_recordings", R"(
     select title, path, time_zone, until from tickets.v_home_items
     where user_id = $1 and kind = 'recording' order by since desc, path)"};

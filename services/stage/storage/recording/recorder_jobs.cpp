@@ -37,14 +37,14 @@ constexpr db::statement update_recording_joining{"stage.begin_joining", R"(
     update stage.recordings set state = 'joining', problem = null, retry_at = null, attempt_count = attempt_count + 1,
         next_version = gen_random_uuid(), is_cleaned_up = false
     where show_id = (select show_id from stage.recordings where state in ('pending', 'joining') or retry_at <= now()
-        order by attempt_count, over_at limit 1 for update)
-    returning show_id, version, next_version, attempt_count, extract(epoch from over_at)::float8 as over_at)"};
+        order by attempt_count, stream_ended_at limit 1 for update)
+    returning show_id, version, next_version, attempt_count, extract(epoch from stream_ended_at)::float8 as stream_ended_at)"};
 
 constexpr db::statement update_recording_ready{"stage.update_recording_ready", R"(
-    update stage.recordings set state = 'ready', version = next_version, joined_until = over_at, seconds = $3, bytes = $4,
+    update stage.recordings set state = 'ready', version = next_version, joined_until = stream_ended_at, seconds = $3, bytes = $4,
         skipped = $5 + case when version is null then 0 else skipped end, encoded = encoded + $6,
         paused_seconds = (select coalesce(extract(epoch from sum(upper(t) - lower(t))), 0)
-            from unnest(stage.aired_times($1) * stage.paused_times() * tstzmultirange(tstzrange(null, over_at))) t)
+            from unnest(stage.aired_times($1) * stage.paused_times() * tstzmultirange(tstzrange(null, stream_ended_at))) t)
     where show_id = $1 and state = 'joining' and next_version = $2)"};
 
 // Retries back off to an hour. Waiting does not help if there are no segments.
@@ -60,7 +60,7 @@ constexpr db::statement select_unannounced_recording{"stage.select_unannounced_r
 constexpr db::statement select_recording_viewers{"stage.recording_holders", R"(
     select r.user_id, stage.recording_until(false, max(r.recording_days), s.ended_at) as until,
         not exists (select from tickets.v_requested_tickets t where t.show_id = $1 and t.user_id = r.user_id and t.is_valid)
-            or (select count(*) > 2 from stage.stream_states where show_id = $1 and state = 'over') as is_unasked
+            or (select count(*) > 2 from stage.stream_states where show_id = $1 and state = 'ended') as is_unasked
     from tickets.v_stream_rights r join stage.streams s using (show_id)
     where show_id = $1 and r.why <> 'staff' and (r.user_id > $2) is not false
         and stage.recording_until(false, r.recording_days, s.ended_at) > now()
@@ -100,14 +100,14 @@ constexpr db::statement delete_old_recording_rows{"stage.purge_recording_rows", 
     delete from stage.uploads u where ended_at is not null
         and not exists (select from catalog.v_uploads c where c.upload_id = u.upload_id))"};
 
-void notify_recording_staff(db::transaction& tx, const stream& s, const std::string& fact,
+void notify_recording_staff(db::transaction& tx, const stream& s, const std::string& deduplication_key,
     std::string_view heading, std::string_view text, const std::map<std::string, base::time_point>& times)
 {
     for (const auto& user_id :
         db::column<base::uuid>(tx.exec(select_recording_staff, s.course_id), "user_id"))
     {
         events::notification_requested n(
-            events::sender::school(), user_id, fact, heading, text, {{"title", s.title}});
+            events::sender::school(), user_id, deduplication_key, heading, text, {{"title", s.title}});
         n.times = times;
         n.course_id = s.course_id;
         n.set_link(s.studio_path() + "/recording", say("Go to recording"));
@@ -144,7 +144,7 @@ std::optional<concat_job> claim_concat_job(db::transaction& tx)
     if (job) { // the stream may be live again
         job->times = recording_time_spans(tx, job->show_id);
         std::erase_if(
-            job->times, [&](const aired_span& t) { return t.begins > db::get<double>(rows[0], "over_at"); });
+            job->times, [&](const aired_span& t) { return t.begins > db::get<double>(rows[0], "stream_ended_at"); });
     }
     return job;
 }
@@ -167,7 +167,7 @@ bool notify_recording_ready(db::transaction& tx)
     if (untold.empty())
         return false;
     const auto show_id = db::get<base::uuid>(untold[0], "show_id");
-    const auto fact = "recording/" + db::get<std::string>(untold[0], "version");
+    const auto deduplication_key = "recording/" + db::get<std::string>(untold[0], "version");
     const auto s = find_stream(tx, show_id);
     const auto heading = say("The recording is ready: “{title}”");
     std::optional<base::uuid> last;
@@ -178,7 +178,7 @@ bool notify_recording_ready(db::transaction& tx)
             break;
         last = db::get<base::uuid>(row, "user_id");
         events::notification_requested n(
-            events::sender::course_update(s->course_id, !db::get<bool>(row, "is_unasked")), *last, fact,
+            events::sender::course_update(s->course_id, !db::get<bool>(row, "is_unasked")), *last, deduplication_key,
             heading, say("You can watch it until {ends}."), {{"title", s->title}});
         n.until = n.times["ends"] = db::get<base::time_point>(row, "until");
         n.topic = "streams";
@@ -189,7 +189,7 @@ bool notify_recording_ready(db::transaction& tx)
     }
     if (s && s->is_over() && !last)
         notify_recording_staff(
-            tx, *s, fact + "/staff", heading, say("You can download it or add it to a lesson."), {});
+            tx, *s, deduplication_key + "/staff", heading, say("You can download it or add it to a lesson."), {});
     tx.exec(update_recording_announced, show_id, last);
     return true;
 }

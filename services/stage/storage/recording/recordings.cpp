@@ -24,7 +24,7 @@ constexpr db::statement select_recording{"stage.select_recording", R"(
 
 constexpr db::statement select_lesson_options{"stage.select_lessons_to_choose", R"(
     select lesson_id, module_position || '.' || lesson_position || ' ' || lesson_title as title
-    from learning.v_structure where course_id = $1 and not vanished order by module_position, lesson_position)"};
+    from learning.v_structure where course_id = $1 and not is_removed order by module_position, lesson_position)"};
 
 constexpr db::statement update_recording_wanted{"stage.retry_recording", R"(
     update stage.recordings set state = 'pending', problem = null, retry_at = null where show_id = $1 and state = 'failed')"};
@@ -35,7 +35,7 @@ constexpr db::statement update_recording_retention{"stage.update_recording_reten
 
 constexpr db::statement update_recording_deleted{"stage.delete_recording", R"(
     update stage.recordings set state = 'deleted', problem = null, retry_at = null, version = null, is_cleaned_up = false,
-        joined_until = over_at, seconds = 0, bytes = 0, skipped = 0, encoded = 0, paused_seconds = 0, notified_up_to = null
+        joined_until = stream_ended_at, seconds = 0, bytes = 0, skipped = 0, encoded = 0, paused_seconds = 0, notified_up_to = null
     where show_id = $1 and state <> 'deleted')"};
 
 } // namespace

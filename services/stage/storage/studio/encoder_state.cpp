@@ -38,7 +38,7 @@ constexpr db::statement select_encoders{"stage.select_encoders", R"(
 constexpr db::statement mark_signal_loss_notified{"stage.mark_signal_loss_notified", R"(
     with told as (
         update stage.streams set notified_offline_since = state_since
-        where state = 'away' and state_since < now() - interval '2 minutes' and notified_offline_since is distinct from state_since
+        where state = 'interrupted' and state_since < now() - interval '2 minutes' and notified_offline_since is distinct from state_since
         returning show_id, state_since)
     select show_id, t.state_since, s.title, s.course_id, p.user_id
     from told t join stage.live_shows() s using (show_id) cross join lateral (
@@ -69,7 +69,7 @@ void notify_signal_loss(db::transaction& tx)
         const auto show_id = db::get<std::string>(row, "show_id");
         const auto since = db::get<base::time_point>(row, "state_since");
         events::notification_requested n(events::sender::school(), db::get<base::uuid>(row, "user_id"),
-            "stream-away/" + show_id + "/" + base::to_iso8601(since), say("Video signal lost: {title}"),
+            "stream-interrupted/" + show_id + "/" + base::to_iso8601(since), say("Video signal lost: {title}"),
             say("“{title}” lost its video signal {when}, and viewers are waiting. Start streaming again, "
                 "or end the stream in the studio."),
             {{"title", db::get<std::string>(row, "title")}});
@@ -120,7 +120,7 @@ streams_snapshot advance_stream_states(db::transaction& tx)
     for (const auto& row : tx.exec(select_encoders))
         out.encoders[db::get<std::string>(row, "show_id")] = {db::get<base::time_point>(row, "encoder_since"),
             db::get_optional<std::int64_t>(row, "encoder_id"), db::read<encoder_timing>(row)};
-    if (out.counts_by_state.contains("away"))
+    if (out.counts_by_state.contains("interrupted"))
         notify_signal_loss(tx);
     return out;
 }

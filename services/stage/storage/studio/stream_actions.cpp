@@ -70,7 +70,7 @@ void end_stream(db::transaction& tx, const site::actor& by, const stream& s)
         return;
     if (!may_end_stream(s, base::now()))
         throw stream_state_error(say("The stream has not started. To call it off, cancel the event."));
-    tx.exec(update_stream_state, s.show_id, "over");
+    tx.exec(update_stream_state, s.show_id, "ended");
     audit_stream_action(tx, by, s, "stream.end");
 }
 
@@ -80,7 +80,7 @@ void reopen_stream(db::transaction& tx, const site::actor& by, const stream& s)
         return;
     if (!may_reopen_stream(s, base::now()))
         throw stream_state_error(say("This stream cannot be reopened. Create a new event instead."));
-    tx.exec(update_stream_state, s.show_id, s.has_begun() ? "away" : "waiting");
+    tx.exec(update_stream_state, s.show_id, s.has_begun() ? "interrupted" : "waiting");
     audit_stream_action(tx, by, s, "stream.reopen");
 }
 

@@ -114,13 +114,13 @@ create table student_checks (
 create table lookups (
     course_id bigint not null,
     stepik_user_id bigint not null,
-    was_there boolean not null, -- previously enrolled: looked up before those who may never have been
+    was_enrolled boolean not null, -- previously enrolled: looked up before those who may never have been
     due_at timestamptz not null,
     absences int not null default 0, -- consecutive responses without a row
     claimed_until timestamptz,
     primary key (course_id, stepik_user_id)
 );
-create index lookups_next on lookups (was_there desc, absences, due_at);
+create index lookups_next on lookups (was_enrolled desc, absences, due_at);
 
 -- Accounts without a Stepik ID, in each course whose students they may be.
 create table email_lookups (

@@ -3,7 +3,7 @@
 create or replace view v_structure as
     select l.course_id, l.module_id, m.position as module_position, m.title as module_title,
            l.lesson_id, l.position as lesson_position, l.title as lesson_title, l.gradable_steps,
-           l.removed_at is not null as vanished
+           l.removed_at is not null as is_removed
     from stepik_lessons l
     join stepik_modules m using (course_id, module_id);
 

@@ -115,7 +115,7 @@ async::task<response> show_lesson_picker(
         co_return permission_denied_reply(t);
     auto read = [&](db::transaction& tx) { return courses::load_course_lessons(tx, course_id); };
     auto lessons = co_await ctx.db.transact(read);
-    std::erase_if(lessons, [](const courses::lesson& l) { return l.vanished || l.gradable_steps == 0; });
+    std::erase_if(lessons, [](const courses::lesson& l) { return l.is_removed || l.gradable_steps == 0; });
 
     const auto& v = t.tr;
     const auto course = std::to_string(course_id);

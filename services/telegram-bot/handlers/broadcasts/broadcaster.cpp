@@ -145,8 +145,8 @@ struct broadcaster::impl
     {
         if (b.message_id == 0)
             return true;
-        const auto nth = claim_progress_report_number(tx, b.id, !b.is_in_progress());
-        if (!nth)
+        const auto ordinal = claim_progress_report_number(tx, b.id, !b.is_in_progress());
+        if (!ordinal)
             return false;
         const auto author = find_student_by_id(tx, b.written_by);
         const texts::localizer tr(ctx.texts, author ? author->locale : texts::user_locale{});
@@ -154,9 +154,9 @@ struct broadcaster::impl
         m.bot = b.bot;
         m.chat_id = b.chat_id;
         const auto progress = "broadcast/" + base::to_string(b.id) + "/progress/";
-        m.key = progress + std::to_string(*nth);
+        m.key = progress + std::to_string(*ordinal);
         m.content = progress_message(tr, b);
-        if (*nth == 1)
+        if (*ordinal == 1)
             m.edits = b.message_id;
         else // by key: if the original message was deleted, the first report became a new message
             m.edits_key = progress + "1";

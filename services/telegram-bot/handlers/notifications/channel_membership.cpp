@@ -50,7 +50,7 @@ events::notification_requested member_notification(
 {
     using texts::say;
     events::notification_requested n;
-    n.fact = std::string(removal_key_prefix) + base::to_string(base::new_uuid());
+    n.deduplication_key = std::string(removal_key_prefix) + base::to_string(base::new_uuid());
     n.values = {{"channel", news.title}};
     if (s.step == "tell_loss") {
         n.heading = say("You were removed from “{channel}”");
@@ -106,7 +106,7 @@ void notify_member(db::transaction& tx, const bot_context& ctx, const member_ste
     new_message m;
     m.bot = s.bot;
     m.chat_id = s.telegram_id;
-    m.key = n.fact;
+    m.key = n.deduplication_key;
     m.content = notification_as_message(ctx, tr, n);
     // A link, because it starts the bot: after a request alone, a bot may write for five minutes only.
     const auto& b = *std::ranges::find(ctx.bots, s.bot, &bot::name);

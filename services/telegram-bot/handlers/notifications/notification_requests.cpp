@@ -69,7 +69,7 @@ bool overrides_channel_settings(const events::notification_requested& e)
 std::optional<std::string> choose_channel(
     db::transaction& tx, const bot_context& ctx, subscriber who, bool has_mail, const notification_request& n)
 {
-    if (const auto m = find_question_message(tx, n.event.fact);
+    if (const auto m = find_question_message(tx, n.event.deduplication_key);
         m && m->is_answer && !n.tried_telegram && who.telegram_id != 0 &&
         std::ranges::count(ctx.bots, m->bot, &bot::name) > 0)
         return m->bot;
@@ -125,12 +125,12 @@ void queue_requested_notification(db::transaction& tx, const bot_context& ctx, c
     const texts::localizer tr(ctx.texts, who.locale, who.now);
     auto by_telegram = notification_as_message(ctx, tr, n.event);
     auto by_mail = notification_as_email(ctx, tr, n.event);
-    if (const auto m = find_question_message(tx, n.event.fact)) {
+    if (const auto m = find_question_message(tx, n.event.deduplication_key)) {
         append_support_message(tr, *m, by_telegram, by_mail);
         by_telegram.is_silent = is_quiet;
     }
     for (const auto add_buttons : ctx.hooks.on_notification)
-        add_buttons(tr, n.event.fact, by_telegram);
+        add_buttons(tr, n.event.deduplication_key, by_telegram);
     const auto offered =
         choose_opt_out(n.event.effective_topic(), admitted.token.has_value(), admitted.is_student);
     if (offered == opt_out::settings) // an email has the link in its footer
@@ -144,7 +144,7 @@ void queue_requested_notification(db::transaction& tx, const bot_context& ctx, c
     notification.until = n.event.until;
     if (n.event.order_id)
         add_order_actions(tx, ctx, tr, n.event, by_telegram, by_mail);
-    if (n.event.fact.starts_with(removal_key_prefix)) // access often ends at midnight
+    if (n.event.deduplication_key.starts_with(removal_key_prefix)) // access often ends at midnight
         by_telegram.is_silent = is_quiet;
     auto qr_images = attach_to_message(ctx, tr, n.event, by_telegram);
     enqueue_notification(

@@ -197,7 +197,7 @@ message notification_as_message(
     const bot_context& ctx, const texts::localizer& tr, const events::notification_requested& what)
 {
     message out;
-    const bool is_finish = what.fact.starts_with(completion_key_prefix);
+    const bool is_finish = what.deduplication_key.starts_with(completion_key_prefix);
     out.html = (is_finish ? "🎉 <b>" : "🔔 <b>") +
                escape_keeping_links(translate_with_values(tr, what.heading, what)) + "</b>\n\n" +
                escape_keeping_links(notification_body(tr, what));

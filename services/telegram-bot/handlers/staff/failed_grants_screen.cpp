@@ -87,11 +87,11 @@ async::task<response> show_problems(bot_context& ctx, const update_context& t, c
         m.html += "\n" + broken;
     for (std::size_t i = 0; i < std::min(failures->size(), max_causes); ++i) {
         const auto& f = (*failures)[i];
-        const auto nth = std::to_string(i + 1);
-        m.html += "\n\n" + nth + ". " + failure_text(v, site::find_course_title(courses, f.course_id), f);
+        const auto ordinal = std::to_string(i + 1);
+        m.html += "\n\n" + ordinal + ". " + failure_text(v, site::find_course_title(courses, f.course_id), f);
         if (rights.can_repair(f.course_id))
             m.rows.push_back({callback_button(
-                "🔁 " + v.text(say("Retry item {n}"), {{"n", nth}}), "staff_again_" + f.short_id())});
+                "🔁 " + v.text(say("Retry item {n}"), {{"n", ordinal}}), "staff_again_" + f.short_id())});
     }
     if (is_broker_away)
         m.html +=

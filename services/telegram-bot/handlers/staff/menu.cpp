@@ -66,14 +66,14 @@ message today_message(const bot_context& ctx, const texts::localizer& v, const t
 {
     message m;
     m.html = "<b>" + escape_html(today.headline) + "</b>\n";
-    for (int nth = 0; const auto& line : today.lines) {
-        const auto number = std::to_string(++nth) + ". ";
+    for (int ordinal = 0; const auto& line : today.lines) {
+        const auto number = std::to_string(++ordinal) + ". ";
         m.html += "\n" + number + escape_truncated(line.sentence, 200);
         if (!line.facts.empty())
             m.html += " <i>" + escape_truncated(line.facts, 120) + "</i>";
         if (ctx.site.empty())
             continue;
-        if (nth % 2 == 1)
+        if (ordinal % 2 == 1)
             m.rows.emplace_back();
         m.rows.back().push_back(url_button(number + line.label, ctx.site + line.page));
     }

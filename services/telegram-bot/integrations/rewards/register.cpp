@@ -29,7 +29,7 @@ void register_rewards(
     daemon.run_when(
         gift_is_unsettled, "look_after_gifts", [gift_ctx] { return process_pending_gifts(gift_ctx); });
     daemon.run_periodically(
-        1min, "look_for_late_gifts", [gift_ctx] { return reconcile_late_gifts(gift_ctx); });
+        1min, "reconcile-gifts", [gift_ctx] { return reconcile_late_gifts(gift_ctx); });
     daemon.run_periodically(
         cfg.gifts_poll, "read_gift_lists", [&] { return refresh_gift_catalogs(ctx, telegram); });
     daemon.run_periodically(1h, "clean_up_gifts", [&ctx] { return clean_up_gifts(ctx.db); });

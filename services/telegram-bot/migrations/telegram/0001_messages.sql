@@ -32,7 +32,7 @@ create table chats (
     -- When the chat's allowance is full again; so many seconds before that it is spent.
     throttled_until timestamptz not null default 'epoch',
     closed_until timestamptz not null default 'epoch', -- rate limited (429), or a try failed; only ever moves later
-    gone_at timestamptz, -- blocked, deactivated, removed: nothing is sent until the person writes
+    unreachable_at timestamptz, -- blocked, deactivated, removed: nothing is sent until the person writes
     moved_to bigint, -- a group that became a supergroup
     primary key (bot, chat_id)
 ) with (fillfactor = 70);

@@ -83,14 +83,14 @@ create table incident_chats (
 -- Any daemon can notify a person with the event notification_requested. The request waits here until the person may be notified.
 create table notification_requests (
     user_id uuid not null,
-    fact text not null,
+    deduplication_key text not null,
     payload text, -- data of the event, as long as it may be needed
     notification_id uuid, -- its notification; null: none yet
     tried_telegram boolean not null default false, -- Telegram rejected it: it goes by email
     dropped text, -- why no notification is sent
     known_at timestamptz not null default now(),
     about_user_id uuid, -- another person whom it names or quotes
-    primary key (user_id, fact)
+    primary key (user_id, deduplication_key)
 );
 create index notification_requests_waiting on notification_requests (user_id) where notification_id is null and dropped is null;
 create index notification_requests_by_subject on notification_requests (about_user_id) where about_user_id is not null;
@@ -99,13 +99,13 @@ create index notification_requests_by_notification on notification_requests (not
 -- What an author sends to people who are not their students has a daily limit.
 create table unsolicited_notifications (
     user_id uuid not null,
-    fact text not null,
+    deduplication_key text not null,
     course_id bigint not null,
     senders text[] not null, -- 'course/<id>', and 'user/<id>' of each of its authors at that time
     is_offer boolean not null, -- an invitation or a gift
     is_counted boolean not null, -- the recipient was not a student of the senders
     token uuid not null unique default gen_random_uuid(), -- in the link that blocks the sender; it grants nothing else
     admitted_at timestamptz not null default now(),
-    primary key (user_id, fact)
+    primary key (user_id, deduplication_key)
 );
 create index unsolicited_notifications_counted on unsolicited_notifications (admitted_at) where is_counted;

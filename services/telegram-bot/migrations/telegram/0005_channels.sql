@@ -21,7 +21,7 @@ create table channels (
     -- links with the role, so a link that is older than this time is dead.
     admin_since timestamptz,
     -- Not null: somebody outside the course has added the bot again. These are its rights, which it does not use.
-    held_rights text[],
+    admin_rights text[],
     checked_at timestamptz not null default now(), -- when Telegram last reported the bot's rights
     unique (bot, chat_id)
 );

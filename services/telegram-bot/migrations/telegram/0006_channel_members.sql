@@ -47,7 +47,7 @@ create table channel_members (
     until timestamptz, -- the account, and its last access
     loss text,
     lost_at timestamptz, -- see access_loss_reason()
-    is_sure boolean not null default false, -- a record or the author confirms the loss
+    is_confirmed_loss boolean not null default false, -- a record or the author confirms the loss
     is_held boolean not null default false, -- the loss waits for the author's approval
     is_leaving boolean not null default false, -- from the intent to ban until the person is notified
     ban_until timestamptz, -- the end of the bot's ban, by which the bot knows its own

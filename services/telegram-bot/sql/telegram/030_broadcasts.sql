@@ -19,7 +19,7 @@ create or replace view v_broadcast_recipients as
 create or replace function next_lesson_of(person uuid, course bigint) returns table (lesson_id bigint, title text)
 language sql stable as $$
     with lessons as not materialized (
-        select * from learning.v_structure where course_id = course and not vanished and gradable_steps > 0),
+        select * from learning.v_structure where course_id = course and not is_removed and gradable_steps > 0),
     progress as not materialized (select * from learning.v_lesson_state where course_id = course
         and stepik_user_id = (select e.stepik_user_id from accounts.v_user_enrollments e
             where e.user_id = person and e.course_id = course))
@@ -83,7 +83,7 @@ language sql stable as $$
     left join accounts.v_blocked_senders x on x.user_id = r.user_id
         and (x.sender in ('course/' || r.course_id, 'user/' || writer) or x.sender in (
             select 'user/' || a.user_id from accounts.v_roles a where a.role = 'author' and a.course_id = r.course_id))
-    left join telegram.chats t on t.bot = any (delivery_routes.bots) and t.chat_id = n.telegram_id and not t.is_group and t.gone_at is null
+    left join telegram.chats t on t.bot = any (delivery_routes.bots) and t.chat_id = n.telegram_id and not t.is_group and t.unreachable_at is null
         and (t.bot, r.course_id) not in (select b.name, c.id from telegram.bots b, unnest(delivery_routes.courses) c (id)
             where b.courses <> '{}' and c.id <> all (b.courses))
     cross join lateral (select r.is_enrolled, telegram.has_accepted_course(r.user_id, array[r.course_id]) as has_accepted) k

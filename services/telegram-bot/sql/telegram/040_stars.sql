@@ -30,7 +30,7 @@ create or replace view v_gift_stickers as
     select gift_id, kind, sha256, content_type, content from gift_stickers where content is not null;
 
 -- The people whom a bot has met, so that it can send them a gift. Join accounts.v_students by telegram_id.
-create or replace view v_known_chats as select bot, chat_id as telegram_id from chats where not is_group and gone_at is null;
+create or replace view v_known_chats as select bot, chat_id as telegram_id from chats where not is_group and unreachable_at is null;
 
 -- A refund in Stars needs a balance, so gift rules leave recent payments alone, except those of the bot's owners.
 create or replace view v_reserved_stars as select bot, telegram_id, stars, paid_at from star_payments where returned_at is null;

@@ -70,7 +70,7 @@ $$;
 
 -- `permissions` holds 'post', 'invite' and 'restrict'; null: the bot is no administrator.
 create or replace function set_channel_rights(channel uuid, permissions text[], is_held boolean) returns void language sql as $$
-    update telegram.channels set checked_at = now(), held_rights = case when is_held then permissions end,
+    update telegram.channels set checked_at = now(), admin_rights = case when is_held then permissions end,
         admin_since = case when permissions is not null then coalesce(admin_since, now()) end,
         can_post = not is_held and coalesce('post' = any (permissions), false),
         can_invite = not is_held and coalesce('invite' = any (permissions), false),
@@ -105,7 +105,7 @@ begin
     end if;
 
     -- The chat may have changed hands while the bot was out, so only the course's staff bring the channel back.
-    is_return := permissions is not null and (c.admin_since is null or c.held_rights is not null);
+    is_return := permissions is not null and (c.admin_since is null or c.admin_rights is not null);
     is_held := is_return and c.course_id is not null and c.course_id <> all (sold);
     update telegram.channels set title = new_title, username = nullif(new_username, ''),
         added_by = case when is_return or course_id is null and sold <> '{}' then person else added_by end
@@ -151,7 +151,7 @@ begin
     if newer.admin_since is not null then
         perform telegram.set_channel_rights(moved, array_remove(array[case when newer.can_post then 'post' end,
                 case when newer.can_invite then 'invite' end, case when newer.can_restrict then 'restrict' end], null),
-            (select held_rights is not null from telegram.channels where channel_id = moved));
+            (select admin_rights is not null from telegram.channels where channel_id = moved));
     end if;
 end $$;
 

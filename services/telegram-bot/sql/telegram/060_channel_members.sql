@@ -19,8 +19,8 @@ create or replace function product_of_channel(channel uuid) returns uuid languag
     order by can_be_paid desc, is_alone desc, created_at desc limit 1
 $$;
 
--- Why the member has no access. `is_sure`: a record says so, and not just the absence of a row.
-create or replace function access_loss_reason(m channel_members, out loss text, out is_sure boolean) language plpgsql stable as $$
+-- Why the member has no access. `is_confirmed_loss`: a record says so, and not just the absence of a row.
+create or replace function access_loss_reason(m channel_members, out loss text, out is_confirmed_loss boolean) language plpgsql stable as $$
 declare
     account uuid := coalesce((select merged_into from accounts.v_merged_accounts where user_id = m.user_id), m.user_id);
 begin
@@ -36,7 +36,7 @@ begin
             from telegram.v_goods_sales where order_id = m.source::uuid and item_id = m.channel_id and state = 'refunded')
         when m.why = 'show' then (select 'show_cancelled' from telegram.v_shows
             where show_id = m.source::uuid and state = 'cancelled') end;
-    is_sure := loss is not null;
+    is_confirmed_loss := loss is not null;
     if loss is null and m.why = 'course' then
         loss := case when exists (
             select from catalog.v_access_expiries where course_id = m.source::bigint and access_until <= now()
@@ -52,7 +52,7 @@ end $$;
 -- A loss without a record must last, so that a view which is empty for a moment removes nobody.
 create or replace function is_due_for_removal(m channel_members) returns boolean language sql stable as $$
     select m.status = 'inside' and m.is_managed and m.loss is not null
-        and (m.is_sure or (not m.is_held and m.lost_at < now() - interval '20 seconds'))
+        and (m.is_confirmed_loss or (not m.is_held and m.lost_at < now() - interval '20 seconds'))
 $$;
 
 -- The rights of an account that was merged into another count for that other one, before their slices have moved them.
@@ -78,26 +78,26 @@ declare
     managed integer;
 begin
     update telegram.channel_members m set has_access = true, user_id = h.user_id, why = h.why, source = h.source,
-        until = h.until, loss = null, lost_at = null, is_sure = false, is_held = false
+        until = h.until, loss = null, lost_at = null, is_confirmed_loss = false, is_held = false
     from telegram.channel_entitlements h join accounts.v_students s using (user_id)
     where h.channel_id = c.channel_id and m.channel_id = c.channel_id and m.telegram_id = s.telegram_id
         and (m.has_access, m.user_id, m.why, m.source, m.until) is distinct from (true, h.user_id, h.why, h.source, h.until);
 
     -- Staff who unlink Telegram stay until they link another account.
     update telegram.channel_members m set has_access = false, lost_at = now(),
-        (loss, is_sure) = (select * from telegram.access_loss_reason(m))
+        (loss, is_confirmed_loss) = (select * from telegram.access_loss_reason(m))
     where m.channel_id = c.channel_id and m.loss is null and (m.has_access or m.is_managed)
         and not exists (select from telegram.channel_entitlements h join accounts.v_students s using (user_id)
             where h.channel_id = c.channel_id and s.telegram_id = m.telegram_id)
         and not exists (select from telegram.channel_entitlements h join accounts.v_students s using (user_id)
             where h.channel_id = c.channel_id and h.user_id = m.user_id and h.why = 'staff' and s.telegram_id is null);
 
-    select count(*) filter (where loss is not null and not is_sure), count(*) into unsure, managed
+    select count(*) filter (where loss is not null and not is_confirmed_loss), count(*) into unsure, managed
     from telegram.channel_members where channel_id = c.channel_id and status = 'inside' and is_managed;
     if unsure >= least(100, greatest(10, managed / 2)) or (unsure > 0
         and not exists (select from catalog.v_course_titles where course_id = c.course_id and state = 'connected')) then
         update telegram.channel_members set is_held = true
-        where channel_id = c.channel_id and status = 'inside' and is_managed and loss is not null and not is_sure and not is_held;
+        where channel_id = c.channel_id and status = 'inside' and is_managed and loss is not null and not is_confirmed_loss and not is_held;
     end if;
 end $$;
 
@@ -167,7 +167,7 @@ begin
     insert into telegram.retained_bans select user_id, channel_id
     from telegram.channel_members join accounts.v_closed_accounts using (user_id) where status = 'banned' on conflict do nothing;
     update telegram.channel_members set name = '', username = '', language_code = '', user_id = null, has_access = false,
-        why = null, source = null, until = null, loss = 'erased', lost_at = now(), is_sure = true, is_held = false
+        why = null, source = null, until = null, loss = 'erased', lost_at = now(), is_confirmed_loss = true, is_held = false
     where (channel_id, telegram_id) in (
         select channel_id, telegram_id from telegram.channel_members join accounts.v_closed_accounts using (user_id)
         union select channel_id, telegram_id from telegram.channel_members join accounts.v_unlinked_chats using (telegram_id)
@@ -208,7 +208,7 @@ begin
         order by why <> 'staff', until desc, why, source limit 1;
         if found then
             select true, account, r.why, r.source, r.until, null, null, false, false
-            into m.has_access, m.user_id, m.why, m.source, m.until, m.loss, m.lost_at, m.is_sure, m.is_held;
+            into m.has_access, m.user_id, m.why, m.source, m.until, m.loss, m.lost_at, m.is_confirmed_loss, m.is_held;
             exit;
         end if;
     end loop;
@@ -250,7 +250,7 @@ begin
         m.ban_until := date_trunc('second', now()) + interval '1 hour';
     end if;
     update telegram.channel_members set has_access = m.has_access, user_id = m.user_id, why = m.why, source = m.source,
-        until = m.until, loss = m.loss, lost_at = m.lost_at, is_sure = m.is_sure, is_held = m.is_held,
+        until = m.until, loss = m.loss, lost_at = m.lost_at, is_confirmed_loss = m.is_confirmed_loss, is_held = m.is_held,
         claimed_at = m.claimed_at, stale_since = m.stale_since, ban_until = m.ban_until,
         is_managed = is_managed or step is not distinct from 'approveChatJoinRequest',
         is_leaving = case step when 'banChatMember' then true when 'tell_loss' then false else is_leaving end,

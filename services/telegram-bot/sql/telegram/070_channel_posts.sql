@@ -63,7 +63,7 @@ begin
     select * into c from channels where channel_id = p.channel_id;
     if p.state = 'waiting' then
         outcome := case when p.is_withdrawn then 'withdrawn' when p.not_after <= now() then 'missed'
-            when c.course_id is null or c.held_rights is not null then 'refused' end;
+            when c.course_id is null or c.admin_rights is not null then 'refused' end;
         method := 'sendMessage';
         parameters := p.body || jsonb_build_object('chat_id', c.chat_id);
     elsif p.state = 'sending' then
@@ -84,7 +84,7 @@ begin
             'disable_notification', true);
     else
         -- An edit can carry any title. In a channel that has left its course, a post can only be withdrawn.
-        outcome := case when (c.course_id is null or c.held_rights is not null) and not p.is_withdrawn then 'sent' end;
+        outcome := case when (c.course_id is null or c.admin_rights is not null) and not p.is_withdrawn then 'sent' end;
         method := case when p.is_withdrawn and not p.is_undeletable then 'deleteMessage' else 'editMessageText' end;
         parameters := jsonb_build_object('chat_id', p.chat_id, 'message_id', p.message_id)
             || case method when 'deleteMessage' then '{}' else p.body end;

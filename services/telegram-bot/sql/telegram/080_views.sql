@@ -17,7 +17,7 @@ create or replace view v_problems as
     select kind, course_id::text, null, since, n, null, title, null from member_problems;
 
 create or replace view v_personal_data as
-    select user_id, jsonb_build_object('letter', subject, 'course_id', course_id, 'written_at', started_at,
+    select user_id, jsonb_build_object('message', subject, 'course_id', course_id, 'written_at', started_at,
         'outcome', outcome) as data, null::bigint[] as courses
     from v_broadcast_recipients
     union all

@@ -66,7 +66,7 @@ std::set<std::int64_t> find_in_index(
 lesson_titles::lesson_titles(const std::vector<lesson>& structure)
 {
     for (const auto& l : structure) {
-        if (l.vanished)
+        if (l.is_removed)
             continue;
         const auto title = input::fold_for_comparison(l.title);
         const auto parts = strip_leading_number(title);

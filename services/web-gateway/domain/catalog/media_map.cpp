@@ -124,13 +124,13 @@ media_plan plan_media_changes(const media_catalog& media, const std::vector<medi
         const auto stays = before.find(p);
         // A whole map also repeats the existing rows, so a lesson that is gone may keep its videos.
         if (whole_course && stays != before.end() && stays->second == r && !after.contains(p) &&
-            !where.contains(r.boom_media) && (known == lessons.end() || known->second->vanished))
+            !where.contains(r.boom_media) && (known == lessons.end() || known->second->is_removed))
         {
             take_in(r);
             plan.rows.emplace_back();
             continue;
         }
-        if (known == lessons.end() || known->second->vanished) {
+        if (known == lessons.end() || known->second->is_removed) {
             const auto id = std::to_string(r.lesson_id);
             plan.rows.push_back(rejected_row(error_kind::not_found, slug::lesson_not_found,
                 known == lessons.end() ? "The course has no lesson " + id + "."

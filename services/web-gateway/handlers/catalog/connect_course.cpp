@@ -177,8 +177,8 @@ void claim_course(
     }
     if (who.authors_of.size() >= max_own_courses)
         throw limit_reached("course",
-            {std::string(say("You have reached the limit of {most} courses. Contact an admin to add more.")),
-                {{"most", std::to_string(max_own_courses)}}});
+            {std::string(say("You have reached the limit of {max} courses. Contact an admin to add more.")),
+                {{"max", std::to_string(max_own_courses)}}});
     assign_role(tx, g.keys, by, who.user_id, {std::string(role::author), stored.course.id});
 }
 

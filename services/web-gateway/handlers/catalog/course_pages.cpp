@@ -155,15 +155,15 @@ void add_course_structure(nlohmann::json& data, const page_translator& tr, const
         }
         nlohmann::json one;
         one["lesson_title"] = l.title.empty() ? std::to_string(l.id) : l.title;
-        one["vanished"] = l.vanished;
+        one["is_removed"] = l.is_removed;
         one["tasks"] = tr.number(l.gradable_steps);
         const auto n = videos.find(l.id);
         one["videos"] = tr.number(n == videos.end() ? 0 : n->second);
-        one["no_video"] = n == videos.end() && !l.vanished;
+        one["no_video"] = n == videos.end() && !l.is_removed;
         const auto rule = rule_for(l, v.rules);
         one["rule"] = rule_label(tr, rule.rule, rule.days);
         modules.back()["lessons"].push_back(std::move(one));
-        if (l.vanished)
+        if (l.is_removed)
             continue;
         for (auto* count : {&all, &module_has}) {
             ++count->lessons;

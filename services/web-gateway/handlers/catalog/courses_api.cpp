@@ -108,7 +108,7 @@ nlohmann::json course_details_json(const course_resource& v)
     auto without_video = nlohmann::json::array();
     auto nobody_can_pass = nlohmann::json::array();
     for (const auto& l : v.media.structure) {
-        if (l.vanished)
+        if (l.is_removed)
             continue;
         present.insert(l.id);
         if (!with_video.contains(l.id))
@@ -231,14 +231,14 @@ async::task<http::response> verify_credentials_route(gateway& g, api_call& c)
     const auto desired = parse_course_settings(body_reader(c.request), c.request);
     const auto tried = co_await verify_course_settings(g, desired);
     nlohmann::json out;
-    out["good"] = may_be_saved(tried.problems, false);
+    out["is_valid"] = may_be_saved(tried.problems, false);
     out["title"] = tried.title;
-    out["faults"] = nlohmann::json::array();
+    out["problems"] = nlohmann::json::array();
     for (const auto f : tried.problems) {
         nlohmann::json one;
-        one["fault"] = to_string(f);
+        one["problem"] = to_string(f);
         one["sentence"] = problem_message(f);
-        out["faults"].push_back(std::move(one));
+        out["problems"].push_back(std::move(one));
     }
     co_return http::response::json(200, out);
 }

@@ -109,7 +109,7 @@ nlohmann::json free_lessons_data(const gateway& g, const visitor& who, const fre
     data["modules"] = nlohmann::json::array();
     std::int64_t module = 0;
     for (const auto& l : v.media.structure) {
-        if (l.vanished)
+        if (l.is_removed)
             continue;
         if (data["modules"].empty() || l.module_id != module) {
             module = l.module_id;
@@ -122,7 +122,7 @@ nlohmann::json free_lessons_data(const gateway& g, const visitor& who, const fre
         if (!is_checked)
             continue;
         data["modules"].back()["is_open"] = true;
-        one["hindrance"] = free_lesson_blocker(tr, v, l);
+        one["blocker"] = free_lesson_blocker(tr, v, l);
         one["plays"] = std::ranges::binary_search(v.status.playing, l.id);
         data["ticked"].push_back(std::move(one));
     }

@@ -19,7 +19,7 @@ nlohmann::json links_by_module(db::transaction& tx, const gateway& g, const cour
     auto modules = nlohmann::json::array();
     for (const auto& entry : syllabus->lessons) {
         const auto& l = entry.lesson;
-        if (l.vanished)
+        if (l.is_removed)
             continue;
         if (modules.empty() || modules.back()["module_id"] != l.module_id)
             modules.push_back({{"module_id", l.module_id}, {"module_title", l.module_title}});

@@ -378,7 +378,7 @@ async::task<http::response> media_csv(gateway& g, http::request& request, const 
         parts.erase(lesson_id);
     };
     for (const auto& l : v.media.structure)
-        if (!l.vanished && !parts.contains(l.id))
+        if (!l.is_removed && !parts.contains(l.id))
             out += csv.format_row({l.title, std::to_string(l.id), "1", "", "", ""});
         else
             add(l.id, l.title);

@@ -63,7 +63,7 @@ public:
         int lessons = 0;
         int missing = 0;
         for (const auto& l : v_.media.structure) {
-            if (l.vanished)
+            if (l.is_removed)
                 continue;
             if (data["modules"].empty() || l.module_id != module) {
                 module = l.module_id;

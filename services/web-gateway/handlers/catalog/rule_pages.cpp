@@ -114,7 +114,7 @@ nlohmann::json scope_options(const page_translator& tr, const rules_view& v, con
     out.push_back(select_option("course", tr.text(say("entire course")), chosen == "course"));
     std::int64_t module = 0;
     for (const auto& l : v.media.structure) {
-        if (l.vanished)
+        if (l.is_removed)
             continue;
         if (l.module_id != module) {
             module = l.module_id;

@@ -133,7 +133,7 @@ async::task<http::response> media_choice_page(gateway& g, http::request& request
     data["lessons"] = nlohmann::json::array();
     std::size_t without = 0;
     for (const auto& l : v.media.structure) {
-        if (l.vanished || data["lessons"].size() == max_lessons_per_form)
+        if (l.is_removed || data["lessons"].size() == max_lessons_per_form)
             continue;
         without += !all.has_video(l.id);
         nlohmann::json one;

@@ -61,7 +61,7 @@ std::optional<declared_call> find_declared_call(
 
 bool may_act_for_user(const gateway& g, const slices::slice& daemon, const authenticated_user& person)
 {
-    switch (daemon.speaks_for) {
+    switch (daemon.acts_for) {
     case slices::represented::telegram_users:
         return person.has_telegram;
     case slices::represented::canary:

@@ -1,4 +1,4 @@
-// What a daemon's token opens: the `calls` of its slice.json, for the people of its `speaks_for`. The check
+// What a daemon's token opens: the `calls` of its slice.json, for the people of its `acts_for`. The check
 // comes before any route's own, so a new route is closed to all daemons until one declares it.
 #pragma once
 

@@ -25,7 +25,7 @@ nlohmann::json json_of(const course& c)
 nlohmann::json json_of(const lesson& l)
 {
     return {{"lesson_id", l.id}, {"title", l.title}, {"position", l.position},
-        {"gradable_steps", l.gradable_steps}, {"vanished", l.vanished}};
+        {"gradable_steps", l.gradable_steps}, {"is_removed", l.is_removed}};
 }
 
 nlohmann::json json_of(const media_part& m)

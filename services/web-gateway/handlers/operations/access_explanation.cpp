@@ -66,7 +66,7 @@ void find_lesson(const std::vector<lesson>& structure, std::int64_t lesson_id, a
             "The course has no lesson " + std::to_string(lesson_id) + ".", "lesson");
     t.lesson = *found;
     for (auto before = found; before != structure.begin();)
-        if (--before; !before->vanished) {
+        if (--before; !before->is_removed) {
             t.previous = *before;
             return;
         }
@@ -145,7 +145,7 @@ nlohmann::json trail_json(const access_trail& t)
         decision["reason"] = t.decision->reason;
         decision["detail"] = describe_decision(t, *t.decision);
         decision["by"] = json_of(t.decision->by);
-        decision["because"] = json_of(t.decision->because);
+        decision["staff_reason"] = json_of(t.decision->because);
         decision["message_to_student"] = json_of(t.decision->message_to_student);
         decision["decided_at"] = json_of(t.decision->decided_at);
         out["decision"] = std::move(decision);

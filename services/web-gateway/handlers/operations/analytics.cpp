@@ -113,7 +113,7 @@ private:
         out["finished"] = number(l.finished);
         out["has_video"] = l.has_video;
         out["is_stuck"] = l.is_unwatched();
-        out["stuck_words"] = l.is_unwatched() ? unwatched_text(l) : std::string();
+        out["stuck_text"] = l.is_unwatched() ? unwatched_text(l) : std::string();
         out["passed_path"] = std::string(analytics_path) + "/students?course=" + course +
                              "&show=passed&lesson=" + std::to_string(l.lesson_id);
         out["opened_path"] =

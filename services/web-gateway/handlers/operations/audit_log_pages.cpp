@@ -160,7 +160,7 @@ async::task<http::response> audit_log_page(gateway& g, http::request& request, c
     nlohmann::json data;
     data["courses"] = course_filter_options(courses, params.filter.course_id);
     data["person_asked"] = params.filter.person.value_or("");
-    data["deeds"] = audit_action_options(tr, params.filter.what.value_or(""));
+    data["actions_taken"] = audit_action_options(tr, params.filter.what.value_or(""));
     data["target_asked"] = params.filter.target.value_or("");
     data["from_asked"] = params.from.value_or("");
     data["to_asked"] = params.to.value_or("");

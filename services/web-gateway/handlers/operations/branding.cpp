@@ -92,7 +92,7 @@ http::response render_branding_page(
     nlohmann::json data;
     data["school_name"] = s.name;
     data["chosen_accent"] = s.accent.empty() ? std::string(default_accent) : s.accent;
-    data["shown_mark"] = logo_path(s);
+    data["shown_logo"] = logo_path(s);
     data["error"] = error;
     return render_admin_page(g, who, "/admin/school", "branding", std::move(data), error.empty() ? 200 : 422);
 }

@@ -246,15 +246,15 @@ async::task<http::response> dead_letters_page(gateway& g, http::request& request
     data["courses"] = course_filter_options(courses, which.course_id);
     data["filtered"] = !w.empty();
     data["groups"] = nlohmann::json::array();
-    std::size_t nth = 0;
+    std::size_t ordinal = 0;
     for (const auto& group : groups) {
         auto one = dead_letter_group_json(tr, w, group, may.repairs);
         one["number"] = data["groups"].size();
         one["narrows"] = groups.size() > 1;
         one["rows"] = nlohmann::json::array();
-        for (std::size_t i = 0; i < std::min(group.messages.size(), max_per_cause); ++i, ++nth) {
-            const auto& m = shown[nth];
-            auto row = dead_letter_row_json(tr, m, names[nth]);
+        for (std::size_t i = 0; i < std::min(group.messages.size(), max_per_cause); ++i, ++ordinal) {
+            const auto& m = shown[ordinal];
+            auto row = dead_letter_row_json(tr, m, names[ordinal]);
             row["path"] = "";
             if (group.messages.size() > 1 && !m.message_id.empty())
                 row["path"] = path_with_filter({{"queue", group.queue}}, "message", m.message_id);

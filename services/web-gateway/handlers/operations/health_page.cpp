@@ -220,7 +220,7 @@ async::task<bool> add_dead_letters(
     catch (const async::busy&) {
         is_away = true;
     }
-    data["broker_is_away"] = is_away;
+    data["is_broker_down"] = is_away;
     data["some_dead_letters"] = !queues.empty();
     data["shows_dead_letters"] = is_away || !queues.empty();
     if (!may.repairs)

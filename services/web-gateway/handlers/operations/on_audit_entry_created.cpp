@@ -29,7 +29,7 @@ std::string audit_event_error(const events::audit_entry_created& e, const events
     if (!daemon->may_audit(e.what))
         return "what: " + e.what + " is not among the `audits` of " + daemon->service;
     const auto speaks = [&](const slices::slice& s) {
-        return s.service == e.through && s.speaks_for != slices::represented::nobody;
+        return s.service == e.through && s.acts_for != slices::represented::nobody;
     };
     if (e.through && std::none_of(slices::all().begin(), slices::all().end(), speaks))
         return "through: " + *e.through + " is not a daemon that may act on behalf of users";

@@ -71,7 +71,7 @@ struct agenda_writer
     {
         for (int shown = 0; const auto& f : all) {
             if (++shown > max_problems_listed) {
-                lines.push_back({"fault", tr.text(say("There are more problems")), "",
+                lines.push_back({"problem", tr.text(say("There are more problems")), "",
                     {{tr.text(say("Show all")), std::string(health_path)}}});
                 break;
             }
@@ -80,7 +80,7 @@ struct agenda_writer
                 facts += (facts.empty() ? "" : " · ") +
                          tr.text(say("Since {when}."), {{"when", tr.format_time(*f.since)}});
             lines.push_back(
-                {"fault", problem_summary(tr, f), facts, {{tr.text(f.kind->link), f.help_page_path()}}});
+                {"problem", problem_summary(tr, f), facts, {{tr.text(f.kind->link), f.help_page_path()}}});
             lines.back().cause = translate(tr, f.explanation());
             lines.back().advice = tr.text(f.kind->advice);
         }

@@ -37,7 +37,7 @@ std::vector<affected_lesson> load_affected_lessons(
             for_each_lesson(view, c, [&](const visible_lesson& l) { states.emplace(l.t.lesson.id, l.seen); });
     std::vector<affected_lesson> out;
     for (const auto& l : load_course_lessons(tx, course.id)) {
-        if (params.all ? l.vanished : !params.lessons.contains(l.id))
+        if (params.all ? l.is_removed : !params.lessons.contains(l.id))
             continue;
         const auto found = states.find(l.id);
         out.push_back({l.id, l.name(), found == states.end() ? display_state::locked : found->second});

@@ -84,7 +84,7 @@ requested_lessons request_lesson_access(
     const auto course = require_course(tx, params.course_id, "course");
     std::vector<user_lesson> what;
     for (const auto& l : load_course_lessons(tx, course.id))
-        if (params.all ? !l.vanished : params.lessons.contains(l.id))
+        if (params.all ? !l.is_removed : params.lessons.contains(l.id))
             what.push_back({user_id, l.id});
     if (what.empty() || (!params.all && what.size() != params.lessons.size()))
         throw request_error(error_kind::not_found, slug::lesson_not_found,

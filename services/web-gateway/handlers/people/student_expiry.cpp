@@ -81,7 +81,7 @@ nlohmann::json student_expiry_json(
     out["end_reason"] = is_refused ? refused.reason : std::string();
     out["own_end"] = c.own_end ? tr.format_last_day(*c.own_end) : std::string();
     out["course_end"] = c.course.access_until ? tr.format_last_day(*c.course.access_until) : std::string();
-    out["own_end_said"] =
+    out["own_expiry_text"] =
         tr.text(entitlements_past_expiry(c).empty() ? say("access until {date}")
                                                     : say("access until {date}, except purchases and gifts"),
             {{"date", out["own_end"].get<std::string>()}});

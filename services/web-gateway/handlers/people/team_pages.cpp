@@ -92,7 +92,7 @@ async::task<http::response> render_team_page(
         add_members_and_invitations(data, tr, v, feedback);
     for (const auto& m : v.members)
         if (m.user_id == who.user_id)
-            data["own_place"] = {
+            data["own_rank"] = {
                 {"explained", permission_descriptions(tr, m.permissions)}, {"has_joined", m.has_joined}};
     co_return render_admin_page(
         g, who, "/admin/courses", "course_team", std::move(data), feedback.error.empty() ? 200 : 422);

@@ -40,7 +40,7 @@ nlohmann::json stored_data_summary(const nlohmann::json& all)
     for (const auto& [part, data] : all.items())
         if (data.is_structured() && !data.empty())
             out.push_back({{"part", part}, {"rows", data.is_array() ? data.size() : 1},
-                {"then", describe_retention(part)}});
+                {"treatment", describe_retention(part)}});
     return out;
 }
 

@@ -42,7 +42,7 @@ async::task<http::response> render_password_settings(
     data["held"] = sign_in_method_checkboxes(page_translator(g.pages, who), methods, who.auth.signed_in_by);
     data["has_one"] = has_one;
     data["email"] = display_email(who.email);
-    data["by_letter"] = g.passwords.can_send_email_to(who.email);
+    data["by_email_code"] = g.passwords.can_send_email_to(who.email);
     data["error"] = std::move(error);
     data["done"] = std::move(done);
     co_return g.pages.render("change_password", data, reader_of(who), status);

@@ -49,7 +49,7 @@ async::task<http::response> permanent_method_page(gateway& g, http::request& req
     nlohmann::json data;
     data["next"] = next;
     data["is_needed"] = request.query.get("needed").has_value();
-    data["by_letter"] = g.passwords.can_send_email();
+    data["by_email_code"] = g.passwords.can_send_email();
     data["methods"] = nlohmann::json::array();
     for (const auto provider : enabled_providers(g)) {
         nlohmann::json one;

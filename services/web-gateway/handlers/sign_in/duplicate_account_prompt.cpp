@@ -89,7 +89,7 @@ async::task<http::response> add_sign_in_method_page(gateway& g, http::request& r
         co_return http::response::redirect(next);
     nlohmann::json data;
     data["method"] = title_of(*w);
-    data["way_name"] = name_of(*w);
+    data["method_name"] = name_of(*w);
     data["next"] = next;
     co_return g.pages.render("add_sign_in_method", data, reader_of(who));
 }

@@ -519,7 +519,7 @@ async::task<http::response> telegram_widget_page(gateway& g, http::request& requ
     data["bot"] = g.urls.telegram_bot;
     const auto state = derive_oauth_state(g, *cookie);
     data["callback"] = "/login/telegram/callback?state=" + state;
-    data["another_way"] = "/login?resume=1&state=" + state;
+    data["another_method"] = "/login?resume=1&state=" + state;
     data["here"] = widget_path_with_state(g, *cookie);
     data["strangers_script"] = true; // leaves out our own scripts
     auto out = g.pages.render("telegram_widget", data, reader_of(request));

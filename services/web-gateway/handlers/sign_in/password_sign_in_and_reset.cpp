@@ -98,7 +98,7 @@ http::response render_password_form(const gateway& g, const http::request& reque
     data["email"] = s.email.size() <= 254 ? s.email : std::string();
     data["next"] = s.next.empty() ? std::string() : safe_redirect_path(s.next);
     data["sign_in"] = with_next_param("/login", s.next);
-    data["by_letter"] = with_next_param("/login/password/email", s.next);
+    data["by_email_code"] = with_next_param("/login/password/email", s.next);
     data["set_at"] = with_next_param("/login/password/set", s.next);
     data["token"] = s.token;
     data["held"] = s.current_methods;

@@ -135,7 +135,7 @@ async::task<nlohmann::json> pending_stepik_sign_in_json(gateway& g, const http::
         for (const auto provider : enabled_providers(g))
             if (methods.contains(provider)) {
                 out["has_account"]["method"] = title_of(provider);
-                out["has_account"]["way_address"] = provider_sign_in_path(provider, proof->next);
+                out["has_account"]["method_url"] = provider_sign_in_path(provider, proof->next);
             }
     }
     else {

@@ -79,7 +79,7 @@ nlohmann::json completion_json(const gateway& g, const visitor& who, const finis
                         "&text=" + base::percent_encode(news);
     if (const auto& c = view.certificate)
         out["certificate"] = {{"sentence", c->sentence}, {"action", c->action}, {"path", c->path}};
-    out["ways_on"] = next_step_links(tr, all, view);
+    out["next_actions"] = next_step_links(tr, all, view);
     return out;
 }
 

@@ -80,13 +80,13 @@ http::response render_app_message(const gateway& g, int status, const app_messag
     nlohmann::json data;
     data["heading"] = text(n.heading);
     data["sentence"] = text(n.sentence);
-    data["ways_on"] = nlohmann::json::array();
+    data["next_actions"] = nlohmann::json::array();
     for (const auto& w : n.links) {
         nlohmann::json one;
         one["address"] = w.url;
         one["name"] = text(w.title);
-        one["is_first"] = data["ways_on"].empty();
-        data["ways_on"].push_back(std::move(one));
+        one["is_first"] = data["next_actions"].empty();
+        data["next_actions"].push_back(std::move(one));
     }
     auto out = http::response::html(status, g.pages.render_partial("app_message", data, seen_by));
     out.headers.set("Content-Language", seen_by.language);

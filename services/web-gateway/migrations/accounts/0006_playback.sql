@@ -33,8 +33,8 @@ create table lesson_views (
     plays integer not null default 1,
     -- How often each of two accounts had played the lesson when they were merged. Billing shows a seller what was
     -- bought twice only if one of the two purchases was never opened.
-    plays_of_stayed integer not null default 0,
-    plays_of_joined integer not null default 0,
+    plays_of_kept_account integer not null default 0,
+    plays_of_merged_account integer not null default 0,
     primary key (course_id, lesson_id, user_id)
 );
 create index lesson_views_by_user on lesson_views (user_id);

@@ -62,7 +62,7 @@ create table stepik_matches (
     constraint stepik_matches_outcome_known check (outcome in
         ('linked',
         'linked_to_other_user', -- another account is linked to this Stepik ID
-        'others_student', -- the account's creator may not link a student of another author's course
+        'student_of_other_author', -- the account's creator may not link a student of another author's course
         'unclear')) -- another account's email contains this one: Stepik may have found that person
 );
 

@@ -25,11 +25,11 @@ create index on questions (course_id) where waiting_since is not null;
 create table question_messages (
     message_id uuid primary key,
     question_id uuid not null references questions on delete cascade,
-    nth integer not null, -- from 1
+    ordinal integer not null, -- from 1
     is_answer boolean not null,
     written_by uuid references users on delete set null, -- of an answer; null: the admin token
     text text not null,
     written_at timestamptz not null default now(),
-    unique (question_id, nth)
+    unique (question_id, ordinal)
 );
 create index on question_messages (written_by) where written_by is not null;

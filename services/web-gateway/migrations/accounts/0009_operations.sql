@@ -22,7 +22,7 @@ create index redrives_by_age on redrives (at);
 
 -- `coursegate-ctl backup` records its last results here, and the metrics show them.
 create table backups (
-    -- proof: a test restore. archive: this row only says that the WAL should be archived; see wal_archive_fault().
+    -- proof: a test restore. archive: this row only says that the WAL should be archived; see wal_archive_error().
     what text primary key check (what in ('backup', 'proof', 'archive')),
     last_attempt_at timestamptz not null default now(),
     succeeded_at timestamptz, -- the last one that did

@@ -5,7 +5,7 @@
 --   exact: a whole word; spelling: in any spelling; prefix: the beginning of a word;
 --   part: three or more characters anywhere; typo: with one wrong letter, or in the wrong keyboard layout;
 --   half: with the first or the second half of the word, one of which any typo leaves intact.
-create or replace function search_patterns(query text, nth integer, tolerance text) returns text[]
+create or replace function search_patterns(query text, ordinal integer, tolerance text) returns text[]
 language plpgsql immutable strict parallel safe as $$
 declare
     latin_keys constant text := 'qwertyuiop[]asdfghjkl;''zxcvbnm,.`{}:"<>~';
@@ -16,15 +16,15 @@ declare
     ending text := case when tolerance in ('exact', 'spelling') then ' %' else '%' end;
     patterns text[];
 begin
-    if nth > 1 and query !~ '\s' then
+    if ordinal > 1 and query !~ '\s' then
         return null;
     end if;
     select w, latin into typed, word
     from regexp_split_to_table(left(query, 200), '\s+') w,
         accounts.transliterate(ltrim(btrim(w, ',;"«»“”()<>'), '@')) latin
-    where latin <> '' order by length(latin) desc, w offset nth - 1 limit 1;
+    where latin <> '' order by length(latin) desc, w offset ordinal - 1 limit 1;
     if not found then
-        return case when nth = 1 then '{}'::text[] end;
+        return case when ordinal = 1 then '{}'::text[] end;
     end if;
     patterns := array[case when tolerance in ('part', 'typo', 'half') and word !~ '^[a-z0-9]{1,2}$' then '%' else '% ' end
         || regexp_replace(word, '[%_\\]', '\\\&', 'g') || ending];

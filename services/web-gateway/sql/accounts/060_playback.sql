@@ -9,4 +9,4 @@ create or replace view v_lesson_views as select user_id, course_id, lesson_id, l
 create or replace view v_playback_positions as
     select user_id, course_id, lesson_id, part, position, ended_at is not null as to_the_end from playback_positions;
 
-create or replace view v_merged_plays as select user_id, course_id, lesson_id, plays_of_stayed, plays_of_joined from lesson_views;
+create or replace view v_merged_plays as select user_id, course_id, lesson_id, plays_of_kept_account, plays_of_merged_account from lesson_views;

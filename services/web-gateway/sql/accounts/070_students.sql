@@ -89,13 +89,13 @@ returns table (stepik_user_id bigint, date_joined timestamptz, last_viewed times
 language sql stable as $$
     with last_first as materialized (
             select array_agg(lesson_id order by module_position desc, lesson_position desc, lesson_id desc) as lessons
-            from learning.v_structure where course_id = course and not vanished and gradable_steps > 0),
+            from learning.v_structure where course_id = course and not is_removed and gradable_steps > 0),
         passes as (select stepik_user_id, array_agg(lesson_id) as lessons from learning.v_lesson_state
             where course_id = course and passed group by stepik_user_id),
         -- Most students pass lessons in order, so there are few different sets of passes. Each is searched once.
         far as materialized (select array_agg(stepik_user_id) as students, (
-                select id from unnest((select lessons from last_first)) with ordinality l (id, nth)
-                where id = any (p.lessons) order by nth limit 1) as lesson_id
+                select id from unnest((select lessons from last_first)) with ordinality l (id, ordinal)
+                where id = any (p.lessons) order by ordinal limit 1) as lesson_id
             from passes p group by p.lessons)
     select e.stepik_user_id, e.date_joined, e.last_viewed, coalesce(f.lesson_id, 0),
         coalesce(e.last_viewed, e.date_joined, e.first_seen_at) < now() - interval '14 days'

@@ -13,7 +13,7 @@ create or replace view v_question_messages as
     select m.message_id, m.question_id, m.is_answer, m.text, q.bot, f.text as first_text,
         coalesce(trim(u.first_name || ' ' || u.last_name), '') as writer
     from question_messages m join questions q using (question_id)
-    join question_messages f on f.question_id = m.question_id and f.nth = 1
+    join question_messages f on f.question_id = m.question_id and f.ordinal = 1
     left join users u on u.id = case when m.is_answer then m.written_by else q.user_id end;
 
 -- The lines of Today (libs/slices/README.md).

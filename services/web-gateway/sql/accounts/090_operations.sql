@@ -3,7 +3,7 @@
 -- Why the WAL is not being archived, as a phrase (texts/phrase.hpp); no row if it is, or if backups are not set up.
 -- A hanging archiver reports no failure, and a crash resets the statistics, so the evidence is the oldest segment that
 -- waits. deploy/package/backup lets the database's owner list them. In plpgsql, so that readers plan none of this.
-create or replace function wal_archive_fault() returns table (since timestamptz, reason jsonb)
+create or replace function wal_archive_error() returns table (since timestamptz, reason jsonb)
 language plpgsql stable security definer rows 1 set search_path = '' as $$
 begin
     if not exists (select from accounts.backups where what = 'archive') then

@@ -6,4 +6,4 @@ create or replace view v_own_contact_activity as
         null::text as detail, case when q.waiting_since is not null then 'awaiting reply' end as note,
         '/admin/questions/' || question_id as path, q.last_at as at, null::text as time_zone, false as is_at_venue,
         null::text as currency, null::bigint as amount, null::bigint as paid
-    from questions q join question_messages m using (question_id) where m.nth = 1;
+    from questions q join question_messages m using (question_id) where m.ordinal = 1;

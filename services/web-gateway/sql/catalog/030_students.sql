@@ -72,6 +72,6 @@ returns table (passed integer, lessons integer, next_lesson text) language sql s
             else array(select l.lesson_id from learning.v_lesson_state l
                 where l.course_id = course and l.stepik_user_id = enrolled_as and l.passed) end) as is_done
         from learning.v_structure s
-        where s.course_id = course and not s.vanished and case when enrolled_as is null
+        where s.course_id = course and not s.is_removed and case when enrolled_as is null
             then s.lesson_id = any (array(select lesson_id from catalog.lesson_media where course_id = course))
             else s.gradable_steps > 0 end offset 0) counted $$;

@@ -25,14 +25,14 @@ create or replace function accounts.stopped_students(course bigint) returns tabl
 language sql stable as $$
     select f.stepik_user_id, l.lesson_id from accounts.furthest_lessons(course) f
     join (select lesson_id, lag(lesson_id, 1, 0::bigint) over (order by module_position, lesson_position, lesson_id) as previous
-        from learning.v_structure where course_id = course and not vanished and gradable_steps > 0) l
+        from learning.v_structure where course_id = course and not is_removed and gradable_steps > 0) l
         on l.previous = f.lesson_id $$;
 
 -- The students who have passed all lessons of a course but one. Each of them has passed one of the last two lessons, so
 -- nobody else's passes are counted.
 create or replace function accounts.finishing_students(course bigint) returns table (stepik_user_id bigint) language sql stable as $$
     with lessons as materialized (
-        select * from learning.v_structure where course_id = course and not vanished and gradable_steps > 0)
+        select * from learning.v_structure where course_id = course and not is_removed and gradable_steps > 0)
     select stepik_user_id from (
         select distinct stepik_user_id from learning.v_lesson_state where course_id = course and passed and lesson_id = any (
             array(select lesson_id from lessons order by module_position desc, lesson_position desc limit 2)) offset 0) far
@@ -48,7 +48,7 @@ language sql stable as $$
         coalesce(l.steps_total, s.gradable_steps)
     from learning.v_structure s left join learning.v_lesson_state l
         on l.course_id = course and l.stepik_user_id = student and l.lesson_id = s.lesson_id
-    where s.course_id = course and not s.vanished and s.gradable_steps > 0 and l.passed is not true
+    where s.course_id = course and not s.is_removed and s.gradable_steps > 0 and l.passed is not true
     order by coalesce(l.steps_passed, 0) = 0, s.module_position, s.lesson_position limit 1 $$;
 
 create or replace view accounts.v_own_audiences as
@@ -59,7 +59,7 @@ create or replace view accounts.v_own_audiences as
     select kind, null, lesson_id, course_id, array[course_id], coalesce(nullif(lesson_title, ''), lesson_id::text),
         course_id * 1000000 + module_position * 1000 + lesson_position
     from learning.v_structure, unnest('{passed, unpassed, stopped_at}'::text[]) kind
-    where not vanished and gradable_steps > 0;
+    where not is_removed and gradable_steps > 0;
 
 -- Enrolled students whose access has not ended. With ">" the planner would expect to lose two rows in three.
 create or replace view accounts.current_enrollments as

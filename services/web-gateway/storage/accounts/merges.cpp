@@ -80,13 +80,13 @@ constexpr db::statement move_password{
     "accounts.move_password", "insert into accounts.password_hashes (user_id, hash) values ($1, $2)"};
 
 constexpr db::statement record_own_plays{"accounts.record_own_plays",
-    "update accounts.lesson_views set plays_of_stayed = plays, plays_of_joined = 0 where user_id = $1"};
+    "update accounts.lesson_views set plays_of_kept_account = plays, plays_of_merged_account = 0 where user_id = $1"};
 
 constexpr db::statement move_watched{"accounts.move_watched", R"(
-    insert into accounts.lesson_views as w (course_id, lesson_id, user_id, first_at, last_at, plays, plays_of_joined)
+    insert into accounts.lesson_views as w (course_id, lesson_id, user_id, first_at, last_at, plays, plays_of_merged_account)
     select course_id, lesson_id, $1, first_at, last_at, plays, plays from accounts.lesson_views where user_id = $2
     on conflict (course_id, lesson_id, user_id) do update set first_at = least(w.first_at, excluded.first_at),
-      last_at = greatest(w.last_at, excluded.last_at), plays = w.plays + excluded.plays, plays_of_joined = excluded.plays)"};
+      last_at = greatest(w.last_at, excluded.last_at), plays = w.plays + excluded.plays, plays_of_merged_account = excluded.plays)"};
 
 constexpr db::statement move_watching{"accounts.move_watching", R"(
     insert into accounts.playback_positions as w (user_id, course_id, lesson_id, part, position, played, ended_at, first_at, last_at)

@@ -20,7 +20,7 @@
 namespace coursegate::web_gateway {
 
 // Verification methods that are not identity providers.
-inline constexpr std::string_view email_method = "letter";
+inline constexpr std::string_view email_method = "email_code";
 // Proves nothing, but a person who sets a password in a delegated session has the account alone from then on.
 inline constexpr std::string_view password_method = "password";
 

@@ -105,7 +105,7 @@ constexpr db::statement select_all{"accounts.all_about", R"(
           where e.user_id = $1),
           'questions', (select coalesce(jsonb_agg(jsonb_build_object('question_id', question_id, 'course_id', q.course_id,
                   'lesson_id', q.lesson_id, 'homework_number', q.homework_number,
-                  'is_answer', m.is_answer, 'text', m.text, 'written_at', m.written_at) order by question_id, m.nth), '[]')
+                  'is_answer', m.is_answer, 'text', m.text, 'written_at', m.written_at) order by question_id, m.ordinal), '[]')
           from accounts.questions q join accounts.question_messages m using (question_id) where q.user_id = $1),
           'staff_notes', (select coalesce(jsonb_agg(jsonb_build_object('course_id', course_id, 'text', text,
                   'written_at', written_at) order by written_at), '[]') from accounts.contact_notes where user_id = $1

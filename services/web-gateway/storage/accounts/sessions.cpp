@@ -33,7 +33,7 @@ constexpr db::statement delete_by_token{
 // The inner SELECT hides the list from the planner, which would otherwise plan again for each short list.
 // LIMIT gives each token the plan of a single look-up, instead of a join over whole tables.
 constexpr db::statement select_live{"accounts.find_session", R"(
-    select t.nth, found.* from unnest((select $1::bytea[])) with ordinality as t (token_hash, nth), lateral (
+    select t.ordinal, found.* from unnest((select $1::bytea[])) with ordinality as t (token_hash, ordinal), lateral (
       select s.session_id, s.signed_in_by, s.created_at, s.second_factor_at, s.last_seen_at,
         statement_timestamp() as now, u.*
       from accounts.sessions s join accounts.known_people u using (user_id)
@@ -140,7 +140,7 @@ std::vector<std::optional<active_session>> find_sessions(
 {
     std::vector<std::optional<active_session>> out(token_hashes.size());
     for (const auto& row : tx.exec(select_live, db::bytea_array_param(token_hashes)))
-        out.at(static_cast<std::size_t>(db::get<int>(row, "nth") - 1)) = read_active_session(row);
+        out.at(static_cast<std::size_t>(db::get<int>(row, "ordinal") - 1)) = read_active_session(row);
     return out;
 }
 

@@ -159,8 +159,8 @@ void set_member_permissions(db::transaction& tx, const actor& by, const std::opt
         throw request_error(error_kind::not_found, slug::user_not_found, "User not found.", "id");
     if (is_new && std::ssize(team) >= max_team_members)
         throw limit_reached(
-            "id", {std::string(texts::say("A team can have up to {most} members. Remove a member first.")),
-                      {{"most", std::to_string(max_team_members)}}});
+            "id", {std::string(texts::say("A team can have up to {max} members. Remove a member first.")),
+                      {{"max", std::to_string(max_team_members)}}});
     if (!is_new && before->editable_permissions == rights)
         return;
     std::set<right> of_course, of_seller;

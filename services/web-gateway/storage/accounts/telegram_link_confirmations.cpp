@@ -6,7 +6,7 @@
 
 namespace coursegate::web_gateway {
 
-BOOST_DESCRIBE_STRUCT(link_candidate, (), (name, email, made_by, is_self_made))
+BOOST_DESCRIBE_STRUCT(link_candidate, (), (name, email, made_by, is_self_registered))
 
 namespace {
 
@@ -19,7 +19,7 @@ constexpr db::statement upsert_question{"accounts.upsert_question", R"(
 constexpr db::statement delete_question{"accounts.delete_question", R"(
     with taken as (delete from accounts.telegram_link_confirmations
       where telegram_id = $1 and question_id = $2 and expires_at > now() returning token_hash, user_ids)
-    select token_hash, id from taken, unnest(user_ids) with ordinality as named (id, nth) order by nth)"};
+    select token_hash, id from taken, unnest(user_ids) with ordinality as named (id, ordinal) order by ordinal)"};
 
 // An author chooses their own name, so the address is shown beside it.
 constexpr db::statement select_offered{"accounts.offered_accounts", R"(
@@ -27,9 +27,9 @@ constexpr db::statement select_offered{"accounts.offered_accounts", R"(
       case when u.email like '%.invalid' then '' else u.email end as email,
       concat_ws(', ', nullif(btrim(m.first_name || ' ' || m.last_name), ''),
         case when m.email not like '%.invalid' then m.email end) as made_by,
-      coalesce(u.created_by, '') like 'sign-in/%' as is_self_made
-    from unnest($1::uuid[]) with ordinality as named (id, nth) join accounts.users u using (id)
-    left join accounts.users m on m.id = substring(u.created_by, '^user/([0-9a-f-]{36})$')::uuid order by nth)"};
+      coalesce(u.created_by, '') like 'sign-in/%' as is_self_registered
+    from unnest($1::uuid[]) with ordinality as named (id, ordinal) join accounts.users u using (id)
+    left join accounts.users m on m.id = substring(u.created_by, '^user/([0-9a-f-]{36})$')::uuid order by ordinal)"};
 
 constexpr db::statement delete_old_confirmations{"accounts.purge_telegram_link_confirmations",
     "delete from accounts.telegram_link_confirmations where telegram_id in"

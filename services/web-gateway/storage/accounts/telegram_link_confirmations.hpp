@@ -32,7 +32,7 @@ struct link_candidate
     std::string name;    // may be empty
     std::string email;   // empty: the account has none
     std::string made_by; // "Clara Bell, clara@example.net"; empty: the school's operator, or the owner
-    bool is_self_made = false;
+    bool is_self_registered = false;
 };
 // In the order of `user_ids`.
 std::vector<link_candidate> load_link_candidates(

@@ -59,7 +59,7 @@ void put_rule(db::transaction& tx, const actor& by, const course& c, const acces
         require_structure(tx, media, c, "course_id");
         const bool is_module = rule.scope == "module";
         const bool there = std::any_of(media.structure.begin(), media.structure.end(), [&](const lesson& l) {
-            return !l.vanished && (is_module ? l.module_id : l.id) == rule.scope_id;
+            return !l.is_removed && (is_module ? l.module_id : l.id) == rule.scope_id;
         });
         if (!there)
             throw request_error(error_kind::not_found,

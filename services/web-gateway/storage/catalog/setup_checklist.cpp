@@ -21,7 +21,7 @@ constexpr db::statement select_steps{"catalog.first_steps", R"(
     cross join lateral (select count(*)::int as lessons,
         (count(*) filter (where exists (select from catalog.lesson_media m where m.course_id = s.course_id
           and m.lesson_id = s.lesson_id)))::int as with_video
-      from learning.v_structure s where s.course_id = c.course_id and not s.vanished) l
+      from learning.v_structure s where s.course_id = c.course_id and not s.is_removed) l
     cross join lateral (select count(*)::int as students, count(u.id)::int as with_account
       from (select course_id, stepik_user_id from learning.v_enrollments where course_id = c.course_id and left_at is null
           and not is_teacher limit $3) e

@@ -19,8 +19,8 @@ constexpr db::statement insert_feed{"accounts.append_feed", R"(
       nullif(stepik_user_id, 0),
       nullif(user_id, '')::uuid
     from unnest($1::uuid[], $2::text[], $3::text[], $4::bigint[], $5::bigint[], $6::bigint[], $7::text[])
-    with ordinality as new(event_id, event, type, course_id, lesson_id, stepik_user_id, user_id, nth)
-    order by nth on conflict (event_id) do nothing)"};
+    with ordinality as new(event_id, event, type, course_id, lesson_id, stepik_user_id, user_id, ordinal)
+    order by ordinal on conflict (event_id) do nothing)"};
 
 constexpr db::statement select_feed{"accounts.read_feed", R"(
     select xid, seq, event_id, event, type, course_id, stepik_user_id, user_id from accounts.event_log

@@ -143,8 +143,8 @@ faq_entry add_faq_entry(db::transaction& tx, const actor& by, const staff_member
     }
     if (std::ssize(all) >= max_faq_entries)
         throw limit_reached(
-            "question", {std::string(texts::say("A list can have up to {most} questions. Remove one first.")),
-                            {{"most", std::to_string(max_faq_entries)}}});
+            "question", {std::string(texts::say("A list can have up to {max} questions. Remove one first.")),
+                            {{"max", std::to_string(max_faq_entries)}}});
     params.entry_id = base::new_uuid();
     params.position = static_cast<int>(all.size()) + 1;
     tx.exec(insert_faq_entry, params.entry_id, params.list, params.question, params.answer);

@@ -50,7 +50,7 @@ constexpr db::statement select_questions{"accounts.find_questions", R"(
 constexpr db::statement select_question_messages{"accounts.question_messages", R"(
     select m.*, coalesce(trim(u.first_name || ' ' || u.last_name), '') as writer
     from accounts.question_messages m left join accounts.users u on u.id = m.written_by
-    where m.question_id = any ($1::uuid[]) order by m.nth)"};
+    where m.question_id = any ($1::uuid[]) order by m.ordinal)"};
 
 // $1: the named course; $2: the person's own.
 constexpr db::statement select_courses_to_ask{"accounts.courses_to_ask", R"(
@@ -69,7 +69,7 @@ constexpr db::statement lock_question{
     "accounts.lock_question", "select from accounts.questions where question_id = $1 for update"};
 
 constexpr db::statement count_asked_today{"accounts.count_asked_today", R"(
-    select count(*)::int as messages, (count(*) filter (where m.nth = 1))::int as questions
+    select count(*)::int as messages, (count(*) filter (where m.ordinal = 1))::int as questions
     from accounts.questions q join accounts.question_messages m using (question_id)
     where q.user_id = any (array(select other_id from accounts.v_same_person where user_id = $1) || $1::uuid)
       and not m.is_answer and m.written_at > now() - interval '1 day')"};
@@ -79,7 +79,7 @@ constexpr db::statement insert_question{"accounts.insert_question", R"(
     select $1, $2, $3, '', $4, $5 where $3::bigint is null or exists (select from catalog.courses where course_id = $3))"};
 
 constexpr db::statement insert_question_message{"accounts.insert_question_message", R"(
-    insert into accounts.question_messages (message_id, question_id, nth, is_answer, written_by, text)
+    insert into accounts.question_messages (message_id, question_id, ordinal, is_answer, written_by, text)
     values ($1, $2, $3, $4, $5, $6))"};
 
 constexpr db::statement update_question_asked{"accounts.update_question_asked", R"(
@@ -88,7 +88,7 @@ constexpr db::statement update_question_asked{"accounts.update_question_asked", 
 
 constexpr db::statement update_question_answered{"accounts.update_question_answered", R"(
     update accounts.questions set last_at = now(), waiting_since = case when exists (
-        select from accounts.question_messages where question_id = $1 and nth > $2 and not is_answer) then waiting_since end
+        select from accounts.question_messages where question_id = $1 and ordinal > $2 and not is_answer) then waiting_since end
     where question_id = $1)"};
 
 // The school's admins answer for the school, and for a course that has nobody.
@@ -118,19 +118,19 @@ question_thread require_question(db::transaction& tx, const question_search& s)
     return std::move(found.front());
 }
 
-// Returns the `fact` key of the notifications about the message. telegram-bot uses it to find the message text.
+// Returns the `deduplication_key` key of the notifications about the message. telegram-bot uses it to find the message text.
 std::string add_question_message(db::transaction& tx, const question_thread& q, bool is_answer,
     const std::optional<base::uuid>& written_by, const std::string& entered)
 {
     const auto text = validate_plain_text(entered, "text", max_question_length);
-    const auto nth = static_cast<int>(q.messages.size()) + 1;
-    if (nth > max_thread_messages + (is_answer ? 10 : 0))
+    const auto ordinal = static_cast<int>(q.messages.size()) + 1;
+    if (ordinal > max_thread_messages + (is_answer ? 10 : 0))
         throw limit_reached("text",
             {std::string(
                  say("This conversation has reached its message limit. Start a new question to continue.")),
                 {}});
     const auto message_id = base::new_uuid();
-    tx.exec(insert_question_message, message_id, q.question_id, nth, is_answer, written_by, text);
+    tx.exec(insert_question_message, message_id, q.question_id, ordinal, is_answer, written_by, text);
     return "question/" + base::to_string(message_id);
 }
 
@@ -144,10 +144,10 @@ std::string_view question_subject_text(const question_thread& q)
                        : say("The question is about “{course}”.");
 }
 
-void notify_staff_of_question(db::transaction& tx, const question_thread& q, const std::string& fact)
+void notify_staff_of_question(db::transaction& tx, const question_thread& q, const std::string& deduplication_key)
 {
     for (const auto& row : tx.exec(select_answerers, q.course_id)) {
-        events::notification_requested n(events::sender::school(), db::get<base::uuid>(row, "user_id"), fact,
+        events::notification_requested n(events::sender::school(), db::get<base::uuid>(row, "user_id"), deduplication_key,
             say("You have a new question"), question_subject_text(q));
         if (q.course_id)
             n.values["course"] = q.course;
@@ -162,9 +162,9 @@ void notify_staff_of_question(db::transaction& tx, const question_thread& q, con
     }
 }
 
-void notify_asker_of_answer(db::transaction& tx, const question_thread& q, const std::string& fact)
+void notify_asker_of_answer(db::transaction& tx, const question_thread& q, const std::string& deduplication_key)
 {
-    events::notification_requested n(events::sender::reply(), q.user_id, fact,
+    events::notification_requested n(events::sender::reply(), q.user_id, deduplication_key,
         say("Your question has been answered"),
         say("If anything is still unclear, reply in the same conversation."));
     n.course_id = q.course_id;
@@ -240,10 +240,10 @@ base::uuid ask_question(db::transaction& tx, const new_question& params)
         throw request_error(error_kind::not_found, slug::course_not_found, "Course not found.", "course_id");
     tx.exec(lock_question, id);
     const auto q = load_own_question(tx, params.user_id, id);
-    const auto fact = add_question_message(tx, q, false, std::nullopt, params.text);
+    const auto deduplication_key = add_question_message(tx, q, false, std::nullopt, params.text);
     tx.exec(update_question_asked, id, params.bot);
     if (!q.waiting_since)
-        notify_staff_of_question(tx, q, fact);
+        notify_staff_of_question(tx, q, deduplication_key);
     return id;
 }
 

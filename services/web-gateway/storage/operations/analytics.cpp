@@ -41,7 +41,7 @@ constexpr db::statement select_lessons{"learning.count_lessons", R"(
     left join (select lesson_id, count(distinct user_id)::int as people from accounts.playback_positions a
       where course_id = $1 and ended_at is not null and not exists (select from others o where o.user_id = a.user_id)
       group by lesson_id) f on f.lesson_id = s.lesson_id
-    where s.course_id = $1 and not s.vanished
+    where s.course_id = $1 and not s.is_removed
     order by s.module_position, s.lesson_position, s.lesson_id)"};
 
 // Counts the same people. Nothing is open when access has ended. A student may have several grants of a lesson;
@@ -53,13 +53,13 @@ constexpr db::statement count_unlocked_lessons{"access.count_opened_lessons", R"
     select s.lesson_id, (select count(*)::int from (select distinct user_id from access.v_grants g
           where g.course_id = $1 and g.lesson_id = s.lesson_id and g.state = 'confirmed' order by user_id) g
         where not exists (select from others o where o.user_id = g.user_id)) as people
-    from learning.v_structure s where s.course_id = $1 and not s.vanished
+    from learning.v_structure s where s.course_id = $1 and not s.is_removed
       and not exists (select from catalog.courses c where c.course_id = $1 and c.access_until <= now()))"};
 
 constexpr db::statement select_grants_per_day{"access.grants_per_day", R"(
-    select width_bucket(confirmed_at, $2::timestamptz[]) as nth, count(*)::int as grants
+    select width_bucket(confirmed_at, $2::timestamptz[]) as ordinal, count(*)::int as grants
     from access.v_grants where course_id = $1 and confirmed_at >= ($2::timestamptz[])[1] and confirmed_at < $3
-    group by nth)"};
+    group by ordinal)"};
 
 constexpr db::statement select_enrolled{"learning.people_of_course", R"(
     select e.stepik_user_id, null::timestamptz as passed_before, e.date_joined, e.last_viewed, u.id as user_id,
@@ -123,7 +123,7 @@ std::vector<int> count_unlocks(
     std::vector<int> out(bounds.size() - 1);
     for (const auto& r : tx.exec(select_grants_per_day, course_id,
              db::timestamp_array({bounds.begin(), bounds.end()}), bounds.back()))
-        out.at(static_cast<std::size_t>(db::get<int>(r, "nth") - 1)) = db::get<int>(r, "grants");
+        out.at(static_cast<std::size_t>(db::get<int>(r, "ordinal") - 1)) = db::get<int>(r, "grants");
     return out;
 }
 

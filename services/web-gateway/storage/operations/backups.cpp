@@ -10,7 +10,7 @@ constexpr db::statement select_backups{"accounts.read_backups", R"(
     from accounts.backups where what <> 'archive'
     union all
     select what, coalesce(extract(epoch from now() - f.since), 0), f.reason is not null
-    from accounts.backups left join accounts.wal_archive_fault() f on true where what = 'archive')"};
+    from accounts.backups left join accounts.wal_archive_error() f on true where what = 'archive')"};
 
 } // namespace
 

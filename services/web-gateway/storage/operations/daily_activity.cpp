@@ -18,8 +18,8 @@ constexpr db::statement count_passed{"accounts.passed_since", R"(
     where recorded_at >= $2 and course_id = any ($1::bigint[]))"};
 
 constexpr db::statement select_days{"accounts.passes_per_day", R"(
-    select width_bucket(recorded_at, $2::timestamptz[]) as nth, count(*)::int as passes from accounts.fresh_passes
-    where recorded_at >= ($2::timestamptz[])[1] and course_id = any ($1::bigint[]) group by nth)"};
+    select width_bucket(recorded_at, $2::timestamptz[]) as ordinal, count(*)::int as passes from accounts.fresh_passes
+    where recorded_at >= ($2::timestamptz[])[1] and course_id = any ($1::bigint[]) group by ordinal)"};
 
 // Looks at the last 500 passes, so the cost does not grow with the log.
 constexpr db::statement select_latest{"accounts.latest_passes", R"(
@@ -54,9 +54,9 @@ daily_activity load_daily_activity(
     out.passed = db::get<int>(tx.exec(count_passed, courses, today)[0], "people");
     out.passes.assign(days.size() - 1, 0);
     for (const auto& r : tx.exec(select_days, courses, day_starts_param(days))) {
-        const auto nth = static_cast<std::size_t>(db::get<int>(r, "nth")); // from 1
-        if (nth >= 1 && nth <= out.passes.size())
-            out.passes[nth - 1] = db::get<int>(r, "passes");
+        const auto ordinal = static_cast<std::size_t>(db::get<int>(r, "ordinal")); // from 1
+        if (ordinal >= 1 && ordinal <= out.passes.size())
+            out.passes[ordinal - 1] = db::get<int>(r, "passes");
     }
     return out;
 }

@@ -20,8 +20,8 @@ constexpr db::statement select_handled{"accounts.handled_messages", R"(
 
 // All grants of the lesson must be confirmed: one lesson may have several.
 constexpr db::statement select_opened{"access.opened_all_the_same", R"(
-    select m.nth from unnest($1::bigint[], $2::bigint[], $3::bigint[]) with ordinality
-      m(stepik_user_id, course_id, lesson_id, nth) join accounts.users u using (stepik_user_id)
+    select m.ordinal from unnest($1::bigint[], $2::bigint[], $3::bigint[]) with ordinality
+      m(stepik_user_id, course_id, lesson_id, ordinal) join accounts.users u using (stepik_user_id)
     where (select bool_and(g.state = 'confirmed') from access.v_grants g
       where g.user_id = u.id and g.course_id = m.course_id and g.lesson_id = m.lesson_id))"};
 
@@ -30,11 +30,11 @@ constexpr db::statement select_names{"accounts.select_names", R"(
       coalesce(nullif(s.lesson_title, ''), nullif(m.lesson_id, 0)::text, '') as lesson,
       coalesce(nullif(c.title, ''), nullif(m.course_id, 0)::text, '') as course
     from unnest($1::text[], $2::bigint[], $3::bigint[], $4::bigint[]) with ordinality
-      m(user_id, stepik_user_id, course_id, lesson_id, nth)
+      m(user_id, stepik_user_id, course_id, lesson_id, ordinal)
     left join lateral (select * from accounts.users where id = nullif(m.user_id, '')::uuid union all
       select * from accounts.users where m.user_id = '' and stepik_user_id = m.stepik_user_id) u on true
     left join catalog.courses c on c.course_id = m.course_id
-    left join learning.v_structure s on s.course_id = m.course_id and s.lesson_id = m.lesson_id order by m.nth)"};
+    left join learning.v_structure s on s.course_id = m.course_id and s.lesson_id = m.lesson_id order by m.ordinal)"};
 
 constexpr db::statement select_events{"accounts.select_events", R"(
     select event_id, type, course_id, lesson_id, stepik_user_id, user_id from accounts.event_log
@@ -77,7 +77,7 @@ void mark_already_unlocked(db::transaction& tx, std::vector<failed_message>& mes
         lessons.push_back(*m.lesson_id);
     }
     for (const auto& r : tx.exec(select_opened, people, courses, lessons))
-        messages[passes.at(static_cast<std::size_t>(db::get<std::int64_t>(r, "nth") - 1))].is_done = true;
+        messages[passes.at(static_cast<std::size_t>(db::get<std::int64_t>(r, "ordinal") - 1))].is_done = true;
 }
 
 } // namespace

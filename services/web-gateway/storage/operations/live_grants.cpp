@@ -46,12 +46,12 @@ constexpr db::statement select_affected{"access.touched_grants", R"(
 
 // $4 bounds the rows of each course and interval, so the cost does not grow with the school.
 constexpr db::statement select_unlock_times{"access.unlock_times", R"(
-    with took as (select nth - 1 as bar, g.seconds, g.nth_latest
-      from catalog.courses c cross join generate_series(1, cardinality($1::timestamptz[]) - 1) nth
+    with took as (select ordinal - 1 as bar, g.seconds, g.nth_latest
+      from catalog.courses c cross join generate_series(1, cardinality($1::timestamptz[]) - 1) ordinal
       cross join lateral (select extract(epoch from confirmed_at - passed_after)::double precision as seconds,
           row_number() over (order by confirmed_at desc rows unbounded preceding) as nth_latest
         from access.v_grants where course_id = c.course_id and priority = 'fresh' and passed_after is not null
-          and confirmed_at >= ($1::timestamptz[])[nth] and confirmed_at < ($1::timestamptz[])[nth + 1]
+          and confirmed_at >= ($1::timestamptz[])[ordinal] and confirmed_at < ($1::timestamptz[])[ordinal + 1]
         order by confirmed_at desc limit $4) g
       where ($2::bigint[] is null or c.course_id = any ($2)) and ($3::bigint is null or c.course_id = $3))
     select coalesce(bar, -1) as bar, count(*)::int as count, max(nth_latest) = $4 as is_sample,

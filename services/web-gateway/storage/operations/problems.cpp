@@ -11,8 +11,8 @@ constexpr db::statement select_students{"accounts.select_students", R"(
         or exists (select from accounts.contacts_among(array[u.id], false, $2::bigint[], ''))
         or not exists (select from access.v_grants g where g.user_id = u.id and g.entitled_by is not null)
       then concat_ws(' ', nullif(u.first_name, ''), nullif(u.last_name, '')) else '' end as name
-    from unnest($1::uuid[]) with ordinality as f (user_id, nth) left join accounts.users u on u.id = f.user_id
-    order by f.nth)",
+    from unnest($1::uuid[]) with ordinality as f (user_id, ordinal) left join accounts.users u on u.id = f.user_id
+    order by f.ordinal)",
     db::keep_plan()};
 
 } // namespace

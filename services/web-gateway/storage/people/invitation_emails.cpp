@@ -72,8 +72,8 @@ void require_queue_capacity(db::transaction& tx, const base::uuid& host_id)
     if (db::get<std::int64_t>(tx.exec(count_waiting_invitations, host_id)[0], "n") > max_queued_invitations)
         throw site::limit_reached("emails",
             {std::string(
-                 texts::say("Up to {most} invitations can be queued. Please send the message yourself.")),
-                {{"most", std::to_string(max_queued_invitations)}}});
+                 texts::say("Up to {max} invitations can be queued. Please send the message yourself.")),
+                {{"max", std::to_string(max_queued_invitations)}}});
 }
 
 } // namespace

@@ -12,10 +12,10 @@ namespace {
 
 // $1 and $2 have the nil uuid and 0 where a person has no account or no Stepik ID.
 constexpr db::statement select_course_progress{"accounts.progress_of_people", R"(
-    select (p.nth - 1)::int as person, c.*, s.*, own.access_until as own_end,
+    select (p.ordinal - 1)::int as person, c.*, s.*, own.access_until as own_end,
       (select count(*)::int from access.v_lesson_decision d
         where d.user_id = p.user_id and d.course_id = c.course_id and d.open) as open_lessons
-    from unnest($1::uuid[], $2::bigint[]) with ordinality as p (user_id, stepik_user_id, nth)
+    from unnest($1::uuid[], $2::bigint[]) with ordinality as p (user_id, stepik_user_id, ordinal)
     left join accounts.users u on u.id = p.user_id
     left join lateral (
       select c.course_id, e.stepik_user_id, coalesce(e.date_joined, e.first_seen_at) as joined_at, e.last_viewed, e.left_at
@@ -28,7 +28,7 @@ constexpr db::statement select_course_progress{"accounts.progress_of_people", R"
           where t.user_id = p.user_id and t.course_id = c.course_id and t.has_accepted)) c on true
     cross join accounts.course_progress(c.course_id, p.user_id, c.stepik_user_id) s
     left join accounts.student_expiries own on own.user_id = p.user_id and own.course_id = c.course_id
-    order by p.nth, c.course_id)"};
+    order by p.ordinal, c.course_id)"};
 
 } // namespace
 

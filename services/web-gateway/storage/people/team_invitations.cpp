@@ -84,8 +84,8 @@ team_invitation invite_to_team(db::transaction& tx, const actor& by, const std::
     lock_team(tx, course_id);
     if (std::ssize(list_pending_team_invitations(tx, course_id)) >= max_team_invitations)
         throw limit_reached("permissions",
-            {std::string(texts::say("A team can have up to {most} pending invitations. Revoke one first.")),
-                {{"most", std::to_string(max_team_invitations)}}});
+            {std::string(texts::say("A team can have up to {max} pending invitations. Revoke one first.")),
+                {{"max", std::to_string(max_team_invitations)}}});
     const auto id = base::new_uuid();
     tx.exec(insert_team_invitation, id, course_id, db::bytea_param(token_hash), permission_names(rights),
         manager);

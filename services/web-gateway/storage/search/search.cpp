@@ -68,9 +68,9 @@ constexpr db::statement select_rows{"accounts.search_rows", R"(
     db::keep_plan({5, 9, 12})};
 
 constexpr db::statement select_texts{"accounts.search_texts", R"(
-    select nth::int - 1 as index, case when $6 then 4 else accounts.search_rank(key, $2, $3, $4) end as rank
-    from unnest($7::text[]) with ordinality t (words, nth), accounts.search_key(words) key
-    where accounts.matches_terms(key, $1, $5) order by rank, nth)",
+    select ordinal::int - 1 as index, case when $6 then 4 else accounts.search_rank(key, $2, $3, $4) end as rank
+    from unnest($7::text[]) with ordinality t (words, ordinal), accounts.search_key(words) key
+    where accounts.matches_terms(key, $1, $5) order by rank, ordinal)",
     db::keep_plan()};
 
 constexpr db::statement select_subpages{

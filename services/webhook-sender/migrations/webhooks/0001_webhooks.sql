@@ -14,7 +14,7 @@ create table webhooks (
     old_secret_until timestamptz,
     created_at timestamptz not null default now(),
     with_contacts boolean not null default false,
-    of_member boolean not null default false, -- its owner was in a team for it when it was last saved
+    is_owned_by_member boolean not null default false, -- its owner was in a team for it when it was last saved
     constraint webhooks_state_known check (state in ('active', 'paused', 'off')),
     constraint webhooks_off_because_known check (disabled_reason in ('gone', 'failing')),
     constraint webhooks_off_for_a_reason check ((state = 'off') = (disabled_reason is not null))

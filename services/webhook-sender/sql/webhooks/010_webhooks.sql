@@ -19,5 +19,5 @@ returns table (roles text[], courses bigint[], teams text[]) language sql stable
 
 -- A team member's webhook goes when its owner no longer works on the course, in any role.
 create or replace view former_member_webhooks as
-    select webhook_id from webhooks w where of_member and not exists (select from accounts.v_staff_permissions p
+    select webhook_id from webhooks w where is_owned_by_member and not exists (select from accounts.v_staff_permissions p
         where p.user_id = w.user_id and coalesce(p.course_id = w.course_id, true) and p.can_edit @> '{member}');

@@ -22,7 +22,7 @@
 
 namespace coursegate::amqp {
 
-// Called after a message has been handled and before it is acked. For a queue with `leaves_traces`, called
+// Called after a message has been handled and before it is acked. For a queue with `uses_inbox`, called
 // only for redriven dead letters. An exception from this callback counts as the handler's, and the retry runs
 // both the handler and the callback again.
 using handled_callback = std::function<async::task<void>(std::string queue, std::string message_id)>;

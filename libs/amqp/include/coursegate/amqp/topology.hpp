@@ -23,7 +23,7 @@ struct queue
     int prefetch = 100;                // messages in flight, and how many handlers run at once
     int max_attempts = 8;              // then the message is a dead letter, in <queue>.dead
     bool dead_letter_route = true;     // start-up refuses a queue without this route
-    bool leaves_traces =
+    bool uses_inbox =
         false; // other tables record each message's outcome, so it need not be recorded as handled
 };
 

@@ -33,7 +33,7 @@ namespace coursegate::courses {
 struct unlock_conditions
 {
     std::int64_t lesson_id = 0;
-    bool vanished = false;  // not part of the course (any more)
+    bool is_removed = false;  // not part of the course (any more)
     bool has_tasks = false; // a lesson without tasks can't be passed
     rule_kind rule = rule_kind::on_pass;
     int days = 0;            // for after_days

@@ -48,7 +48,7 @@ struct lesson
     std::string module_title;
     int module_position = 0;
     int gradable_steps = 0;
-    bool vanished = false; // was there once; Stepik no longer lists it
+    bool is_removed = false; // was there once; Stepik no longer lists it
 
     // For display: the title, or the id if Stepik has no title.
     std::string name() const { return title.empty() ? std::to_string(id) : title; }

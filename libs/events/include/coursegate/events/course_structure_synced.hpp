@@ -21,7 +21,7 @@ struct course_structure_synced
     std::vector<std::int64_t> added{}; // lessons that were not there at the last reading
     std::vector<std::int64_t> moved{}; // lessons that are now in another module or at another position
     // Lessons that are gone from the course; progress and grants are kept.
-    std::vector<std::int64_t> vanished{};
+    std::vector<std::int64_t> is_removed{};
 
     // "course/<id>"
     std::string subject() const { return subject_of_course(course_id); }
@@ -34,7 +34,7 @@ struct course_structure_synced
         m.ids("lessons_without_tasks", lessons_without_tasks);
         m.ids("added", added);
         m.ids("moved", moved);
-        m.ids("vanished", vanished);
+        m.ids("is_removed", is_removed);
     }
 };
 

@@ -64,7 +64,7 @@ struct notification_requested
     static constexpr int version = 1;
 
     base::uuid user_id{}; // the account at Coursegate
-    std::string fact;     // the deduplication key: a person is notified only once of each fact
+    std::string deduplication_key;     // the deduplication key: a person is notified only once of each fact
     std::string heading;  // what has happened, in a few words; also the subject of an email
     std::string text;     // what it means, and what to do; both are translatable texts
     std::map<std::string, std::string> values{}; // for the {placeholders} of `heading` and `text`
@@ -96,7 +96,7 @@ struct notification_requested
     notification_requested() = default; // for decoding
     notification_requested(sender from, const base::uuid& recipient, std::string about,
         std::string_view in_short, std::string_view in_full, std::map<std::string, std::string> args = {})
-        : user_id(recipient), fact(std::move(about)), heading(in_short), text(in_full),
+        : user_id(recipient), deduplication_key(std::move(about)), heading(in_short), text(in_full),
           values(std::move(args)), course_id(from.course_id), sender_course_id(from.offering_course_id),
           is_requested(from.is_requested)
     {}
@@ -124,7 +124,7 @@ struct notification_requested
     void list(auto& m)
     {
         m.uuid("user_id", user_id);
-        m.text("fact", fact);
+        m.text("deduplication_key", deduplication_key);
         m.text("heading", heading);
         m.text("text", text);
         m.texts("values", values);

@@ -1,4 +1,4 @@
-// Key rotation for encrypted columns in all tables of a slice: the `boxes` of its slice.json, and the built-in tables.
+// Key rotation for encrypted columns in all tables of a slice: the `encrypted_columns` of its slice.json, and the built-in tables.
 // Values encrypted with an older key of SECRET_KEY are re-encrypted, so that the key can be removed.
 #pragma once
 

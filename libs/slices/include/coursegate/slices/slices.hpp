@@ -58,7 +58,7 @@ struct slice
     std::vector<db::migration> migrations; // the migrations of its schemas, in order
 
     std::vector<api_call> calls; // the routes of web-gateway that its token opens
-    represented speaks_for = represented::nobody;
+    represented acts_for = represented::nobody;
     std::vector<std::string>
         audits; // the subjects ("guest") and single actions ("course.require_purchase") that it records
     std::map<std::string, std::string> audit_labels; // translatable texts, by action
@@ -76,7 +76,7 @@ struct slice
 };
 
 // Every slice of the build, enabled or not (enabled_modules.hpp), with all integrations, sorted by service name. A
-// queue with the binding "*" gets every event of every slice except the slices' `works`. Throws
+// queue with the binding "*" gets every event of every slice except the slices' `work_items`. Throws
 // std::logic_error naming the file and the member that is wrong.
 const std::vector<slice>& all();
 // The slice as enabled() has it; a disabled module as all() has it. Throws std::logic_error on an unknown name.

@@ -53,12 +53,12 @@ private:
 
     void serve()
     {
-        for (std::size_t nth = 0; !stopping_; ++nth) {
+        for (std::size_t ordinal = 0; !stopping_; ++ordinal) {
             boost::system::error_code gone;
             auto socket = acceptor_.accept(gone);
             if (gone || stopping_)
                 return;
-            run_smtp_session(socket, nth < replies_.size() ? replies_[nth] : replies{});
+            run_smtp_session(socket, ordinal < replies_.size() ? replies_[ordinal] : replies{});
         }
     }
 

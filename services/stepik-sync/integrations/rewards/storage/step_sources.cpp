@@ -15,7 +15,7 @@ constexpr db::statement select_course_for_sources{"learning.course_for_sources",
 
 constexpr db::statement select_question_steps{"learning.question_steps", R"(
     select s.step_id from stepik_steps s join v_structure l using (course_id, lesson_id)
-    where course_id = $1 and s.block in ('choice', 'string', 'number') and s.removed_at is null and not l.vanished
+    where course_id = $1 and s.block in ('choice', 'string', 'number') and s.removed_at is null and not l.is_removed
     order by l.module_position, l.lesson_position, s.position limit 1000)"};
 
 constexpr db::statement upsert_step_reading{"learning.save_step_reading", R"(

@@ -104,13 +104,13 @@ async::task<response> show_subscriptions(bot_context& ctx, const update_context&
 }
 
 // billing's key is "subscription/<id>/reminder/<time>".
-void add_cancel_subscription_button(const texts::localizer& tr, std::string_view fact, message& m)
+void add_cancel_subscription_button(const texts::localizer& tr, std::string_view deduplication_key, message& m)
 {
     constexpr std::string_view prefix = "subscription/";
-    const auto end = fact.find("/reminder/");
-    if (!fact.starts_with(prefix) || end == fact.npos || end < prefix.size())
+    const auto end = deduplication_key.find("/reminder/");
+    if (!deduplication_key.starts_with(prefix) || end == deduplication_key.npos || end < prefix.size())
         return;
-    if (const auto id = base::parse_uuid(fact.substr(prefix.size(), end - prefix.size())))
+    if (const auto id = base::parse_uuid(deduplication_key.substr(prefix.size(), end - prefix.size())))
         m.rows.push_back({callback_button(tr.text(say("Cancel subscription")), cancellation_data(*id))});
 }
 

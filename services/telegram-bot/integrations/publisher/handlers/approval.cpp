@@ -117,14 +117,14 @@ message approval_prompt(const bot_context& ctx, const update_context& t, const p
     if (texts.size() > 1)
         text += "\n" + translate_html(v, say("Each channel gets one of the two variants."));
     bool has_errors = texts.empty() || channels.empty(), has_marks = false;
-    for (int nth = 0; const auto& one : texts) {
-        const auto which = texts.size() > 1 ? "(" + std::to_string(++nth) + ") " : std::string();
-        for (const auto& error : one.at("faults"))
+    for (int ordinal = 0; const auto& one : texts) {
+        const auto which = texts.size() > 1 ? "(" + std::to_string(++ordinal) + ") " : std::string();
+        for (const auto& error : one.at("errors"))
             findings += "\n⛔ " + which + escape_truncated(error.get<std::string>(), 300);
-        for (const auto& mark : one.at("marks"))
+        for (const auto& mark : one.at("warnings"))
             findings += "\n⚠️ " + which + escape_truncated(mark.get<std::string>(), 300);
-        has_errors = has_errors || !one.at("faults").empty();
-        has_marks = has_marks || !one.at("marks").empty();
+        has_errors = has_errors || !one.at("errors").empty();
+        has_marks = has_marks || !one.at("warnings").empty();
     }
     if (texts.empty())
         text = translate_html(v, say("The promoted item has ended or is no longer on sale."));
@@ -178,12 +178,12 @@ response post_changed_reply(const bot_context& ctx, const update_context& t, con
 }
 
 // The post's id, if the fact is publisher's "post_waits/<id>/…".
-std::optional<base::uuid> parse_pending_post_id(std::string_view fact)
+std::optional<base::uuid> parse_pending_post_id(std::string_view deduplication_key)
 {
     constexpr std::string_view before = "post_waits/";
-    if (!fact.starts_with(before))
+    if (!deduplication_key.starts_with(before))
         return std::nullopt;
-    const auto id = base::parse_uuid(fact.substr(before.size(), 36));
+    const auto id = base::parse_uuid(deduplication_key.substr(before.size(), 36));
     return id ? std::optional(*id) : std::nullopt;
 }
 
@@ -206,9 +206,9 @@ async::task<void> add_pending_posts_button(bot_context& ctx, const update_contex
             "staff_posts")});
 }
 
-void add_show_post_button(const texts::localizer& tr, std::string_view fact, message& m)
+void add_show_post_button(const texts::localizer& tr, std::string_view deduplication_key, message& m)
 {
-    if (const auto post_id = parse_pending_post_id(fact))
+    if (const auto post_id = parse_pending_post_id(deduplication_key))
         m.rows.insert(m.rows.begin(), std::vector<button>{callback_button(tr.text(say("Preview here")),
                                           "staff_post_" + encode_short_uuid(*post_id))});
 }

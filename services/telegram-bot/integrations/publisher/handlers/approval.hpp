@@ -22,6 +22,6 @@ async::task<response> handle_post_decision(
 // For the first screen of /admin, if any post waits.
 async::task<void> add_pending_posts_button(bot_context& ctx, const update_context& t, message& m);
 // For the notification that a post waits. Other notifications stay as they are.
-void add_show_post_button(const texts::localizer& tr, std::string_view fact, message& m);
+void add_show_post_button(const texts::localizer& tr, std::string_view deduplication_key, message& m);
 
 } // namespace coursegate::telegram_bot
