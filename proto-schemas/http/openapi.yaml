@@ -34,7 +34,7 @@ info:
     * **Quotas.** Stored data is limited per user. Any write may return 409 `limit_reached`, with a message that names
       the limit and what to do.
     * **Dry run.** A write with `"dry_run": true` in its body changes nothing. It returns an error, or 200 and
-      `{"dry_run": true, "changes": [{"what", "target", "before", "after"}]}` as the audit log would record it.
+      `{"dry_run": true, "changes": [{"action", "target", "before", "after"}]}` as the audit log would record it.
       Operations that document the field return more detail. Redriving dead letters supports only its own preview.
     * **Pagination.** A list that accepts `limit` and `cursor` returns `next_cursor`, which is `null` on the last page.
       A stable list without them is complete, and states its size in `x-bound`. A beta list may gain pagination.
@@ -1213,16 +1213,16 @@ paths:
             schema:
               type: object
               additionalProperties: false
-              required: [course, what, reason]
+              required: [course, action, reason]
               description: Either `lessons` or `all`.
               properties:
                 course: {$ref: '#/components/schemas/StepikId'}
-                what: {type: string, enum: [open, close]}
+                action: {type: string, enum: [open, close]}
                 lessons: {type: array, maxItems: 1000, items: {$ref: '#/components/schemas/StepikId'}}
                 all: {type: boolean, default: false}
                 reason: {$ref: '#/components/schemas/Reason'}
                 message_to_student: {$ref: '#/components/schemas/MessageToStudent'}
-            example: {course: 247644, what: open, lessons: [1140055], reason: was ill for a month, message_to_student: Welcome back.}
+            example: {course: 247644, action: open, lessons: [1140055], reason: was ill for a month, message_to_student: Welcome back.}
       responses:
         '202':
           description: Accepted. Poll the requests for results.
@@ -1325,21 +1325,21 @@ paths:
                     type: array
                     items:
                       type: object
-                      required: [at, what, who, why, course_id, lesson_id]
+                      required: [at, action, actor, reason, course_id, lesson_id]
                       properties:
                         at: {$ref: '#/components/schemas/Time'}
-                        what: {type: string, description: "An event (lesson_passed), or an action (user.rotate_code)."}
-                        who: {type: string, nullable: true, description: Null for events.}
-                        why: {type: string}
+                        action: {type: string, description: "An event (lesson_passed), or an action (user.rotate_code)."}
+                        actor: {type: string, nullable: true, description: Null for events.}
+                        reason: {type: string}
                         course_id: {type: integer, format: int64, nullable: true}
                         lesson_id: {type: integer, format: int64, nullable: true}
                   next_cursor: {$ref: '#/components/schemas/NextCursor'}
               example:
                 timeline:
                   - at: '2026-01-02T03:09:05.109000Z'
-                    what: grant_issued
-                    who: null
-                    why: ''
+                    action: grant_issued
+                    actor: null
+                    reason: ''
                     course_id: 247644
                     lesson_id: 1140055
                 next_cursor: '1767323345109000.0.4711'
@@ -5191,7 +5191,7 @@ paths:
       description: Every write by a person or a tool, newest first. Secrets are never recorded.
       parameters:
         - {name: person, in: query, schema: {type: string}, description: "The actor: part of an email address or name, or an identifier (user/<id>, admin-token)."}
-        - {name: what, in: query, schema: {type: string}, description: "An action such as grant.revoke, or a prefix such as grant."}
+        - {name: action, in: query, schema: {type: string}, description: "An action such as grant.revoke, or a prefix such as grant."}
         - {name: target, in: query, schema: {type: string}, description: "The target: a prefix such as course/5, or a user's email address."}
         - {name: course, in: query, schema: {$ref: '#/components/schemas/StepikId'}, description: Entries about this course and its users.}
         - {name: daemon, in: query, schema: {type: string}, description: "Entries written by or through this daemon, such as guest-list."}
@@ -5212,22 +5212,22 @@ paths:
                     type: array
                     items:
                       type: object
-                      required: [id, at, who, on_behalf_of, what, target, course_id, before, after, why, request_id, address, api_key_id, through, daemon, received_at]
+                      required: [id, at, actor, on_behalf_of, action, target, course_id, before, after, reason, request_id, address, api_key_id, via_daemon, daemon, received_at]
                       properties:
                         id: {type: integer}
                         at: {type: string, format: date-time}
-                        who: {type: string}
+                        actor: {type: string}
                         on_behalf_of: {type: string, nullable: true}
-                        what: {type: string}
+                        action: {type: string}
                         target: {type: string}
                         course_id: {type: integer, nullable: true}
                         before: {nullable: true}
                         after: {nullable: true}
-                        why: {type: string, nullable: true}
+                        reason: {type: string, nullable: true}
                         request_id: {type: string}
                         address: {type: string, nullable: true}
-                        api_key_id: {type: string, format: uuid, nullable: true, description: The API key that `who` used.}
-                        through: {type: string, nullable: true, description: "The daemon that acted on behalf of `who`: telegram-bot."}
+                        api_key_id: {type: string, format: uuid, nullable: true, description: The API key that `actor` used.}
+                        via_daemon: {type: string, nullable: true, description: "The daemon that acted on behalf of `actor`: telegram-bot."}
                         daemon:
                           type: string
                           nullable: true
@@ -5242,18 +5242,18 @@ paths:
                 rows:
                   - id: 4711
                     at: '2026-01-02T03:04:05.678901Z'
-                    who: admin-token
+                    actor: admin-token
                     on_behalf_of: olga@example.org
-                    what: grant.grant
+                    action: grant.grant
                     target: user/018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e8f/course/247644/lesson/1140055
                     course_id: 247644
                     before: null
                     after: {request_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e90}
-                    why: solved it on paper
+                    reason: solved it on paper
                     request_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e77
                     address: 192.0.2.7
                     api_key_id: null
-                    through: null
+                    via_daemon: null
                     daemon: web-gateway
                     received_at: null
                 next_cursor: '4711'

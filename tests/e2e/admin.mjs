@@ -86,7 +86,7 @@ await onEachScreen(site, async (page, screen) => {
   const [file] = await Promise.all([page.waitForEvent('download'), page.getByRole('link', { name: 'Export all as CSV' }).click()]);
   assert.equal(file.suggestedFilename(), `course-${course}-enrolled.csv`);
 
-  await page.goto(`${site}/admin/audit-log?what=sync`);
+  await page.goto(`${site}/admin/audit-log?action=sync`);
   await page.locator('summary', { hasText: 'Details' }).first().click();
   await checkPage('audit-log');
 }, [/422/, // a code alone opens no account with a role

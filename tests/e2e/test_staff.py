@@ -98,7 +98,7 @@ def test_admin_helps_a_student_and_redrives_a_message(world, lesson):
     )
     run_node("staff.mjs", world.gateway_url, SCREENSHOTS, lesson, QUEUE)
     redriven = world.sql(
-        "select count(*) from accounts.audit_log where what = 'messages.redrive' and why = 'try it once more'"
+        "select count(*) from accounts.audit_log where action = 'messages.redrive' and reason = 'try it once more'"
         " and after->>'reason_contains' = 'the body is not a JSON object'"
     )
     assert redriven[0][0] == len(SCREENS), f"{redriven[0][0]} rows of the audit log report it"

@@ -31,7 +31,7 @@ def publish_dead_letters(world, queue, first, last):
             "time": "2026-01-02T03:04:05Z",
             "dataschema": "urn:coursegate:event:audit_entry_created:v1",
             "datacontenttype": "application/json",
-            "data": {"who": "test", "what": "guest.note", "target": "test/@N@", "done_at": "2026-01-02T03:04:05Z"},
+            "data": {"actor": "test", "action": "guest.note", "target": "test/@N@", "done_at": "2026-01-02T03:04:05Z"},
         }
     ).replace('"', '\\"')
     headers = ", ".join(f'{{<<"{name}">>, longstr, <<"{value}">>}}' for name, value in HEADERS.items())
@@ -48,7 +48,7 @@ def publish_dead_letters(world, queue, first, last):
 
 def count_audit_rows(world):
     rows, different = world.sql(
-        "select count(*), count(distinct target) from accounts.audit_log where what = 'guest.note'"
+        "select count(*), count(distinct target) from accounts.audit_log where action = 'guest.note'"
     )[0]
     assert rows == different, f"{rows - different} things are noted twice"
     return rows

@@ -206,7 +206,7 @@ def test_the_audit_log_names_the_writing_daemon(demo, site):
     (row,) = eventually(
         60,
         "the invitation is in the audit log",
-        lambda: json.loads(ctl(demo, "audit-log", "--what", "guest.invite", "--json").stdout)["rows"],
+        lambda: json.loads(ctl(demo, "audit-log", "--action", "guest.invite", "--json").stdout)["rows"],
     )
     assert (
         row["daemon"] == "guest-list" and row["received_at"]

@@ -47,7 +47,7 @@ def access_loss_scenarios(school, show, for_course):
     go_live(school, paused, "interrupted")  # a holder who has watched the live video can't give up the ticket
     for cause, where, kind, action in (
         ("given back", paused, 0, return_ticket),
-        ("handed ended", paused, 0, transfer_ticket),
+        ("handed over", paused, 0, transfer_ticket),
         ("refunded", show, 1, refund),
         ("signed out", show, 0, lambda person, _: person.send("/profile", "/logout")),
         (

@@ -100,7 +100,7 @@ def test_each_task_has_one_accepted_result():
             if one.fault:
                 raise one.fault
         shop.assert_settled(results)
-        late = world.sql("select count(*) from accounts.audit_log where what = 'task.reject_result'")[0][0]
+        late = world.sql("select count(*) from accounts.audit_log where action = 'task.reject_result'")[0][0]
         print(
             f"{TASKS} tasks in {time.monotonic() - started_at:.0f} s: {len(deaths)} workers died,"
             f" the daemon was killed {world.kills} times, {late} results"

@@ -22,7 +22,7 @@ insert into accounts.event_log (xid, event_id, event, recorded_at, type, course_
          at, 'lesson_passed', %(course)s, %(lesson)s, stepik_user_id from people;
 
 -- Support.
-insert into accounts.audit_log (at, who, what, target, request_id)
+insert into accounts.audit_log (at, actor, action, target, request_id)
   select at, 'user/' || %(owner)s, 'user.create', 'user/' || user_id, user_id from people;
 insert into accounts.questions (question_id, user_id, course_id, bot, waiting_since, last_at)
   select user_id, user_id, %(course)s, '', case when mod(n, 100) = 3 then at end, at from people where mod(n, 10) = 3;
@@ -45,9 +45,9 @@ create temp table sales on commit drop as
     from people p join (values (%(order)s::uuid, 2), (%(ticket_order)s, 10)) s (sample, every) on mod(n, every) = 0;
 analyze sales;
 insert into billing.orders (order_id, number, seller_id, product_id, user_id, email, title, term, contents, currency,
-    full_price, total, state, created_at, expires_at, paid_at, begins_at, opens)
+    full_price, total, state, created_at, expires_at, paid_at, begins_at, unlock_mode)
   select new_id, 100 + row_number() over (order by at), seller_id, product_id, s.user_id, s.email, title, term, contents,
-         currency, full_price, total, state, at, at, at, at, opens
+         currency, full_price, total, state, at, at, at, at, unlock_mode
     from sales s join billing.orders on order_id = sample;
 insert into billing.order_goods (order_id, item_id, course_id)
   select new_id, item_id, course_id from sales join billing.order_goods on order_id = sample;

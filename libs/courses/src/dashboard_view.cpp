@@ -253,7 +253,7 @@ private:
         lapse.sentence =
             text(say("Your access expired on {date}."), {{"date", tr_.format_day(*last->revoked_at)}});
         const auto shop = slices::find_page_by_role(slices::page_role::shop);
-        const bool was_bought = !shop.path.empty() && last->delegated_by == shop.service;
+        const bool was_bought = !shop.path.empty() && last->entitled_by == shop.service;
         if (c.course.reserved)
             lapse.link = c.course.reserved->path;
         else if (was_bought)

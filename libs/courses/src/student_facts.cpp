@@ -71,7 +71,7 @@ constexpr db::statement select_students{"student.courses", R"(
           array_agg(has_group_code::int) filter (where state = 'confirmed') as open_in_group,
           array_agg(array_to_string(videos, '/')) filter (where state = 'confirmed') as open_videos,
           json_agg(json_build_object('lesson_id', lesson_id, 'subscription_code', subscription_code, 'state', state,
-            'next_attempt_at', next_attempt_at, 'requested_at', requested_at, 'lent', lent, 'delegated_by', entitled_by,
+            'next_attempt_at', next_attempt_at, 'requested_at', requested_at, 'lent', lent, 'entitled_by', entitled_by,
             'revoked_at', revoked_at)) filter (where state <> 'confirmed') as not_open
         from (select *, (entitled_by is not null)::int + has_lapsed::int as lent from access.v_grants) g
         where user_id = u.user_id and course_id = c.course_id) given
@@ -279,7 +279,7 @@ private:
         out.requested_at = time("requested_at");
         set_entitlement_flags(out, from.at("lent"));
         if (out.has_lapsed) {
-            out.delegated_by = text("delegated_by").value_or("");
+            out.entitled_by = text("entitled_by").value_or("");
             out.revoked_at = time("revoked_at");
         }
         return out;

@@ -32,17 +32,17 @@ void write_audit(db::transaction& tx, std::string_view service, const actor& by,
         throw std::logic_error(
             "`audits` of services/" + slice.service + "/slice.json is missing " + std::string(what));
     events::audit_entry_created e;
-    e.who = by.who;
+    e.actor = by.who;
     e.on_behalf_of = by.on_behalf_of;
-    e.what = what;
+    e.action = what;
     e.target = target;
     e.before = dump_unless_null(before);
     e.after = dump_unless_null(after);
-    e.why = by.why;
+    e.reason = by.why;
     e.request_id = null_if_empty(by.request_id);
     e.address = null_if_empty(by.address);
     e.api_key_id = by.api_key_id;
-    e.through = by.through;
+    e.via_daemon = by.through;
     e.done_at = base::now();
     outbox::add(tx, service, e, cause_of(by));
 }

@@ -196,13 +196,13 @@ TEST_CASE("append-only tables are declared, and only the data of deleted account
     data.owner().transact([&](db::transaction& tx) {
         tx.exec_script("insert into accounts.users (id, email) values ('" + ann +
                        "', 'ann@example.org');"
-                       "insert into accounts.audit_log (who, what, target, why, request_id)"
+                       "insert into accounts.audit_log (actor, action, target, reason, request_id)"
                        " values ('admin-token', 'user.create', 'user/" +
                        ann + "', 'asked by mail', 'r')");
     });
     const auto why = [&] {
         constexpr db::statement s{
-            "test.why", "select coalesce(why, 'forgotten') as why from accounts.audit_log"};
+            "test.reason", "select coalesce(reason, 'forgotten') as reason from accounts.audit_log"};
         return data.owner().transact(
             [&](db::transaction& tx) { return db::get<std::string>(tx.exec(s)[0], "why"); });
     };

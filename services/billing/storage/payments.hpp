@@ -50,7 +50,7 @@ std::vector<std::string> providers_in_test_mode(db::transaction& tx, const base:
 bool provider_needs_email(std::string_view provider); // the provider emails the receipt to the buyer
 
 // Creates a payment for the amount still due, or returns a pending payment with the same method and amount. Extends
-// the order's expiry to the method's payment window. Throws `request_error` naming "way".
+// the order's expiry to the method's payment window. Throws `request_error` naming "payment_method".
 payment find_or_create_payment(db::transaction& tx, const base::uuid& order_id, const std::string& method);
 
 // Like find_or_create_payment, for a new order; returns the payment's id. Nothing if the order is paid, or if the

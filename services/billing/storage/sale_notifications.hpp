@@ -12,7 +12,7 @@ namespace coursegate::billing {
 // "each", "daily" or "none".
 std::string load_notification_frequency(
     db::transaction& tx, const base::uuid& seller_id, const base::uuid& user_id);
-// Throws `request_error` naming "notices".
+// Throws `request_error` naming "notifications".
 void set_notification_frequency(
     db::transaction& tx, const base::uuid& seller_id, const base::uuid& user_id, const std::string& how);
 

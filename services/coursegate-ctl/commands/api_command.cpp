@@ -65,9 +65,9 @@ const std::vector<api_command> table{
         "lock a lesson until it is unlocked manually", "POST /v1/revocations"},
     {"sync USER COURSE", "sync the progress of one student now", "POST /v1/syncs"},
     {"request ID", "show the status of an asynchronous request", "GET /v1/requests/{id}"},
-    {"audit-log [--person TEXT] [--what TEXT] [--target TEXT] [--course ID] [--daemon NAME] [--limit N]",
+    {"audit-log [--person TEXT] [--action TEXT] [--target TEXT] [--course ID] [--daemon NAME] [--limit N]",
         "show the audit log with the acting and reporting daemons, newest first", "GET /v1/audit-log",
-        "rows: at who through what target daemon why"},
+        "rows: at actor via_daemon action target daemon reason"},
     {"orders [WORDS] [--state STATE] [--seller ID] [--limit N]",
         "list orders, newest first; WORDS is an order number, or part of an email or title",
         "GET /v1/orders?q={words}&seller_id={seller}",
@@ -369,7 +369,7 @@ std::string resolve_user(json_api& api, const std::string& who, match_mode how)
 void print_changes(const nlohmann::json& response)
 {
     for (const auto& c : response["changes"]) {
-        fmt::print("{} {}\n", c["what"].get<std::string>(), c["target"].get<std::string>());
+        fmt::print("{} {}\n", c["action"].get<std::string>(), c["target"].get<std::string>());
         const auto& before = c["before"];
         if (c["after"].is_object())
             for (const auto& [name, value] : c["after"].items())

@@ -68,7 +68,7 @@ std::vector<trace_step> build_trace_steps(const nlohmann::json& grant, const nlo
             text("provider_reason").empty() ? "waiting for Boomstream"
                                             : state + ": " + text("provider_reason")});
     for (const auto& e : events) {
-        const auto what = e.value("what", std::string()), why = e.value("why", std::string());
+        const auto what = e.value("action", std::string()), why = e.value("reason", std::string());
         const bool is_notification = what == "notification_sent";
         if (const auto at = timestamp_field(e, "at"))
             out.push_back({*at, is_notification ? "telegram-bot" : "web-gateway",
@@ -95,7 +95,7 @@ int run_trace(runtime::environment& env, const std::vector<std::string>& argv)
     const auto user = resolve_user(api, args.positional()[0], match_mode::partial);
     auto events = api.get("/v1/users/" + user + "/timeline?limit=200")["timeline"];
     const auto last = std::find_if(events.begin(), events.end(),
-        [&](const nlohmann::json& e) { return e["what"] == "lesson_passed" && matches_filter(args, e); });
+        [&](const nlohmann::json& e) { return e["action"] == "lesson_passed" && matches_filter(args, e); });
     const auto pass = last == events.end() ? nlohmann::json() : *last;
     auto path = "/v1/grants?limit=1&user=" + user;
     for (const std::string name : {"course", "lesson"})
@@ -117,7 +117,7 @@ int run_trace(runtime::environment& env, const std::vector<std::string>& argv)
     const auto confirmed = timestamp_field(grant, "confirmed_at");
     events.erase(std::remove_if(events.begin(), events.end(),
                      [&](const nlohmann::json& e) {
-                         const bool is_notification = e["what"] == "notification_sent" && confirmed &&
+                         const bool is_notification = e["action"] == "notification_sent" && confirmed &&
                                                       timestamp_field(e, "at") >= confirmed &&
                                                       e["course_id"] == subject["course_id"];
                          return !is_of_it(e) && !is_notification;

@@ -375,7 +375,7 @@ TEST_CASE("the first admin is created once and gets a sign-in link")
     INFO(reset.output);
     CHECK(reset.code == 0);
     CHECK(database.query_value(R"(
-    select (select count(*) from accounts.second_factors) || ' ' || what || ': ' || why
+    select (select count(*) from accounts.second_factors) || ' ' || action || ': ' || reason
     from accounts.audit_log order by id desc limit 1)") == "0 second_factor.reset: the phone is gone");
     CHECK(t.run_ctl({"reset-2fa", "olga+school@example.org"}, {}, settings).code == 2); // no reason
 

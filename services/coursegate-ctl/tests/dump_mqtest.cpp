@@ -64,7 +64,7 @@ TEST_CASE("a dump from an earlier version is restored byte for byte, and migrate
             insert into accounts.event_log (xid, event_id, event, type)
               select (pg_current_xact_id()::text::bigint + 1000)::text::xid8, gen_random_uuid(), '{"b": [1.50, null], "a": "\n"}', 'x'
               from generate_series(1, 3);
-            insert into accounts.audit_log (who, what, target, request_id) values ('anna', 'x', 'course/5/x', '');
+            insert into accounts.audit_log (actor, action, target, request_id) values ('anna', 'x', 'course/5/x', '');
             select nextval('catalog.map_versions'))");
         tx.exec_script(
             "update accounts.users set boom_code_ciphertext = '\\x" + box + "', boom_code_hmac = '\\x00'");

@@ -66,7 +66,7 @@ TEST_CASE("an author previews a broadcast, and each student gets it once")
         const auto send = staff_fixture::button_data(ask, "Send");
         co_await w.press_button(author, send);
         co_await w.press_button(author, send); // a second press sends nothing
-        CHECK(w.query_value("select string_agg(body::json->'data'->>'what', ',') from telegram.outbox"
+        CHECK(w.query_value("select string_agg(body::json->'data'->>'action', ',') from telegram.outbox"
                             " where type = 'audit_entry_created'") == "broadcast.send");
         // One has blocked the bot meanwhile, one can't be reached for another reason.
         const bool began = co_await testkit::eventually_async(10s,

@@ -105,7 +105,7 @@ TEST_CASE(
     };
     const auto link_through = [&](const std::string& daemon) {
         s.sql(
-            "insert into accounts.audit_log (who, what, target, after, request_id, through) select 'user/' || id,"
+            "insert into accounts.audit_log (actor, action, target, after, request_id, via_daemon) select 'user/' || id,"
             " 'identity.link', 'user/' || id, '{\"method\": \"telegram\"}', 'r', " +
             daemon + " from accounts.users");
     };

@@ -9,24 +9,24 @@ namespace coursegate::web_gateway {
 namespace {
 
 constexpr db::statement insert_audit{"accounts.insert_audit", R"(
-    insert into accounts.audit_log (who, on_behalf_of, what, target, before, after, why, request_id, address,
-        api_key_id, through, daemon)
+    insert into accounts.audit_log (actor, on_behalf_of, action, target, before, after, reason, request_id, address,
+        api_key_id, via_daemon, daemon)
     values ($1, $2, $3, $4, $5::jsonb, $6::jsonb, $7, $8, nullif($9, ''), $10, $11, 'web-gateway'))"};
 
 constexpr db::statement insert_remote_audit{"accounts.insert_remote_audit", R"(
-    insert into accounts.audit_log (who, on_behalf_of, what, target, before, after, why, request_id, address,
-        api_key_id, through, at, daemon, received_at)
+    insert into accounts.audit_log (actor, on_behalf_of, action, target, before, after, reason, request_id, address,
+        api_key_id, via_daemon, at, daemon, received_at)
     values ($1, $2, $3, $4, $5::jsonb, $6::jsonb, $7, $8, $9, $10, $11, least($12::timestamptz, now()), $13, now()))"};
 
 constexpr db::statement select_download{"accounts.has_download", R"(
-    select 1 from accounts.audit_log where at > now() - interval '10 minutes' and who = $1 and what = $2
+    select 1 from accounts.audit_log where at > now() - interval '10 minutes' and actor = $1 and action = $2
       and target = $3 and after = $4::jsonb limit 1)"};
 
 constexpr db::statement select_last{
     "accounts.last_audited", "select coalesce(max(id), 0) as id from accounts.audit_log"};
 
 constexpr db::statement select_since{"accounts.audited_since", R"(
-    select coalesce(jsonb_agg(jsonb_build_object('what', what, 'target', target, 'before', before, 'after', after)
+    select coalesce(jsonb_agg(jsonb_build_object('action', action, 'target', target, 'before', before, 'after', after)
       order by id), '[]')::text as changes from accounts.audit_log where id > $1 and request_id = $2)"};
 
 std::optional<std::string> dump_unless_null(const nlohmann::json& j)
@@ -71,8 +71,8 @@ void write_remote_audit(db::transaction& tx, const std::string& message_id,
     const events::audit_entry_created& e, const std::string& daemon)
 {
     if (outbox::is_first_delivery(tx, "web_gateway.on_audit_entry_created", message_id))
-        tx.exec(insert_remote_audit, e.who, e.on_behalf_of, e.what, e.target, e.before, e.after, e.why,
-            e.request_id.value_or(""), e.address, e.api_key_id, e.through, e.done_at, daemon);
+        tx.exec(insert_remote_audit, e.actor, e.on_behalf_of, e.action, e.target, e.before, e.after, e.reason,
+            e.request_id.value_or(""), e.address, e.api_key_id, e.via_daemon, e.done_at, daemon);
 }
 
 } // namespace coursegate::web_gateway

@@ -17,9 +17,9 @@ constexpr std::int64_t max_links_per_account = 10;
 // days.
 constexpr db::statement select_audited_bytes{"accounts.audited_bytes_of_day", R"(
     select coalesce(sum(500 + coalesce(pg_column_size(before), 0) + coalesce(pg_column_size(after), 0)
-      + coalesce(octet_length(why), 0)), 0)::bigint as bytes
+      + coalesce(octet_length(reason), 0)), 0)::bigint as bytes
     from accounts.audit_log where at > now() - interval '1 day'
-      and who = any (array(select 'user/' || other_id from accounts.v_same_person
+      and actor = any (array(select 'user/' || other_id from accounts.v_same_person
         where user_id = substring($1::text from '^user/([0-9a-f-]{36})$')::uuid) || $1::text)
       and id >= (select id from accounts.audit_log where at > now() - interval '1 day' order by at, id limit 1))"};
 
@@ -27,7 +27,7 @@ constexpr db::statement count_staff_links{"accounts.staff_links_of_day", R"(
     select count(*) as in_all, count(*) filter (where target = $2) as for_one,
       exists (select from accounts.blocked_senders where user_id = $3 and sender = $1) as is_refused
     from accounts.audit_log
-    where who = $1 and what = 'sign_in_link.create' and target <> who and at > now() - interval '1 day')"};
+    where actor = $1 and action = 'sign_in_link.create' and target <> actor and at > now() - interval '1 day')"};
 
 } // namespace
 

@@ -172,7 +172,7 @@ TEST_CASE("a code alone cannot sign in to an account with a role or with courses
     {
         s.stubs.emails[900] = {"anna@example.org"};
         s.g.sql(
-            "insert into accounts.audit_log (who, what, target, request_id) values ('x', 'session.start', 'user/" +
+            "insert into accounts.audit_log (actor, action, target, request_id) values ('x', 'session.start', 'user/" +
             anna + "', 'x')"); // she was here
         auto b = s.new_browser();
         CHECK(s.sign_in("stepik", b, "900").header("Location") == "/login");

@@ -272,7 +272,7 @@ TEST_CASE("the table of students follows the list's filter, whatever its length"
     CHECK_THAT(stuck.text, Catch::Contains("\r\n\"'=1+1 \"\"A\"\"\",anna@example.org,900,") &&
                                Catch::Contains(",2,3,66,Tasks,"));
     // One row for each audience.
-    CHECK(c.g.count_rows("accounts.audit_log where what = 'course.download' and course_id = 5") == 2);
+    CHECK(c.g.count_rows("accounts.audit_log where action = 'course.download' and course_id = 5") == 2);
     const header_list key{{"Authorization", "Bearer " + c.create_api_key(id, {"read"})}};
     CHECK(browser(c.g).get("/v1/students/csv?q=anna", key).text == stuck.text);
     CHECK(browser(c.g).get("/v1/students/csv?q=anna&lang=ru", key).contains(";2;3;66;"));

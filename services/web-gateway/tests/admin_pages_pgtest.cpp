@@ -601,7 +601,7 @@ TEST_CASE("the audit log shows actor, action, time, reason and IP address, and a
     CHECK_FALSE(shows(s.support, "target=course/6").contains("was asked for")); // that was about Boris
     CHECK(shows(s.support, "course=6").contains("was asked for"));
     CHECK_FALSE(shows(s.support, "course=6").contains("solved it"));
-    s.g.sql("update accounts.audit_log set at = '2026-01-02 12:00+00' where why = 'was asked for'");
+    s.g.sql("update accounts.audit_log set at = '2026-01-02 12:00+00' where reason = 'was asked for'");
     CHECK(shows(s.support, "from=2026-01-02&to=2026-01-02").contains("was asked for"));
     CHECK_FALSE(shows(s.support, "from=2026-01-02&to=2026-01-02").contains("solved it"));
     CHECK(shows(s.support, "to=2026-01-01").contains("No matching activity."));
@@ -627,10 +627,10 @@ TEST_CASE("the audit log shows actor, action, time, reason and IP address, and a
     CHECK(csv.contains(",web-gateway\r\n"));
     CHECK(csv.contains(",grant.grant,boris@example.net/course/6/lesson/501,was asked for,,"));
     CHECK_FALSE(csv.contains("anna@"));
-    CHECK(s.support.get("/admin/audit-log/csv?what=grant").contains("127.0.0.1"));
+    CHECK(s.support.get("/admin/audit-log/csv?action=grant").contains("127.0.0.1"));
 
     s.g.sql(R"(
-    insert into accounts.audit_log (who, what, target, request_id) select 'environment', 'many.' || n,
+    insert into accounts.audit_log (actor, action, target, request_id) select 'environment', 'many.' || n,
       'course/6',
       'r' from generate_series(1, 1100) n)");
     const auto first = shows(s.author, "what=many");
@@ -641,23 +641,23 @@ TEST_CASE("the audit log shows actor, action, time, reason and IP address, and a
     CHECK(second.contains(">many.1050<"));
     CHECK(second.contains("<option value=\"many\" selected>"));
     CHECK_FALSE(second.contains("<td>was asked for"));
-    const auto file = s.author.get("/admin/audit-log/csv?what=many"); // in several chunks
+    const auto file = s.author.get("/admin/audit-log/csv?action=many"); // in several chunks
     CHECK(std::count(file.text.begin(), file.text.end(), '\n') == 1101);
 
     s.g.sql(
-        "update accounts.audit_log set daemon = 'guest-list', received_at = now() where what = 'many.1100'");
+        "update accounts.audit_log set daemon = 'guest-list', received_at = now() where action = 'many.1100'");
     CHECK(shows(s.support, "what=many").contains("Recorded by guest-list"));
     CHECK_FALSE(shows(s.author, "what=many").contains("Recorded by"));
-    CHECK(s.g.call("GET", "/v1/audit-log?daemon=guest-list").pluck("/rows", "what") ==
+    CHECK(s.g.call("GET", "/v1/audit-log?daemon=guest-list").pluck("/rows", "action") ==
           std::vector<std::string>{"many.1100"});
 
-    auto reply = s.g.call("GET", "/v1/audit-log?what=many&limit=2");
-    CHECK(reply.pluck("/rows", "what") == std::vector<std::string>{"many.1100", "many.1099"});
-    reply = s.g.call("GET", "/v1/audit-log?what=many&limit=2&cursor=" + reply.at("/next_cursor"));
-    CHECK(reply.pluck("/rows", "what") == std::vector<std::string>{"many.1098", "many.1097"});
-    reply = s.g.call("GET", "/v1/audit-log?course=5&what=grant");
+    auto reply = s.g.call("GET", "/v1/audit-log?action=many&limit=2");
+    CHECK(reply.pluck("/rows", "action") == std::vector<std::string>{"many.1100", "many.1099"});
+    reply = s.g.call("GET", "/v1/audit-log?action=many&limit=2&cursor=" + reply.at("/next_cursor"));
+    CHECK(reply.pluck("/rows", "action") == std::vector<std::string>{"many.1098", "many.1097"});
+    reply = s.g.call("GET", "/v1/audit-log?course=5&action=grant");
     CHECK(reply.size("/rows") == 1);
-    CHECK(reply.at("/rows/0/why") == "solved it <on> paper");
+    CHECK(reply.at("/rows/0/reason") == "solved it <on> paper");
     CHECK(reply.at("/rows/0/on_behalf_of") == "olga@example.org");
     CHECK(reply.at("/rows/0/address") == "127.0.0.1");
     CHECK(reply.at("/next_cursor") == "null");

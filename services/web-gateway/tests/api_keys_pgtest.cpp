@@ -69,7 +69,7 @@ TEST_CASE("an API key is created in the profile, shown once, and works until rev
                          "') and expires_at > now() + "
                          "interval '29 days' and expires_at < now() + interval '31 days'") == 1);
     const auto row = c.g.last_audit();
-    CHECK(row.at("/what") == "api_key.create");
+    CHECK(row.at("/action") == "api_key.create");
     CHECK(row.at("/target") == "user/" + c.anna);
     CHECK(row.text.find(key.substr(12)) == std::string::npos);
 
@@ -86,7 +86,7 @@ TEST_CASE("an API key is created in the profile, shown once, and works until rev
 
     const auto id = c.g.query_value("select key_id from accounts.api_keys");
     CHECK(c.b.post("/profile/api-keys/revoke", {{"csrf", c.b.csrf()}, {"key", id}}).status == 303);
-    CHECK(c.g.last_audit().at("/what") == "api_key.revoke");
+    CHECK(c.g.last_audit().at("/action") == "api_key.revoke");
     CHECK(c.g.call("GET", "/v1/me/dashboard", {}, args, false).error_summary() == "401 unauthorized ");
     CHECK(c.b.get("/profile/api-keys?revoked=1").contains("The API key was revoked"));
 }
@@ -202,7 +202,7 @@ TEST_CASE("each operation requires the scope that openapi.yaml names", "[with-al
                     o.call_with_key(students, method, target, method == "GET" ? "" : "{}").error_summary() ==
                     "403 forbidden ");
             // downloads are audited
-            o.g.sql("delete from accounts.audit_log where what like '%.download'");
+            o.g.sql("delete from accounts.audit_log where action like '%.download'");
             CHECK(o.g.database_snapshot() == before);
             ++seen;
         }
@@ -274,7 +274,7 @@ TEST_CASE("an author's key sees and changes the author's course and nobody else'
 
     CHECK(o.call_with_key(key, "PUT", "/v1/courses/6/rules", rule).status == 200);
     const auto row = o.g.last_audit();
-    CHECK(row.at("/who") == "user/" + o.clara);
+    CHECK(row.at("/actor") == "user/" + o.clara);
     CHECK(row.at("/api_key_id") == o.g.query_value("select key_id from accounts.api_keys"));
     const auto asked = o.call_with_key(key, "POST", "/v1/grants",
         R"({"user": "boris@example.net", "course": 6, "lesson": 502, "reason": "was ill"})");
@@ -296,8 +296,8 @@ TEST_CASE("an author's key sees and changes the author's course and nobody else'
           "403 forbidden id");
     CHECK(o.call_with_key(key, "PATCH", path, R"({"first_name": "N", "email": "nina@example.net"})").status ==
           200);
-    const auto log = o.call_with_key(key, "GET", "/v1/audit-log?what=rule");
-    CHECK(log.pluck("/rows", "who") == std::vector<std::string>{"user/" + o.clara});
+    const auto log = o.call_with_key(key, "GET", "/v1/audit-log?action=rule");
+    CHECK(log.pluck("/rows", "actor") == std::vector<std::string>{"user/" + o.clara});
 
     // A role that is taken away is taken from the key at once.
     REQUIRE(o.g.call("DELETE", "/v1/users/" + o.clara + "/roles?role=author&course_id=6").status == 200);

@@ -65,10 +65,10 @@ TEST_CASE("a change in another daemon is audited once, with its original time")
     const auto row = nlohmann::json::parse(database.query_value(
         "select jsonb_agg(to_jsonb(a) - 'id' - 'at' - 'received_at') from accounts.audit_log a"));
     CHECK(row ==
-          nlohmann::json::parse(R"([{"who": "user/00000000-0000-0000-0000-00000000000a", "on_behalf_of": null,
-        "what": "broadcast.send", "target": "course/5/broadcast/7", "course_id": 5, "before": {"price": 3}, "after": null,
-        "why": "it rains", "request_id": "r-1", "address": "203.0.113.7", "api_key_id": null,
-        "through": "telegram-bot", "daemon": "telegram-bot"}])"));
+          nlohmann::json::parse(R"([{"actor": "user/00000000-0000-0000-0000-00000000000a", "on_behalf_of": null,
+        "action": "broadcast.send", "target": "course/5/broadcast/7", "course_id": 5, "before": {"price": 3}, "after": null,
+        "reason": "it rains", "request_id": "r-1", "address": "203.0.113.7", "api_key_id": null,
+        "via_daemon": "telegram-bot", "daemon": "telegram-bot"}])"));
     CHECK(database.query_value("select a.at = (o.body::json->'data'->>'done_at')::timestamptz"
                                " from accounts.audit_log a, telegram.outbox o") == "t");
 }
@@ -81,13 +81,13 @@ TEST_CASE("a daemon can audit only its own subjects, and the row names it by its
     testkit::run(loop, [&] { return pool.start(); });
     const on_audit_entry_created handler{pool};
     events::audit_entry_created e;
-    e.who = "user/00000000-0000-0000-0000-00000000000a";
+    e.actor = "user/00000000-0000-0000-0000-00000000000a";
     e.target = "course/5";
     e.done_at = base::now() + std::chrono::hours(24);
     // The daemon that the row names, or "refused".
     const auto note = [&](const std::optional<std::string>& login, const std::string& source,
                           const std::string& what) {
-        e.what = what;
+        e.action = what;
         events::message_context message;
         message.envelope = events::wrap(source, e);
         message.sender = login;
@@ -113,7 +113,7 @@ TEST_CASE("a daemon can audit only its own subjects, and the row names it by its
     CHECK(note("shared", "guest-list", "role.assign") == "refused");
     CHECK(note(std::nullopt, "guest-list", "guest.invite") == "broker");
     CHECK(note(std::nullopt, "nobody", "guest.invite") == "refused");
-    e.through = "billing";
+    e.via_daemon = "billing";
     CHECK(note("coursegate_guest_list", "guest-list", "guest.invite") == "refused");
     CHECK(database.query_value("select count(*) from accounts.audit_log where at > received_at") == "0");
     testkit::run(loop, [&] { return pool.stop(); });

@@ -424,7 +424,7 @@ TEST_CASE("no route exposes or changes another user's data", "[with-all]")
             CHECK_FALSE(authorization_fixture::leaks_private_data(page));
             // Everybody may download the own part of the log, the own students and the own calendar.
             s.g.sql(
-                "delete from accounts.audit_log where what in ('audit_log.download', 'calendar.download') "
+                "delete from accounts.audit_log where action in ('audit_log.download', 'calendar.download') "
                 "or after->>'table' = 'progress'");
             if (a.object != resource_owner::own)
                 CHECK(s.g.database_snapshot() == before);
@@ -462,7 +462,7 @@ TEST_CASE("requests that were denied to others succeed for an authorized user", 
             continue;
         INFO(route);
         const bool hers = a.object == resource_owner::annas || a.object == resource_owner::own;
-        s.g.sql("delete from accounts.audit_log where what like '%.download'");
+        s.g.sql("delete from accounts.audit_log where action like '%.download'");
         const auto page = send_attempt(hers ? s.b : emil, route, a, hers ? anna_csrf : emil_csrf);
         INFO(page.text.substr(0, 300));
         CHECK(page.status < 400);

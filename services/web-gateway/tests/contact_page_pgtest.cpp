@@ -262,7 +262,7 @@ TEST_CASE("notes are audited, exported, merged and erased", "[contacts][with-all
         CHECK(c.clara.post(path + "/notes", form).status == 303);
     CHECK(
         c.g.count_rows(
-            "accounts.audit_log where what = 'contact_note.add' and course_id = 5 and after::text !~ 'calls'") ==
+            "accounts.audit_log where action = 'contact_note.add' and course_id = 5 and after::text !~ 'calls'") ==
         1);
     CHECK(c.clara.get(path).contains("Prefers &lt;b&gt;calls"));
     CHECK_FALSE((c.felix.get(path).contains("Prefers") || c.felix.get(path).contains("Note added")));
@@ -278,7 +278,7 @@ TEST_CASE("notes are audited, exported, merged and erased", "[contacts][with-all
     CHECK(c.g.database_snapshot() == before);
 
     CHECK(c.clara.post(removal, {{"csrf", c.clara.csrf()}}).status == 303);
-    CHECK(c.g.last_audit().at("/what") == "contact_note.delete");
+    CHECK(c.g.last_audit().at("/action") == "contact_note.delete");
     CHECK(c.g.count_rows("accounts.contact_notes") == 0);
 
     c.add(c.anna, 5,

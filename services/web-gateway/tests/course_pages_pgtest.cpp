@@ -230,7 +230,7 @@ TEST_CASE("an author connects a new course, and each problem has its own message
     CHECK(o.g.count_events("course_connected") == 2); // and the classroom's
     CHECK(o.g.last_event("course_connected").at("/data/course_id") == "7");
     CHECK(
-        o.g.count_rows("accounts.audit_log where target = 'course/7' and who = 'user/" + o.anna + "'") == 1);
+        o.g.count_rows("accounts.audit_log where target = 'course/7' and actor = 'user/" + o.anna + "'") == 1);
     CHECK(o.g.query_value("select kind from catalog.subscriptions where course_id = 7") == "group");
     CHECK(o.g.query_value("select string_agg(a::text, '') from accounts.audit_log a").find("right-secret") ==
           std::string::npos);
@@ -358,7 +358,7 @@ TEST_CASE("a pasted table is shown as a difference and saved as it was shown")
               "select string_agg(lesson_id || '.' || part || boom_media, ' ' order by lesson_id, part) "
               "from catalog.lesson_media where course_id = 5") ==
           "501.1AAAAAAAA 501.2MMMMMMMM 502.1BBBBBBBB 503.1CCCCCCCC");
-    CHECK(o.g.last_audit().at("/who") == "user/" + o.anna);
+    CHECK(o.g.last_audit().at("/actor") == "user/" + o.anna);
     CHECK(o.g.last_event("lesson_media_changed").at("/data/course_id") == "5");
 
     const auto page = o.at.get("/admin/courses/5/media?done=saved");
@@ -572,7 +572,7 @@ TEST_CASE("the impact of a rule is previewed before it is saved")
     const auto saved = o.submit_rule_form("save", "lesson:504", "on_enrollment", "", "a gift");
     CHECK(saved.header("Location") == "/admin/courses/5/rules?done=saved");
     CHECK(o.g.last_event("access_rule_changed").at("/data/course_id") == "5");
-    CHECK(o.g.last_audit().at("/why") == "a gift");
+    CHECK(o.g.last_audit().at("/reason") == "a gift");
     const auto page = o.at.get("/admin/courses/5/rules?done=saved");
     CHECK(page.contains("Rule saved."));
     CHECK(page.contains("for all enrolled students"));
@@ -678,7 +678,7 @@ TEST_CASE("an author finds a student on Stepik by email, and confirms the link")
         {"reason", "found by e-mail"}};
     CHECK(o.at.post(boris + "/account", link).status == 303);
     CHECK(o.g.last_event("account_linked").at("/data/stepik_user_id") == "901");
-    CHECK(o.g.last_audit().at("/why") == "found by e-mail");
+    CHECK(o.g.last_audit().at("/reason") == "found by e-mail");
     CHECK_FALSE(o.at.get(boris).contains("Find on Stepik"));
     o.g.sql("update accounts.users set stepik_user_id = null, email = 'nobody@example.net' where "
             "stepik_user_id = 901");

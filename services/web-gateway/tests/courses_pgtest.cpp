@@ -60,7 +60,7 @@ TEST_CASE("a course is connected with encrypted keys that no response and no tab
     CHECK(decrypt_column(g, "boomstream_api_key_ciphertext", "247644") == "hush-boomstream");
     CHECK(g.database_snapshot().find("hush") == std::string::npos);
     CHECK(g.last_event("course_connected").at("/data") == R"({"course_id":247644,"source":"admin"})");
-    CHECK(g.last_audit().at("/what") == "course.connect");
+    CHECK(g.last_audit().at("/action") == "course.connect");
     CHECK(g.last_audit().at("/target") == "course/247644");
     CHECK(g.count_rows("catalog.v_subscriptions where subscription_code = 'SBXGROUP' and kind is null") == 1);
 
@@ -106,7 +106,7 @@ TEST_CASE("a course is connected with encrypted keys that no response and no tab
     {
         CHECK(g.call("PUT", "/v1/courses/247644", R"({"title": "Другой"})").at("/title") == "Другой");
         CHECK(g.count_events("course_connected") == 1);
-        CHECK(g.last_audit().at("/what") == "course.change");
+        CHECK(g.last_audit().at("/action") == "course.change");
     }
 }
 
@@ -155,7 +155,7 @@ TEST_CASE("the course in the environment is connected at startup and takes prece
     CHECK(g.query_value("select source from catalog.v_courses where course_id = 7") == "environment");
     CHECK(decrypt_column(g, "stepik_client_secret_ciphertext", "7") == "env-secret");
     CHECK(g.last_event("course_connected").at("/data/source") == "environment");
-    CHECK(g.last_audit().at("/who") == "environment");
+    CHECK(g.last_audit().at("/actor") == "environment");
 
     SECTION("a restart with the same settings changes nothing")
     {

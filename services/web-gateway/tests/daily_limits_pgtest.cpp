@@ -16,7 +16,7 @@ namespace {
 
 void add_audit_rows(classroom& c, const std::string& what, const std::string& target, int count)
 {
-    c.g.sql("insert into accounts.audit_log (request_id, who, what, target) select '', 'user/" + c.anna +
+    c.g.sql("insert into accounts.audit_log (request_id, actor, action, target) select '', 'user/" + c.anna +
             "', '" + what + "', " + target + " from generate_series(1, " + std::to_string(count) + ") n");
 }
 

@@ -361,8 +361,8 @@ TEST_CASE("a student refreshes progress, and sees a time estimate and the result
     CHECK(event.at("/data/stepik_user_id") == "900");
     CHECK(event.at("/data/requested_by") == "user/" + c.anna);
     const auto row = c.g.last_audit();
-    CHECK(row.at("/what") == "sync.request");
-    CHECK(row.at("/who") == "user/" + c.anna);
+    CHECK(row.at("/action") == "sync.request");
+    CHECK(row.at("/actor") == "user/" + c.anna);
 
     const auto waiting = c.dashboard();
     CHECK(waiting.contains("Refreshing your progress. About 2 seconds left."));

@@ -34,7 +34,7 @@ TEST_CASE("a dry run returns the audit rows of a write and changes nothing")
         CHECK(g.database_snapshot() == before);
         const auto done = g.call(method, target, "{" + body + R"(, "dry_run": false})");
         CHECK(done.status < 300);
-        CHECK(g.last_audit().at("/what") == tried.pluck("/changes", "what").back());
+        CHECK(g.last_audit().at("/action") == tried.pluck("/changes", "action").back());
     }
     CHECK(g.call("POST", "/v1/users", R"({"email": "vera@example.org", "dry_run": true})").error_summary() ==
           "409 duplicate email");
@@ -61,8 +61,8 @@ TEST_CASE("an operator views and erases a user's data")
     CHECK(g.call("DELETE", path, R"({"dry_run": false})").error_summary() == "400 missing_field reason");
     CHECK(g.call("DELETE", path, R"({"reason": "asked for it"})").status == 200);
     CHECK(g.count_rows("accounts.users where email = 'anna@example.org' or stepik_user_id = 900") == 0);
-    CHECK(g.last_audit().at("/what") == "user.delete");
-    CHECK(g.last_audit().at("/why") == "asked for it");
+    CHECK(g.last_audit().at("/action") == "user.delete");
+    CHECK(g.last_audit().at("/reason") == "asked for it");
     CHECK(g.count_events("account_linked") == 2);
     CHECK(g.call("DELETE", path, R"({"reason": "asked for it"})").error_summary() == "404 user_not_found id");
 }

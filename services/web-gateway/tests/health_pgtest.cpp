@@ -121,8 +121,8 @@ TEST_CASE("operators pause Boomstream updates, and everybody sees when, by whom 
     };
     CHECK(c.b.post("/admin/problems/writes", form("pause")).header("Location") ==
           "/admin/problems?done=writes");
-    CHECK(c.g.last_audit().at("/what") == "boomstream.pause");
-    CHECK(c.g.last_audit().at("/why") == "they move");
+    CHECK(c.g.last_audit().at("/action") == "boomstream.pause");
+    CHECK(c.g.last_audit().at("/reason") == "they move");
     const auto page = c.b.get("/admin/problems");
     CHECK(page.contains("paused by anna@example.org ("));
     CHECK(page.contains("): they move"));
@@ -130,7 +130,7 @@ TEST_CASE("operators pause Boomstream updates, and everybody sees when, by whom 
     const auto now = c.call_with_key(key, "PUT", "/v1/boomstream/writes", pause); // idempotent
     CHECK(now.at("/by") == "anna@example.org");
     CHECK(now.at("/waiting/to_open") == "3");
-    CHECK(c.g.count_rows("accounts.audit_log where what = 'boomstream.pause'") == 1);
+    CHECK(c.g.count_rows("accounts.audit_log where action = 'boomstream.pause'") == 1);
     // For the student it is a wait, no failure.
     const auto lesson = c.b.get("/lessons/502?course=5");
     CHECK(lesson.contains("unlocking"));
@@ -217,7 +217,7 @@ TEST_CASE("authorized staff retry all grants of a cause, with a reason")
     const auto event = c.g.last_event("grant_requested");
     CHECK(event.at("/data/lesson_id") == "504");
     CHECK(event.at("/data/actor") == "user/" + c.anna);
-    CHECK(c.g.last_audit().at("/why") == "the account is there now");
+    CHECK(c.g.last_audit().at("/reason") == "the account is there now");
 
     const auto audit = c.b.post("/admin/problems/audits",
         {{"csrf", csrf}, {"course", "5"}, {"what", "look"}, {"reason", "to be sure"}});

@@ -75,8 +75,8 @@ TEST_CASE("linking Stepik needs both accounts, enables sign-in with it, and publ
     CHECK(w.g.query_value("select stepik_user_id from accounts.users") == "777");
     CHECK(w.g.count_events("account_linked") == events + 1);
     CHECK(w.g.last_event("account_linked").at("/data/stepik_user_id") == "777");
-    CHECK(w.g.last_audit().at("/what") == "identity.link");
-    CHECK(w.g.last_audit().at("/who") == "user/" + id);
+    CHECK(w.g.last_audit().at("/action") == "identity.link");
+    CHECK(w.g.last_audit().at("/actor") == "user/" + id);
     CHECK(w.g.last_audit().at("/after/subject") == "777");
     // Once more changes nothing.
     CHECK(w.link("stepik", b, "777").status == 303);
@@ -91,7 +91,7 @@ TEST_CASE("linking Stepik needs both accounts, enables sign-in with it, and publ
     w.g.sql("insert into accounts.password_hashes (user_id, hash) values ('" + id + "', 'x')");
     CHECK(w.unlink("stepik", b).status == 303);
     CHECK(w.g.count_events("account_linked") == events + 2);
-    CHECK(w.g.last_audit().at("/what") == "identity.unlink");
+    CHECK(w.g.last_audit().at("/action") == "identity.unlink");
     CHECK(w.g.last_audit().at("/before/subject") == "777");
     CHECK(w.g.last_audit().at("/after/sessions_ended") == "1");
     CHECK_FALSE(phone.is_signed_in()); // the session began with the removed method
@@ -237,7 +237,7 @@ TEST_CASE("Google signs in a linked user, guides a user with a known email, and 
               "select email || ' ' || first_name || ' ' || last_name || ' ' || google_sub || ' ' || locale"
               " from accounts.users where google_sub is not null") ==
           "vera@example.org Vera Petrova g-vera en");
-    CHECK(w.g.count_rows("accounts.audit_log where who = 'sign-in/google' and what in ('user.create', "
+    CHECK(w.g.count_rows("accounts.audit_log where who = 'sign-in/google' and action in ('user.create', "
                          "'identity.link')") == 2);
     const auto last = w.unlink("google", b);
     CHECK(last.status == 409);

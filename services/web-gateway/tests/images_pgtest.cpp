@@ -163,7 +163,7 @@ TEST_CASE("every page has the school's name, logo and color, with readable contr
     CHECK(refused.status == 422);
     CHECK(refused.contains("SVG files are not supported"));
     CHECK(send("#ffd166", red_square()).status == 303);
-    CHECK(c.g.last_audit().at("/what") == "school.change");
+    CHECK(c.g.last_audit().at("/action") == "school.change");
 
     const auto page = c.b.get("/dashboard");
     CHECK(page.contains("Школа Анны"));

@@ -94,7 +94,7 @@ TEST_CASE("an upload previews the outcome of each row and creates no accounts")
     const auto path = o.preview(mixed_csv);
     CHECK(o.count_users() == users);
     CHECK(o.g.count_rows(
-              "accounts.audit_log where what = 'import.upload' and who = 'user/" + o.clara + "'") == 1);
+              "accounts.audit_log where action = 'import.upload' and actor = 'user/" + o.clara + "'") == 1);
     const auto page = o.author.get(path);
     CHECK(page.contains("group 7.csv"));
     CHECK(page.contains("No students have been imported yet."));
@@ -128,7 +128,7 @@ TEST_CASE("an import reveals nothing about other users' codes, and is audited")
     for (int i = 0; i < 7; ++i)
         o.preview("email\nx" + std::to_string(i) + "@example.org\n");
     CHECK(o.g.count_rows("accounts.imports") == max_import_previews);
-    CHECK(o.g.count_rows("accounts.audit_log where what = 'import.upload'") == 8);
+    CHECK(o.g.count_rows("accounts.audit_log where action = 'import.upload'") == 8);
 }
 
 TEST_CASE("an import brings phone numbers along, and leaves out one that an earlier row has")
@@ -169,7 +169,7 @@ TEST_CASE("a started import creates new students once and reports the other rows
     const auto path = o.preview(mixed_csv);
     CHECK(o.start_import(path).status == 303);
     CHECK(o.start_import(path).status == 303); // pressed twice
-    CHECK(o.g.count_rows("accounts.audit_log where what = 'import.start' and who = 'user/" + o.clara + "'") ==
+    CHECK(o.g.count_rows("accounts.audit_log where action = 'import.start' and actor = 'user/" + o.clara + "'") ==
           1);
     const auto going = o.author.get(path);
     CHECK(going.contains("<progress"));
@@ -183,8 +183,8 @@ TEST_CASE("a started import creates new students once and reports the other rows
               "accounts.users where email = 'new1@example.org' and first_name = 'Nina' and stepik_user_id = "
               "901 and locale = 'en' and created_by = 'user/" +
               o.clara + "'") == 1);
-    CHECK(o.g.count_rows("accounts.audit_log where what = 'user.create' and who = 'user/" + o.clara +
-                         "' and why = 'import of group 7.csv' and address = '127.0.0.1'") == 2);
+    CHECK(o.g.count_rows("accounts.audit_log where action = 'user.create' and actor = 'user/" + o.clara +
+                         "' and reason = 'import of group 7.csv' and address = '127.0.0.1'") == 2);
     CHECK(o.g.query_value("select first_name from accounts.users where lower(email) = 'anna@example.org'") ==
           "Anna");
     browser nina(o.g);
@@ -210,8 +210,8 @@ TEST_CASE("a started import creates new students once and reports the other rows
     const auto code = line.substr(line.find("\r\n") - 11, 11); // 123-456-789
     browser fourth(o.g);
     CHECK(fourth.sign_in("new4@example.org", code).status == 303);
-    CHECK(o.g.last_audit().at("/what") == "session.start");
-    CHECK(o.g.count_rows("accounts.audit_log where what = 'import.download'") == 1);
+    CHECK(o.g.last_audit().at("/action") == "session.start");
+    CHECK(o.g.count_rows("accounts.audit_log where action = 'import.download'") == 1);
 }
 
 TEST_CASE("invitations are sent once, within the daily limit, and not to people who have blocked the sender",
@@ -304,7 +304,7 @@ TEST_CASE("an API client uploads an import, previews its rows and starts it")
           std::vector<std::string>{"done"});
     const auto codes = o.call_with_key(key, "POST", path + "/codes");
     CHECK(codes.pluck("/codes", "email") == std::vector<std::string>{"new4@example.org"});
-    CHECK(o.g.last_audit().at("/what") == "import.download");
+    CHECK(o.g.last_audit().at("/action") == "import.download");
     browser fourth(o.g);
     CHECK(fourth.sign_in("new4@example.org", codes.at("/codes/0/boom_code")).status == 303);
 
@@ -391,7 +391,7 @@ TEST_CASE("two gateways at one import share it")
     };
     o.g.run(both);
     CHECK(o.count_users() == users + 60);
-    CHECK(o.g.count_rows("accounts.audit_log where what = 'user.create' and why like 'import%'") == 60);
+    CHECK(o.g.count_rows("accounts.audit_log where action = 'user.create' and reason like 'import%'") == 60);
     CHECK(o.author.get(path).contains("Done."));
 }
 
@@ -446,7 +446,7 @@ TEST_CASE("a second import fills empty fields of the author's accounts and overw
     CHECK(o.g.query_value("select last_name from accounts.users where email = 'anna@example.org'")
             .empty()); // not Clara's
     CHECK(o.author.get(path).contains("Linked: 1 of 2."));
-    CHECK(o.g.last_audit().at("/what") == "user.change");
+    CHECK(o.g.last_audit().at("/action") == "user.change");
 }
 
 TEST_CASE("an import shows the Stepik search result for each unlinked student")

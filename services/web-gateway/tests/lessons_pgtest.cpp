@@ -133,8 +133,8 @@ TEST_CASE("a video is played through a link that works once and is kept nowhere"
     classroom c;
     c.sign_in();
     const auto link = click_watch(c.b);
-    CHECK(c.g.last_audit().at("/what") == "video.watch");
-    CHECK(c.g.last_audit().at("/who") == "user/" + c.anna);
+    CHECK(c.g.last_audit().at("/action") == "video.watch");
+    CHECK(c.g.last_audit().at("/actor") == "user/" + c.anna);
     CHECK(c.g.database_snapshot().find(link.substr(6)) == std::string::npos);
     CHECK_FALSE(c.b.get("/lessons/501").contains("123456789"));
 

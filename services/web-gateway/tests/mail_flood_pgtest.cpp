@@ -116,7 +116,7 @@ TEST_CASE("aliases share the write quota, unless only an author has entered the 
     running_gateway g;
     const auto anna = "user/" + g.add_user("anna@example.org");
     const auto alias = g.add_user("anna+1@example.org");
-    g.sql("insert into accounts.audit_log (request_id, who, what, target) values ('', 'user/" + alias +
+    g.sql("insert into accounts.audit_log (request_id, actor, action, target) values ('', 'user/" + alias +
           "', 'x', 'x')");
     db::session session(g.settings());
     const auto usage = [&](db::transaction& tx) { return daily_audit_usage(tx, anna); };

@@ -112,7 +112,7 @@ TEST_CASE("locking all lessons shows a preview, confirms once, is one entry, and
     CHECK(c.clara.post(c.student_path("/lessons"), sure).status == 303);
     CHECK(c.clara.post(c.student_path("/lessons"), sure).status == 303); // a double click
     CHECK(c.g.count_events("grant_revoke_requested") == 4);
-    CHECK(c.g.count_rows("accounts.audit_log where what like 'grant.%'") == 1);
+    CHECK(c.g.count_rows("accounts.audit_log where action like 'grant.%'") == 1);
     const auto page = c.clara.get(c.student_path("?done=1"));
     CHECK(page.contains("4 lessons were locked manually for anna@example.org, just now."));
     CHECK(page.contains("Access revoked manually: 4 lessons"));
@@ -128,7 +128,7 @@ TEST_CASE("locking all lessons shows a preview, confirms once, is one entry, and
 
     // By a program; and too late.
     const auto key = c.create_api_key(c.claras_id, {"grants"});
-    const auto params = R"({"course": 5, "what": "open", "all": true, "reason": "a gift"})";
+    const auto params = R"({"course": 5, "action": "open", "all": true, "reason": "a gift"})";
     const auto made = c.call_with_key(key, "POST", "/v1/users/" + c.anna + "/lessons", params);
     CHECK(c.call_with_key(key, "POST", made.at("/undo")).at("/lessons") == "4");
     CHECK(c.call_with_key(key, "POST", made.at("/undo")).error_summary() == "404 not_found id");
@@ -152,7 +152,7 @@ TEST_CASE("the results of a bulk revocation do not flood the timeline")
       select gen_random_uuid(), '{}', 'grant_issued', 5, 501, user_id, now() - interval '1 day'
       from accounts.requests limit 1)");
     const auto timeline = c.g.call("GET", "/v1/users/" + c.anna + "/timeline");
-    const auto all = timeline.pluck("/timeline", "what");
+    const auto all = timeline.pluck("/timeline", "action");
     CHECK(std::count(all.begin(), all.end(), "grant.revoke") == 1);
     CHECK(std::count(all.begin(), all.end(), "grant_revoked") == 0);
     CHECK(std::count(all.begin(), all.end(), "grant_revoke_requested") == 0);

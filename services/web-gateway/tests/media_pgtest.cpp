@@ -57,7 +57,7 @@ TEST_CASE("videos are attached, swapped and removed, and each change is publishe
     REQUIRE(reply.size("/subscriptions") == 1);
     CHECK(reply.at("/subscriptions/0/kind") == "null"); // until Boomstream reports it
     CHECK(g.last_event("lesson_media_changed").at("/data") == R"({"course_id":5,"lesson_ids":[501]})");
-    CHECK(g.last_audit().at("/what") == "media.change");
+    CHECK(g.last_audit().at("/action") == "media.change");
     CHECK(g.last_audit().at("/target") == "course/5/lesson/501");
     CHECK(g.query_value(R"(
     select string_agg(boom_media || ':' || coalesce(subscription_code, '-') || ':' || title,
@@ -240,9 +240,9 @@ TEST_CASE("a subscription's kind is set, and a single one holds many lessons")
     CHECK(single.status == 200);
     CHECK(single.at("/lessons") == "[501]");
     CHECK(g.count_events("lesson_media_changed") == events + 1);
-    CHECK(g.last_audit().at("/what") == "subscription.set");
+    CHECK(g.last_audit().at("/action") == "subscription.set");
     CHECK(g.last_audit().at("/after/kind") == "single");
-    CHECK(g.last_audit().at("/why") == "bought one");
+    CHECK(g.last_audit().at("/reason") == "bought one");
     CHECK(g.query_value("select kind from catalog.v_subscriptions where subscription_code = 'SBX1'") ==
           "single");
 
@@ -277,9 +277,9 @@ TEST_CASE("rules are set, changed and removed for the course, a module and a les
     CHECK(put(R"({"scope": "module", "scope_id": 51, "rule": "after_days", "days": 7})").at("/days") == "7");
     CHECK(put(R"({"scope": "lesson", "scope_id": 503, "rule": "manual", "reason": "live only"})").status ==
           200);
-    CHECK(g.last_audit().at("/what") == "rule.set");
+    CHECK(g.last_audit().at("/action") == "rule.set");
     CHECK(g.last_audit().at("/target") == "course/5/rule/lesson/503");
-    CHECK(g.last_audit().at("/why") == "live only");
+    CHECK(g.last_audit().at("/reason") == "live only");
     CHECK(g.query_value(R"(
     select string_agg(scope || ' ' || scope_id || ' ' || rule || ' ' || coalesce(days::text, '-'), ', '
       order by scope) from catalog.v_access_rules)") ==
@@ -332,7 +332,7 @@ TEST_CASE("rules are set, changed and removed for the course, a module and a les
               204); // in the body, too
         CHECK(g.query_value("select string_agg(scope, ' ') from catalog.v_access_rules") == "module");
         CHECK(g.count_events("access_rule_changed") == 5);
-        CHECK(g.last_audit().at("/what") == "rule.remove");
+        CHECK(g.last_audit().at("/action") == "rule.remove");
         CHECK(g.last_audit().at("/before/rule") == "on_pass");
     }
 }

@@ -46,8 +46,8 @@ TEST_CASE("authors and support restore access for their own students, who are no
     auto felix = s.signed_in_browser("felix@example.net", "666666666");
     CHECK(clara.get("/admin/students/" + s.anna).contains("Restore access"));
     const auto path = extract_sign_in_link(merge_fixture::restore_access(clara, s.anna));
-    CHECK(s.g.last_audit().at("/what") == "sign_in_link.create");
-    CHECK(s.g.last_audit().at("/who") == "user/" + s.clara);
+    CHECK(s.g.last_audit().at("/action") == "sign_in_link.create");
+    CHECK(s.g.last_audit().at("/actor") == "user/" + s.clara);
     CHECK(s.g.last_event("sign_in_link_issued").at("/data/user_id") == s.anna);
     CHECK(s.g.query_value("select kind || ' ' || email from accounts.mail_queue") ==
           "restore_access anna@example.org");
@@ -163,7 +163,7 @@ TEST_CASE("two accounts are merged after a preview, and no unlocked lesson is lo
     CHECK(asked("grant", id) == "501 502");
     CHECK(asked("revoke", id) == "504");
     CHECK(asked("revoke", s.anna) == "501 502");
-    CHECK(s.g.count_rows("accounts.audit_log where what = 'user.merge'") == 2);
+    CHECK(s.g.count_rows("accounts.audit_log where action = 'user.merge'") == 2);
     CHECK(s.g.query_value(
               "select merged_into from accounts.v_merged_accounts where user_id = '" + s.anna + "'") == id);
     CHECK(

@@ -135,11 +135,11 @@ TEST_CASE("the audit row says who, for whom, what, on what, why and in which req
                 {"traceparent", "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01"}});
     REQUIRE(reply.status == 200);
     const auto row = g.last_audit();
-    CHECK(row.at("/who") == "admin-token");
+    CHECK(row.at("/actor") == "admin-token");
     CHECK(row.at("/on_behalf_of") == "olga@example.org");
-    CHECK(row.at("/what") == "user.change");
+    CHECK(row.at("/action") == "user.change");
     CHECK(row.at("/target") == "user/" + id);
-    CHECK(row.at("/why") == "she asked for it");
+    CHECK(row.at("/reason") == "she asked for it");
     CHECK(row.at("/request_id") == "req-42");
     CHECK(row.at("/before/first_name") == "");
     CHECK(row.at("/after/first_name") == "Анна");

@@ -175,7 +175,7 @@ TEST_CASE("initData signs in, works again during its session, and never afterwar
     CHECK(response.at("/start") == "/lessons/501");
     const auto token = response.at("/token");
     CHECK(c.get(token, "/app/parts/dashboard").contains("data-lesson=\"5-501\""));
-    CHECK(c.g.last_audit().at("/what") == "session.start");
+    CHECK(c.g.last_audit().at("/action") == "session.start");
     CHECK(c.g.last_audit().at("/after/signed_in_by") == "mini_app");
     CHECK(c.g.database_snapshot().find(token) == std::string::npos);
     CHECK(c.g.query_value(
@@ -228,7 +228,7 @@ TEST_CASE("one launch that comes several times at once begins one session")
     const auto statuses = c.telegram.post_concurrently("/app/session", {{"init_data", make_init_data()}}, 6);
     CHECK(statuses == std::vector<int>(6, 200));
     CHECK(count_sessions(c) == 1);
-    CHECK(c.g.count_rows("accounts.audit_log where what = 'session.start'") == 1);
+    CHECK(c.g.count_rows("accounts.audit_log where action = 'session.start'") == 1);
 }
 
 TEST_CASE("initData that Telegram has not signed cannot sign in an existing user")
@@ -382,7 +382,7 @@ TEST_CASE("the Mini App shows the student's pages, and its forms do what the sit
 
     CHECK(c.post(token, "/app/dashboard/check", {{"csrf", ""}, {"course", "5"}}).status == 204);
     CHECK(c.g.count_events("sync_requested") == 1);
-    CHECK(c.g.last_audit().at("/who") == "user/" + c.anna);
+    CHECK(c.g.last_audit().at("/actor") == "user/" + c.anna);
 
     CHECK(c.get(token, "/app/parts/profile")
             .contains("<option value=\"en\" lang=\"en\" selected>English</option>"));
@@ -419,7 +419,7 @@ TEST_CASE("a video is played in the Mini App by a link that works once, without 
     };
     const auto frame = ask();
     REQUIRE(frame.starts_with("/app/play/"));
-    CHECK(c.g.last_audit().at("/what") == "video.watch");
+    CHECK(c.g.last_audit().at("/action") == "video.watch");
     CHECK(c.g.database_snapshot().find(frame.substr(10)) == std::string::npos);
 
     // The site's address is for the site's sessions.

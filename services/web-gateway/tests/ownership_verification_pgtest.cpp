@@ -513,10 +513,10 @@ TEST_CASE("an owner can sign in whether the address is only unverified, verified
         const auto id = ids[k.name] = s.create_student_as("bob", k.name + "@example.org");
         s.g.sql("update accounts.users set updated_at = now()" + k.columns + " where id = '" + id + "'");
     }
-    s.g.sql("insert into accounts.audit_log (who, target, request_id, what, after)"
+    s.g.sql("insert into accounts.audit_log (actor, target, request_id, action, after)"
             R"( select 'user/' || id, 'user/' || id, 'x', 'session.start', '{"signed_in_by": "code"}')"
             " from accounts.users where email = 'shared@example.org'");
-    s.g.sql("insert into accounts.audit_log (who, target, request_id, what)"
+    s.g.sql("insert into accounts.audit_log (actor, target, request_id, action)"
             " select 'user/' || id, 'user/' || id, 'x', 'identity.link'"
             " from accounts.users where email in ('google@example.org', 'phone@example.org')");
     s.g.sql("insert into fixture.v_enrollments (course_id, stepik_user_id) values (5, 905), (6, 905);"

@@ -141,7 +141,7 @@ TEST_CASE("a password is set by the link in an email, and signs in")
     CHECK(m.b.get("/dashboard").status == 302); // signed out everywhere else
     CHECK(m.g.query_value("select count(*) from accounts.users") == users);
     CHECK(m.g.count_rows(
-              "accounts.audit_log where what = 'password.set' and target = 'user/" + m.anna + "'") == 1);
+              "accounts.audit_log where action = 'password.set' and target = 'user/" + m.anna + "'") == 1);
     CHECK(m.g.query_value("select hash from accounts.password_hashes")
             .starts_with("$argon2id$v=19$m=32768,t=3,p=1$"));
     browser late(m.g);
@@ -162,7 +162,7 @@ TEST_CASE("a password is set by the link in an email, and signs in")
     REQUIRE(passwords_fixture::submit_password(b, m.reset_link(b), "another long password").status == 303);
     CHECK(other.get("/profile").status == 302);
     CHECK(m.g.count_rows("accounts.sign_in_links") == 0);
-    CHECK(m.g.count_rows("accounts.audit_log where what = 'password.change'") == 1);
+    CHECK(m.g.count_rows("accounts.audit_log where action = 'password.change'") == 1);
     CHECK(passwords_fixture::sign_in_by_password(other, "anna@example.org", "correct horse battery").status ==
           422);
     CHECK(passwords_fixture::sign_in_by_password(other, "anna@example.org", "another long password").status ==
@@ -438,7 +438,7 @@ TEST_CASE("an email change requires verification, and the old address is notifie
     CHECK(m.b.get("/profile").contains("anna@example.net"));
     CHECK(m.g.count_events("account_linked") == events + 1);
     CHECK(m.g.last_event("account_linked").at("/data/stepik_user_id") == "900");
-    CHECK(m.g.last_audit().at("/what") == "user.change");
+    CHECK(m.g.last_audit().at("/action") == "user.change");
     CHECK(m.g.last_audit().at("/before/email") == "anna@example.org");
     const auto notification = m.g.take_email();
     REQUIRE(notification);

@@ -21,8 +21,8 @@ TEST_CASE("users edit their name, language and time zone")
               "select first_name || last_name || locale || time_zone from accounts.users where id = '" +
               c.anna + "'") == "ГаннаK.ukEurope/Kyiv");
     const auto row = c.g.last_audit();
-    CHECK(row.at("/what") == "user.change");
-    CHECK(row.at("/who") == "user/" + c.anna);
+    CHECK(row.at("/action") == "user.change");
+    CHECK(row.at("/actor") == "user/" + c.anna);
     CHECK(row.at("/before/first_name") == "Anna");
     CHECK(c.b.get("/profile?saved=1").contains("Збережено."));
 
@@ -61,7 +61,7 @@ TEST_CASE("users edit their notification settings, and other slices read them")
         {"quiet_to", "07:30"}};
     CHECK(c.b.post("/profile/notifications", quiet).status == 303);
     CHECK(published() == "f t 22:00:00 07:30:00 UTC");
-    CHECK(c.g.last_audit().at("/what") == "user.notifications");
+    CHECK(c.g.last_audit().at("/action") == "user.notifications");
     CHECK(c.g.last_audit().at("/after/quiet") == "22:00-07:30");
     const auto page = c.b.get("/profile");
     CHECK(page.contains("name=\"by_email\" checked"));
@@ -128,7 +128,7 @@ TEST_CASE("the data export has all personal data and no secrets")
     CHECK(all.size("/requests") == 1);
     CHECK(all.at("/notifications/muted_topics") == "[]");
     CHECK(all.at("/notifications/by_email") == "true");
-    CHECK(all.pluck("/audit", "what") ==
+    CHECK(all.pluck("/audit", "action") ==
           std::vector<std::string>{"user.create", "session.start", "role.assign", "grant.grant"});
     CHECK(all.pluck("/audit", "by_yourself") == std::vector<std::string>{"false", "true", "false", "false"});
     CHECK_FALSE(file.contains("123456789"));
@@ -166,7 +166,7 @@ TEST_CASE("the profile API offers the same actions as the profile pages", "[with
     CHECK(changed.at("/notifications/by_email") == "true");
     CHECK(changed.at("/notifications/quiet_from") == "22:00");
     CHECK(c.g.count_rows(
-              "accounts.audit_log where what in ('user.change', 'user.notifications') and api_key_id ="
+              "accounts.audit_log where action in ('user.change', 'user.notifications') and api_key_id ="
               " (select key_id from accounts.api_keys)") == 2);
     // The page shows current zone names, and city names for major cities.
     for (const auto& [zone, shown] : fields{{"Europe/Kiev", "Kyiv"}, {"Europe/Amsterdam", "Europe/Amsterdam"},
@@ -251,7 +251,7 @@ TEST_CASE("deleting an account erases all personal data", "[with-webhook-sender]
     REQUIRE(c.g.call("PUT", "/v1/users/" + other + "/roles", R"({"role": "admin"})").status == 200);
 
     // For an account created by Google sign-in, the IP address is erased too.
-    c.g.sql("update accounts.audit_log set who = 'sign-in/google', address = '192.0.2.7' where what = "
+    c.g.sql("update accounts.audit_log set actor = 'sign-in/google', address = '192.0.2.7' where action = "
             "'user.create'");
     const auto done = c.b.post("/profile/delete", {{"csrf", csrf}, {"email", "Anna@Example.org "}});
     CHECK(done.status == 200);
@@ -275,17 +275,17 @@ TEST_CASE("deleting an account erases all personal data", "[with-webhook-sender]
     CHECK(c.g.count_rows("accounts.v_notification_settings where user_id = '" + c.anna + "'") == 0);
     const auto log =
         c.g.query_value("select string_agg(a::text, ' ') from accounts.audit_log a where target = 'user/" +
-                        c.anna + "' OR who = 'user/" + c.anna + "'");
+                        c.anna + "' OR actor = 'user/" + c.anna + "'");
     for (const auto* personal : {"anna@", "Anna"})
         CHECK_FALSE(has(log, personal));
     CHECK(
-        c.g.count_rows("accounts.audit_log where address is not null and who = 'user/" + c.anna + "'") == 0);
+        c.g.count_rows("accounts.audit_log where address is not null and actor = 'user/" + c.anna + "'") == 0);
     CHECK(c.g.count_rows(
               "accounts.audit_log where address = '192.0.2.7' and target = 'user/" + c.anna + "'") == 0);
     const auto row = c.g.last_audit();
-    CHECK(row.at("/what") == "user.delete");
-    CHECK(row.at("/who") == "user/" + c.anna);
-    CHECK(row.at("/why") == "The account was deleted by its owner.");
+    CHECK(row.at("/action") == "user.delete");
+    CHECK(row.at("/actor") == "user/" + c.anna);
+    CHECK(row.at("/reason") == "The account was deleted by its owner.");
     CHECK(row.at("/after/lessons_closed") == "2");
 
     // Revocation is requested for unlocked lessons, and the Stepik account is unlinked.

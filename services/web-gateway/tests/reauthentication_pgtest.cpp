@@ -179,7 +179,7 @@ TEST_CASE("signing out everywhere lists other credentials and revokes the unsele
         " telegram_id = 77, telegram_verified_at = now() where id = '" +
         c.anna +
         "';"
-        "insert into accounts.audit_log (request_id, who, what, target, after) values ('x', 'x', 'identity.link', 'user/" +
+        "insert into accounts.audit_log (request_id, actor, action, target, after) values ('x', 'x', 'identity.link', 'user/" +
         c.anna + "', '{\"method\": \"telegram\"}')");
     const auto page = c.b.get("/profile/sessions/end-all");
     CHECK(page.contains("name=\"keep-google\" checked"));

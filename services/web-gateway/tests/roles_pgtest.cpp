@@ -18,10 +18,10 @@ TEST_CASE("assigning and removing a role are idempotent and audited")
     CHECK(reply.at("/user_id") == id);
     CHECK(reply.at("/roles") == R"([{"course_id":null,"role":"support"}])");
     auto row = g.last_audit();
-    CHECK(row.at("/what") == "role.assign");
+    CHECK(row.at("/action") == "role.assign");
     CHECK(row.at("/target") == "user/" + id);
     CHECK(row.at("/after") == R"({"role":"support"})");
-    CHECK(row.at("/why") == "she answers the mail");
+    CHECK(row.at("/reason") == "she answers the mail");
     CHECK(row.at("/address") == "127.0.0.1");
 
     const auto before = g.database_snapshot();
@@ -33,7 +33,7 @@ TEST_CASE("assigning and removing a role are idempotent and audited")
     CHECK(reply.status == 200);
     CHECK(reply.pluck("/roles", "role") == std::vector<std::string>{"admin"});
     row = g.last_audit();
-    CHECK(row.at("/what") == "role.remove");
+    CHECK(row.at("/action") == "role.remove");
     CHECK(row.at("/before") == R"({"role":"support"})");
 
     const auto after = g.database_snapshot();
@@ -80,7 +80,7 @@ TEST_CASE("concurrent assignments of the same role store it once")
         g.call_concurrently(std::vector<std::string>(4, "PUT " + path), R"({"role": "ops"})"))
         CHECK(r.status == 200);
     CHECK(g.count_rows("accounts.user_roles") == 1);
-    CHECK(g.count_rows("accounts.audit_log where what = 'role.assign'") == 1);
+    CHECK(g.count_rows("accounts.audit_log where action = 'role.assign'") == 1);
 }
 
 TEST_CASE("the admin area is for people with a role, and everybody sees their own courses only")

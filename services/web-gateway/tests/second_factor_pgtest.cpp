@@ -207,7 +207,7 @@ TEST_CASE("a second factor is disabled by its owner, and reset by an operator")
     CHECK(o.g.count_rows("accounts.recovery_codes") == 0);
     CHECK(
         o.g.count_rows(
-            "accounts.audit_log where what = 'second_factor.reset' and why = 'the phone fell into a lake'") ==
+            "accounts.audit_log where action = 'second_factor.reset' and reason = 'the phone fell into a lake'") ==
         1);
     CHECK(o.signed_in_browser("anna@example.org").get("/dashboard").status == 200);
 }

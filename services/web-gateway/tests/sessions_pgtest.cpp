@@ -121,8 +121,8 @@ TEST_CASE("signing out ends this session and no other")
     phone.cookies["__Host-session"] = token;
     CHECK_FALSE(phone.is_signed_in());
     CHECK(desk.is_signed_in());
-    CHECK(g.last_audit().at("/what") == "session.end");
-    CHECK(g.last_audit().at("/who") == "user/" + id);
+    CHECK(g.last_audit().at("/action") == "session.end");
+    CHECK(g.last_audit().at("/actor") == "user/" + id);
     // Again, now signed out.
     CHECK(phone.post("/logout", {{"csrf", "x"}}).header("Location") == "/login");
 }
@@ -156,7 +156,7 @@ TEST_CASE("users can end one or all of their own sessions, and no others")
     CHECK_FALSE(phone.is_signed_in());
     CHECK(desk.is_signed_in());
     CHECK(other.is_signed_in());
-    CHECK(g.last_audit().at("/what") == "session.end");
+    CHECK(g.last_audit().at("/action") == "session.end");
     CHECK(g.last_audit().at("/before/session_id") == phones);
 
     phone.sign_in("anna@example.org", "123456789");
@@ -165,7 +165,7 @@ TEST_CASE("users can end one or all of their own sessions, and no others")
     CHECK(desk.token().empty());
     CHECK_FALSE(phone.is_signed_in());
     CHECK(other.is_signed_in());
-    CHECK(g.last_audit().at("/what") == "session.end_all");
+    CHECK(g.last_audit().at("/action") == "session.end_all");
     CHECK(g.last_audit().at("/before/sessions") == "2");
 }
 

@@ -43,8 +43,8 @@ TEST_CASE("a correct email and access code sign in and redirect to the requested
     CHECK(b.get("/login").header("Location") == "/dashboard");
 
     const auto row = g.last_audit();
-    CHECK(row.at("/what") == "session.start");
-    CHECK(row.at("/who") == "user/" + id);
+    CHECK(row.at("/action") == "session.start");
+    CHECK(row.at("/actor") == "user/" + id);
     CHECK(row.at("/target") == "user/" + id);
     CHECK(row.at("/after/signed_in_by") == "code");
     CHECK(row.at("/address") == "127.0.0.1");
@@ -93,7 +93,7 @@ TEST_CASE("a wrong code and an unknown, codeless or invalid email get the same r
     CHECK(b.token().empty());
     CHECK(g.count_rows("accounts.sessions") == 0);
     CHECK(g.count_rows("accounts.sign_in_failures") == 6);
-    CHECK(g.count_rows("accounts.audit_log where what like 'session%'") == 0);
+    CHECK(g.count_rows("accounts.audit_log where action like 'session%'") == 0);
 }
 
 TEST_CASE("a pasted code is normalized, and a malformed one does not count as a guess")

@@ -54,7 +54,7 @@ TEST_CASE_METHOD(roster, "a Stepik user matched by email is linked once, and an 
 {
     CHECK(simulate_email_match(900) == "linked");
     CHECK(linked_stepik_id() == "900");
-    CHECK(query_value("select who || ' ' || why from accounts.audit_log") ==
+    CHECK(query_value("select actor || ' ' || reason from accounts.audit_log") ==
           "stepik-sync matched by email among the students of course 5");
     CHECK(query_value("select count(*) from accounts.outbox where type = 'account_linked'") == "1");
     CHECK(simulate_email_match(900).empty()); // the message again

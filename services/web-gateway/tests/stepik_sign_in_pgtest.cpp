@@ -193,7 +193,7 @@ TEST_CASE("Stepik sign-in claims a pre-created account and revokes staff-issued 
     CHECK(s.session_user_id(b) == id);
     CHECK(s.g.query_value("select stepik_user_id from accounts.users") == "900");
     CHECK(s.g.count_rows("accounts.users where telegram_id is not null") == 0); // somebody else entered it
-    CHECK(s.g.count_rows("accounts.audit_log where what = 'identity.claim'") == 1);
+    CHECK(s.g.count_rows("accounts.audit_log where action = 'identity.claim'") == 1);
     CHECK(s.g.query_value("select email from accounts.v_users") ==
           s.g.query_value("select email from accounts.users"));
     auto other = s.new_browser();

@@ -180,7 +180,7 @@ TEST_CASE("the student page shows everything, and unlocks and locks lessons with
     CHECK(page.contains("name=\"lesson-504\""));
     CHECK(page.contains("Account created"));
     CHECK(page.contains("Signed in"));
-    c.g.sql("update accounts.audit_log set why = 'import of ' where what = 'user.create'");
+    c.g.sql("update accounts.audit_log set reason = 'import of ' where action = 'user.create'");
     CHECK(c.emil.get(c.anna_page_path()).contains("import of a pasted table"));
 
     // Each lesson is a square, and one is explained: the first that is not open, or the one that was asked for.
@@ -240,7 +240,7 @@ TEST_CASE("an API client reads a student, and unlocks and locks lessons in bulk"
           std::vector<std::string>{"open", "moving", "moving", "locked"});
     CHECK(lessons.at("/courses/0/lessons/0/sentence") == "The video for “Hello” is unlocked.");
 
-    const std::string params = R"({"course": 5, "what": "close", "reason": "a mistake")";
+    const std::string params = R"({"course": 5, "action": "close", "reason": "a mistake")";
     const auto some = c.call_with_key(key, "POST", path + "/lessons", params + R"(, "lessons": [501, 504]})");
     CHECK(some.pluck("/requests", "lesson_id") == std::vector<std::string>{"501", "504"});
     CHECK(
@@ -260,7 +260,7 @@ TEST_CASE("an API client reads a student, and unlocks and locks lessons in bulk"
     while (cursor != "null") {
         const auto page = c.call_with_key(
             key, "GET", path + "/timeline?limit=2" + (cursor.empty() ? "" : "&cursor=" + cursor));
-        for (const auto& what : page.pluck("/timeline", "what"))
+        for (const auto& what : page.pluck("/timeline", "action"))
             seen.push_back(what);
         cursor = page.at("/next_cursor");
     }
@@ -282,8 +282,8 @@ TEST_CASE("an admin signs a person out, with a reason")
     CHECK(c.b.get("/dashboard").status == 200);
     CHECK(out(c.emil, "the phone was stolen") == 303);
     CHECK(c.b.get("/dashboard").status == 302);
-    CHECK(c.g.last_audit().at("/what") == "session.end_all");
-    CHECK(c.g.last_audit().at("/why") == "the phone was stolen");
+    CHECK(c.g.last_audit().at("/action") == "session.end_all");
+    CHECK(c.g.last_audit().at("/reason") == "the phone was stolen");
 }
 
 TEST_CASE("student details and the access code are changed with a reason")
@@ -296,7 +296,7 @@ TEST_CASE("student details and the access code are changed with a reason")
     CHECK(c.g.query_value(
               "select email || coalesce(stepik_user_id::text, '-') from accounts.users where id = '" +
               c.anna + "'") == "anna@example.com-");
-    CHECK(c.g.last_audit().at("/why") == "she asked");
+    CHECK(c.g.last_audit().at("/reason") == "she asked");
     const auto changed = c.g.database_snapshot();
     CHECK(c.emil.post(c.anna_page_path("/account"), account).status == 303); // once more, by a double click
     CHECK(c.g.database_snapshot() == changed);
@@ -310,7 +310,7 @@ TEST_CASE("student details and the access code are changed with a reason")
     };
     CHECK(id("telegram_id", "424242").status == 303);
     CHECK(c.g.last_audit().at("/after/telegram_id") == "424242");
-    CHECK(c.g.last_audit().at("/why") == "she wrote to us");
+    CHECK(c.g.last_audit().at("/reason") == "she wrote to us");
     CHECK(
         c.g.query_value("select email from accounts.users where telegram_id = 424242") == "anna@example.com");
     CHECK(c.emil.get(c.anna_page_path()).contains("value=\"424242\""));
@@ -352,9 +352,9 @@ TEST_CASE("an admin gives roles and takes them away with a reason, but never the
     };
     const auto hers = c.anna_page_path("/roles");
     CHECK(set_role(c.emil, hers, "give", "author", "5").header("Location") == c.anna_page_path("?done=1"));
-    CHECK(c.g.last_audit().at("/what") == "role.assign");
+    CHECK(c.g.last_audit().at("/action") == "role.assign");
     CHECK(c.g.last_audit().at("/target") == "user/" + c.anna);
-    CHECK(c.g.last_audit().at("/why") == "she teaches now");
+    CHECK(c.g.last_audit().at("/reason") == "she teaches now");
     CHECK(c.emil.get(c.anna_page_path()).contains("Remove role: Author of “"));
     const auto given = c.g.database_snapshot();
     CHECK(set_role(c.emil, hers, "give", "author", "5").status == 303); // once more, by a double click
@@ -368,7 +368,7 @@ TEST_CASE("an admin gives roles and takes them away with a reason, but never the
     CHECK(set_role(c.clara, hers, "give", "author", "5").status == 403);
     CHECK(c.g.database_snapshot() == given);
     CHECK(set_role(c.emil, hers, "take", "author", "5").status == 303);
-    CHECK(c.g.last_audit().at("/what") == "role.remove");
+    CHECK(c.g.last_audit().at("/action") == "role.remove");
     CHECK(c.g.count_rows("accounts.user_roles where user_id = '" + c.anna + "'") == 0);
 
     const auto path = "/admin/students/" +
@@ -393,7 +393,7 @@ TEST_CASE("staff can view the site as a student, and this is audited")
     CHECK_FALSE(page.contains("/dashboard/check"));
     CHECK_FALSE(page.contains("href=\"/lessons/"));
     CHECK_FALSE(page.contains("live_updates.js"));
-    CHECK(c.g.last_audit().at("/what") == "user.impersonate");
+    CHECK(c.g.last_audit().at("/action") == "user.impersonate");
     CHECK(c.g.last_audit().at("/target") == "user/" + c.anna);
 
     // From there to each lesson, and back.
@@ -405,7 +405,7 @@ TEST_CASE("staff can view the site as a student, and this is audited")
     CHECK(open.contains("The student watches the video here."));
     CHECK(open.contains("action=\"" + c.anna_page_path("/site") + "\""));
     CHECK(open.contains("href=\"" + lesson(502) + "\"")); // the next one
-    CHECK(c.g.last_audit().at("/what") == "user.impersonate");
+    CHECK(c.g.last_audit().at("/action") == "user.impersonate");
     CHECK(c.g.last_audit().at("/target") == "user/" + c.anna + "/course/5/lesson/501");
     const auto locked = c.emil.get(lesson(504));
     CHECK(locked.contains("The video unlocks when you solve all tasks in “Tasks”: 1 of 2 so far."));
@@ -446,7 +446,7 @@ TEST_CASE(
 
     // What was done in another course is not hers to read.
     c.g.sql(R"(
-    insert into accounts.audit_log (who, what, target, why, request_id) values ('admin-token', 'grant.grant',
+    insert into accounts.audit_log (actor, action, target, reason, request_id) values ('admin-token', 'grant.grant',
         'user/)" +
             c.anna + "/course/6/lesson/601', 'of course 6', 'x')");
     CHECK_FALSE(c.clara.get(c.anna_page_path()).contains("of course 6"));

@@ -118,7 +118,7 @@ TEST_CASE("a link lets one person apply, and permissions begin when the owner co
     CHECK(t.g.count_rows("accounts.user_roles where role = 'member'") == 0);
     CHECK(
         t.g.query_value(
-            "select string_agg(what, ' ' order by id) from accounts.audit_log where what like 'team.%' and course_id = 5") ==
+            "select string_agg(action, ' ' order by id) from accounts.audit_log where action like 'team.%' and course_id = 5") ==
         "team.invite team.invite team.accept team.join team.change team.remove");
 }
 

@@ -89,8 +89,8 @@ TEST_CASE("the bot acts on behalf of a user with that user's current permissions
     CHECK(w.call_as_bot("GET", "/v1/me", {}, w.anna).at("/email") == "anna@example.org");
     CHECK(w.call_as_bot("PATCH", "/v1/me", R"({"locale": "uk"})", w.anna).at("/locale") == "uk");
     auto row = w.g.last_audit();
-    CHECK(row.at("/who") == "user/" + w.anna);
-    CHECK(row.at("/through") == "telegram-bot");
+    CHECK(row.at("/actor") == "user/" + w.anna);
+    CHECK(row.at("/via_daemon") == "telegram-bot");
     CHECK(row.at("/address") == "null"); // is the bot's
 
     CHECK(w.call_as_bot("GET", "/v1/users", {}, w.anna).error_summary() == "403 forbidden ");
@@ -101,7 +101,7 @@ TEST_CASE("the bot acts on behalf of a user with that user's current permissions
         R"({"user": "anna@example.org", "course": 5, "lesson": 504, "reason": "was ill"})", w.clara);
     CHECK(asked.status == 202);
     CHECK(w.g.last_event("grant_requested").at("/data/actor") == "user/" + w.clara);
-    const auto log = w.g.call("GET", "/v1/audit-log?what=grant");
+    const auto log = w.g.call("GET", "/v1/audit-log?action=grant");
     CHECK(log.at("/rows/0/through") == "telegram-bot");
     REQUIRE(w.g.call("DELETE", "/v1/users/" + w.clara + "/roles?role=author&course_id=5").status == 200);
     CHECK(w.call_as_bot("GET", "/v1/users", {}, w.clara).error_summary() == "403 forbidden ");
@@ -187,9 +187,9 @@ TEST_CASE("a profile link opened in Telegram links that account, once")
     CHECK(w.g.count_events("account_linked") == events + 1);
     CHECK(w.g.last_event("account_linked").at("/data/stepik_user_id") == "900");
     const auto row = w.g.last_audit();
-    CHECK(row.at("/what") == "identity.link");
-    CHECK(row.at("/who") == "user/" + w.anna);
-    CHECK(row.at("/through") == "telegram-bot");
+    CHECK(row.at("/action") == "identity.link");
+    CHECK(row.at("/actor") == "user/" + w.anna);
+    CHECK(row.at("/via_daemon") == "telegram-bot");
     CHECK(w.b.get("/profile/identities").contains("ann"));
 
     // The bot asks again after a crash; somebody else finds the link in a chat.
@@ -236,8 +236,8 @@ TEST_CASE("an author can invite a student whom they created, until the student s
     CHECK(shown.header("Cache-Control") == "no-store");
     const auto token = extract_link_token(shown);
     CHECK(extract_link_token(author.post(page + "/invitation", form)) == token); // pressed twice
-    CHECK(w.g.last_audit().at("/what") == "telegram_link.create");
-    CHECK(w.g.last_audit().at("/who") == "user/" + w.clara);
+    CHECK(w.g.last_audit().at("/action") == "telegram_link.create");
+    CHECK(w.g.last_audit().at("/actor") == "user/" + w.clara);
 
     auto student = w.signed_in_browser("nina@example.net", "777777777");
     CHECK(w.post_telegram_link(50, "token", token).error_summary() == "404 proof_not_found token");

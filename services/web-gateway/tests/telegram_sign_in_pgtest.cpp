@@ -142,7 +142,7 @@ TEST_CASE("the widget has a page of its own, and what it brings belongs to the b
     const auto agreed = signed_widget_query(424242, std::chrono::minutes(3));
     CHECK(b.get(back + agreed).header("Location") == "/profile/identities");
     CHECK(w.g.query_value("select telegram_id from accounts.users") == "424242");
-    CHECK(w.g.last_audit().at("/what") == "identity.link");
+    CHECK(w.g.last_audit().at("/action") == "identity.link");
 
     // Signing in. A consent is single-use.
     const auto begin = [&](browser& who) {
@@ -227,7 +227,7 @@ TEST_CASE("a link from the bot only shows a button when opened, and signs in onc
         const auto made = w.g.call(
             "POST", "/v1/sign-in-links", R"({"user": "anna@example.org"})", {{"X-Actor", "telegram/424242"}});
         REQUIRE(made.status == 201);
-        CHECK(w.g.last_audit().at("/what") == "sign_in_link.create");
+        CHECK(w.g.last_audit().at("/action") == "sign_in_link.create");
         CHECK(w.g.last_audit().at("/on_behalf_of") == "telegram/424242");
         CHECK(w.g.last_audit().at("/target") == "user/" + id);
         CHECK(made.at("/url") == "null"); // this gateway has no site URL configured

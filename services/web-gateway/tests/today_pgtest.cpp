@@ -222,7 +222,7 @@ TEST_CASE("the setup checklist is shown until it is completed or dismissed")
               "/admin/courses/5");
     CHECK_FALSE(s.boris.get("/admin/courses/5").contains("to go</h2>"));
     CHECK_FALSE(s.boris.get("/admin").contains("to go</h2>"));
-    CHECK(s.g.count_rows("accounts.audit_log where what = 'course.dismiss_checklist'") == 1);
+    CHECK(s.g.count_rows("accounts.audit_log where action = 'course.dismiss_checklist'") == 1);
 }
 
 TEST_CASE("a staff page is notified of changes in its courses until the user signs out")

@@ -38,7 +38,7 @@ TEST_CASE("a user is created with a generated code that is returned once and nev
     CHECK(event.at("/subject") == "user/" + id);
     CHECK(event.at("/data") == R"({"stepik_user_id":900,"user_id":")" + id + "\"}");
     const auto audit = g.last_audit();
-    CHECK(audit.at("/what") == "user.create");
+    CHECK(audit.at("/action") == "user.create");
     CHECK(audit.at("/target") == "user/" + id);
     CHECK(audit.at("/before") == "null");
     CHECK(audit.at("/after/email") == "Anna@Example.org");
@@ -189,8 +189,8 @@ TEST_CASE("a rotated code is returned once, and announced")
     CHECK(rotated.at("/code_version") == "2");
     CHECK(g.query_value("select code_version from accounts.v_users") == "2");
     CHECK(g.last_event("boom_code_rotated").at("/data") == R"({"user_id":")" + id + "\"}");
-    CHECK(g.last_audit().at("/what") == "user.rotate_code");
-    CHECK(g.last_audit().at("/why") == "seen in a chat");
+    CHECK(g.last_audit().at("/action") == "user.rotate_code");
+    CHECK(g.last_audit().at("/reason") == "seen in a chat");
     CHECK(g.database_snapshot().find(code) == std::string::npos);
     CHECK(g.call("POST", "/v1/users/" + id + "/rotate-code").status == 200); // a body is not needed
 }

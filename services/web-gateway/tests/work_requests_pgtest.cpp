@@ -39,9 +39,9 @@ TEST_CASE("a manual grant or revocation is saved, published and can be tracked")
           R"({"actor":"olga","course_id":5,"lesson_id":501,"reason":"solved it on paper","request_id":)" +
               quoted(id) + ",\"user_id\":" + quoted(user) + "}");
     const auto audit = g.last_audit();
-    CHECK(audit.at("/what") == "grant." + kind);
+    CHECK(audit.at("/action") == "grant." + kind);
     CHECK(audit.at("/target") == "user/" + user + "/course/5/lesson/501");
-    CHECK(audit.at("/why") == "solved it on paper");
+    CHECK(audit.at("/reason") == "solved it on paper");
     CHECK(audit.at("/on_behalf_of") == "olga");
 
     const auto watch = "/v1/requests/" + id;
@@ -103,7 +103,7 @@ TEST_CASE("a sync of one student is requested, with a realistic estimate")
     CHECK(g.last_event("sync_requested").at("/data") ==
           R"({"course_id":5,"request_id":)" + quoted(id) +
               R"(,"requested_by":"admin-token","stepik_user_id":900})");
-    CHECK(g.last_audit().at("/what") == "sync.request");
+    CHECK(g.last_audit().at("/action") == "sync.request");
 
     SECTION("the next request is queued behind it")
     {
@@ -198,7 +198,7 @@ TEST_CASE("a requested reconciliation is a dry run by default")
         g.call("POST", "/v1/courses/5/audits", R"({"dry_run": false, "budget": 5, "reason": "monthly"})");
     CHECK(repair.status == 202);
     CHECK(g.last_event("audit_requested").at("/data/budget") == "5");
-    CHECK(g.last_audit().at("/why") == "monthly");
+    CHECK(g.last_audit().at("/reason") == "monthly");
 
     const auto before = g.database_snapshot();
     CHECK(g.call("POST", "/v1/courses/5/audits", R"({"budget": -1})").error_summary() ==

@@ -199,7 +199,7 @@ TEST_CASE("410 disables a webhook at once, and missed events are resent after re
     }
     CHECK(ids_of(o.endpoint.requests) == std::vector{gone});
     const auto audit = o.last_event("audit_entry_created");
-    CHECK(audit["what"] == "webhook.disable");
+    CHECK(audit["action"] == "webhook.disable");
     CHECK(audit["target"].get<std::string>().starts_with("course/5/webhook/"));
     const auto word = o.last_event("notification_requested"); // telegram-bot tells her
     CHECK(word["user_id"] == base::to_string(o.clara.user_id));
@@ -439,5 +439,5 @@ TEST_CASE("a member's webhook has a preset and contacts of students only, and go
     });
     CHECK(o.endpoint.requests.size() == 5);
     CHECK(o.endpoint.requests.back().body.find("email") == std::string::npos);
-    CHECK(o.last_event("audit_entry_created")["what"] == "webhook.delete");
+    CHECK(o.last_event("audit_entry_created")["action"] == "webhook.delete");
 }

@@ -124,7 +124,7 @@ def assemble_recording(school, show, then):
     eventually(
         120,
         "the download is in the audit log",
-        lambda: school.world.sql("select 1 from accounts.audit_log where what = 'stream.recording_download'"),
+        lambda: school.world.sql("select 1 from accounts.audit_log where action = 'stream.recording_download'"),
     )
     eventually(
         120,

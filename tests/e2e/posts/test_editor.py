@@ -232,7 +232,7 @@ def test_other_authors_and_team_members_stay_within_their_rights(school, show, c
         120,
         "the audit log names the approver",
         lambda: post["post_id"]
-        in str(world.gateway("GET", f"/v1/audit-log?what=post.approve&person=user/{member.id}")),
+        in str(world.gateway("GET", f"/v1/audit-log?action=post.approve&person=user/{member.id}")),
     )
 
 

@@ -61,7 +61,7 @@ def holders(world, show, count):
 
 def audited(world, what, number):
     return world.sql(
-        "select who from accounts.audit_log where what = %s and target like %s", what, f"%/ticket/{number}"
+        "select actor from accounts.audit_log where action = %s and target like %s", what, f"%/ticket/{number}"
     )
 
 

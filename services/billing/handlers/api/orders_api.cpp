@@ -138,7 +138,7 @@ async::task<http::response> refund_order_route(const context& ctx, http::request
     const auto reason = validate_form_line(body.reason(), "reason", 500);
     body.reject_unread_fields();
     if (quantity && (closes || !amount.empty()))
-        throw site::invalid("unit_count", "Items are refunded pro rata. Omit amount and closes.");
+        throw site::invalid("unit_count", "Items are refunded pro rata. Omit amount and revokes_access.");
     const auto by = who.as_actor(request);
     auto work = [&](db::transaction& tx) {
         const auto o = load_visible_order(tx, who, id);

@@ -46,7 +46,7 @@ struct audit_log_params
                 out += "&" + std::string(name) + "=" + base::percent_encode(*value);
         };
         add("person", filter.person);
-        add("what", filter.what);
+        add("action", filter.action);
         add("target", filter.target);
         if (filter.course_id)
             out += "&course=" + std::to_string(*filter.course_id);
@@ -71,7 +71,7 @@ audit_log_params parse_audit_log_params(const http::request& request, const visi
     out.filter.visible_courses = rights_of(who).viewable_courses();
     out.filter.own = audit_user_name(who.user_id);
     out.filter.person = query.text("person");
-    out.filter.what = query.text("what");
+    out.filter.action = query.text("action");
     out.filter.target = query.text("target");
     out.filter.course_id = query.id("course");
     out.from = query.text("from");
@@ -90,13 +90,13 @@ audit_log_params parse_audit_log_params(const http::request& request, const visi
 // An email says more than an id.
 std::string actor_label(const audit_row& r)
 {
-    auto out = r.who_email.empty() ? r.who : name_or_email("", r.who_email);
+    auto out = r.who_email.empty() ? r.actor : name_or_email("", r.who_email);
     if (r.on_behalf_of)
         out += " (" + *r.on_behalf_of + ")";
     if (r.api_key_id)
         out += " (API)";
-    if (r.through)
-        out += *r.through == "telegram-bot" ? " (Telegram)" : " (" + *r.through + ")";
+    if (r.via_daemon)
+        out += *r.via_daemon == "telegram-bot" ? " (Telegram)" : " (" + *r.via_daemon + ")";
     return out;
 }
 
@@ -160,20 +160,20 @@ async::task<http::response> audit_log_page(gateway& g, http::request& request, c
     nlohmann::json data;
     data["courses"] = course_filter_options(courses, params.filter.course_id);
     data["person_asked"] = params.filter.person.value_or("");
-    data["actions_taken"] = audit_action_options(tr, params.filter.what.value_or(""));
+    data["action_options"] = audit_action_options(tr, params.filter.action.value_or(""));
     data["target_asked"] = params.filter.target.value_or("");
     data["from_asked"] = params.from.value_or("");
     data["to_asked"] = params.to.value_or("");
     data["rows"] = nlohmann::json::array();
     for (const auto& r : rows) {
         data["rows"].push_back({{"when", tr.format_time(r.at)}, {"when_exactly", base::to_iso8601(r.at)},
-            {"what", audit_action_label(tr, r.what)}, {"why", audit_reason_text(tr, r.why.value_or(""))},
-            {"deed", r.what}, {"exact_target", target_with_email(r)}, {"address", r.address.value_or("")},
+            {"action", audit_action_label(tr, r.action)}, {"reason", audit_reason_text(tr, r.reason.value_or(""))},
+            {"action_name", r.action}, {"exact_target", target_with_email(r)}, {"address", r.address.value_or("")},
             {"request_id", r.request_id}, {"before", pretty_json(r.before)}, {"after", pretty_json(r.after)},
             {"daemon", r.daemon.value_or("")},
             {"received", r.received_at ? tr.format_time(*r.received_at) : ""}});
         actors.add_to(data["rows"].back()["actor"], r.who_id,
-            slices::find_slice_by_source("/" + r.who) ? tr.text(say("System")) : actor_label(r));
+            slices::find_slice_by_source("/" + r.actor) ? tr.text(say("System")) : actor_label(r));
         targets.add_to(data["rows"].back()["target"], r.target_id, target_label(r, courses));
     }
     data["none"] = rows.empty();
@@ -209,8 +209,8 @@ async::task<http::response> audit_log_csv(gateway& g, http::request& request, co
         const auto rows = co_await g.db.transact(body);
         csv_chunk out;
         for (const auto& r : rows)
-            out.rows += csv.format_row({format_date_time(r.at, seen_by), actor_label(r), r.what,
-                target_with_email(r), r.why.value_or(""), r.address.value_or(""), r.before.value_or(""),
+            out.rows += csv.format_row({format_date_time(r.at, seen_by), actor_label(r), r.action,
+                target_with_email(r), r.reason.value_or(""), r.address.value_or(""), r.before.value_or(""),
                 r.after.value_or(""), r.request_id, r.daemon.value_or("")});
         out.is_last = rows.size() < static_cast<std::size_t>(audit_rows_per_chunk);
         if (!rows.empty())
@@ -225,7 +225,7 @@ async::task<http::response> audit_log_route(gateway& g, api_call& c)
     query_reader query(c.request);
     audit_filter filter;
     filter.person = query.text("person");
-    filter.what = query.text("what");
+    filter.action = query.text("action");
     filter.target = query.text("target");
     filter.course_id = query.id("course");
     filter.daemon = query.text("daemon");

@@ -26,13 +26,13 @@ std::string audit_event_error(const events::audit_entry_created& e, const events
         daemon = slices::find_slice_by_source(context.envelope.source);
     if (daemon == nullptr)
         return "source: " + context.envelope.source + " is not a daemon";
-    if (!daemon->may_audit(e.what))
-        return "what: " + e.what + " is not among the `audits` of " + daemon->service;
+    if (!daemon->may_audit(e.action))
+        return "action: " + e.action + " is not among the `audits` of " + daemon->service;
     const auto speaks = [&](const slices::slice& s) {
-        return s.service == e.through && s.acts_for != slices::represented::nobody;
+        return s.service == e.via_daemon && s.acts_for != slices::represented::nobody;
     };
-    if (e.through && std::none_of(slices::all().begin(), slices::all().end(), speaks))
-        return "through: " + *e.through + " is not a daemon that may act on behalf of users";
+    if (e.via_daemon && std::none_of(slices::all().begin(), slices::all().end(), speaks))
+        return "via_daemon: " + *e.via_daemon + " is not a daemon that may act on behalf of users";
     return {};
 }
 

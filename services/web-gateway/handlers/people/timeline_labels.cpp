@@ -22,7 +22,7 @@ std::string timeline_event_label(const page_translator& tr, const std::string& w
 nlohmann::json timeline_item_json(const page_translator& tr, const timeline_item& i)
 {
     nlohmann::json out;
-    out["what"] = timeline_event_label(tr, i.what);
+    out["what"] = timeline_event_label(tr, i.action);
     out["when"] = tr.format_time(i.at);
     out["lesson"] = !i.lesson_title.empty() ? i.lesson_title
                     : i.lesson_id           ? std::to_string(*i.lesson_id)
@@ -30,8 +30,8 @@ nlohmann::json timeline_item_json(const page_translator& tr, const timeline_item
                                             : std::string();
     if (i.access_until)
         out["lesson"] = tr.text(say("ends {date}"), {{"date", tr.format_last_day(*i.access_until)}});
-    out["who"] = name_or_email("", i.who);
-    out["why"] = audit_reason_text(tr, i.why);
+    out["who"] = name_or_email("", i.actor);
+    out["why"] = audit_reason_text(tr, i.reason);
     return out;
 }
 

@@ -59,8 +59,8 @@ nlohmann::json lessons_json(const student_snapshot& v, const student_course& c, 
 
 nlohmann::json timeline_entry_json(const timeline_item& i)
 {
-    return {{"at", base::to_iso8601(i.at)}, {"what", i.what},
-        {"who", i.by_somebody ? nlohmann::json(i.who) : nlohmann::json()}, {"why", i.why},
+    return {{"at", base::to_iso8601(i.at)}, {"action", i.action},
+        {"actor", i.by_somebody ? nlohmann::json(i.actor) : nlohmann::json()}, {"reason", i.reason},
         {"course_id", json_of(i.course_id)}, {"lesson_id", json_of(i.lesson_id)}};
 }
 
@@ -175,9 +175,9 @@ async::task<http::response> request_lesson_access_route(gateway& g, api_call& c)
     body_reader body(c.request);
     lesson_access_input params;
     params.course_id = validate_id(body.integer("course"), "course");
-    const auto what = body.text("what");
+    const auto what = body.text("action");
     if (what != "open" && what != "close")
-        throw invalid("what", "Must be open or close.");
+        throw invalid("action", "Must be open or close.");
     params.unlocks = what == "open";
     params.all = body.optional_flag("all").value_or(false);
     for (const auto lesson : body.optional_integers("lessons", max_lessons_per_response))

@@ -62,7 +62,7 @@ struct profile_details
 // What the page says about the form that was sent last.
 struct form_feedback
 {
-    std::string saved{};              // the card: "me", "notices"
+    std::string saved{};              // the card: "me", "notifications"
     std::string field{};              // the invalid field, or the card if the error has no field
     std::string_view error{};         // a catalogue key
     std::optional<user_profile> me{}; // as typed

@@ -84,7 +84,7 @@ create table users (
     deleted_at timestamptz, -- the row stays, without anything about the person
     google_email text not null default '', -- as last reported by Google; never used to identify a user
     telegram_username text not null default '',
-    created_by text, -- as audit_log.who: 'user/<uuid>', the token's name; null: not known
+    created_by text, -- as audit_log.actor: 'user/<uuid>', the token's name; null: not known
     -- Digits only, with the country code. Entered by staff; Telegram verifies its owner.
     phone text constraint users_phone_form check (phone ~ '^[1-9][0-9]{7,14}$'),
     stepik_verified_at timestamptz, -- when Stepik verified the ID; null: entered by staff, unverified

@@ -4,13 +4,13 @@
 create table audit_log (
     id bigint generated always as identity primary key,
     at timestamptz not null default now(),
-    who text not null, -- the token's name, or 'environment'
+    actor text not null, -- the token's name, or 'environment'
     on_behalf_of text, -- X-Actor
-    what text not null, -- 'user.create', 'course.connect', …
+    action text not null, -- 'user.create', 'course.connect', …
     target text not null, -- 'user/<uuid>', 'course/<id>/lesson/<id>', …
     before jsonb, -- without secrets: a changed secret shows as "changed"
     after jsonb,
-    why text,
+    reason text,
     request_id text not null,
     -- The IP address of the browser or API client that made the change.
     address text,
@@ -19,7 +19,7 @@ create table audit_log (
     course_id bigint
         generated always as (substring(target from '(?:^|/)course/([0-9]{1,18})(?:/|$)')::bigint) stored,
     api_key_id uuid, -- no reference: the row outlives the key
-    through text, -- the daemon that a person used: 'telegram-bot'
+    via_daemon text, -- the daemon that a person used: 'telegram-bot'
     -- Who wrote the row: 'web-gateway', or the daemon whose broker login published the entry. 'login/<name>' for a
     -- login that is no daemon's, 'broker' for an entry that was put into the queue manually.
     daemon text,
@@ -28,13 +28,13 @@ create table audit_log (
 );
 create index audit_log_by_target on audit_log (target, id);
 -- What a person did, and what was done about them and their lessons ('user/<id>/course/…').
-create index audit_log_by_who on audit_log (who, id);
+create index audit_log_by_who on audit_log (actor, id);
 create index audit_log_by_target_prefix on audit_log (target text_pattern_ops);
 create index audit_log_by_course on audit_log (course_id, id) where course_id is not null;
 create index audit_log_by_time on audit_log (at);
 create index audit_log_by_helper on audit_log using gin (search_key(on_behalf_of) gin_trgm_ops)
     where on_behalf_of is not null;
-create index audit_log_by_what on audit_log (what text_pattern_ops, id);
+create index audit_log_by_what on audit_log (action text_pattern_ops, id);
 
 create table requests (
     request_id uuid primary key,

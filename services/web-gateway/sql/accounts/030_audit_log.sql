@@ -13,9 +13,9 @@ create or replace function erase_user_from_audit_log(person uuid) returns void
     update audit_log set
       before = case when target ~>=~ ('user/' || person) and target ~<~ ('user/' || person || '0') then null else before end,
       after = case when target ~>=~ ('user/' || person) and target ~<~ ('user/' || person || '0') then null else after end,
-      why = case when target ~>=~ ('user/' || person) and target ~<~ ('user/' || person || '0') then null else why end,
-      address = case when who = 'user/' || person or who like 'sign-in/%' then null else address end
-    where ((target ~>=~ ('user/' || person) and target ~<~ ('user/' || person || '0')) or who = 'user/' || person)
+      reason = case when target ~>=~ ('user/' || person) and target ~<~ ('user/' || person || '0') then null else reason end,
+      address = case when actor = 'user/' || person or actor like 'sign-in/%' then null else address end
+    where ((target ~>=~ ('user/' || person) and target ~<~ ('user/' || person || '0')) or actor = 'user/' || person)
       and exists (select from users where id = person and deleted_at is not null)
 $$;
 revoke execute on function erase_user_from_audit_log(uuid) from public;

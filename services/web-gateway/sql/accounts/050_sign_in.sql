@@ -57,8 +57,8 @@ create or replace view v_app_accounts as
 create or replace view v_new_telegram_links as
     select u.id as user_id, u.telegram_id, u.first_name, u.telegram_verified_at as linked_at from users u
     where u.deleted_at is null and u.telegram_verified_at > now() - interval '1 hour'
-        and exists (select from audit_log a where a.target = 'user/' || u.id and a.what = 'identity.link'
-            and a.after ->> 'method' = 'telegram' and a.at >= u.telegram_verified_at and a.who = a.target and a.through is null);
+        and exists (select from audit_log a where a.target = 'user/' || u.id and a.action = 'identity.link'
+            and a.after ->> 'method' = 'telegram' and a.at >= u.telegram_verified_at and a.actor = a.target and a.via_daemon is null);
 
 -- stage stops playback when the session that asked for it has ended.
 create or replace view v_sessions as select session_id from sessions where expires_at > now();

@@ -30,7 +30,7 @@ create or replace function has_signed_in(person uuid) returns boolean language p
 set plan_cache_mode = force_generic_plan as $$
 begin
     return exists (select from accounts.audit_log
-        where target = 'user/' || person and what in ('session.start', 'identity.link'));
+        where target = 'user/' || person and action in ('session.start', 'identity.link'));
 end $$;
 
 -- The courses in which a Stepik ID entered by `actor` applies: for an author, their own courses. Null: all.

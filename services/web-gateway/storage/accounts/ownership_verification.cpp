@@ -58,7 +58,7 @@ constexpr db::statement select_ownership{"accounts.ownership", R"(
 constexpr db::statement end_google{"accounts.end_others_google", R"(
     update accounts.users u set google_sub = null, google_email = '', updated_at = now()
     where id = $1 and google_sub is not null and not exists (select from accounts.audit_log a
-      where a.target = 'user/' || u.id and a.what = 'identity.link' and a.after->>'method' = 'google' and a.at >= $2))"};
+      where a.target = 'user/' || u.id and a.action = 'identity.link' and a.after->>'method' = 'google' and a.at >= $2))"};
 
 constexpr db::statement end_telegram{"accounts.end_others_telegram", R"(
     update accounts.users set telegram_id = null, telegram_username = '', telegram_verified_at = null, updated_at = now()

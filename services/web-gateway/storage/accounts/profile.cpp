@@ -117,14 +117,14 @@ constexpr db::statement select_all{"accounts.all_about", R"(
           'requests', (select coalesce(jsonb_agg(jsonb_build_object('request_id', request_id, 'kind', kind,
                   'course_id', course_id, 'lesson_id', lesson_id, 'requested_at', requested_at)), '[]')
           from accounts.requests where user_id = $1),
-          'audit', (select coalesce(jsonb_agg(jsonb_build_object('at', at, 'what', what, 'target', target,
-                  'before', case when is_own then before end, 'after', case when is_own then after end, 'why', case when a.who = 'user/' || $1::text then why end,
-                  'by_yourself', a.who = 'user/' || $1::text,
-                  'address', case when a.who = 'user/' || $1::text then address end) order by id), '[]')
+          'audit', (select coalesce(jsonb_agg(jsonb_build_object('at', at, 'action', action, 'target', target,
+                  'before', case when is_own then before end, 'after', case when is_own then after end, 'reason', case when a.actor = 'user/' || $1::text then reason end,
+                  'by_yourself', a.actor = 'user/' || $1::text,
+                  'address', case when a.actor = 'user/' || $1::text then address end) order by id), '[]')
           from accounts.audit_log a
           -- what staff did to others has these others in it
           cross join lateral (select a.target = 'user/' || $1::text or a.target like 'user/' || $1::text || '/%' as is_own) o
-          where a.who = 'user/' || $1::text or a.target = 'user/' || $1::text
+          where a.actor = 'user/' || $1::text or a.target = 'user/' || $1::text
             or (a.target ~>=~ ('user/' || $1::text || '/') and a.target ~<~ ('user/' || $1::text || '0')))
     )) as all_about)"};
 

@@ -75,7 +75,7 @@ nlohmann::json role_audit_json(const role_assignment& r)
 // days, and sign in anybody who kept them.
 constexpr db::statement end_links_made_by{"accounts.end_links_made_by", R"(
     with whose as (select distinct substr(target, 6)::uuid as user_id from accounts.audit_log
-        where who = 'user/' || $1::text and what in ('sign_in_link.create', 'telegram_link.create')
+        where actor = 'user/' || $1::text and action in ('sign_in_link.create', 'telegram_link.create')
           and at > now() - interval '7 days' and target ~ '^user/[0-9a-f-]{36}$'),
       invitations as (delete from accounts.telegram_links where user_id in (select user_id from whose))
     delete from accounts.sign_in_links where user_id in (select user_id from whose))"};

@@ -22,7 +22,7 @@ constexpr db::statement insert_notification{"accounts.insert_notification", R"(
       and ($4::boolean or u.google_sub is not null or u.telegram_verified_at is not null or u.stepik_verified_at is not null
         or exists (select from accounts.password_hashes p where p.user_id = u.id)
         or exists (select from accounts.audit_log a where a.target = 'user/' || u.id
-          and a.what = 'session.start' and a.at < now() - interval '1 hour'))
+          and a.action = 'session.start' and a.at < now() - interval '1 hour'))
     on conflict (user_id) where notified_at is null do update set changes = n.changes || excluded.changes)"};
 
 constexpr db::statement take_due{"accounts.take_due", R"(

@@ -14,7 +14,7 @@ constexpr db::statement select_merge_target{"accounts.account_that_stays", R"(
 constexpr db::statement select_sign_in_valid{"accounts.sign_in_still_counts", R"(
     select from accounts.users u where id = $1 and deleted_at is null and not exists (select from accounts.audit_log a
       where a.target = 'user/' || u.id and a.at > 'epoch'::timestamptz + $2::bigint * interval '1 microsecond'
-        and a.what in ('session.end_all', 'identity.claim', 'identity.unlink', 'password.set', 'password.change')))"};
+        and a.action in ('session.end_all', 'identity.claim', 'identity.unlink', 'password.set', 'password.change')))"};
 
 } // namespace
 

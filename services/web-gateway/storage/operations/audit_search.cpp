@@ -11,19 +11,19 @@ namespace coursegate::web_gateway {
 namespace {
 
 constexpr db::statement select_audit_rows{"accounts.find_audit_rows", R"(
-    select id, at, who, on_behalf_of, what, target, course_id, before::text as before, after::text as after,
-      why, request_id, case when $1::bigint[] is null or who = $2 then address end as address,
-      api_key_id, through, daemon, received_at
+    select id, at, actor, on_behalf_of, action, target, course_id, before::text as before, after::text as after,
+      reason, request_id, case when $1::bigint[] is null or actor = $2 then address end as address,
+      api_key_id, via_daemon, daemon, received_at
     from accounts.audit_log a
-    where ($1::bigint[] is null or course_id = any ($1) or who = $2)
-      and ($3::text is null or who = $3
+    where ($1::bigint[] is null or course_id = any ($1) or actor = $2)
+      and ($3::text is null or actor = $3
         or (on_behalf_of is not null and accounts.search_matches(accounts.search_key(on_behalf_of), $3))
-        or who = any (array(
+        or actor = any (array(
         select 'user/' || p.id from accounts.users p where accounts.search_matches(p.search_key, $3))))
-      and ($4::text is null or what = $4 or (what ~>=~ ($4 || '.') and what ~<~ ($4 || '/')))
+      and ($4::text is null or action = $4 or (action ~>=~ ($4 || '.') and action ~<~ ($4 || '/')))
       and ($5::text is null or target = $5 or (target ~>=~ ($5 || '/') and target ~<~ ($5 || '0')))
       and ($6::bigint is null or course_id = $6)
-      and ($11::text is null or $11 in (daemon, through))
+      and ($11::text is null or $11 in (daemon, via_daemon))
       and ($7::timestamptz is null or at >= $7) and ($8::timestamptz is null or at < $8)
       and ($9::bigint is null or id < $9)
     order by id desc limit $10)",
@@ -51,7 +51,7 @@ void fill_in_emails(db::transaction& tx, std::vector<audit_row>& rows)
 {
     std::vector<base::uuid> ids;
     for (auto& r : rows) {
-        r.who_id = parse_user_target(r.who);
+        r.who_id = parse_user_target(r.actor);
         r.target_id = parse_user_target(r.target);
         for (const auto& id : {r.who_id, r.target_id})
             if (id)
@@ -84,7 +84,7 @@ std::vector<audit_row> find_audit_rows(
         if (!rows.empty())
             target = db::get<std::string>(rows[0], "target");
     }
-    auto out = db::read_all<audit_row>(tx.exec(select_audit_rows, f.visible_courses, f.own, f.person, f.what,
+    auto out = db::read_all<audit_row>(tx.exec(select_audit_rows, f.visible_courses, f.own, f.person, f.action,
         target, f.course_id, f.from, f.to, before, limit, f.daemon));
     fill_in_emails(tx, out);
     return out;

@@ -24,7 +24,7 @@ constexpr db::statement delete_student_expiry{"accounts.remove_student_end",
 // Only the audit log knows that staff have removed an end. An end without an audit row came from another account.
 constexpr db::statement select_stored_expiries{"accounts.stored_student_expiries", R"(
     select u.id, e.access_until, coalesce((select a.after ->> 'imported' is null from accounts.audit_log a
-        where a.target = 'user/' || u.id || '/course/' || $2::bigint and a.what in ('access_expiry.set', 'access_expiry.remove')
+        where a.target = 'user/' || u.id || '/course/' || $2::bigint and a.action in ('access_expiry.set', 'access_expiry.remove')
         order by a.id desc limit 1), e.access_until is not null) as is_decided_here
     from unnest($1::uuid[]) as u (id) left join accounts.student_expiries e on e.user_id = u.id and e.course_id = $2::bigint)"};
 

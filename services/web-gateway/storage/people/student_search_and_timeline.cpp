@@ -12,7 +12,7 @@
 namespace coursegate::web_gateway {
 
 BOOST_DESCRIBE_STRUCT(timeline_item, (),
-    (at, by_somebody, id, what, who, why, course_id, lesson_id, lesson_title, lessons, access_until))
+    (at, by_somebody, id, action, actor, reason, course_id, lesson_id, lesson_title, lessons, access_until))
 
 namespace {
 
@@ -49,8 +49,8 @@ constexpr db::statement select_shared{"accounts.is_shared_student", R"(
 // '0' is the character after '/'. The audit rows of sessions count as the person's own. For many lessons that were
 // unlocked or locked in one action the audit log has one row, and the events of the single lessons are left out.
 constexpr db::statement select_timeline{"accounts.timeline_of", R"(
-    (select recorded_at as at, false as by_somebody, f.seq as id, type as what, '' as who,
-        coalesce(event->'data'->>'reason', '') as why, f.course_id, f.lesson_id,
+    (select recorded_at as at, false as by_somebody, f.seq as id, type as action, '' as actor,
+        coalesce(event->'data'->>'reason', '') as reason, f.course_id, f.lesson_id,
         coalesce(s.lesson_title, '') as lesson_title, 1 as lessons, null::timestamptz as access_until
       from accounts.event_log f left join learning.v_structure s on s.course_id = f.course_id
         and s.lesson_id = f.lesson_id
@@ -67,13 +67,13 @@ constexpr db::statement select_timeline{"accounts.timeline_of", R"(
       order by recorded_at desc, f.seq desc limit $5)
     union all
       -- What others did to the account itself says neither who they are nor why: they may be another course's.
-      (select at, true, id, what, case when is_ours then coalesce(on_behalf_of, case when who ~ '^user/[0-9a-f-]{36}$' then
-          (select w.email from accounts.users w where w.id = substr(who, 6)::uuid) end, who) else '' end,
-        case when is_ours then coalesce(why, '') else '' end, a.course_id, (a.after->'lessons'->>0)::bigint, coalesce(s.lesson_title, ''),
+      (select at, true, id, action, case when is_ours then coalesce(on_behalf_of, case when actor ~ '^user/[0-9a-f-]{36}$' then
+          (select w.email from accounts.users w where w.id = substr(actor, 6)::uuid) end, actor) else '' end,
+        case when is_ours then coalesce(reason, '') else '' end, a.course_id, (a.after->'lessons'->>0)::bigint, coalesce(s.lesson_title, ''),
         coalesce(jsonb_array_length(a.after->'lessons'), 0),
-        case when what = 'access_expiry.set' then (a.after->>'access_until')::timestamptz end
+        case when action = 'access_expiry.set' then (a.after->>'access_until')::timestamptz end
       from accounts.audit_log a
-      cross join lateral (select $1::boolean or a.course_id is not null or who in ($9, 'user/' || $3::text) as is_ours) o
+      cross join lateral (select $1::boolean or a.course_id is not null or actor in ($9, 'user/' || $3::text) as is_ours) o
       left join learning.v_structure s on jsonb_array_length(a.after->'lessons') = 1
         and s.course_id = a.course_id and s.lesson_id = (a.after->'lessons'->>0)::bigint
       where ($1::boolean or (a.course_id is null and $10::boolean) or a.course_id = any ($2::bigint[]))

@@ -66,9 +66,9 @@ struct timeline_cursor
 
 struct timeline_item : timeline_cursor
 {
-    std::string what; // type of the event ("lesson_passed"), or of the change ("user.rotate_code")
-    std::string who;  // of the audit row
-    std::string why;
+    std::string action; // type of the event ("lesson_passed"), or of the change ("user.rotate_code")
+    std::string actor;  // of the audit row
+    std::string reason;
     std::optional<std::int64_t> course_id{};
     std::optional<std::int64_t> lesson_id{};
     std::string lesson_title;

@@ -16,9 +16,9 @@ constexpr auto new_method_window = std::chrono::hours(24);
 constexpr db::statement select_times{"accounts.select_times", R"(
     select w.method, statement_timestamp() as now,
       (select max(at) from accounts.audit_log a where a.target = $1 and (a.after->>'method' = w.method
-          and a.what in ('identity.link', 'identity.claim')
-          or w.method = 'password' and a.what in ('password.set', 'password.change'))) as since,
-      (select max(at) from accounts.audit_log a where a.target = $1 and a.what = 'session.start'
+          and a.action in ('identity.link', 'identity.claim')
+          or w.method = 'password' and a.action in ('password.set', 'password.change'))) as since,
+      (select max(at) from accounts.audit_log a where a.target = $1 and a.action = 'session.start'
         and (a.after->>'signed_in_by' = w.method
           or w.method = 'telegram' and a.after->>'signed_in_by' in ('bot_link', 'mini_app'))) as last_used
     from unnest(array['password', 'google', 'telegram', 'stepik']) as w (method))"};

@@ -12,33 +12,33 @@ struct audit_entry_created
     static constexpr std::string_view type = "audit_entry_created";
     static constexpr int version = 1;
 
-    std::string who;                           // "user/<id>", "admin-token", or a daemon
+    std::string actor;                           // "user/<id>", "admin-token", or a daemon
     std::optional<std::string> on_behalf_of{}; // the person that the admin token's holder named
-    std::string what;                          // "webhook.create"
+    std::string action;                          // "webhook.create"
     std::string target;                        // "course/247644/webhook/<id>"
     std::optional<std::string> before{};       // JSON as text, without secrets
     std::optional<std::string> after{};        // JSON as text, without secrets
-    std::optional<std::string> why{};          // for staff
+    std::optional<std::string> reason{};          // for staff
     std::optional<std::string> request_id{};
     std::optional<std::string> address{};   // the person's IP address
     std::optional<base::uuid> api_key_id{}; // set if the person acted through an API key
-    std::optional<std::string> through{};   // the daemon that acted for the person
+    std::optional<std::string> via_daemon{};   // the daemon that acted for the person
     base::time_point done_at{};
 
     std::string subject() const { return target; }
     void list(auto& m)
     {
-        m.text("who", who);
+        m.text("actor", actor);
         m.text("on_behalf_of", on_behalf_of);
-        m.text("what", what);
+        m.text("action", action);
         m.text("target", target);
         m.json("before", before);
         m.json("after", after);
-        m.text("why", why);
+        m.text("reason", reason);
         m.text("request_id", request_id);
         m.text("address", address);
         m.uuid("api_key_id", api_key_id);
-        m.text("through", through);
+        m.text("via_daemon", via_daemon);
         m.time("done_at", done_at);
     }
 };
