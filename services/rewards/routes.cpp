@@ -26,7 +26,7 @@ std::vector<site::inner_route> routes(const context& ctx)
     add(holder_page_routes(ctx));
     add(public_certificate_routes(ctx));
     add(holder_api_routes(ctx));
-    add(design_page_routes(ctx));
+    add(template_page_routes(ctx));
     add(holder_list_routes(ctx));
     add(certificate_admin_api_routes(ctx));
     add(attempt_page_routes(ctx));

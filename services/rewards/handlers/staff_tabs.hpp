@@ -9,7 +9,7 @@
 
 namespace coursegate::rewards {
 
-// A member of a team who may not see the students begins at the designs.
+// A member of a team who may not see the students begins at the templates.
 inline std::string certificates_tab_path(const site::visitor& who)
 {
     return site::rights_of(who, site::right::students).is_staff() ? "/admin/rewards"

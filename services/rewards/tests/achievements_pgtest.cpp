@@ -52,7 +52,7 @@ TEST_CASE_METHOD(school, "the library lists a certificate until it is revoked", 
         return query_value(
             "select string_agg(distinct kind, ' ') from accounts.v_library_items where kind ~ '^cert'");
     };
-    const auto template_id = add_design("is_sold = true");
+    const auto template_id = add_template("is_sold = true");
     const auto anna = add_student();
     finish_course(anna);
     CHECK(kinds() == "certificate_pending certificates");

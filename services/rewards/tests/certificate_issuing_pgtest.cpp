@@ -1,5 +1,5 @@
 #include "storage/account_merge_and_deletion.hpp"
-#include "storage/certificates/designs.hpp"
+#include "storage/certificates/templates.hpp"
 #include "storage/certificates/eligibility_queries.hpp"
 #include "storage/certificates/signing_keys.hpp"
 #include "storage/certificates/verification.hpp"
@@ -42,15 +42,15 @@ public:
         return std::string(
             name_of(transact([&](db::transaction& tx) { return verify_jws(tx, jws); }).verdict));
     }
-    void reconcile_design(const base::uuid& template_id)
+    void reconcile_template(const base::uuid& template_id)
     {
-        transact([&](db::transaction& tx) { enqueue_design_candidates(tx, template_id); });
+        transact([&](db::transaction& tx) { enqueue_template_candidates(tx, template_id); });
         run_issuance_worker();
     }
-    void enable_design_as_staff(const base::uuid& template_id, bool notifies_past_graduates)
+    void enable_template_as_staff(const base::uuid& template_id, bool notifies_past_graduates)
     {
         transact([&](db::transaction& tx) {
-            enable_design(tx, staff_actor(), template_id, notifies_past_graduates);
+            enable_template(tx, staff_actor(), template_id, notifies_past_graduates);
         });
     }
     certificate rename_holder(const certificate& c, name_editor who, const std::string& name)
@@ -91,10 +91,10 @@ public:
 } // namespace
 
 // Moodle's customcert issued to everybody who was enrolled, teachers included (its issue 672).
-TEST_CASE("enabling a design issues certificates to past graduates, as forecast", "[issuing][with-monitor]")
+TEST_CASE("enabling a certificate_template issues certificates to past graduates, as forecast", "[issuing][with-monitor]")
 {
     issuing_fixture s;
-    const auto id = s.add_design("is_enabled = false, since = null");
+    const auto id = s.add_template("is_enabled = false, since = null");
     const auto anna = s.add_student(), nameless = s.add_student("user17", ""), unlinked = s.add_student();
     const auto halfway = s.add_student("Maria-Magdalena", "Rimskaya-Korsakova");
     const auto teacher = s.add_student(), admin = s.add_student(), member = s.add_student(),
@@ -111,14 +111,14 @@ TEST_CASE("enabling a design issues certificates to past graduates, as forecast"
           s.sql_quoted(member.user_id) + ", '{}')" +
           ";insert into monitor.canary_runs (run_id, user_id, course_id) values (gen_random_uuid(), " +
           s.sql_quoted(canary.user_id) + ", 5)");
-    s.reconcile_design(id);
+    s.reconcile_template(id);
     CHECK(s.query_number("select count(*) from rewards.certificates") == 0);
 
     const auto f =
-        s.transact([&](db::transaction& tx) { return forecast_issuance(tx, *find_design(tx, id)); });
+        s.transact([&](db::transaction& tx) { return forecast_issuance(tx, *find_template(tx, id)); });
     CHECK(std::vector{f.at_once, f.without_account, f.without_name, f.already} == std::vector{1, 1, 1, 0});
     CHECK(f.longest_name == "Maria-Magdalena Rimskaya-Korsakova");
-    s.enable_design_as_staff(id, false);
+    s.enable_template_as_staff(id, false);
     s.run_issuance_worker();
     CHECK(s.certificate_state_of(anna) == "issued");
     CHECK(s.certificate_state_of(nameless) == "earned name");
@@ -130,7 +130,7 @@ TEST_CASE("enabling a design issues certificates to past graduates, as forecast"
     CHECK(s.rename_holder(s.certificate_of(nameless), name_editor::holder, " Boris  Ivanov").version == 1);
     s.finish_course(halfway);
     s.finish_course(halfway);
-    s.reconcile_design(id);
+    s.reconcile_template(id);
     CHECK(s.notifications_of(nameless) == "ready");
     CHECK(s.notifications_of(halfway) == "ready");
     CHECK(s.count_events("certificate_issued") == 3);
@@ -138,7 +138,7 @@ TEST_CASE("enabling a design issues certificates to past graduates, as forecast"
     // The sweep finds what no event has reported.
     s.sql("update accounts.users set stepik_user_id = " + std::to_string(unlinked.stepik_user_id) +
           " where id = " + s.sql_quoted(unlinked.user_id));
-    s.reconcile_design(id);
+    s.reconcile_template(id);
     CHECK(s.certificate_state_of(unlinked) == "issued");
 
     // A Stepik account that moves on to a friend earns no second certificate.
@@ -158,7 +158,7 @@ TEST_CASE("enabling a design issues certificates to past graduates, as forecast"
         "insert into learning.lesson_progress (course_id, stepik_user_id, lesson_id, passed, steps_passed, steps_total,"
         " missing_steps, passed_before, backfill) select 6, n, l, true, 1, 1, '{}', now(), true"
         " from generate_series(1, 150) n, generate_series(61, 63) l");
-    s.enable_design_as_staff(s.add_design("is_enabled = false, courses = '{6}'"), true);
+    s.enable_template_as_staff(s.add_template("is_enabled = false, courses = '{6}'"), true);
     CHECK(s.query_number(
               "select date_part('epoch', max(since) - min(since))::int from rewards.issuance_queue") == 10);
     for (const int lesson : {61, 62, 63})
@@ -193,7 +193,7 @@ TEST_CASE("a certificate waits for all courses, the exam and the purchase; only 
         "insert into rewards.exams (exam_id, course_id, title, questions_per_attempt, minutes, pass_percent, attempt_count, pause_minutes)"
         " values (" +
         exam + ", 5, 'Final', 4, 10, 70, 3, 0)");
-    const auto id = s.add_design("courses = '{5,6}', is_sold = true, exam_id = " + exam);
+    const auto id = s.add_template("courses = '{5,6}', is_sold = true, exam_id = " + exam);
     const auto anna = s.add_student();
     const auto sit = [&](int right) {
         s.sql(
@@ -208,7 +208,7 @@ TEST_CASE("a certificate waits for all courses, the exam and the purchase; only 
     s.pass_lesson(anna, 61);
     s.pass_lesson(anna, 62);
     s.sql("update learning.stepik_lessons set removed_at = now() where lesson_id = 63");
-    s.reconcile_design(id);
+    s.reconcile_template(id);
     CHECK(s.certificate_state_of(anna) == "earned exam purchase");
     s.sql("update learning.stepik_lessons set gradable_steps = 1 where lesson_id = 54"); // a new lesson
     sit(2);
@@ -249,7 +249,7 @@ TEST_CASE(
     "verification reflects a name correction, re-signing, an account merge and account deletion", "[issuing]")
 {
     issuing_fixture s;
-    s.add_design();
+    s.add_template();
     const auto anna = s.add_student(), twin = s.add_student(), boris = s.add_student("Boris");
     for (const auto& who : {anna, twin, boris})
         s.finish_course(who);
@@ -322,7 +322,7 @@ TEST_CASE(
 TEST_CASE("a revocation by staff survives erasure, unlinking and merging", "[issuing]")
 {
     issuing_fixture s;
-    s.add_design();
+    s.add_template();
     for (const std::string way : {"erasure", "unlinking", "merging"}) {
         INFO(way);
         const auto cheat = s.add_student(), next = s.add_student();

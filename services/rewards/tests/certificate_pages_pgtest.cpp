@@ -13,7 +13,7 @@ using Catch::Contains;
 
 TEST_CASE_METHOD(school, "a certificate has the holder's day for every reader, also after a move", "[holder]")
 {
-    add_design();
+    add_template();
     const auto anna = add_student();
     sql("update accounts.users set time_zone = 'Pacific/Pago_Pago'");
     finish_course(anna, 5, "'2026-01-01 06:09Z'::timestamptz");
@@ -31,7 +31,7 @@ TEST_CASE_METHOD(school, "a certificate has the holder's day for every reader, a
 TEST_CASE_METHOD(school,
     "a certificate page is private until its holder shares it, and verifies its own signature", "[holder]")
 {
-    add_design();
+    add_template();
     const auto anna = add_student();
     const auto boris = add_student("Boris", "Orlov");
     finish_course(anna);
@@ -105,7 +105,7 @@ TEST_CASE_METHOD(
     sql("insert into rewards.exams (exam_id, course_id, title, questions_per_attempt, minutes, pass_percent, attempt_count, pause_minutes)"
         " values (" +
         sql_quoted(exam) + ", 5, 'Final', 1, 10, 50, 3, 0)");
-    const auto template_id = add_design("is_sold = true, courses = '{5,6}', exam_id = " + sql_quoted(exam));
+    const auto template_id = add_template("is_sold = true, courses = '{5,6}', exam_id = " + sql_quoted(exam));
     const auto anna = add_student("", "");
     const auto list = [&] { return gateway.get(anna, "/certificates").text; };
     const testkit::openapi described("services/rewards/openapi.yaml");
@@ -154,7 +154,7 @@ TEST_CASE_METHOD(
 
 TEST_CASE_METHOD(school, "a shared certificate leads to the sales page while lessons are on sale", "[holder]")
 {
-    add_design();
+    add_template();
     const auto anna = add_student();
     finish_course(anna);
     gateway.post(anna, query_value("select publish_path from accounts.v_awards"), {});

@@ -1,4 +1,4 @@
-// The staff's pages and API of designs and certificates.
+// The staff's pages and API of templates and certificates.
 #include "fixture.hpp"
 
 #include "coursegate/base/encoding.hpp"
@@ -21,7 +21,7 @@ struct certificate_admin_fixture : school
     const std::string api = "/v1/certificate-templates/" + id;
     const testkit::openapi api_spec{"services/rewards/openapi.yaml"};
 
-    page_response submit_design_form(const site::visitor& who, std::map<std::string, std::string> entered)
+    page_response submit_template_form(const site::visitor& who, std::map<std::string, std::string> entered)
     {
         entered.insert({{"title", ""}, {"text", ""}, {"language", "en"}, {"signer", "Clara"},
             {"signer_role", ""}, {"courses-5", "on"}});
@@ -51,7 +51,7 @@ struct certificate_admin_fixture : school
 using Catch::Contains;
 
 TEST_CASE(
-    "a design previews how many certificates it issues, and never issues more than previewed", "[templates]")
+    "a certificate_template previews how many certificates it issues, and never issues more than previewed", "[templates]")
 {
     certificate_admin_fixture s;
     s.clara.authors_of = {5, 6};
@@ -64,27 +64,27 @@ TEST_CASE(
                           Contains("has successfully completed"));
 
     s.finish_course(s.add_student("Boris", "Late")); // while the author looks at the page
-    CHECK_THAT(s.submit_design_form(s.clara, {{"what", "on"}, {"counted", "1"}}).text,
+    CHECK_THAT(s.submit_template_form(s.clara, {{"what", "on"}, {"counted", "1"}}).text,
         Contains("Not saved: more students") && Contains("issues 2 certificates now"));
-    CHECK_THAT(s.submit_design_form(s.clara, {{"what", "preview"}, {"language", "ru"}}).text,
+    CHECK_THAT(s.submit_template_form(s.clara, {{"what", "preview"}, {"language", "ru"}}).text,
         Contains("за окончание курса"));
-    CHECK(s.submit_design_form(s.clara, {{"title", std::string(201, 'x')}}).status == 422);
-    CHECK(s.submit_design_form(s.clara, {{"courses-5", "unticked"}}).status == 422);
+    CHECK(s.submit_template_form(s.clara, {{"title", std::string(201, 'x')}}).status == 422);
+    CHECK(s.submit_template_form(s.clara, {{"courses-5", "unticked"}}).status == 422);
     CHECK(s.query_number("select count(*) from rewards.certificate_templates") == 0);
 
     // Nobody has finished both courses. Dropping one is a change that gives certificates.
-    CHECK(s.submit_design_form(s.clara, {{"what", "on"}, {"courses-6", "on"}}).status == 303);
+    CHECK(s.submit_template_form(s.clara, {{"what", "on"}, {"courses-6", "on"}}).status == 303);
     CHECK(s.count_issued() == 0);
     CHECK_THAT(
-        s.submit_design_form(s.clara, {}).text, Contains("Saving this change issues 2 certificates now."));
+        s.submit_template_form(s.clara, {}).text, Contains("Saving this change issues 2 certificates now."));
     CHECK(s.count_issued() == 0);
-    CHECK(s.submit_design_form(s.clara, {{"counted", "2"}, {"tells", "on"}}).status == 303);
+    CHECK(s.submit_template_form(s.clara, {{"counted", "2"}, {"tells", "on"}}).status == 303);
     CHECK(s.count_issued() == 2);
     CHECK(s.query_number("select count(*) from rewards.outbox where type like '%notification_requested%'") >=
           2);
     CHECK(s.query_number("select count(*) from rewards.v_today where kind = 'certificate_issued'") == 2);
     const auto audited = s.count_events("audit_entry_created");
-    CHECK(s.submit_design_form(s.clara, {{"what", "on"}}).status == 303);
+    CHECK(s.submit_template_form(s.clara, {{"what", "on"}}).status == 303);
     CHECK(s.count_events("audit_entry_created") == audited);
 
     const images::bitmap dot{1, 1, {0, 0, 0, 255}};
@@ -112,7 +112,7 @@ TEST_CASE(
     s.call_api(s.clara, "DELETE", other, 204);
     CHECK(s.call_api(s.clara, "GET", "/v1/certificate-templates", 200)["templates"].size() == 1);
     for (int n = 1; n < 20; ++n)
-        s.add_design("is_enabled = false");
+        s.add_template("is_enabled = false");
     CHECK(s.call_api(s.clara, "PUT", other, 409, R"({"courses": [5]})")["error"] == "limit_reached");
 }
 
@@ -177,7 +177,7 @@ TEST_CASE("the staff find, correct and revoke the certificates of their own cour
         s.id + "', 5, 'Final', 1, 1, 1, 1, 0)");
     CHECK(s.call_api(rival, "PUT", own, 400, R"({"courses": [6], "exam_id": ")" + s.id + "\"}")["field"] ==
           "exam_id");
-    // A design with the id of Clara's exam would let the rival sell its attempts.
+    // A template with the id of Clara's exam would let the rival sell its attempts.
     s.sql("update rewards.exams set exam_id = gen_random_uuid()");
     s.call_api(rival, "PUT",
         "/v1/certificate-templates/" + s.query_value("select exam_id from rewards.exams"), 409,

@@ -28,7 +28,7 @@ public:
             "insert into rewards.questions (question_id, exam_id, kind, text, options) select gen_random_uuid(), " +
             sql_quoted(exam_id) + R"(, 'text', 'Word ' || n, '[{"text": "sesame", "is_correct": true}]')" +
             " from generate_series(1, 2) n");
-        add_design("exam_id = " + sql_quoted(exam_id));
+        add_template("exam_id = " + sql_quoted(exam_id));
         finish_course(anna);
     }
 

@@ -54,9 +54,9 @@ TEST_CASE("only a course's own staff write and read its questions, and no studen
     CHECK(dry["questions"][0]["state"] == "new");
     CHECK(dry["questions"][1]["line"] == 3);
     CHECK(s.call_api("GET", s.api)["question_count"] == 0);
-    const json design{{"courses", json::array({5})}, {"exam_id", s.id}, {"is_enabled", true}};
-    const auto design_api = "/v1/certificate-templates/" + base::to_string(base::new_uuid());
-    CHECK(s.call_api("PUT", design_api, design)["field"] == "exam_id");
+    const json certificate_template{{"courses", json::array({5})}, {"exam_id", s.id}, {"is_enabled", true}};
+    const auto template_api = "/v1/certificate-templates/" + base::to_string(base::new_uuid());
+    CHECK(s.call_api("PUT", template_api, certificate_template)["field"] == "exam_id");
 
     const auto question =
         s.api + "/questions/" + s.import_questions(text)["questions"][0].value("question_id", "");
@@ -87,7 +87,7 @@ TEST_CASE("only a course's own staff write and read its questions, and no studen
     CHECK(s.gateway.get(helper, s.page + "/participants").status == 200);
     CHECK(s.gateway.get(testkit::team_member(s, 5, {"course"}), s.page + "/participants").status == 404);
 
-    s.add_design("exam_id = '" + s.id + "'");
+    s.add_template("exam_id = '" + s.id + "'");
     CHECK(s.call_api("DELETE", other).empty());
     CHECK(s.call_api("DELETE", question)["error"] == "exam_in_use");
     CHECK(s.call_api("DELETE", s.api)["error"] == "exam_in_use");

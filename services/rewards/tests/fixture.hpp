@@ -113,8 +113,8 @@ public:
             pass_lesson(who, course_id * 10 + lesson, at);
         run_issuance_worker();
     }
-    // A design that has been enabled for a day. `changes` is SQL: "is_sold = true, courses = '{5,6}'".
-    base::uuid add_design(const std::string& changes = "")
+    // A template that has been enabled for a day. `changes` is SQL: "is_sold = true, courses = '{5,6}'".
+    base::uuid add_template(const std::string& changes = "")
     {
         const auto id = base::new_uuid();
         sql("insert into rewards.certificate_templates (template_id, courses, language, title, text, signer, signer_role, is_enabled,"

@@ -30,7 +30,7 @@ struct gift_fixture : tests::school
     {
         sql("insert into telegram.bots (name, bot_id, username, courses) values ('own', 1, 'own_bot', '{5}'), ('all', 2, 'all_bot', '{}');"
             "insert into telegram.gift_lists values ('own', null, 100, now())");
-        add_design();
+        add_template();
         set_catalog({{"1", 15}, {"2", 50}});
     }
     void run_gift_worker()
@@ -130,12 +130,12 @@ TEST_CASE("a manual gift is sent once per student, at the displayed price, from 
         "update rewards.certificate_templates set courses = '{6}'; update telegram.bots set courses = '{5,6}' where name = 'own'");
     s.run_gift_worker();
     CHECK(s.count_rows("v_today where kind = 'gift_finishers'") ==
-          1); // only Vera, also after the design has moved
+          1); // only Vera, also after the template has moved
     s.sql(
         "update rewards.certificate_templates set courses = '{5}'; update telegram.bots set courses = '{5}' where name = 'own'");
 
-    // A second design, a merged account, and leaving and coming back give nothing more.
-    const auto second_design = s.add_design();
+    // A second template, a merged account, and leaving and coming back give nothing more.
+    const auto second_template = s.add_template();
     s.reconcile_student(anna);
     s.transact([&](db::transaction& tx) { rewards::merge_accounts(tx, boris.user_id, vera.user_id); });
     s.transact([&](db::transaction& tx) { rewards::delete_account_data(tx, anna.user_id); });
@@ -147,7 +147,7 @@ TEST_CASE("a manual gift is sent once per student, at the displayed price, from 
     // Two instances give to different students at once, and the balance has room for one.
     s.sql(
         "update telegram.gift_lists set balance = 15; update rewards.certificate_templates set is_enabled = false where template_id = " +
-        s.sql_quoted(second_design));
+        s.sql_quoted(second_template));
     std::atomic<int> inside = 0, refusals = 0;
     const auto press = [&](const base::uuid& certificate_id) {
         db::session own(s.settings_as("rewards"));

@@ -52,7 +52,7 @@ enum class attempt_blocker
     attempt_open,
     passed,
     no_questions,
-    not_offered, // no design that is enabled names the exam
+    not_offered, // no template that is enabled names the exam
     courses_unfinished,
     no_attempts_left,
     pause,
@@ -70,7 +70,7 @@ struct exam_taker
 {
     exam settings{};
     bool is_offered = false;
-    bool has_finished = false; // the courses of a design that is enabled and names the exam
+    bool has_finished = false; // the courses of a template that is enabled and names the exam
     bool is_staff = false;     // may try the exam at any time, and the result does not count
     int attempts_left = 0;
     std::optional<base::time_point> pause_until{};  // in the future

@@ -1,4 +1,4 @@
-// One person's certificate of one design: earned, then issued, and perhaps revoked.
+// One person's certificate of one template: earned, then issued, and perhaps revoked.
 #pragma once
 
 #include "domain/certificates/document_content.hpp"

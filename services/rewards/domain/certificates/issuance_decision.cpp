@@ -4,7 +4,7 @@ namespace coursegate::rewards {
 namespace {
 
 // Lessons, the exam and access no longer matter. Only the certificate's own price does.
-issuance_action action_for_issued_certificate(const design& d, const issuance_state& c)
+issuance_action action_for_issued_certificate(const certificate_template& d, const issuance_state& c)
 {
     if (d.is_sold && c.order_id && !c.facts.order_id)
         return c.state == "issued" ? issuance_action::revoke : issuance_action::none;
@@ -16,7 +16,7 @@ issuance_action action_for_issued_certificate(const design& d, const issuance_st
 
 } // namespace
 
-issuance_action next_issuance_action(const design& d, const issuance_state& c)
+issuance_action next_issuance_action(const certificate_template& d, const issuance_state& c)
 {
     if (!c.facts.user_id)
         return issuance_action::none;
@@ -32,7 +32,7 @@ issuance_action next_issuance_action(const design& d, const issuance_state& c)
     return requirement_names(missing) == c.missing ? issuance_action::none : issuance_action::wait;
 }
 
-bool finished_before_enabled(const design& d, const issuance_state& c)
+bool finished_before_enabled(const certificate_template& d, const issuance_state& c)
 {
     return c.is_past_graduate.value_or(c.facts.is_backfill || c.facts.last_passed_at < d.since);
 }

@@ -1,4 +1,4 @@
-// Decides whether to issue, revoke or restore one student's certificate for one design.
+// Decides whether to issue, revoke or restore one student's certificate for one template.
 #pragma once
 
 #include "domain/certificates/requirements.hpp"
@@ -33,9 +33,9 @@ enum class issuance_action
     record_order, // its order was refunded, but another order covers it, or it is free now
 };
 
-issuance_action next_issuance_action(const design& d, const issuance_state& c);
+issuance_action next_issuance_action(const certificate_template& d, const issuance_state& c);
 
-// True if the person had finished before the design was enabled, or before the course was connected.
-bool finished_before_enabled(const design& d, const issuance_state& c);
+// True if the person had finished before the template was enabled, or before the course was connected.
+bool finished_before_enabled(const certificate_template& d, const issuance_state& c);
 
 } // namespace coursegate::rewards

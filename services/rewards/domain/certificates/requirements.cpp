@@ -45,7 +45,7 @@ std::vector<std::string> requirement_names(const std::vector<requirement>& all)
     return out;
 }
 
-std::vector<requirement> missing_requirements(const design& d, const candidate& c)
+std::vector<requirement> missing_requirements(const certificate_template& d, const candidate& c)
 {
     if (c.is_excluded)
         return {requirement::student};
@@ -69,7 +69,7 @@ void update_longest_name(issuance_forecast& f, const std::string& name)
         f.longest_name = name;
 }
 
-issuance_forecast compute_issuance_forecast(const design& d, const std::vector<candidate>& all)
+issuance_forecast compute_issuance_forecast(const certificate_template& d, const std::vector<candidate>& all)
 {
     issuance_forecast out;
     for (const auto& c : all) {

@@ -2,7 +2,7 @@
 // missing_requirements(), so they can't disagree.
 #pragma once
 
-#include "domain/certificates/design.hpp"
+#include "domain/certificates/certificate_template.hpp"
 #include "domain/certificates/document_content.hpp"
 
 #include <cstdint>
@@ -37,7 +37,7 @@ struct course_progress
     int passable = 0;
 };
 
-// The facts about one person and one design.
+// The facts about one person and one template.
 struct candidate
 {
     std::optional<base::uuid> user_id{}; // nullopt: only Stepik knows the person
@@ -56,9 +56,9 @@ struct candidate
 
 // Empty: the certificate can be issued. A person who is excluded lacks `student` alone. A person without an account
 // does not lack `name`, because the account may bring one.
-std::vector<requirement> missing_requirements(const design& d, const candidate& c);
+std::vector<requirement> missing_requirements(const certificate_template& d, const candidate& c);
 
-// What enabling a design would do now. Each person is in one count, by the first thing that is missing.
+// What enabling a template would do now. Each person is in one count, by the first thing that is missing.
 struct issuance_forecast
 {
     int at_once = 0;
@@ -66,16 +66,16 @@ struct issuance_forecast
     int without_exam = 0;
     int without_purchase = 0;
     int without_name = 0;
-    int already = 0;                          // have this design's certificate
+    int already = 0;                          // have this template's certificate
     std::string longest_name;                 // among all students of the courses; empty: nobody has a name
-    std::vector<std::int64_t> unfinishable{}; // the design's courses that have no lesson with graded steps
+    std::vector<std::int64_t> unfinishable{}; // the template's courses that have no lesson with graded steps
 };
 
 // Makes `name` the forecast's longest name if it is longer, and is valid for a certificate.
 void update_longest_name(issuance_forecast& f, const std::string& name);
 
 // Fills everything but `unfinishable`.
-issuance_forecast compute_issuance_forecast(const design& d, const std::vector<candidate>& all);
+issuance_forecast compute_issuance_forecast(const certificate_template& d, const std::vector<candidate>& all);
 
 // Validates a holder's name: at most 100 characters, which are letters, spaces, hyphens, apostrophes and full stops.
 // Returns the name cleaned. Throws site::request_error naming `field`.

@@ -1,6 +1,6 @@
 #include "handlers/certificates/certificate_worker.hpp"
 
-#include "storage/certificates/designs.hpp"
+#include "storage/certificates/templates.hpp"
 #include "storage/certificates/issuance_queue.hpp"
 
 #include "coursegate/events/course_structure_synced.hpp"
@@ -65,11 +65,11 @@ async::task<std::chrono::microseconds> drain_issuance_queue(const context& ctx)
     co_return co_await ctx.db.transact(body);
 }
 
-async::task<void> enqueue_all_designs(db::pool& db)
+async::task<void> enqueue_all_templates(db::pool& db)
 {
-    const auto designs = co_await db.transact(list_designs);
-    for (const auto& one : designs) {
-        auto body = [&](db::transaction& tx) { enqueue_design_candidates(tx, one.template_id); };
+    const auto templates = co_await db.transact(list_templates);
+    for (const auto& one : templates) {
+        auto body = [&](db::transaction& tx) { enqueue_template_candidates(tx, one.template_id); };
         co_await db.transact(body);
     }
 }
@@ -94,7 +94,7 @@ certificate_worker::certificate_worker(runtime::slice_daemon& daemon, const cont
     subscribe_eligibility_event<events::course_structure_synced>(daemon);
     subscribe_eligibility_event<events::entitlement_changed>(daemon);
     daemon.run_periodically(
-        std::chrono::hours(1), "certificate-sweep", [&ctx] { return enqueue_all_designs(ctx.db); });
+        std::chrono::hours(1), "certificate-sweep", [&ctx] { return enqueue_all_templates(ctx.db); });
     daemon.run_periodically(
         std::chrono::seconds(30), "certificates-due", [&ctx] { return update_queue_lag_metric(ctx.db); });
 }

@@ -1,7 +1,7 @@
-// The staff's JSON API of designs and certificates. Each write is one transaction, and can be repeated.
+// The staff's JSON API of templates and certificates. Each write is one transaction, and can be repeated.
 #include "handlers/certificates/staff_routes.hpp"
 #include "storage/certificates/certificates.hpp"
-#include "storage/certificates/design_editing.hpp"
+#include "storage/certificates/template_editing.hpp"
 #include "storage/certificates/eligibility_queries.hpp"
 #include "storage/certificates/staff_holder_queries.hpp"
 
@@ -15,46 +15,46 @@
 namespace coursegate::rewards {
 namespace {
 
-nlohmann::json design_with_forecast_json(const design& d, const issuance_forecast& f)
+nlohmann::json template_with_forecast_json(const certificate_template& d, const issuance_forecast& f)
 {
-    auto out = design_json(d);
+    auto out = template_json(d);
     out["forecast"] = {{"eligible_now", f.at_once}, {"without_account", f.without_account},
         {"without_exam", f.without_exam}, {"without_purchase", f.without_purchase},
         {"without_name", f.without_name}, {"already_issued", f.already}, {"unfinishable", f.unfinishable}};
     return out;
 }
 
-async::task<http::response> list_designs_route(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> list_templates_route(const context& ctx, http::request& request, const visitor& who)
 {
     site::query_reader(request).reject_unread_fields();
-    auto body = [&](db::transaction& tx) { return list_visible_designs(tx, site::rights_of(who)); };
+    auto body = [&](db::transaction& tx) { return list_visible_templates(tx, site::rights_of(who)); };
     const auto found = co_await ctx.db.snapshot(body);
     auto list = nlohmann::json::array();
     for (const auto& one : found)
-        list.push_back(design_json(one));
+        list.push_back(template_json(one));
     co_return http::response::json(200, {{"templates", list}});
 }
 
-async::task<http::response> get_design_route(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> get_template_route(const context& ctx, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "id");
     site::query_reader(request).reject_unread_fields();
     auto body = [&](db::transaction& tx) {
-        for (const auto& one : list_visible_designs(tx, site::rights_of(who)))
+        for (const auto& one : list_visible_templates(tx, site::rights_of(who)))
             if (one.template_id == id)
-                return design_with_forecast_json(one, forecast_issuance(tx, one));
+                return template_with_forecast_json(one, forecast_issuance(tx, one));
         throw site::not_found("Certificate template not found.", "id");
     };
     const auto found = co_await ctx.db.snapshot(body);
     co_return http::response::json(200, found);
 }
 
-async::task<http::response> put_design_route(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> put_template_route(const context& ctx, http::request& request, const visitor& who)
 {
-    design sent;
+    certificate_template sent;
     sent.template_id = site::path_uuid(request, "id");
     site::body_reader body(request);
-    sent.courses = body.optional_integers("courses", max_courses_per_design);
+    sent.courses = body.optional_integers("courses", max_courses_per_template);
     sent.exam_id = body.optional_text("exam_id", site::validate_uuid);
     sent.language = body.optional_text("language").value_or("ru");
     sent.title = body.optional_text("title").value_or("");
@@ -69,26 +69,26 @@ async::task<http::response> put_design_route(const context& ctx, http::request& 
     const auto by = who.as_actor(request);
     auto work = [&](db::transaction& tx) {
         const auto rights = site::rights_of(who);
-        const auto saved = find_own_design(tx, rights, sent.template_id).value_or(design());
-        auto wanted = validate_design(tx, ctx.pages.translations(), rights, sent);
+        const auto saved = find_own_template(tx, rights, sent.template_id).value_or(certificate_template());
+        auto wanted = validate_template(tx, ctx.pages.translations(), rights, sent);
         wanted.is_enabled = is_enabled.value_or(saved.is_enabled);
         wanted.is_sold = is_sold.value_or(saved.is_sold);
         wanted.signature = saved.signature;
         wanted.since = saved.since;
         if (!is_dry)
             wanted = save_template(tx, by, who, wanted);
-        return site::json_response(200, design_with_forecast_json(wanted, forecast_issuance(tx, wanted)));
+        return site::json_response(200, template_with_forecast_json(wanted, forecast_issuance(tx, wanted)));
     };
     co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, work);
 }
 
-async::task<http::response> delete_design_route(
+async::task<http::response> delete_template_route(
     const context& ctx, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "id");
     const auto by = who.as_actor(request);
     auto work = [&](db::transaction& tx) {
-        delete_template(tx, by, lock_own_design(tx, site::rights_of(who), id));
+        delete_template(tx, by, lock_own_template(tx, site::rights_of(who), id));
         return site::stored_response{204, ""};
     };
     co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, work);
@@ -168,10 +168,10 @@ std::vector<site::inner_route> certificate_admin_api_routes(const context& ctx)
 {
     const auto by = site::with_context(ctx);
     return {
-        {"GET", "/v1/certificate-templates", by(list_designs_route)},
-        {"GET", "/v1/certificate-templates/{id}", by(get_design_route)},
-        {"PUT", "/v1/certificate-templates/{id}", by(put_design_route)},
-        {"DELETE", "/v1/certificate-templates/{id}", by(delete_design_route)},
+        {"GET", "/v1/certificate-templates", by(list_templates_route)},
+        {"GET", "/v1/certificate-templates/{id}", by(get_template_route)},
+        {"PUT", "/v1/certificate-templates/{id}", by(put_template_route)},
+        {"DELETE", "/v1/certificate-templates/{id}", by(delete_template_route)},
         {"PUT", "/v1/certificate-templates/{id}/signature", by(put_signature_route)},
         {"GET", "/v1/certificates", by(list_holders_route)},
         {"GET", "/v1/certificates/{id}", by(get_holder_route)},

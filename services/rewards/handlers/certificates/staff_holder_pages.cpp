@@ -1,9 +1,9 @@
-// The staff's list of designs and holders, its CSV, and the page of one certificate.
+// The staff's list of templates and holders, its CSV, and the page of one certificate.
 #include "handlers/certificates/document_rendering.hpp"
 #include "handlers/certificates/staff_routes.hpp"
 #include "handlers/staff_tabs.hpp"
 #include "storage/certificates/certificates.hpp"
-#include "storage/certificates/design_editing.hpp"
+#include "storage/certificates/template_editing.hpp"
 #include "storage/certificates/staff_holder_queries.hpp"
 
 #include "coursegate/base/encoding.hpp"
@@ -91,27 +91,27 @@ nlohmann::json holder_row_data(const context& ctx, const site::page_translator& 
 
 struct holder_list
 {
-    std::vector<design> designs;
+    std::vector<certificate_template> templates;
     std::vector<holder_counts> counts;
     std::vector<holder_row> rows;
     site::contact_links links{};
 };
 
-// The designs with their counts, and the chips above the list.
+// The templates with their counts, and the chips above the list.
 nlohmann::json holder_overview_data(const site::page_translator& tr, const visitor& who,
     const holder_list& found, const holder_search& search)
 {
     const auto of_course = site::rights_of(who, site::right::course);
-    nlohmann::json out{{"no_template", found.designs.empty()}, {"may_template", of_course.can_edit_any()}};
+    nlohmann::json out{{"no_template", found.templates.empty()}, {"may_template", of_course.can_edit_any()}};
     holder_counts sum;
-    for (const auto& one : found.designs) {
+    for (const auto& one : found.templates) {
         const auto at = std::ranges::find(found.counts, one.template_id, &holder_counts::template_id);
         const auto n = at == found.counts.end() ? holder_counts() : *at;
         const bool may_change =
             std::ranges::all_of(one.courses, [&](auto id) { return of_course.can_edit(id); });
         out["templates"].push_back({{"template_title", one.title}, {"is_enabled", one.is_enabled},
             {"exam_id", one.exam_id ? base::to_string(*one.exam_id) : ""},
-            {"path", may_change ? design_editor_path(one.template_id) : ""}, {"issued", tr.number(n.issued)},
+            {"path", may_change ? template_editor_path(one.template_id) : ""}, {"issued", tr.number(n.issued)},
             {"template_id", base::to_string(one.template_id)}});
         sum = {{}, sum.issued + n.issued, sum.earned + n.earned, sum.withdrawn + n.withdrawn,
             sum.recent + n.recent};
@@ -149,7 +149,7 @@ async::task<http::response> holder_list_page(const context& ctx, http::request& 
     nlohmann::json actions;
     auto body = [&](db::transaction& tx) {
         actions = site::audience_actions(tx, who, "graduates");
-        holder_list out{list_visible_designs(tx, rights),
+        holder_list out{list_visible_templates(tx, rights),
             count_holders(tx, rights, base::now() - recent_period),
             list_holders(tx, rights, search.only, holders_per_page + 1)};
         out.links = {tx, who, out.rows, &holder_row::user_id};
@@ -203,7 +203,7 @@ async::task<http::response> export_holders_csv(const context& ctx, http::request
     const auto by = who.as_actor(request);
     auto note = [&](db::transaction& tx) {
         std::set<std::int64_t> courses;
-        for (const auto& one : list_visible_designs(tx, rights))
+        for (const auto& one : list_visible_templates(tx, rights))
             courses.insert(one.courses.begin(), one.courses.end());
         for (const auto id : courses)
             site::write_audit(tx, "rewards", by, "certificate.download", "course/" + std::to_string(id),

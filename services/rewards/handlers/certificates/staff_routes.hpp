@@ -1,4 +1,4 @@
-// The staff's pages and API of designs and certificates.
+// The staff's pages and API of templates and certificates.
 #pragma once
 
 #include "handlers/context.hpp"
@@ -8,11 +8,11 @@
 
 namespace coursegate::rewards {
 
-std::vector<site::inner_route> design_page_routes(const context& ctx);
+std::vector<site::inner_route> template_page_routes(const context& ctx);
 std::vector<site::inner_route> holder_list_routes(const context& ctx);
 std::vector<site::inner_route> certificate_admin_api_routes(const context& ctx);
 
-inline std::string design_editor_path(const base::uuid& template_id)
+inline std::string template_editor_path(const base::uuid& template_id)
 {
     return "/admin/rewards/templates/" + base::to_string(template_id);
 }
@@ -25,8 +25,8 @@ void apply_certificate_action(db::transaction& tx, const context& ctx, const vis
     const site::actor& by, const base::uuid& certificate_id, const std::string& field,
     const std::string& entered);
 
-// Gives the design the image in `file` as its signature; an empty `file` removes the signature. Only the pixels are
-// kept. Throws site::request_error naming "picture", or as lock_own_design(); async::busy. One transaction writes.
+// Gives the template the image in `file` as its signature; an empty `file` removes the signature. Only the pixels are
+// kept. Throws site::request_error naming "picture", or as lock_own_template(); async::busy. One transaction writes.
 async::task<void> update_signature_image(
     const context& ctx, const visitor& who, site::actor by, base::uuid template_id, std::string file);
 

@@ -32,8 +32,8 @@ nlohmann::json pending_certificate_json(const pending_certificate& p)
     for (const auto& c : p.courses)
         courses.push_back(
             {{"course_id", c.course_id}, {"title", c.title}, {"passed", c.passed}, {"passable", c.passable}});
-    return {{"template_id", site::json_of(p.for_design.template_id)}, {"title", p.for_design.title},
-        {"code", site::json_of(p.code)}, {"exam_id", site::json_of(p.for_design.exam_id)},
+    return {{"template_id", site::json_of(p.for_template.template_id)}, {"title", p.for_template.title},
+        {"code", site::json_of(p.code)}, {"exam_id", site::json_of(p.for_template.exam_id)},
         {"missing", requirement_names(p.missing)}, {"courses", courses}};
 }
 

@@ -21,7 +21,7 @@ namespace {
 
 using texts::say;
 
-// One line for each thing that the design requires. The first line that is not done has the button.
+// One line for each thing that the template requires. The first line that is not done has the button.
 nlohmann::json requirement_checklist(const pending_certificate& p, const site::page_translator& tr)
 {
     const auto lacks = [&](requirement r) { return std::ranges::count(p.missing, r) > 0; };
@@ -39,10 +39,10 @@ nlohmann::json requirement_checklist(const pending_certificate& p, const site::p
                 {{"passed", tr.number(c.passed)}, {"total", tr.number(c.passable)}}),
             !lacks(requirement::lessons) || (c.passable > 0 && c.passed == c.passable),
             "/dashboard#course-" + std::to_string(c.course_id), say("Go to lessons"));
-    if (p.for_design.exam_id)
+    if (p.for_template.exam_id)
         add(tr.text(say("Pass the exam")), "", !lacks(requirement::exam),
-            "/exams/" + base::to_string(*p.for_design.exam_id), say("Go to exam"));
-    if (p.for_design.is_sold) {
+            "/exams/" + base::to_string(*p.for_template.exam_id), say("Go to exam"));
+    if (p.for_template.is_sold) {
         const bool is_unavailable = lacks(requirement::purchase) && p.shop_path.empty();
         add(tr.text(say("Pay for the certificate")),
             is_unavailable ? tr.text(say("The certificate is not on sale right now.")) : "",
@@ -88,8 +88,8 @@ async::task<http::response> render_own_certificates(
         const bool is_refused = !error.error.empty() && p.code == request.path_parameters["code"];
         const bool asks_name = p.code && (is_refused || p.missing == std::vector{requirement::name});
         const bool is_second = data.contains("held") || data.contains("unearned");
-        data["unearned"].push_back({{"template_id", base::to_string(p.for_design.template_id)},
-            {"document_title", p.for_design.title}, {"steps", requirement_checklist(p, tr)},
+        data["unearned"].push_back({{"template_id", base::to_string(p.for_template.template_id)},
+            {"document_title", p.for_template.title}, {"steps", requirement_checklist(p, tr)},
             {"code", p.code.value_or("")}, {"asks_name", asks_name}, {"typed", is_refused ? error.value : ""},
             {"error", is_refused ? error.error : ""}, {"is_coming", p.missing.empty()},
             {"is_second", is_second}});

@@ -2,7 +2,7 @@
 #include "handlers/exams/author_routes.hpp"
 #include "handlers/sales/sale_status.hpp"
 #include "handlers/staff_tabs.hpp"
-#include "storage/certificates/designs.hpp"
+#include "storage/certificates/templates.hpp"
 #include "storage/exams/authoring.hpp"
 #include "storage/exams/exam_queries.hpp"
 #include "storage/exams/results.hpp"
@@ -151,7 +151,7 @@ async::task<http::response> render_admin_exam(
         data["sale"] = sale_status_data(find_best_product_for_item(tx, id), who, e.course_id, false);
         if (added > 0)
             data["added"] = tr.plural(say("{n} question added."), say("{n} questions added."), added);
-        for (const auto& one : list_designs(tx))
+        for (const auto& one : list_templates(tx))
             if (one.exam_id == id)
                 data["templates"].push_back({{"id", base::to_string(one.template_id)}, {"title", one.title}});
         for (const auto& q : list_assessed_questions(tx, id))

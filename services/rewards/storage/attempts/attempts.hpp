@@ -24,7 +24,7 @@ BOOST_DESCRIBE_STRUCT(exam_attempt, (),
 
 inline constexpr std::int64_t max_answer_version = (std::int64_t{1} << 53) - 1; // exact in JavaScript
 
-// Submits the person's attempt first, if its time is over. Throws request_error (not_found) unless a design that is
+// Submits the person's attempt first, if its time is over. Throws request_error (not_found) unless a template that is
 // enabled names the exam, or the person has taken the exam, or is of its staff.
 exam_taker load_exam_taker(db::transaction& tx, const site::visitor& who, const base::uuid& exam_id);
 

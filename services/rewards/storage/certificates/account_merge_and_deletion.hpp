@@ -6,7 +6,7 @@
 
 namespace coursegate::rewards {
 
-// Where both accounts have a certificate of one design, only one stays: one that staff revoked, or else the one that
+// Where both accounts have a certificate of one template, only one stays: one that staff revoked, or else the one that
 // was issued first.
 void merge_certificates(db::transaction& tx, const base::uuid& from, const base::uuid& to);
 

@@ -1,6 +1,6 @@
 #include "storage/certificates/certificates.hpp"
 
-#include "storage/certificates/designs.hpp"
+#include "storage/certificates/templates.hpp"
 #include "storage/certificates/document_json.hpp"
 #include "storage/certificates/eligibility_queries.hpp"
 #include "storage/certificates/issuing.hpp"
@@ -78,18 +78,18 @@ site::request_error certificate_conflict_error(std::string_view sentence, std::s
     return out;
 }
 
-// A locked certificate, and its design.
+// A locked certificate, and its template.
 struct locked_certificate
 {
     certificate c;
-    design d;
+    certificate_template d;
 
     locked_certificate(db::transaction& tx, const base::uuid& certificate_id)
     {
         if (tx.exec(lock_one_certificate, certificate_id).empty())
             throw site::not_found("Certificate not found.");
         c = find_certificate(tx, certificate_id).value();
-        d = find_design(tx, c.template_id).value();
+        d = find_template(tx, c.template_id).value();
     }
 
     void require_issued() const
@@ -145,7 +145,7 @@ bool may_read_certificate(db::transaction& tx, const certificate& c, const site:
     if (c.shared_at || who.user_id == c.user_id)
         return true;
     const auto rights = rights_of(who, site::right::students);
-    const auto d = find_design(tx, c.template_id).value();
+    const auto d = find_template(tx, c.template_id).value();
     return std::ranges::all_of(d.courses, [&](std::int64_t course_id) { return rights.can_view(course_id); });
 }
 

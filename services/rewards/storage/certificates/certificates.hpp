@@ -20,7 +20,7 @@ namespace coursegate::rewards {
 
 std::optional<certificate> find_certificate(db::transaction& tx, const base::uuid& certificate_id);
 std::optional<certificate> find_certificate_by_code(db::transaction& tx, std::string_view code);
-// The newest first. Without the earned ones of designs that are disabled.
+// The newest first. Without the earned ones of templates that are disabled.
 std::vector<certificate> list_user_certificates(db::transaction& tx, const base::uuid& user_id);
 // True if the code belonged to a certificate of a deleted account: its URLs respond 410.
 bool is_erased_code(db::transaction& tx, std::string_view code);
@@ -28,7 +28,7 @@ bool is_erased_code(db::transaction& tx, std::string_view code);
 bool was_revoked_before_erasure(db::transaction& tx, std::string_view code);
 
 // True if `who` may read the page and the files: everybody once the certificate is shared, before that the
-// holder and the staff who see all courses of the design.
+// holder and the staff who see all courses of the template.
 bool may_read_certificate(db::transaction& tx, const certificate& c, const site::visitor& who);
 
 // Makes the page public or private. Throws site::request_error (conflict) for sharing a certificate that is only

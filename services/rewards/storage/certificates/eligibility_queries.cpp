@@ -12,13 +12,13 @@ BOOST_DESCRIBE_STRUCT(issuance_state, (),
 
 namespace {
 
-constexpr db::statement select_design_lessons{"rewards.lessons_of_template", R"(
+constexpr db::statement select_template_lessons{"rewards.lessons_of_template", R"(
     select c.course_id, coalesce(h.title, '') as title, s.lesson_id, s.gradable_steps, s.is_removed
     from unnest($1::bigint[]) with ordinality as c (course_id, ordinal)
     left join catalog.v_course_titles h using (course_id) left join learning.v_structure s using (course_id)
     order by c.ordinal, s.module_position, s.lesson_position)"};
 
-// $1: the design, $2: its courses, $3: its exam. $4 and $5: course and id of each lesson that counts. $6: the people;
+// $1: the template, $2: its courses, $3: its exam. $4 and $5: course and id of each lesson that counts. $6: the people;
 // null: everybody who has a certificate's row or has passed the last of these lessons, since nobody else can have
 // finished. An order counts, too, while billing and this daemon follow a merged account at different moments. A Stepik
 // account can be unlinked and linked to a friend's account, so a student whose passes have earned another account's
@@ -36,9 +36,9 @@ constexpr db::statement select_issuance_states{"rewards.certificate_cases", R"(
       where $6 is null and c.template_id = $1::uuid)
     select p.user_id, coalesce(p.stepik_user_id in (select * from rewards.excluded_users($2)), false)
         or exists (select from rewards.certificates o where o.stepik_user_id in (p.stepik_user_id, c.stepik_user_id)
-          and (o.template_id = $1) is true -- so that no plan reads all of the design's rows for each person
+          and (o.template_id = $1) is true -- so that no plan reads all of the certificate_template's rows for each person
           and o.state = 'issued' and o.user_id is distinct from p.user_id) as is_left_out,
-      exists (select from rewards.staff_revocations where template_id = $1) -- spares most designs the next line
+      exists (select from rewards.staff_revocations where template_id = $1) -- spares most templates the next line
         and $1 in (select r.template_id from rewards.inherited_revocations r where r.user_id = p.user_id) as was_revoked,
       done.passed, done.last_passed_at, done.is_backfill,
       coalesce(c.name, (select n.first_name || ' ' || n.last_name from accounts.v_names n where n.user_id = p.user_id), '') as name,
@@ -65,7 +65,7 @@ constexpr db::statement select_issuance_states{"rewards.certificate_cases", R"(
       where s.exam_id = $3::uuid and s.user_id = p.user_id and s.is_passed and not s.is_trial
       order by percent desc, s.submitted_at limit 1) x on true)"};
 
-// The names of the students who may still earn the design's certificate.
+// The names of the students who may still earn the template's certificate.
 constexpr db::statement select_student_names{"rewards.names_of_students", R"(
     select distinct n.first_name || ' ' || n.last_name as name
     from accounts.v_user_enrollments e join accounts.v_names n using (user_id)
@@ -80,7 +80,7 @@ constexpr db::statement select_issuer_school_name{"rewards.select_issuer_school_
       union all select array_position($1::bigint[], course_id), name from catalog.v_seller_names where course_id = any ($1)) n
     where name <> '' order by rank limit 1)"};
 
-// A design's courses without any pass, and the lessons that count in them.
+// A template's courses without any pass, and the lessons that count in them.
 struct required_lessons
 {
     std::vector<course_progress> courses;
@@ -88,10 +88,10 @@ struct required_lessons
     std::vector<std::int64_t> lesson_ids;
 };
 
-required_lessons load_required_lessons(db::transaction& tx, const design& d)
+required_lessons load_required_lessons(db::transaction& tx, const certificate_template& d)
 {
     required_lessons out;
-    for (const auto& row : tx.exec(select_design_lessons, d.courses)) {
+    for (const auto& row : tx.exec(select_template_lessons, d.courses)) {
         const auto course_id = db::get<std::int64_t>(row, "course_id");
         if (out.courses.empty() || out.courses.back().course_id != course_id)
             out.courses.push_back({course_id, db::get<std::string>(row, "title")});
@@ -134,7 +134,7 @@ issuance_state issuance_state_from_row(const pqxx::row& row, const required_less
 } // namespace
 
 std::vector<issuance_state> load_issuance_states(
-    db::transaction& tx, const design& d, const std::optional<std::vector<base::uuid>>& user_ids)
+    db::transaction& tx, const certificate_template& d, const std::optional<std::vector<base::uuid>>& user_ids)
 {
     std::vector<issuance_state> out;
     if (d.courses.empty())
@@ -146,13 +146,13 @@ std::vector<issuance_state> load_issuance_states(
     return out;
 }
 
-candidate load_candidate(db::transaction& tx, const design& d, const base::uuid& user_id)
+candidate load_candidate(db::transaction& tx, const certificate_template& d, const base::uuid& user_id)
 {
     auto found = load_issuance_states(tx, d, std::vector{user_id});
     return found.empty() ? candidate{} : std::move(found.front().facts);
 }
 
-std::vector<candidate> list_candidates(db::transaction& tx, const design& d)
+std::vector<candidate> list_candidates(db::transaction& tx, const certificate_template& d)
 {
     std::vector<candidate> out;
     for (auto& c : load_issuance_states(tx, d, std::nullopt))
@@ -160,7 +160,7 @@ std::vector<candidate> list_candidates(db::transaction& tx, const design& d)
     return out;
 }
 
-issuance_forecast forecast_issuance(db::transaction& tx, const design& d)
+issuance_forecast forecast_issuance(db::transaction& tx, const certificate_template& d)
 {
     auto out = compute_issuance_forecast(d, list_candidates(tx, d));
     for (const auto& row : tx.exec(select_student_names, d.template_id, d.courses))
@@ -171,7 +171,7 @@ issuance_forecast forecast_issuance(db::transaction& tx, const design& d)
     return out;
 }
 
-certificate_document build_certificate_document(db::transaction& tx, const design& d, const std::string& name)
+certificate_document build_certificate_document(db::transaction& tx, const certificate_template& d, const std::string& name)
 {
     certificate_document out;
     out.language = d.language;

@@ -1,4 +1,4 @@
-// Loads the data that domain/certificates/requirements.hpp evaluates. The design need not be saved or enabled.
+// Loads the data that domain/certificates/requirements.hpp evaluates. The template need not be saved or enabled.
 #pragma once
 
 #include "domain/certificates/issuance_decision.hpp"
@@ -13,21 +13,21 @@
 namespace coursegate::rewards {
 
 // A student's checklist is missing_requirements(d, load_candidate(tx, d, user_id)).
-candidate load_candidate(db::transaction& tx, const design& d, const base::uuid& user_id);
+candidate load_candidate(db::transaction& tx, const certificate_template& d, const base::uuid& user_id);
 
-// The students who have passed the design's last lesson, with or without an account, or have earned it.
-std::vector<candidate> list_candidates(db::transaction& tx, const design& d);
+// The students who have passed the template's last lesson, with or without an account, or have earned it.
+std::vector<candidate> list_candidates(db::transaction& tx, const certificate_template& d);
 
 // The same with the rows of rewards.certificates, for these accounts (deleted ones are excluded) or for all of them.
 std::vector<issuance_state> load_issuance_states(
-    db::transaction& tx, const design& d, const std::optional<std::vector<base::uuid>>& user_ids);
+    db::transaction& tx, const certificate_template& d, const std::optional<std::vector<base::uuid>>& user_ids);
 
 // Counts who would receive a certificate.
-issuance_forecast forecast_issuance(db::transaction& tx, const design& d);
+issuance_forecast forecast_issuance(db::transaction& tx, const certificate_template& d);
 
-// The document that the design gives to `name` today, without a code, and with the passing score as the exam's result.
+// The document that the template gives to `name` today, without a code, and with the passing score as the exam's result.
 certificate_document build_certificate_document(
-    db::transaction& tx, const design& d, const std::string& name);
+    db::transaction& tx, const certificate_template& d, const std::string& name);
 
 // The name under which the school issues.
 // Without a name of its own, the school goes by the name of the seller of `courses`.

@@ -1,6 +1,6 @@
 #include "storage/certificates/issuance_queue.hpp"
 
-#include "storage/certificates/designs.hpp"
+#include "storage/certificates/templates.hpp"
 #include "storage/certificates/eligibility_queries.hpp"
 #include "storage/certificates/issuing.hpp"
 
@@ -55,7 +55,7 @@ void wake_worker_if_enqueued(db::transaction& tx, const pqxx::result& marked)
         tx.notify(issuance_channel);
 }
 
-void enqueue_outdated_certificates(db::transaction& tx, const design& d)
+void enqueue_outdated_certificates(db::transaction& tx, const certificate_template& d)
 {
     std::vector<base::uuid> notified, untold;
     for (const auto& c : load_issuance_states(tx, d, std::nullopt)) {
@@ -82,15 +82,15 @@ void enqueue_lesson_pass(
     wake_worker_if_enqueued(tx, tx.exec(upsert_due_pass, course_id, stepik_user_id, is_backfill));
 }
 
-void enqueue_design_candidates(db::transaction& tx, const base::uuid& template_id)
+void enqueue_template_candidates(db::transaction& tx, const base::uuid& template_id)
 {
-    if (const auto d = find_design(tx, template_id))
+    if (const auto d = find_template(tx, template_id))
         enqueue_outdated_certificates(tx, *d);
 }
 
 void enqueue_course_candidates(db::transaction& tx, std::int64_t course_id)
 {
-    for (const auto& d : list_designs(tx))
+    for (const auto& d : list_templates(tx))
         if (std::ranges::count(d.courses, course_id) > 0)
             enqueue_outdated_certificates(tx, d);
 }
@@ -105,7 +105,7 @@ int process_issuance_batch(db::transaction& tx, const signing_context& signing, 
             groups[{db::get<bool>(row, "is_bulk"), db::get<base::uuid>(row, "template_id")}].push_back(
                 db::get<base::uuid>(row, "user_id"));
     for (const auto& [group, user_ids] : groups)
-        if (const auto d = find_design(tx, group.second))
+        if (const auto d = find_template(tx, group.second))
             reconcile_certificates(tx, signing, *d, user_ids, group.first);
     return static_cast<int>(rows.size());
 }

@@ -22,10 +22,10 @@ void enqueue_user_for_issuance(db::transaction& tx, const base::uuid& user_id);
 void enqueue_lesson_pass(
     db::transaction& tx, std::int64_t course_id, std::int64_t stepik_user_id, bool is_backfill);
 
-// Call after a design's requirements have changed. Enqueues everyone whose certificate is out of date. These rows wait
+// Call after a template's requirements have changed. Enqueues everyone whose certificate is out of date. These rows wait
 // behind those of single people.
-void enqueue_design_candidates(db::transaction& tx, const base::uuid& template_id);
-// The same for each design with this course.
+void enqueue_template_candidates(db::transaction& tx, const base::uuid& template_id);
+// The same for each template with this course.
 void enqueue_course_candidates(db::transaction& tx, std::int64_t course_id);
 
 // Takes up to `limit` rows, and issues, revokes or restores what they need. Returns how many rows it took. Any number

@@ -64,13 +64,13 @@ std::string generate_certificate_code()
     return out;
 }
 
-// Applies the issuance actions of one design in one transaction. The key and the blank document are read once, and
+// Applies the issuance actions of one template in one transaction. The key and the blank document are read once, and
 // only if needed.
 class certificate_reconciler
 {
 public:
-    certificate_reconciler(db::transaction& tx, const signing_context& signing, const design& d, bool is_bulk)
-        : tx_(tx), signing_(signing), design_(d), is_bulk_(is_bulk)
+    certificate_reconciler(db::transaction& tx, const signing_context& signing, const certificate_template& d, bool is_bulk)
+        : tx_(tx), signing_(signing), template_(d), is_bulk_(is_bulk)
     {}
 
     void apply_issuance_action(const issuance_state& c)
@@ -79,7 +79,7 @@ public:
             const auto old = load_certificate(c.certificate_id.value());
             sign_next_version(tx_, signing_, cached_signing_key(), old, old.newest.value());
         }
-        switch (next_issuance_action(design_, c)) {
+        switch (next_issuance_action(template_, c)) {
         case issuance_action::none:
             break;
         case issuance_action::wait:
@@ -92,10 +92,10 @@ public:
             issue_certificate(c);
             break;
         case issuance_action::revoke:
-            mark_revoked(tx_, design_, c.certificate_id.value(), nullptr);
+            mark_revoked(tx_, template_, c.certificate_id.value(), nullptr);
             break;
         case issuance_action::restore:
-            mark_restored(tx_, design_, c.certificate_id.value(), nullptr);
+            mark_restored(tx_, template_, c.certificate_id.value(), nullptr);
             [[fallthrough]];
         case issuance_action::record_order:
             tx_.exec(update_certificate_order, c.certificate_id, c.facts.order_id);
@@ -119,9 +119,9 @@ private:
     certificate record_earned_certificate(const issuance_state& c)
     {
         const auto rows =
-            tx_.exec(upsert_earned_certificate, base::new_uuid(), design_.template_id, c.facts.user_id,
-                generate_certificate_code(), requirement_names(missing_requirements(design_, c.facts)),
-                design_.courses, c.facts.last_passed_at, finished_before_enabled(design_, c));
+            tx_.exec(upsert_earned_certificate, base::new_uuid(), template_.template_id, c.facts.user_id,
+                generate_certificate_code(), requirement_names(missing_requirements(template_, c.facts)),
+                template_.courses, c.facts.last_passed_at, finished_before_enabled(template_, c));
         return load_certificate(db::get<base::uuid>(rows[0], "certificate_id"));
     }
 
@@ -129,7 +129,7 @@ private:
     {
         const auto earned = record_earned_certificate(c);
         if (!blank_)
-            blank_ = build_certificate_document(tx_, design_, "");
+            blank_ = build_certificate_document(tx_, template_, "");
         auto p = *blank_;
         p.name = c.facts.name;
         p.courses.clear();
@@ -152,13 +152,13 @@ private:
     void notify_holder(const issuance_state& before, const certificate& now)
     {
         const bool is_unasked = now.is_past_graduate && (is_bulk_ || !before.certificate_id);
-        if (!is_unasked || design_.notifies_past_graduates)
-            notify_certificate_state(tx_, design_, now, is_unasked);
+        if (!is_unasked || template_.notifies_past_graduates)
+            notify_certificate_state(tx_, template_, now, is_unasked);
     }
 
     db::transaction& tx_;
     const signing_context& signing_;
-    const design& design_;
+    const certificate_template& template_;
     bool is_bulk_;
     std::optional<signing_key> key_;
     std::optional<certificate_document> blank_;
@@ -171,7 +171,7 @@ events::cause cause_of_change(const site::actor* by)
 
 } // namespace
 
-void reconcile_certificates(db::transaction& tx, const signing_context& signing, const design& d,
+void reconcile_certificates(db::transaction& tx, const signing_context& signing, const certificate_template& d,
     const std::vector<base::uuid>& user_ids, bool is_bulk)
 {
     tx.exec(lock_certificates_of_people, d.template_id, user_ids);
@@ -194,7 +194,7 @@ void sign_next_version(db::transaction& tx, const signing_context& signing, cons
         key.number, jws);
 }
 
-certificate mark_revoked(db::transaction& tx, const design& d, const base::uuid& certificate_id,
+certificate mark_revoked(db::transaction& tx, const certificate_template& d, const base::uuid& certificate_id,
     const site::actor* by, const std::optional<base::uuid>& staff_id,
     const std::optional<std::string>& reason)
 {
@@ -206,7 +206,7 @@ certificate mark_revoked(db::transaction& tx, const design& d, const base::uuid&
 }
 
 certificate mark_restored(
-    db::transaction& tx, const design& d, const base::uuid& certificate_id, const site::actor* by)
+    db::transaction& tx, const certificate_template& d, const base::uuid& certificate_id, const site::actor* by)
 {
     tx.exec(update_restored, certificate_id);
     auto c = find_certificate(tx, certificate_id).value();

@@ -21,7 +21,7 @@ struct certificate_notification
     std::string link;
 };
 
-void notify_certificate_holder(db::transaction& tx, const design& d, const certificate& c, bool is_unasked,
+void notify_certificate_holder(db::transaction& tx, const certificate_template& d, const certificate& c, bool is_unasked,
     const certificate_notification& content)
 {
     events::notification_requested n(events::sender::course_if(is_unasked, d.courses.front()), c.user_id,
@@ -35,7 +35,7 @@ void notify_certificate_holder(db::transaction& tx, const design& d, const certi
     outbox::add(tx, "rewards", n);
 }
 
-certificate_notification missing_step_notification(const design& d, const std::string& first)
+certificate_notification missing_step_notification(const certificate_template& d, const std::string& first)
 {
     if (first == "exam")
         return {first, say("Take the exam to earn your certificate"),
@@ -71,7 +71,7 @@ void publish_certificate_event(db::transaction& tx, const certificate& c, const 
     }
 }
 
-void notify_certificate_state(db::transaction& tx, const design& d, const certificate& c, bool is_unasked)
+void notify_certificate_state(db::transaction& tx, const certificate_template& d, const certificate& c, bool is_unasked)
 {
     certificate_notification content{"ready", say("Your certificate is ready"),
         say("Congratulations! Your certificate “{title}” is ready to download and share."),
@@ -88,7 +88,7 @@ void notify_certificate_state(db::transaction& tx, const design& d, const certif
     notify_certificate_holder(tx, d, c, is_unasked, content);
 }
 
-void notify_certificate_restored(db::transaction& tx, const design& d, const certificate& c)
+void notify_certificate_restored(db::transaction& tx, const certificate_template& d, const certificate& c)
 {
     notify_certificate_holder(tx, d, c, true,
         {unique_notification_key("restored"), say("Your certificate is valid again"),

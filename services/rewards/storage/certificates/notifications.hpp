@@ -3,7 +3,7 @@
 #pragma once
 
 #include "domain/certificates/certificate.hpp"
-#include "domain/certificates/design.hpp"
+#include "domain/certificates/certificate_template.hpp"
 
 #include "coursegate/db/pool.hpp"
 #include "coursegate/events/envelope.hpp"
@@ -15,9 +15,9 @@ void publish_certificate_event(db::transaction& tx, const certificate& c, const 
 
 // Notifies the holder of the state of `c`: "ready" once, each missing thing once, and each revocation. `is_unasked`:
 // an act of the staff causes the notification, so its reader can block such notifications.
-void notify_certificate_state(db::transaction& tx, const design& d, const certificate& c, bool is_unasked);
+void notify_certificate_state(db::transaction& tx, const certificate_template& d, const certificate& c, bool is_unasked);
 
 // Notifies the holder that a revocation has been undone.
-void notify_certificate_restored(db::transaction& tx, const design& d, const certificate& c);
+void notify_certificate_restored(db::transaction& tx, const certificate_template& d, const certificate& c);
 
 } // namespace coursegate::rewards

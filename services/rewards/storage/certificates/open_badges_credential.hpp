@@ -20,7 +20,7 @@ inline constexpr std::string_view issuer_path = "/certificates/issuer";
 inline constexpr std::string_view revocations_path = "/certificates/revocations";
 inline constexpr std::string_view key_path_prefix = "/certificates/keys/"; // and the number
 inline constexpr std::string_view achievement_path_prefix =
-    "/certificates/achievements/"; // and the design's id
+    "/certificates/achievements/"; // and the template's id
 inline constexpr std::string_view credential_id_prefix = "urn:uuid:";
 
 struct issuer_profile
@@ -50,7 +50,7 @@ struct credential
 };
 
 issuer_profile make_issuer_profile(const std::string& site_url, const std::string& school);
-// In the document's language. Says what the design required, and nothing about the holder.
+// In the document's language. Says what the template required, and nothing about the holder.
 achievement make_achievement(const texts::catalogue& translations, const std::string& site_url,
     const base::uuid& template_id, const certificate_document& p);
 credential make_credential(const texts::catalogue& translations, const std::string& site_url,

@@ -1,6 +1,6 @@
 #include "storage/certificates/signing_keys.hpp"
 
-#include "storage/certificates/designs.hpp"
+#include "storage/certificates/templates.hpp"
 #include "storage/certificates/issuance_queue.hpp"
 
 #include "coursegate/db/rows.hpp"
@@ -75,8 +75,8 @@ public_key rotate_signing_key(
     // The next sweep finds anything that a worker is signing with an old key right now.
     if (are_others_stolen) {
         tx.exec(update_compromised_keys, number);
-        for (const auto& d : list_designs(tx))
-            enqueue_design_candidates(tx, d.template_id);
+        for (const auto& d : list_templates(tx))
+            enqueue_template_candidates(tx, d.template_id);
     }
     site::write_audit(tx, "rewards", by, "certificate.rotate_key", "certificate-key/" + std::to_string(number),
         nullptr, {{"is_compromised", are_others_stolen}});

@@ -1,4 +1,4 @@
-// Certificates with their holders, as the staff list them. The reader needs permission in all courses of the design.
+// Certificates with their holders, as the staff list them. The reader needs permission in all courses of the template.
 #pragma once
 
 #include "coursegate/base/clock.hpp"
@@ -19,7 +19,7 @@ struct holder_row
 {
     base::uuid certificate_id{};
     base::uuid template_id{};
-    std::vector<std::int64_t> courses; // of the design
+    std::vector<std::int64_t> courses; // of the template
     std::string title;
     base::uuid user_id{};
     std::string name; // on the document; before there is one, the typed name or the account's
@@ -53,7 +53,7 @@ struct holder_filter
     std::optional<std::string> cursor{}; // cursor_after() of the row before the first
 };
 
-// Up to `limit` rows; the latest graduate comes first. Earned certificates of designs that are disabled are excluded.
+// Up to `limit` rows; the latest graduate comes first. Earned certificates of templates that are disabled are excluded.
 // Throws site::request_error naming "cursor".
 std::vector<holder_row> list_holders(
     db::transaction& tx, const site::staff_rights& rights, const holder_filter& only, int limit);
@@ -75,7 +75,7 @@ struct holder_counts
     std::int64_t recent = 0; // of all three: earned since the given time
 };
 
-// A row for each design that `permissions` sees and that has any certificate.
+// A row for each template that `permissions` sees and that has any certificate.
 std::vector<holder_counts> count_holders(
     db::transaction& tx, const site::staff_rights& rights, base::time_point recent_since);
 

@@ -1,7 +1,7 @@
 #include "storage/certificates/student_certificates.hpp"
 
 #include "storage/certificates/certificates.hpp"
-#include "storage/certificates/designs.hpp"
+#include "storage/certificates/templates.hpp"
 #include "storage/certificates/eligibility_queries.hpp"
 #include "storage/sales/product_offer_lookup.hpp"
 
@@ -35,15 +35,15 @@ own_certificates load_own_certificates(db::transaction& tx, const base::uuid& us
     own_certificates out{list_user_certificates(tx, user_id), {}};
     std::erase_if(out.held, [](const certificate& c) { return !c.newest; });
     for (const auto& row : tx.exec(select_pending_certificates, user_id)) {
-        pending_certificate p{find_design(tx, db::get<base::uuid>(row, "template_id")).value()};
-        const auto facts = load_candidate(tx, p.for_design, user_id);
+        pending_certificate p{find_template(tx, db::get<base::uuid>(row, "template_id")).value()};
+        const auto facts = load_candidate(tx, p.for_template, user_id);
         p.courses = facts.courses;
-        p.missing = missing_requirements(p.for_design, facts);
+        p.missing = missing_requirements(p.for_template, facts);
         p.code = db::get_optional<std::string>(row, "code");
-        if (p.for_design.is_sold)
-            p.shop_path = find_best_product_for_item(tx, p.for_design.template_id).shop_path();
+        if (p.for_template.is_sold)
+            p.shop_path = find_best_product_for_item(tx, p.for_template.template_id).shop_path();
         if (facts.was_revoked)
-            out.revoked_titles.push_back(p.for_design.title);
+            out.revoked_titles.push_back(p.for_template.title);
         if (!facts.is_excluded)
             out.prospects.push_back(std::move(p));
     }

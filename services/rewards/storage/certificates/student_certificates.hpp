@@ -2,7 +2,7 @@
 #pragma once
 
 #include "domain/certificates/certificate.hpp"
-#include "domain/certificates/design.hpp"
+#include "domain/certificates/certificate_template.hpp"
 #include "domain/certificates/requirements.hpp"
 
 #include "coursegate/db/pool.hpp"
@@ -14,10 +14,10 @@
 
 namespace coursegate::rewards {
 
-// A design whose certificate the student does not have yet.
+// A template whose certificate the student does not have yet.
 struct pending_certificate
 {
-    design for_design;
+    certificate_template for_template;
     std::vector<course_progress> courses{};
     std::vector<requirement> missing{}; // empty: the worker is about to issue the certificate
     std::optional<std::string> code{};  // of the earned certificate; nullopt while lessons are missing
@@ -31,7 +31,7 @@ struct own_certificates
     std::vector<std::string> revoked_titles{}; // of the certificates revoked in the person's other accounts
 };
 
-// The prospects are the designs that are enabled, and have a course in which the student is enrolled or was.
+// The prospects are the templates that are enabled, and have a course in which the student is enrolled or was.
 own_certificates load_own_certificates(db::transaction& tx, const base::uuid& user_id);
 
 // Where a visitor enrolls in the course: the school's sales page if there is one, else its page on Stepik.

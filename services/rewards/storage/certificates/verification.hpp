@@ -45,7 +45,7 @@ struct revocation
 // Every signed version that is no longer valid.
 std::vector<revocation> list_revocations(db::transaction& tx);
 
-// The document of the design's certificate that was issued last; nullopt if there is none.
+// The document of the template's certificate that was issued last; nullopt if there is none.
 std::optional<certificate_document> find_latest_document(db::transaction& tx, const base::uuid& template_id);
 
 } // namespace coursegate::rewards

@@ -41,9 +41,9 @@ constexpr db::statement select_expenses{"gifts.select_expenses", R"(
         or state = 'done' and (rule_id is not null or answered_at > now() - interval '25 hours'))
     order by paid_at)"};
 
-// An occasion is a person and the courses, not a certificate: a correction, a restored certificate or a second design
+// An occasion is a person and the courses, not a certificate: a correction, a restored certificate or a second template
 // makes no further one. A purchase for a deleted account closes the occasion with the same time, so that leaving and
-// coming back earns no second gift. The courses are the certificate's, because a design's can change. Passes that a
+// coming back earns no second gift. The courses are the certificate's, because a template's can change. Passes that a
 // course's first sweep found bear the time of that sweep, and may be years old.
 constexpr db::statement select_occasions{"gifts.occasions", R"(
     with finishers as (

@@ -12,11 +12,11 @@ namespace coursegate::rewards {
 struct item_offer
 {
     base::uuid item_id{};
-    bool is_sellable = false; // a design that is sold, or an exam that a design requires
+    bool is_sellable = false; // a template that is sold, or an exam that a template requires
     std::optional<base::uuid> product_id{};
     bool is_on_sale = false;
     bool can_be_paid = false; // the seller takes one of the product's currencies
-    bool is_paused = false;   // the design is disabled
+    bool is_paused = false;   // the template is disabled
 
     // Where a student buys the item: "/shop/<product>". Empty: nobody can buy it now.
     std::string shop_path() const;

@@ -1,6 +1,6 @@
-#include "storage/certificates/design_editing.hpp"
+#include "storage/certificates/template_editing.hpp"
 
-#include "storage/certificates/designs.hpp"
+#include "storage/certificates/templates.hpp"
 #include "storage/certificates/issuance_queue.hpp"
 #include "storage/exams/exam_queries.hpp"
 
@@ -23,10 +23,10 @@
 namespace coursegate::rewards {
 namespace {
 
-constexpr std::int64_t max_designs_per_course = 20;
+constexpr std::int64_t max_templates_per_course = 20;
 
 // This lock lets the worker add certificates: the worker holds rows of `issuance_queue` meanwhile, for which a change of the
-// design may wait.
+// template may wait.
 constexpr db::statement lock_template_row{"rewards.lock_template_row",
     "select from rewards.certificate_templates where template_id = $1 for no key update"};
 
@@ -34,18 +34,18 @@ constexpr db::statement select_full_course{"rewards.course_full_of_templates", R
     select from rewards.certificate_templates d, unnest(d.courses) as course
     where d.template_id <> $1 and course = any ($2::bigint[]) group by course having count(*) >= $3 limit 1)"};
 
-constexpr db::statement select_courses_with_sold_design{"rewards.courses_with_sold_template", R"(
+constexpr db::statement select_courses_with_sold_template{"rewards.courses_with_sold_template", R"(
     select distinct course_id from rewards.certificate_templates, unnest(courses) as course_id
     where is_sold and course_id = any ($1::bigint[]))"};
 
-constexpr db::statement upsert_design{"rewards.save_template", R"(
+constexpr db::statement upsert_template{"rewards.save_template", R"(
     insert into rewards.certificate_templates (template_id, courses, exam_id, language, title, text, signer, signer_role, is_sold)
     values ($1, $2, $3, $4, $5, $6, $7, $8, $9)
     on conflict (template_id) do update set courses = excluded.courses, exam_id = excluded.exam_id,
       language = excluded.language, title = excluded.title, text = excluded.text, signer = excluded.signer,
       signer_role = excluded.signer_role, is_sold = excluded.is_sold)"};
 
-// Students who already meet the new requirements count as earlier graduates, as when the design was enabled.
+// Students who already meet the new requirements count as earlier graduates, as when the template was enabled.
 constexpr db::statement restart_template{"rewards.restart_template",
     "update rewards.certificate_templates set since = now(), notifies_past_graduates = $2 where template_id = $1"};
 
@@ -58,20 +58,20 @@ constexpr db::statement delete_unused_signature{"rewards.drop_signature", R"(
       and not exists (select from rewards.certificate_templates where signature = $1)
       and not exists (select from rewards.certificate_versions where document ->> 'signature' = $1))"};
 
-constexpr db::statement select_design_use{"rewards.template_use", R"(
+constexpr db::statement select_template_use{"rewards.template_use", R"(
     select from rewards.certificates where template_id = $1 and state <> 'earned'
     union all select from accounts.v_bought_goods where item_id = $1 limit 1)"};
 
-constexpr db::statement delete_design_rows{"rewards.delete_template", R"(
+constexpr db::statement delete_template_rows{"rewards.delete_template", R"(
     with earned as (delete from rewards.certificates where template_id = $1 and state = 'earned')
     delete from rewards.certificate_templates where template_id = $1)"};
 
-site::request_error design_not_found_error()
+site::request_error template_not_found_error()
 {
     return site::not_found("Certificate template not found.", "id");
 }
 
-site::request_error design_conflict_error(const char* field, std::string_view sentence)
+site::request_error template_conflict_error(const char* field, std::string_view sentence)
 {
     site::request_error out(
         site::error_kind::conflict, site::slug::invalid_value, std::string(sentence), field);
@@ -79,12 +79,12 @@ site::request_error design_conflict_error(const char* field, std::string_view se
     return out;
 }
 
-bool can_view_design(const site::staff_rights& rights, const design& d)
+bool can_view_template(const site::staff_rights& rights, const certificate_template& d)
 {
     return std::ranges::all_of(d.courses, [&](auto id) { return rights.can_view(id); });
 }
 
-void audit_design(db::transaction& tx, const site::actor& by, std::string_view what, const design& d,
+void audit_template(db::transaction& tx, const site::actor& by, std::string_view what, const certificate_template& d,
     const nlohmann::json& before, const nlohmann::json& after)
 {
     site::write_audit(tx, "rewards", by, what,
@@ -92,21 +92,21 @@ void audit_design(db::transaction& tx, const site::actor& by, std::string_view w
         after);
 }
 
-nlohmann::json design_content_json(const design& d)
+nlohmann::json template_content_json(const certificate_template& d)
 {
     return {{"courses", d.courses}, {"exam_id", site::json_of(d.exam_id)}, {"language", d.language},
         {"title", d.title}, {"text", d.text}, {"signer", d.signer}, {"signer_role", d.signer_role},
         {"is_sold", d.is_sold}};
 }
 
-void validate_design_courses(db::transaction& tx, const site::staff_rights& rights, design& d)
+void validate_template_courses(db::transaction& tx, const site::staff_rights& rights, certificate_template& d)
 {
     std::ranges::sort(d.courses);
     d.courses.erase(std::unique(d.courses.begin(), d.courses.end()), d.courses.end());
-    if (d.courses.empty() || d.courses.size() > max_courses_per_design)
+    if (d.courses.empty() || d.courses.size() > max_courses_per_template)
         throw site::invalid(
             "courses", input::error_message{std::string(texts::say("Select 1 to {max} courses.")),
-                           {{"max", std::to_string(max_courses_per_design)}}});
+                           {{"max", std::to_string(max_courses_per_template)}}});
     for (const auto id : d.courses)
         site::require_can_edit(rights, id, "courses");
     if (site::course_titles(tx, d.courses).size() != d.courses.size())
@@ -114,22 +114,22 @@ void validate_design_courses(db::transaction& tx, const site::staff_rights& righ
             "One of these courses is not connected here.", "courses");
 }
 
-// Staff with permission in all courses of a design see its holders. So a member of one team who could move the design
+// Staff with permission in all courses of a template see its holders. So a member of one team who could move the template
 // to a course of their own would take the holders along, and would shut the author out.
-void require_owner_to_move_design(
-    db::transaction& tx, const site::visitor& who, const design& saved, const design& wanted)
+void require_owner_to_move_template(
+    db::transaction& tx, const site::visitor& who, const certificate_template& saved, const certificate_template& wanted)
 {
-    if (saved.courses == wanted.courses || (!saved.is_enabled && is_unused_design(tx, saved.template_id)))
+    if (saved.courses == wanted.courses || (!saved.is_enabled && is_unused_template(tx, saved.template_id)))
         return;
     const auto owned = site::rights_of(who, site::right::owner);
     const auto is_owned = [&](auto id) { return owned.can_edit(id); };
     if (!std::ranges::all_of(saved.courses, is_owned) || !std::ranges::all_of(wanted.courses, is_owned))
-        throw design_conflict_error("courses",
+        throw template_conflict_error("courses",
             texts::say("This certificate is in use. Only the author of all its courses can change the course "
                        "selection."));
 }
 
-void require_sales_permission(const site::visitor& who, const design& wanted)
+void require_sales_permission(const site::visitor& who, const certificate_template& wanted)
 {
     if (wanted.is_sold && !slices::is_enabled("billing"))
         throw site::validation_error(
@@ -144,58 +144,58 @@ void require_sales_permission(const site::visitor& who, const design& wanted)
 }
 
 // A paid certificate is given away by making it free, and also by issuing a free one beside it.
-void authorize_free_design(
-    db::transaction& tx, const site::visitor& who, const std::optional<design>& saved, const design& wanted)
+void authorize_free_template(
+    db::transaction& tx, const site::visitor& who, const std::optional<certificate_template>& saved, const certificate_template& wanted)
 {
     const bool was_sold = saved && saved->is_sold;
     if (wanted.is_sold || (!was_sold && !may_issue_new_certificates(saved, wanted)))
         return;
     for (const auto& row :
-        tx.exec(select_courses_with_sold_design, was_sold ? saved->courses : wanted.courses))
+        tx.exec(select_courses_with_sold_template, was_sold ? saved->courses : wanted.courses))
         site::require_free_access(who, db::get<std::int64_t>(row, "course_id"), "is_sold");
 }
 
 } // namespace
 
-nlohmann::json design_json(const design& d)
+nlohmann::json template_json(const certificate_template& d)
 {
-    auto out = design_content_json(d);
+    auto out = template_content_json(d);
     out.update({{"template_id", base::to_string(d.template_id)}, {"has_signature", d.signature.has_value()},
         {"is_enabled", d.is_enabled}, {"since", site::json_of(d.since)},
         {"notifies_past_graduates", d.notifies_past_graduates}});
     return out;
 }
 
-std::vector<design> list_visible_designs(db::transaction& tx, const site::staff_rights& rights)
+std::vector<certificate_template> list_visible_templates(db::transaction& tx, const site::staff_rights& rights)
 {
-    auto out = list_designs(tx);
-    std::erase_if(out, [&](const design& d) { return !can_view_design(rights, d); });
+    auto out = list_templates(tx);
+    std::erase_if(out, [&](const certificate_template& d) { return !can_view_template(rights, d); });
     return out;
 }
 
-std::optional<design> find_own_design(
+std::optional<certificate_template> find_own_template(
     db::transaction& tx, const site::staff_rights& rights, const base::uuid& template_id)
 {
-    auto out = find_design(tx, template_id);
+    auto out = find_template(tx, template_id);
     if (!out)
         return out;
-    if (!can_view_design(rights, *out))
-        throw design_not_found_error();
+    if (!can_view_template(rights, *out))
+        throw template_not_found_error();
     for (const auto id : out->courses)
         site::require_can_edit(rights, id, "id");
     return out;
 }
 
-design lock_own_design(db::transaction& tx, const site::staff_rights& rights, const base::uuid& template_id)
+certificate_template lock_own_template(db::transaction& tx, const site::staff_rights& rights, const base::uuid& template_id)
 {
     tx.exec(lock_template_row, template_id);
-    auto found = find_own_design(tx, rights, template_id);
+    auto found = find_own_template(tx, rights, template_id);
     if (!found)
-        throw design_not_found_error();
+        throw template_not_found_error();
     return std::move(*found);
 }
 
-std::string default_certificate_title(db::transaction& tx, const design& d)
+std::string default_certificate_title(db::transaction& tx, const certificate_template& d)
 {
     std::string out;
     for (const auto& course : site::course_titles(tx, d.courses))
@@ -203,7 +203,7 @@ std::string default_certificate_title(db::transaction& tx, const design& d)
     return out;
 }
 
-std::string default_certificate_text(const texts::catalogue& translations, const design& d)
+std::string default_certificate_text(const texts::catalogue& translations, const certificate_template& d)
 {
     return translations.text(d.language,
         d.courses.size() > 1 ? texts::say("has successfully completed the courses")
@@ -211,11 +211,11 @@ std::string default_certificate_text(const texts::catalogue& translations, const
         {});
 }
 
-design validate_design(db::transaction& tx, const texts::catalogue& translations,
-    const site::staff_rights& rights, design wanted)
+certificate_template validate_template(db::transaction& tx, const texts::catalogue& translations,
+    const site::staff_rights& rights, certificate_template wanted)
 {
     auto d = std::move(wanted);
-    validate_design_courses(tx, rights, d);
+    validate_template_courses(tx, rights, d);
     if (d.exam_id) {
         const auto found = find_exam(tx, *d.exam_id);
         if (!found || std::ranges::find(d.courses, found->course_id) == d.courses.end())
@@ -235,32 +235,32 @@ design validate_design(db::transaction& tx, const texts::catalogue& translations
     return d;
 }
 
-bool may_issue_new_certificates(const std::optional<design>& saved, const design& wanted)
+bool may_issue_new_certificates(const std::optional<certificate_template>& saved, const certificate_template& wanted)
 {
     return wanted.is_enabled && (!saved || !saved->is_enabled || saved->courses != wanted.courses ||
                                     saved->exam_id != wanted.exam_id || saved->is_sold != wanted.is_sold);
 }
 
-design save_template(
-    db::transaction& tx, const site::actor& by, const site::visitor& who, const design& wanted)
+certificate_template save_template(
+    db::transaction& tx, const site::actor& by, const site::visitor& who, const certificate_template& wanted)
 {
     const auto& id = wanted.template_id;
     site::lock_item_id(tx, id);
     tx.exec(lock_template_row, id);
-    const auto saved = find_own_design(tx, site::rights_of(who), id);
+    const auto saved = find_own_template(tx, site::rights_of(who), id);
     if (saved)
-        require_owner_to_move_design(tx, who, *saved, wanted);
+        require_owner_to_move_template(tx, who, *saved, wanted);
     if (wanted.is_sold != (saved && saved->is_sold))
         require_sales_permission(who, wanted);
-    authorize_free_design(tx, who, saved, wanted);
+    authorize_free_template(tx, who, saved, wanted);
     if (!saved)
         site::claim_item_id(tx, id, "id");
     if ((!saved || saved->courses != wanted.courses) &&
-        !tx.exec(select_full_course, id, wanted.courses, max_designs_per_course).empty())
+        !tx.exec(select_full_course, id, wanted.courses, max_templates_per_course).empty())
         throw site::limit_reached("courses",
             {std::string(texts::say(
                  "A course can have up to {max} certificate templates. Edit or delete an existing one.")),
-                {{"max", std::to_string(max_designs_per_course)}}});
+                {{"max", std::to_string(max_templates_per_course)}}});
 
     if (wanted.is_enabled && wanted.exam_id && find_exam(tx, *wanted.exam_id).value().attempt_size() == 0)
         throw site::invalid("exam_id",
@@ -269,26 +269,26 @@ design save_template(
                     "This exam has no questions yet. Add some first so that students can earn the certificate.")),
                 {}});
 
-    const auto before = saved ? design_content_json(*saved) : nlohmann::json();
-    if (const auto after = design_content_json(wanted); before != after) {
-        tx.exec(upsert_design, id, wanted.courses, wanted.exam_id, wanted.language, wanted.title, wanted.text,
+    const auto before = saved ? template_content_json(*saved) : nlohmann::json();
+    if (const auto after = template_content_json(wanted); before != after) {
+        tx.exec(upsert_template, id, wanted.courses, wanted.exam_id, wanted.language, wanted.title, wanted.text,
             wanted.signer, wanted.signer_role, wanted.is_sold);
-        audit_design(tx, by, saved ? "certificate_template.change" : "certificate_template.create", wanted, before, after);
+        audit_template(tx, by, saved ? "certificate_template.change" : "certificate_template.create", wanted, before, after);
     }
     const bool was_on = saved && saved->is_enabled;
     if (wanted.is_enabled && !was_on)
-        enable_design(tx, by, id, wanted.notifies_past_graduates);
+        enable_template(tx, by, id, wanted.notifies_past_graduates);
     else if (!wanted.is_enabled && was_on)
-        disable_design(tx, by, id);
+        disable_template(tx, by, id);
     else if (may_issue_new_certificates(saved, wanted)) {
         tx.exec(restart_template, id, wanted.notifies_past_graduates);
-        enqueue_design_candidates(tx, id);
+        enqueue_template_candidates(tx, id);
     }
-    return find_design(tx, id).value();
+    return find_template(tx, id).value();
 }
 
 void save_signature_image(
-    db::transaction& tx, const site::actor& by, const design& locked, const std::string& png)
+    db::transaction& tx, const site::actor& by, const certificate_template& locked, const std::string& png)
 {
     const auto key = png.empty() ? std::nullopt : std::optional(base::to_hex(base::sha256(png)));
     if (key == locked.signature)
@@ -298,26 +298,26 @@ void save_signature_image(
     tx.exec(update_signature, locked.template_id, key);
     if (locked.signature)
         tx.exec(delete_unused_signature, *locked.signature);
-    audit_design(tx, by, "certificate_template.change", locked, {{"signature", site::json_of(locked.signature)}},
+    audit_template(tx, by, "certificate_template.change", locked, {{"signature", site::json_of(locked.signature)}},
         {{"signature", site::json_of(key)}});
 }
 
-bool is_unused_design(db::transaction& tx, const base::uuid& template_id)
+bool is_unused_template(db::transaction& tx, const base::uuid& template_id)
 {
-    return tx.exec(select_design_use, template_id).empty();
+    return tx.exec(select_template_use, template_id).empty();
 }
 
-void delete_template(db::transaction& tx, const site::actor& by, const design& locked)
+void delete_template(db::transaction& tx, const site::actor& by, const certificate_template& locked)
 {
-    if (locked.is_enabled || !is_unused_design(tx, locked.template_id))
-        throw design_conflict_error("id",
+    if (locked.is_enabled || !is_unused_template(tx, locked.template_id))
+        throw template_conflict_error("id",
             texts::say(
                 "A certificate template can only be deleted if it is disabled and has never been issued or "
                 "purchased."));
-    tx.exec(delete_design_rows, locked.template_id);
+    tx.exec(delete_template_rows, locked.template_id);
     if (locked.signature)
         tx.exec(delete_unused_signature, *locked.signature);
-    audit_design(tx, by, "certificate_template.delete", locked, design_content_json(locked), nullptr);
+    audit_template(tx, by, "certificate_template.delete", locked, template_content_json(locked), nullptr);
 }
 
 } // namespace coursegate::rewards

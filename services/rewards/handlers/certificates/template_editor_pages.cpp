@@ -4,8 +4,8 @@
 #include "handlers/certificates/staff_routes.hpp"
 #include "handlers/sales/sale_status.hpp"
 #include "handlers/staff_tabs.hpp"
-#include "storage/certificates/design_editing.hpp"
-#include "storage/certificates/designs.hpp"
+#include "storage/certificates/template_editing.hpp"
+#include "storage/certificates/templates.hpp"
 #include "storage/certificates/eligibility_queries.hpp"
 #include "storage/certificates/student_certificates.hpp"
 #include "storage/exams/exam_queries.hpp"
@@ -34,7 +34,7 @@ namespace {
 constexpr site::image_field signature_field{"picture", {600, 162, 40 * 1024}, images::encode_png};
 
 // The form as it was typed.
-struct design_form_values
+struct template_form_values
 {
     std::string title, text, language, signer, signer_role, exam_id;
     std::string tells;   // "on": students who have finished already get a notification
@@ -43,11 +43,11 @@ struct design_form_values
     std::vector<std::int64_t> courses;
 };
 BOOST_DESCRIBE_STRUCT(
-    design_form_values, (), (title, text, language, signer, signer_role, exam_id, tells, counted, is_sold))
+    template_form_values, (), (title, text, language, signer, signer_role, exam_id, tells, counted, is_sold))
 
-design_form_values read_design_form(site::form& f)
+template_form_values read_template_form(site::form& f)
 {
-    auto out = site::read_fields<design_form_values>(f, {"exam_id", "tells", "counted", "is_sold"});
+    auto out = site::read_fields<template_form_values>(f, {"exam_id", "tells", "counted", "is_sold"});
     for (const auto& id : f.checked_boxes("courses-"))
         out.courses.push_back(site::validate_stepik_id(id, "courses"));
     f.reject_unread_fields();
@@ -55,16 +55,16 @@ design_form_values read_design_form(site::form& f)
 }
 
 // The page's script and the link to the sample send the form as a query. Nullopt: there is no query.
-std::optional<design_form_values> parse_design_query(const http::request& request)
+std::optional<template_form_values> parse_template_query(const http::request& request)
 {
     const auto mark = request.target.find('?');
     if (mark == std::string::npos)
         return std::nullopt;
     auto f = site::form::parse(std::string_view(request.target).substr(mark + 1));
-    return read_design_form(f);
+    return read_template_form(f);
 }
 
-std::string design_form_query_string(const design_form_values& entered)
+std::string template_form_query_string(const template_form_values& entered)
 {
     std::string out;
     const auto fields = site::json_of(entered);
@@ -76,7 +76,7 @@ std::string design_form_query_string(const design_form_values& entered)
 }
 
 // Default texts are excluded, so that they follow the courses and the language.
-design_form_values design_to_form_values(db::transaction& tx, const context& ctx, const design& saved)
+template_form_values template_to_form_values(db::transaction& tx, const context& ctx, const certificate_template& saved)
 {
     return {saved.title == default_certificate_title(tx, saved) ? "" : saved.title,
         saved.text == default_certificate_text(ctx.pages.translations(), saved) ? "" : saved.text,
@@ -84,8 +84,8 @@ design_form_values design_to_form_values(db::transaction& tx, const context& ctx
         "", "", saved.is_sold ? "on" : "", saved.courses};
 }
 
-design parse_design_form(db::transaction& tx, const context& ctx, const visitor& who, design out,
-    const design_form_values& entered)
+certificate_template parse_template_form(db::transaction& tx, const context& ctx, const visitor& who, certificate_template out,
+    const template_form_values& entered)
 {
     out.courses = entered.courses;
     out.exam_id.reset();
@@ -98,29 +98,29 @@ design parse_design_form(db::transaction& tx, const context& ctx, const visitor&
     out.signer_role = entered.signer_role;
     out.is_sold = entered.is_sold == "on";
     out.notifies_past_graduates = entered.tells == "on";
-    return validate_design(tx, ctx.pages.translations(), site::rights_of(who), std::move(out));
+    return validate_template(tx, ctx.pages.translations(), site::rights_of(who), std::move(out));
 }
 
-design blank_design(const base::uuid& template_id)
+certificate_template blank_template(const base::uuid& template_id)
 {
-    design out;
+    certificate_template out;
     out.template_id = template_id;
     return out;
 }
 
 // What the form would give.
-struct design_preview
+struct template_preview
 {
-    design proposed;
+    certificate_template proposed;
     issuance_forecast forecast;
     certificate_document sample;
     std::string default_title;
 };
 
-design_preview build_design_preview(
-    db::transaction& tx, const context& ctx, const visitor& who, design wanted)
+template_preview build_template_preview(
+    db::transaction& tx, const context& ctx, const visitor& who, certificate_template wanted)
 {
-    design_preview out{std::move(wanted), {}, {}, {}};
+    template_preview out{std::move(wanted), {}, {}, {}};
     out.forecast = forecast_issuance(tx, out.proposed);
     out.default_title = default_certificate_title(tx, out.proposed);
     // A student's name is only for those who see the students.
@@ -134,44 +134,44 @@ design_preview build_design_preview(
     return out;
 }
 
-struct design_view
+struct template_view
 {
-    std::optional<design> saved;
-    design_form_values values;
-    std::optional<design_preview> preview; // nullopt: the form has an error, or there is no course
+    std::optional<certificate_template> saved;
+    template_form_values values;
+    std::optional<template_preview> preview; // nullopt: the form has an error, or there is no course
     std::vector<site::course_title> courses;
     std::vector<exam> exams;
-    std::vector<design> others;
+    std::vector<certificate_template> others;
     item_offer offer;
     bool is_unused = false;
 };
 
-// Without `sent` the design must exist. Throws site::request_error for a wrong form, unless `is_wrong` says that it
+// Without `sent` the template must exist. Throws site::request_error for a wrong form, unless `is_wrong` says that it
 // is.
-design_view load_design_view(db::transaction& tx, const context& ctx, const visitor& who,
-    const base::uuid& id, const std::optional<design_form_values>& sent, bool is_wrong)
+template_view load_template_view(db::transaction& tx, const context& ctx, const visitor& who,
+    const base::uuid& id, const std::optional<template_form_values>& sent, bool is_wrong)
 {
     const auto rights = site::rights_of(who);
-    design_view out;
-    out.saved = find_own_design(tx, rights, id);
+    template_view out;
+    out.saved = find_own_template(tx, rights, id);
     if (!out.saved && !sent)
         throw site::not_found("Certificate template not found.", "id");
-    out.values = sent ? *sent : design_to_form_values(tx, ctx, *out.saved);
+    out.values = sent ? *sent : template_to_form_values(tx, ctx, *out.saved);
     out.courses = site::course_titles(tx, rights.editable_courses());
     out.exams = list_exams(tx, rights.editable_courses());
-    out.others = list_visible_designs(tx, rights);
+    out.others = list_visible_templates(tx, rights);
     out.offer = find_best_product_for_item(tx, id);
-    out.is_unused = out.saved && is_unused_design(tx, id);
+    out.is_unused = out.saved && is_unused_template(tx, id);
     if (!sent)
-        out.preview = build_design_preview(tx, ctx, who, *out.saved);
+        out.preview = build_template_preview(tx, ctx, who, *out.saved);
     else if (!is_wrong && !out.courses.empty())
-        out.preview = build_design_preview(
-            tx, ctx, who, parse_design_form(tx, ctx, who, out.saved.value_or(blank_design(id)), *sent));
+        out.preview = build_template_preview(
+            tx, ctx, who, parse_template_form(tx, ctx, who, out.saved.value_or(blank_template(id)), *sent));
     return out;
 }
 
 // "Enabling it issues 214 certificates now", and who would still wait.
-nlohmann::json issuance_forecast_data(const site::page_translator& tr, const design_view& view)
+nlohmann::json issuance_forecast_data(const site::page_translator& tr, const template_view& view)
 {
     using texts::say;
     const auto& would = view.preview->forecast;
@@ -210,7 +210,7 @@ nlohmann::json issuance_forecast_data(const site::page_translator& tr, const des
     return out;
 }
 
-nlohmann::json design_form_options(const design_view& view, const base::uuid& id)
+nlohmann::json template_form_options(const template_view& view, const base::uuid& id)
 {
     const auto& entered = view.values;
     nlohmann::json out{{"has_exams", !view.exams.empty()}, {"no_course", view.courses.empty()},
@@ -223,17 +223,17 @@ nlohmann::json design_form_options(const design_view& view, const base::uuid& id
             {"course_title", site::find_course_title(view.courses, e.course_id)},
             {"chosen", entered.exam_id == base::to_string(e.exam_id)}});
     for (const auto& other : view.others)
-        out["others"].push_back({{"path", design_editor_path(other.template_id)},
+        out["others"].push_back({{"path", template_editor_path(other.template_id)},
             {"other_title", other.title}, {"chosen", other.template_id == id}});
     return out;
 }
 
-http::response render_design_view(const context& ctx, const visitor& who, const base::uuid& id,
-    const design_view& view, const std::string& error, bool asks_again)
+http::response render_template_view(const context& ctx, const visitor& who, const base::uuid& id,
+    const template_view& view, const std::string& error, bool asks_again)
 {
     const site::page_translator tr(ctx.pages, who);
-    auto data = design_form_options(view, id);
-    data.update({{"tab", staff_tabs_data(who, "certificates")}, {"action", design_editor_path(id)},
+    auto data = template_form_options(view, id);
+    data.update({{"tab", staff_tabs_data(who, "certificates")}, {"action", template_editor_path(id)},
         {"error", error}, {"template_id", base::to_string(id)}, {"typed", site::json_of(view.values)},
         {"heading", view.saved ? view.saved->title : tr.text(texts::say("New certificate"))},
         {"is_saved", view.saved.has_value()}, {"is_enabled", view.saved && view.saved->is_enabled},
@@ -249,7 +249,7 @@ http::response render_design_view(const context& ctx, const visitor& who, const 
     if (const auto& p = view.preview)
         data.update({{"paper", document_view_data(ctx.pages.translations(), p->sample, ctx.site_url)},
             {"forecast", issuance_forecast_data(tr, view)}, {"counted", std::to_string(p->forecast.at_once)},
-            {"sample", design_editor_path(id) + "/sample.pdf" + design_form_query_string(view.values)},
+            {"sample", template_editor_path(id) + "/sample.pdf" + template_form_query_string(view.values)},
             {"lacks_school", p->sample.school == site::name_of_school()},
             {"is_owner", site::rights_of(who, site::right::owner).can_edit_any()},
             {"default_title", p->default_title},
@@ -260,21 +260,21 @@ http::response render_design_view(const context& ctx, const visitor& who, const 
     return site::to_response(part, error.empty() ? 200 : 422);
 }
 
-async::task<http::response> load_and_render_design(const context& ctx, const visitor& who, base::uuid id,
-    std::optional<design_form_values> sent, std::string error = {}, bool asks_again = false)
+async::task<http::response> load_and_render_template(const context& ctx, const visitor& who, base::uuid id,
+    std::optional<template_form_values> sent, std::string error = {}, bool asks_again = false)
 {
-    auto body = [&](db::transaction& tx) { return load_design_view(tx, ctx, who, id, sent, !error.empty()); };
+    auto body = [&](db::transaction& tx) { return load_template_view(tx, ctx, who, id, sent, !error.empty()); };
     const auto view = co_await ctx.db.snapshot(body);
-    co_return render_design_view(ctx, who, id, view, error, asks_again);
+    co_return render_template_view(ctx, who, id, view, error, asks_again);
 }
 
-async::task<http::response> design_editor_page(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> template_editor_page(const context& ctx, http::request& request, const visitor& who)
 {
-    return load_and_render_design(ctx, who, site::path_uuid(request, "id"), parse_design_query(request));
+    return load_and_render_template(ctx, who, site::path_uuid(request, "id"), parse_template_query(request));
 }
 
-// `?course=` chooses the course; else the first course that has no design does.
-async::task<http::response> new_design_page(const context& ctx, http::request& request, const visitor& who)
+// `?course=` chooses the course; else the first course that has no template does.
+async::task<http::response> new_template_page(const context& ctx, http::request& request, const visitor& who)
 {
     site::query_reader query(request);
     auto course = query.id("course");
@@ -282,16 +282,16 @@ async::task<http::response> new_design_page(const context& ctx, http::request& r
     const auto rights = site::rights_of(who);
     auto choose = [&](db::transaction& tx) {
         const auto known = site::course_titles(tx, rights.editable_courses());
-        const auto designs = list_visible_designs(tx, rights);
+        const auto templates = list_visible_templates(tx, rights);
         for (const auto& c : known)
             if (std::ranges::none_of(
-                    designs, [&](const design& o) { return o.courses.front() == c.course_id; }))
+                    templates, [&](const certificate_template& o) { return o.courses.front() == c.course_id; }))
                 return std::optional(c.course_id);
         return known.empty() ? std::nullopt : std::optional(known.front().course_id);
     };
     if (!course)
         course = co_await ctx.db.snapshot(choose);
-    design_form_values entered;
+    template_form_values entered;
     entered.language = who.language;
     entered.signer =
         who.first_name + (who.first_name.empty() || who.last_name.empty() ? "" : " ") + who.last_name;
@@ -299,21 +299,21 @@ async::task<http::response> new_design_page(const context& ctx, http::request& r
         entered.signer.empty() ? "" : ctx.pages.text(who.language, texts::say("Course author"));
     if (course)
         entered.courses = {*course};
-    co_return co_await load_and_render_design(ctx, who, base::new_uuid(), entered);
+    co_return co_await load_and_render_template(ctx, who, base::new_uuid(), entered);
 }
 
-// Where a course's tab leads: to the course's first design, or to the form for a new one.
-async::task<http::response> redirect_to_first_design(
+// Where a course's tab leads: to the course's first template, or to the form for a new one.
+async::task<http::response> redirect_to_first_template(
     const context& ctx, http::request& request, const visitor& who)
 {
     site::query_reader query(request);
     const auto course = query.id("course");
     query.reject_unread_fields();
-    auto body = [&](db::transaction& tx) { return list_visible_designs(tx, site::rights_of(who)); };
+    auto body = [&](db::transaction& tx) { return list_visible_templates(tx, site::rights_of(who)); };
     const auto found = co_await ctx.db.snapshot(body);
     for (const auto& one : found)
         if (!course || std::ranges::find(one.courses, *course) != one.courses.end())
-            co_return http::response::redirect(design_editor_path(one.template_id));
+            co_return http::response::redirect(template_editor_path(one.template_id));
     co_return http::response::redirect(
         "/admin/rewards/new-template" + (course ? "?course=" + std::to_string(*course) : ""));
 }
@@ -321,18 +321,18 @@ async::task<http::response> redirect_to_first_design(
 // The button `what` is "preview", "save" or "on". If more people would get the certificate than the page has
 // announced, nothing is saved, and the page comes back with the new number. A crash before COMMIT changes
 // nothing, and a form that is sent again saves the same values.
-async::task<http::response> handle_save_design(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> handle_save_template(const context& ctx, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "id");
     auto f = site::submitted_form(request);
     const auto what = f.text_or("what", "save");
-    const auto entered = read_design_form(f);
+    const auto entered = read_template_form(f);
     const auto by = who.as_actor(request);
     bool is_saved = false;
     auto body = [&](db::transaction& tx) {
         is_saved = false;
-        const auto saved = find_own_design(tx, site::rights_of(who), id);
-        auto wanted = parse_design_form(tx, ctx, who, saved.value_or(blank_design(id)), entered);
+        const auto saved = find_own_template(tx, site::rights_of(who), id);
+        auto wanted = parse_template_form(tx, ctx, who, saved.value_or(blank_template(id)), entered);
         wanted.is_enabled = wanted.is_enabled || what == "on";
         const auto announced = site::validate_number(
             entered.counted.empty() ? "0" : entered.counted, "counted", 0, std::numeric_limits<int>::max());
@@ -344,19 +344,19 @@ async::task<http::response> handle_save_design(const context& ctx, http::request
     };
     const auto error = co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact(body));
     if (!is_saved)
-        co_return co_await load_and_render_design(
+        co_return co_await load_and_render_template(
             ctx, who, id, entered, error, error.empty() && what != "preview");
-    co_return http::response::redirect(design_editor_path(id) + (what == "on" ? "" : "#saved"));
+    co_return http::response::redirect(template_editor_path(id) + (what == "on" ? "" : "#saved"));
 }
 
 async::task<http::response> download_sample_pdf(
     const context& ctx, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "id");
-    const auto sent = parse_design_query(request);
+    const auto sent = parse_template_query(request);
     std::string signature;
     auto body = [&](db::transaction& tx) {
-        const auto view = load_design_view(tx, ctx, who, id, sent, false);
+        const auto view = load_template_view(tx, ctx, who, id, sent, false);
         if (!view.preview)
             throw site::not_found("Certificate template not found.", "id");
         if (const auto& key = view.preview->sample.signature)
@@ -384,36 +384,36 @@ async::task<http::response> handle_signature_upload(
         error = co_await site::catch_form_error_text(
             ctx.pages, who, update_signature_image(ctx, who, who.as_actor(request), id, file));
     if (!error.empty())
-        co_return co_await load_and_render_design(ctx, who, id, std::nullopt, error);
-    co_return http::response::redirect(design_editor_path(id));
+        co_return co_await load_and_render_template(ctx, who, id, std::nullopt, error);
+    co_return http::response::redirect(template_editor_path(id));
 }
 
-async::task<http::response> handle_disable_design(
+async::task<http::response> handle_disable_template(
     const context& ctx, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "id");
     site::submitted_form(request).reject_unread_fields();
     const auto by = who.as_actor(request);
     auto body = [&](db::transaction& tx) {
-        lock_own_design(tx, site::rights_of(who), id);
-        disable_design(tx, by, id);
+        lock_own_template(tx, site::rights_of(who), id);
+        disable_template(tx, by, id);
     };
     co_await ctx.db.transact(body);
-    co_return http::response::redirect(design_editor_path(id));
+    co_return http::response::redirect(template_editor_path(id));
 }
 
-async::task<http::response> handle_delete_design(
+async::task<http::response> handle_delete_template(
     const context& ctx, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "id");
     site::submitted_form(request).reject_unread_fields();
     const auto by = who.as_actor(request);
     auto body = [&](db::transaction& tx) {
-        delete_template(tx, by, lock_own_design(tx, site::rights_of(who), id));
+        delete_template(tx, by, lock_own_template(tx, site::rights_of(who), id));
     };
     const auto error = co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact(body));
     if (!error.empty())
-        co_return co_await load_and_render_design(ctx, who, id, std::nullopt, error);
+        co_return co_await load_and_render_template(ctx, who, id, std::nullopt, error);
     co_return http::response::redirect(certificates_tab_path(who));
 }
 
@@ -422,29 +422,29 @@ async::task<http::response> handle_delete_design(
 async::task<void> update_signature_image(
     const context& ctx, const visitor& who, site::actor by, base::uuid template_id, std::string file)
 {
-    auto check = [&](db::transaction& tx) { lock_own_design(tx, site::rights_of(who), template_id); };
-    co_await ctx.db.transact(check); // nothing is decoded for somebody else's design
+    auto check = [&](db::transaction& tx) { lock_own_template(tx, site::rights_of(who), template_id); };
+    co_await ctx.db.transact(check); // nothing is decoded for somebody else's template
     std::string png;
     if (!file.empty())
         png = co_await site::reencode_image(who.user_id, signature_field, std::move(file));
     auto body = [&](db::transaction& tx) {
-        save_signature_image(tx, by, lock_own_design(tx, site::rights_of(who), template_id), png);
+        save_signature_image(tx, by, lock_own_template(tx, site::rights_of(who), template_id), png);
     };
     co_await ctx.db.transact(body);
 }
 
-std::vector<site::inner_route> design_page_routes(const context& ctx)
+std::vector<site::inner_route> template_page_routes(const context& ctx)
 {
     const auto by = site::with_context(ctx);
     return {
-        {"GET", "/admin/rewards/new-template", by(new_design_page)},
-        {"GET", "/admin/rewards/templates", by(redirect_to_first_design)},
-        {"GET", "/admin/rewards/templates/{id}", by(design_editor_page)},
-        {"POST", "/admin/rewards/templates/{id}", by(handle_save_design)},
+        {"GET", "/admin/rewards/new-template", by(new_template_page)},
+        {"GET", "/admin/rewards/templates", by(redirect_to_first_template)},
+        {"GET", "/admin/rewards/templates/{id}", by(template_editor_page)},
+        {"POST", "/admin/rewards/templates/{id}", by(handle_save_template)},
         {"GET", "/admin/rewards/templates/{id}/sample.pdf", by(download_sample_pdf)},
         {"POST", "/admin/rewards/templates/{id}/signature", by(handle_signature_upload)},
-        {"POST", "/admin/rewards/templates/{id}/off", by(handle_disable_design)},
-        {"POST", "/admin/rewards/templates/{id}/delete", by(handle_delete_design)},
+        {"POST", "/admin/rewards/templates/{id}/off", by(handle_disable_template)},
+        {"POST", "/admin/rewards/templates/{id}/delete", by(handle_delete_template)},
     };
 }
 

@@ -1,4 +1,4 @@
-// A certificate template ("design" in code): the requirements for a certificate, and its text besides the holder's
+// A certificate template: the requirements for a certificate, and its text besides the holder's
 // name.
 #pragma once
 
@@ -13,7 +13,7 @@
 namespace coursegate::rewards {
 
 // A row of rewards.certificate_templates, which explains the members.
-struct design
+struct certificate_template
 {
     base::uuid template_id{};
     std::vector<std::int64_t> courses;

@@ -1,4 +1,4 @@
-#include "storage/certificates/designs.hpp"
+#include "storage/certificates/templates.hpp"
 
 #include "storage/certificates/issuance_queue.hpp"
 
@@ -9,26 +9,26 @@
 
 namespace coursegate::rewards {
 
-BOOST_DESCRIBE_STRUCT(design, (),
+BOOST_DESCRIBE_STRUCT(certificate_template, (),
     (template_id, courses, exam_id, language, title, text, signer, signer_role, signature, is_sold,
         is_enabled, since, notifies_past_graduates))
 
 namespace {
 
-constexpr db::statement select_one_design{
-    "rewards.design", "select * from rewards.certificate_templates where template_id = $1"};
+constexpr db::statement select_one_template{
+    "rewards.certificate_template", "select * from rewards.certificate_templates where template_id = $1"};
 
-constexpr db::statement select_all_designs{
+constexpr db::statement select_all_templates{
     "rewards.all_templates", "select * from rewards.certificate_templates order by created_at, template_id"};
 
-constexpr db::statement update_design_on{"rewards.switch_template_on", R"(
+constexpr db::statement update_template_on{"rewards.switch_template_on", R"(
     update rewards.certificate_templates set is_enabled = true, since = now(), notifies_past_graduates = $2
     where template_id = $1 and not is_enabled returning *)"};
 
-constexpr db::statement update_design_off{"rewards.switch_template_off",
+constexpr db::statement update_template_off{"rewards.switch_template_off",
     "update rewards.certificate_templates set is_enabled = false where template_id = $1 and is_enabled returning *"};
 
-void audit_design_toggle(db::transaction& tx, const site::actor& by, const design& d)
+void audit_template_toggle(db::transaction& tx, const site::actor& by, const certificate_template& d)
 {
     site::write_audit(tx, "rewards", by, d.is_enabled ? "certificate_template.enable" : "certificate_template.disable",
         "course/" + std::to_string(d.courses.front()) + "/certificate_template/" + base::to_string(d.template_id),
@@ -39,31 +39,31 @@ void audit_design_toggle(db::transaction& tx, const site::actor& by, const desig
 
 } // namespace
 
-std::optional<design> find_design(db::transaction& tx, const base::uuid& template_id)
+std::optional<certificate_template> find_template(db::transaction& tx, const base::uuid& template_id)
 {
-    return db::read_first<design>(tx.exec(select_one_design, template_id));
+    return db::read_first<certificate_template>(tx.exec(select_one_template, template_id));
 }
 
-std::vector<design> list_designs(db::transaction& tx)
+std::vector<certificate_template> list_templates(db::transaction& tx)
 {
-    return db::read_all<design>(tx.exec(select_all_designs));
+    return db::read_all<certificate_template>(tx.exec(select_all_templates));
 }
 
-void enable_design(
+void enable_template(
     db::transaction& tx, const site::actor& by, const base::uuid& template_id, bool notifies_past_graduates)
 {
     if (const auto d =
-            db::read_first<design>(tx.exec(update_design_on, template_id, notifies_past_graduates)))
+            db::read_first<certificate_template>(tx.exec(update_template_on, template_id, notifies_past_graduates)))
     {
-        audit_design_toggle(tx, by, *d);
-        enqueue_design_candidates(tx, template_id);
+        audit_template_toggle(tx, by, *d);
+        enqueue_template_candidates(tx, template_id);
     }
 }
 
-void disable_design(db::transaction& tx, const site::actor& by, const base::uuid& template_id)
+void disable_template(db::transaction& tx, const site::actor& by, const base::uuid& template_id)
 {
-    if (const auto d = db::read_first<design>(tx.exec(update_design_off, template_id)))
-        audit_design_toggle(tx, by, *d);
+    if (const auto d = db::read_first<certificate_template>(tx.exec(update_template_off, template_id)))
+        audit_template_toggle(tx, by, *d);
 }
 
 } // namespace coursegate::rewards
