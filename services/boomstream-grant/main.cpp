@@ -23,7 +23,8 @@ try {
 
     using namespace std::chrono_literals;
     grants.sleep_until_work_is_due();
-    daemon.run_periodically(15s, "enqueue-unfinished-students", [&] { return grants.enqueue_unfinished_students(); });
+    daemon.run_periodically(
+        15s, "enqueue-unfinished-students", [&] { return grants.enqueue_unfinished_students(); });
     daemon.run_when(student_is_due, "enqueue-due-students", [&] { return grants.enqueue_due_students(); });
     daemon.run_periodically(60s, "enqueue-stale-students", [&] { return grants.enqueue_stale_students(); });
     daemon.run_periodically(15s, "report", [&] { return grants.report_health(); });

@@ -57,7 +57,9 @@ class Cast:
     def submit_homework(self):
         self.buy_product()
         eventually(60, "the package can be used", lambda: 'name="comment"' in self._maria.get("/homework"))
-        self._maria.send("/homework", "/homework/", address="https://github.com/maria/loops", comment="Is my loop right?")
+        self._maria.send(
+            "/homework", "/homework/", address="https://github.com/maria/loops", comment="Is my loop right?"
+        )
 
     def buy_stars(self):
         self._world.control("PUT", "/telegram/balance", {"stars": 1000})

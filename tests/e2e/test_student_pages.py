@@ -112,7 +112,13 @@ def test_staff_pages_link_the_name_of_a_contact(school):
     for url in (f"/admin/students/{student['id']}", "/admin", *school.unlinked_paths):
         crawler.follow(url)
     assert not crawler.problems, "\n".join(crawler.problems)
-    for route in ("/admin/sales/orders", "/admin/homework", "/admin/rewards", "/admin/grants", "/admin/events/{id}/people"):
+    for route in (
+        "/admin/sales/orders",
+        "/admin/homework",
+        "/admin/rewards",
+        "/admin/grants",
+        "/admin/events/{id}/people",
+    ):
         assert any(matches(route, url) for url in crawler.naming), route
 
 

@@ -342,7 +342,7 @@ def test_a_poison_message_is_parked_redriven_and_dropped(world):
     result = world.ctl("dead-letters", "redrive", "boomstream-grant.passes", "--yes", "--reason", "look again").stdout
     assert "0 processed, 1 already processed, 0 failed again" in result, f"it was done twice: {result}"
     assert "no dead letters" in world.ctl("dead-letters", "list").stdout, "it is still there"
-    done = world.sql("select count(*) from accounts.audit_log where action in ('messages.redrive', 'messages.discard')")[0][
-        0
-    ]
+    done = world.sql(
+        "select count(*) from accounts.audit_log where action in ('messages.redrive', 'messages.discard')"
+    )[0][0]
     assert done == 4, f"the audit log has {done} of 4"

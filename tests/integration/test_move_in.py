@@ -50,7 +50,9 @@ def students_who_passed(world, *names):
 
 
 def can_watch(world, name):
-    return world.gateway("GET", f"/v1/access-explanation?user={name}@example.org&course={COURSE}&lesson={world.lesson}")["open"]
+    return world.gateway(
+        "GET", f"/v1/access-explanation?user={name}@example.org&course={COURSE}&lesson={world.lesson}"
+    )["open"]
 
 
 def test_each_student_keeps_the_end_of_access(world, move_in):

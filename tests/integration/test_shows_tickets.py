@@ -85,7 +85,10 @@ def test_tickets_are_issued_promptly_even_beside_a_failing_order():
         eventually(
             60,
             "each order is announced",
-            lambda: len({deduplication_key for _, deduplication_key, _ in find_notifications(world, "tickets/%/made/%")}) == BUYERS + 5,
+            lambda: len(
+                {deduplication_key for _, deduplication_key, _ in find_notifications(world, "tickets/%/made/%")}
+            )
+            == BUYERS + 5,
         )
         assert len(find_notifications(world, "tickets/%/made/%")) == BUYERS + 5, "an order was announced twice"
         world.assert_no_crashes()

@@ -52,7 +52,9 @@ def assert_only_unlocked(world, lessons, user, wanted):
             world.gateway("GET", f"/v1/access-explanation?user={user}&course={COURSE}&lesson={lesson}")["open"],
             sum(plays(world, lesson, code) for code in codes),
         )
-        assert message == (lesson in wanted,) * 3, f"lesson {lesson}: page, /v1/access-explanation and working codes are {message}"
+        assert (
+            message == (lesson in wanted,) * 3
+        ), f"lesson {lesson}: page, /v1/access-explanation and working codes are {message}"
     assert all(can_watch(site, lesson) for lesson in wanted)
 
 

@@ -110,7 +110,9 @@ def test_response_times_do_not_reveal_accounts():
             "search by email": lambda who: api("GET", f"/v1/users?email={who['email']}"),
             "search by Stepik number": lambda who: api("GET", f"/v1/users?stepik_user_id={who['stepik_user_id']}"),
             "why": lambda who: api(
-                "GET", f"/v1/access-explanation?user={who['email']}&course={OTHER_AUTHORS_COURSE}&lesson=1", status=(404,)
+                "GET",
+                f"/v1/access-explanation?user={who['email']}&course={OTHER_AUTHORS_COURSE}&lesson=1",
+                status=(404,),
             ),
             **{f"dry run, {field}": dry_run(field) for field in ("email", "phone", "stepik_user_id")},
             "import": lambda who: api(

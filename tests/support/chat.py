@@ -26,7 +26,9 @@ def send_message(person, show, text, idempotency_key=None):
 
 
 def send_reactions(person, show, idempotency_key=None, **counts):
-    return post(person, show, "/live/{show_id}/reactions", idempotency_key=idempotency_key or str(uuid.uuid4()), **counts)
+    return post(
+        person, show, "/live/{show_id}/reactions", idempotency_key=idempotency_key or str(uuid.uuid4()), **counts
+    )
 
 
 def moderate(person, show, **fields):

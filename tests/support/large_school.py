@@ -57,9 +57,10 @@ class LargeSchool:
     def promote_student(self, role):
         """Makes a student an "owner" or "administrator", who then sees both kinds of screens. Returns the Telegram
         ID."""
-        ordinal, grant = {"owner": (1, {"role": "author", "course_id": COURSE}), "administrator": (3, {"role": "admin"})}[
-            role
-        ]
+        ordinal, grant = {
+            "owner": (1, {"role": "author", "course_id": COURSE}),
+            "administrator": (3, {"role": "admin"}),
+        }[role]
         telegram_id = self.students.register_telegram_ids(ordinal + 1)[ordinal]
         user = self._value("select id::text from accounts.users where telegram_id = %s", telegram_id)
         self.world.gateway("PUT", f"/v1/users/{user}/roles", {**grant, "reason": "helps out"})

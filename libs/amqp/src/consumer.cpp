@@ -183,8 +183,7 @@ struct consumer::impl final : std::enable_shared_from_this<consumer::impl>
         context.log = context.log.with({{"handler", context.handler}});
 
         auto& m = metrics_by_handler.try_emplace(entry->handler_name, entry->handler_name).first->second;
-        const bool is_noted =
-            !from.wanted.uses_inbox || i->content.props.headers.contains(header::redriven);
+        const bool is_noted = !from.wanted.uses_inbox || i->content.props.headers.contains(header::redriven);
         // A message that need not wait for a pause is handled even during shutdown.
         const std::function<bool()> over = [this, &i] {
             return (stopping && waiting.is_active()) || !thread.is_current(*i);

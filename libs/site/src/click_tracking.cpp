@@ -43,8 +43,8 @@ std::optional<std::int32_t> visitor_mark(
         return std::nullopt;
     const auto byte = [](char c) { return static_cast<std::int32_t>(static_cast<unsigned char>(c)); };
     const auto ordinal = std::to_string(byte(base::sha256(browser_of(request))[0]) % 8);
-    const auto hash =
-        keys.hmac("click", link + " " + http::networks_of(request.remote_address).back().name + " " + ordinal);
+    const auto hash = keys.hmac(
+        "click", link + " " + http::networks_of(request.remote_address).back().name + " " + ordinal);
     return byte(hash[0]) * 65536 + byte(hash[1]) * 256 + byte(hash[2]);
 }
 

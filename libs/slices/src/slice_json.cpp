@@ -355,8 +355,8 @@ void read_storage(const object_reader& m, slice& out)
         {"call_budgets", "call_holders", "inbox", "idempotency_keys", "leases", "lookup_key", "mail_queue"})
         out.disposable.push_back(first + "." + table);
     out.boxes = builtin_encrypted_columns(first);
-    m.for_each_object(
-        "encrypted_columns", [&](const object_reader& b) { out.boxes.push_back(read_encrypted_column(b, out)); });
+    m.for_each_object("encrypted_columns",
+        [&](const object_reader& b) { out.boxes.push_back(read_encrypted_column(b, out)); });
     m.for_each_object("extension_points",
         [&](const object_reader& p) { out.extension_points.push_back(read_extension_point(p, out)); });
     out.extensions.push_back({out.service, first + ".v_handled", "accounts.v_handled_messages"});
@@ -454,10 +454,11 @@ slice read_slice(
     if (json.is_discarded())
         throw_invalid(file, "invalid JSON");
     const object_reader m(file, "", json);
-    m.reject_unknown({"service", "kind", "summary", "requires", "schemas", "reads", "append_only",
-        "disposable", "in_use", "encrypted_columns", "extension_points", "extends", "integrations", "publishes", "work_items",
-        "queues", "redrives", "extra_connections", "routes", "navigation", "scopes", "acts_for", "calls",
-        "audits", "audit_labels", "problem_kinds", "today_lines", "row_kinds", "notification_topics"});
+    m.reject_unknown(
+        {"service", "kind", "summary", "requires", "schemas", "reads", "append_only", "disposable", "in_use",
+            "encrypted_columns", "extension_points", "extends", "integrations", "publishes", "work_items",
+            "queues", "redrives", "extra_connections", "routes", "navigation", "scopes", "acts_for", "calls",
+            "audits", "audit_labels", "problem_kinds", "today_lines", "row_kinds", "notification_topics"});
     slice out;
     out.service = m.text("service", service_form);
     if (out.service != folder)
@@ -469,7 +470,7 @@ slice read_slice(
         m.throw_invalid("requires", "is allowed only in modules: the core must run without them");
     if (m.has("acts_for"))
         out.acts_for = m.text("acts_for", represented_form) == "canary" ? represented::canary
-                                                                            : represented::telegram_users;
+                                                                        : represented::telegram_users;
     read_storage(m, out);
     read_connections(m, out);
     read_integrations(m, modules, out);

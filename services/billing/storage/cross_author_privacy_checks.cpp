@@ -24,14 +24,14 @@ constexpr db::statement select_seen{"billing.is_address_of_own", R"(
 constexpr db::statement lock_giver{
     "billing.lock_giver", "select pg_advisory_xact_lock(hashtextextended('billing.giver/' || $1::text, 0))"};
 
-constexpr db::statement insert_lookup{"billing.count_gift_lookup", R"(
+constexpr db::statement insert_lookup{"billing.insert_lookup", R"(
     insert into billing.gift_lookups (requested_by) select $1::text where $2 > (select count(*) from billing.gift_lookups
       where requested_by = $1 and requested_at > now() - interval '1 day'))"};
 
-constexpr db::statement delete_lookups{"billing.purge_gift_lookups",
+constexpr db::statement delete_lookups{"billing.delete_lookups",
     "delete from billing.gift_lookups where requested_at < now() - interval '1 day'"};
 
-constexpr db::statement select_lent{"billing.is_lent_by_another", R"(
+constexpr db::statement select_lent{"billing.select_lent", R"(
     select from accounts.v_delegated_sessions s join billing.product_contents c on c.course_id <> all (s.courses)
     where s.session_id = $1 and c.product_id = $2 limit 1)"};
 

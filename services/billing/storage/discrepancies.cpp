@@ -21,8 +21,9 @@ BOOST_DESCRIBE_STRUCT(discrepancy, (), (discrepancy_id, provider, object_id, ord
 namespace {
 
 constexpr base::enum_names<discrepancy_kind, 5> discrepancy_kinds{
-    {{{discrepancy_kind::amount_mismatch, "amount_mismatch"}, {discrepancy_kind::order_mismatch, "order_mismatch"},
-        {discrepancy_kind::unknown, "unknown"}, {discrepancy_kind::not_paid, "not_paid"},
+    {{{discrepancy_kind::amount_mismatch, "amount_mismatch"},
+        {discrepancy_kind::order_mismatch, "order_mismatch"}, {discrepancy_kind::unknown, "unknown"},
+        {discrepancy_kind::not_paid, "not_paid"},
         {discrepancy_kind::refunded_at_provider, "refunded_at_provider"}}}};
 constexpr base::enum_names<resolution, 3> resolution_names{
     {{{resolution::credit, "credit"}, {resolution::refund, "refund"}, {resolution::fine, "fine"}}}};

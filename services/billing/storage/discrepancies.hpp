@@ -19,10 +19,10 @@ namespace coursegate::billing {
 
 enum class discrepancy_kind
 {
-    amount_mismatch,   // paid at the provider, with another amount or currency than ours
-    order_mismatch,    // paid at the provider, for another order than ours
-    unknown,        // paid at the provider for one of our orders, by a payment that we don't have
-    not_paid,       // paid in our records, but not in the provider's
+    amount_mismatch,      // paid at the provider, with another amount or currency than ours
+    order_mismatch,       // paid at the provider, for another order than ours
+    unknown,              // paid at the provider for one of our orders, by a payment that we don't have
+    not_paid,             // paid in our records, but not in the provider's
     refunded_at_provider, // refunded at the provider, with an amount that we can't book
 };
 std::string_view to_string(discrepancy_kind k);

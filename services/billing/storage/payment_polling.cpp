@@ -76,7 +76,7 @@ constexpr db::statement update_succeeded{"billing.update_succeeded",
     " object_id = coalesce(nullif($2, ''), object_id) where payment_id = $1"};
 
 constexpr db::statement update_is_test{
-    "billing.mark_test_payment", "update billing.payments set is_test = $2 where payment_id = $1"};
+    "billing.update_is_test", "update billing.payments set is_test = $2 where payment_id = $1"};
 
 constexpr db::statement select_may_test{
     "billing.may_pay_in_test_mode", "select billing.may_pay_in_test_mode($1, $2) as may"};

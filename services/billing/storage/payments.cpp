@@ -43,7 +43,7 @@ constexpr db::statement select_waiting{"billing.payment_that_waits", R"(
       and p.is_test = a.is_test and p.charged_method is null
     order by p.created_at desc limit 1)"};
 
-constexpr db::statement reselect_payment{"billing.choose_payment_again", R"(
+constexpr db::statement reselect_payment{"billing.reselect_payment", R"(
     update billing.payments set chosen_at = now()
     where payment_id = (select payment_id from billing.payments where payment_id = $1 for no key update skip locked))"};
 

@@ -188,8 +188,8 @@ bool record_external_refund(
         return true;
     found.payment_id = db::get<base::uuid>(r, "payment_id");
     if (!f.amount || f.amount->parts <= 0 || f.amount->currency != found.of.total.currency) {
-        record_discrepancy(tx, {discrepancy_kind::refunded_at_provider, account_id, f.object_id, found.payment_id,
-                                   found.of.order_id, found.of.total, f.amount});
+        record_discrepancy(tx, {discrepancy_kind::refunded_at_provider, account_id, f.object_id,
+                                   found.payment_id, found.of.order_id, found.of.total, f.amount});
         return true;
     }
     found.provider = db::get<std::string>(r, "provider");

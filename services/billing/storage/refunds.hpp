@@ -38,7 +38,7 @@ struct refund
 struct refund_decision
 {
     base::uuid order_id{};
-    money amount;        // refunding all that is left revokes access; 0, with `revokes_access`: only revoke access
+    money amount; // refunding all that is left revokes access; 0, with `revokes_access`: only revoke access
     bool closes = false; // revoke access even after a partial refund
     std::string reason;
 };

@@ -68,7 +68,7 @@ constexpr db::statement select_renewal_state{"billing.renewal_state", R"(
       where order_id = due.order_id and charged_method is not null order by created_at desc limit 1) charge on true
     where s.subscription_id = $1)"};
 
-constexpr db::statement update_reminded{"billing.mark_renewal_reminded", R"(
+constexpr db::statement update_reminded{"billing.update_reminded", R"(
     update billing.subscriptions set is_reminded = true, renews_at = greatest(renews_at, $2::timestamptz)
     where subscription_id = $1)"};
 

@@ -104,9 +104,10 @@ void send_daily_sales_digests(db::transaction& tx)
     for (const auto& r : tx.exec(claim_due_digests)) {
         const auto seller = base::to_string(db::get<base::uuid>(r, "seller_id"));
         const auto deduplication_key = "sales/" + seller + "/" + db::get<std::string>(r, "currency") + "/" +
-                          base::to_iso8601(db::get<base::time_point>(r, "at"));
-        events::notification_requested n(events::sender::school(), db::get<base::uuid>(r, "user_id"), deduplication_key,
-            say("Sales today: {total}"), say("Orders paid since yesterday evening: {orders}"),
+                                       base::to_iso8601(db::get<base::time_point>(r, "at"));
+        events::notification_requested n(events::sender::school(), db::get<base::uuid>(r, "user_id"),
+            deduplication_key, say("Sales today: {total}"),
+            say("Orders paid since yesterday evening: {orders}"),
             {{"total", format_total(r)}, {"orders", std::to_string(db::get<int>(r, "orders"))}});
         n.set_link("/admin/sales?seller=" + seller, say("View sales"));
         outbox::add(tx, "billing", n);

@@ -9,7 +9,7 @@ BOOST_DESCRIBE_STRUCT(sellable_item, (), (course_id, item_id, title, is_by_piece
 
 namespace {
 
-constexpr db::statement select_goods{"billing.goods_of", R"(
+constexpr db::statement select_goods{"billing.select_goods", R"(
     select course_id, item_id, title, t.is_once is not null as is_by_piece
     from billing.v_goods g left join billing.v_goods_terms t using (item_id)
     where course_id = any ($1) and not exists (select from billing.v_listings l where l.item_id = g.item_id)

@@ -61,7 +61,8 @@ void set_unlock_modes(db::transaction& tx, const site::actor& by, std::int64_t c
         site::write_audit(tx, "billing", by, "product.change",
             "course/" + std::to_string(course_id) + "/product/" +
                 base::to_string(db::get<base::uuid>(r, "product_id")),
-            {{"unlock_mode", now ? "immediate" : "on_progress"}}, {{"unlock_mode", now ? "on_progress" : "immediate"}});
+            {{"unlock_mode", now ? "immediate" : "on_progress"}},
+            {{"unlock_mode", now ? "on_progress" : "immediate"}});
     }
 }
 

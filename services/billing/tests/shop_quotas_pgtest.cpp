@@ -102,5 +102,6 @@ TEST_CASE("gifts, free orders and payment attempts are limited")
     CHECK(
         s.query_value(
             "select body::json->'data'->>'sender_course_id' from billing.outbox where type = 'notification_requested'"
-            " and body::json->'data'->>'deduplication_key' like 'order/%/paid' order by id desc limit 1") == "5");
+            " and body::json->'data'->>'deduplication_key' like 'order/%/paid' order by id desc limit 1") ==
+        "5");
 }

@@ -14,7 +14,7 @@ namespace {
 constexpr int code_pool_size = 200;
 
 constexpr db::statement select_taken{
-    "access.select_taken_codes", "select hash_hmac from buyers where hash_hmac = any($1::bytea[])"};
+    "access.select_taken", "select hash_hmac from buyers where hash_hmac = any($1::bytea[])"};
 
 // No leading zero: spreadsheets and people drop it.
 base::secret random_code()

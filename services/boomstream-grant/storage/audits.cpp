@@ -91,7 +91,7 @@ constexpr db::statement extend_buyers{"access.extend_buyers",
 
 // Deletes again a buyer that we deleted and Boomstream still lists, unless the same student has become a
 // buyer with that code again.
-constexpr db::statement close_again{"access.close_buyers_again", R"(
+constexpr db::statement close_again{"access.close_again", R"(
     update buyers b set state = 'closing', due_at = now(), priority = 'backfill', settled_at = now()
     where buyer_id = any($1::uuid[]) and state = 'gone' and hash_ciphertext is not null and not exists
       (select from buyers o where o.user_id = b.user_id and o.subscription_code = b.subscription_code

@@ -27,7 +27,7 @@ constexpr db::statement expire_requests{"access.expire_requests",
     "update buyer_requests set state = 'refused', detail = 'Boomstream did not respond in time.', at = now()"
     " where kind = 'look' and state = 'pending' and at < now() - interval '1 minute'"};
 
-constexpr db::statement select_wanted{"access.select_wanted_lists", R"(
+constexpr db::statement select_wanted{"access.select_wanted", R"(
     select code, min(r.course_id) as course_id from buyer_requests r cross join unnest(r.subscriptions) as code
     where r.kind = 'look' and r.state = 'pending' group by code order by code)"};
 

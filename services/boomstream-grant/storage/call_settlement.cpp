@@ -36,7 +36,7 @@ constexpr db::statement lock_students_of_calls{"access.lock_students_of_answers"
 
 // A rotation: closes the buyer with the old code as soon as the buyer with the new code is live. In a move, the old
 // code stays valid for students who type it manually: see shared_code_migration.hpp.
-constexpr db::statement retire_replaced{"access.retire_replaced_buyers", R"(
+constexpr db::statement retire_replaced{"access.retire_replaced", R"(
     update buyers o set state = 'closing', priority = case when b.moved_from is null then 'fresh' else 'backfill' end,
       due_at = now() + case when b.moved_from = o.buyer_id then interval '30 days' else interval '0' end,
       extend = false, failures = 0, misses = 0, settled_at = now()

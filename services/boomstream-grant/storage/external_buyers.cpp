@@ -37,11 +37,11 @@ constexpr db::statement mark_ignored{"access.leave_external_buyers",
     "update external_buyers set is_ignored = true where course_id = $1 and not is_ignored"};
 
 // Creates the student's row if it is missing, as a worker would.
-constexpr db::statement insert_student{"access.insert_student_of_takeover", R"(
+constexpr db::statement insert_student{"access.insert_student", R"(
     insert into students (user_id, stepik_user_id, linked_at)
     select user_id, stepik_user_id, created_at from accounts.v_users where user_id = $1 on conflict do nothing)"};
 
-constexpr db::statement lock_student{"access.lock_student_of_takeover",
+constexpr db::statement lock_student{"access.lock_student",
     "select s.user_id from students s join accounts.v_users u using (user_id) where s.user_id = $1"
     " for update of s"};
 

@@ -57,7 +57,7 @@ constexpr db::statement confirm_grants{"access.confirm_grants_without_call", R"(
     from unnest($1::uuid[], $2::uuid[]) as t (grant_id, buyer_id) join buyers b on b.buyer_id = t.buyer_id
     where g.grant_id = t.grant_id and g.state in ('pending', 'failed') returning g.*)"};
 
-constexpr db::statement retry_grants{"access.try_grants_again",
+constexpr db::statement retry_grants{"access.retry_grants",
     "update grants set state = 'pending', next_attempt_at = null, updated_at = now()"
     " where grant_id = any($1::uuid[]) and state = 'failed'"};
 

@@ -23,7 +23,7 @@ constexpr db::statement select_shared{"access.select_shared_codes", R"(
 constexpr db::statement lock_migrating_students{"access.lock_students_of_moves",
     "select user_id from students where user_id = any($1::uuid[]) order by user_id for update skip locked"};
 
-constexpr db::statement mark_shared{"access.mark_shared_codes", R"(
+constexpr db::statement mark_shared{"access.mark_shared", R"(
     update buyers b set move_at = now() from unnest($1::uuid[], $2::bytea[]) as t (user_id, hmac)
     where b.user_id = t.user_id and b.hash_hmac = t.hmac and b.state in ('pending', 'requested', 'live')
       and b.user_id = any($3::uuid[]))"};
@@ -43,7 +43,7 @@ constexpr db::statement end_spare{"access.end_spare_buyers", R"(
 constexpr db::statement lock_moves{
     "access.lock_code_migrations", "select state from code_migrations for update skip locked"};
 
-constexpr db::statement restart_migration{"access.begin_code_migrations_again",
+constexpr db::statement restart_migration{"access.restart_migration",
     "update code_migrations set state = 'trying', course_id = null, detail = '', since = now() where state = 'stopped'"};
 
 constexpr db::statement count_moving{"access.count_moving_codes",

@@ -36,7 +36,7 @@ constexpr db::statement select_unverified_lists{"access.select_unverified_lists"
       and course_id = any($1::bigint[]) and not exists (select from subscription_lists l
         where l.subscription_code = b.subscription_code and l.next_at > now()))"};
 
-constexpr db::statement take_slot{"access.take_list_slot", R"(
+constexpr db::statement take_slot{"access.take_slot", R"(
     insert into subscription_lists as l (subscription_code, next_at) values ($1, now() + interval '5 seconds')
     on conflict (subscription_code) do update set next_at = excluded.next_at where l.next_at <= now())"};
 

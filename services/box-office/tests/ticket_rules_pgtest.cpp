@@ -32,12 +32,13 @@ TEST_CASE("reconcile_order makes an order's tickets match what billing has sold"
     const std::string both_valid = "(valid,) (valid,)";
     const std::string second_stays = "(returned,billing) (valid,)";
 
-    testkit::check_sql_cases(s, "box-office", "select state, returned_by from tickets.tickets order by ordinal",
+    testkit::check_sql_cases(s, "box-office",
+        "select state, returned_by from tickets.tickets order by ordinal",
         {
             {"a new order", "", reconcile, "(made) (made)", both_valid},
             {"a repeated call", issued, reconcile, "", both_valid},
-            {"a missing ticket", issued + "delete from tickets.tickets where ordinal = 1", reconcile, "(made)",
-                both_valid},
+            {"a missing ticket", issued + "delete from tickets.tickets where ordinal = 1", reconcile,
+                "(made)", both_valid},
             {"a season has no tickets",
                 "update tickets.ticket_types set show_id = null, season = 'year', season_of = 'course'",
                 reconcile, "", ""},
@@ -162,10 +163,13 @@ TEST_CASE("a ticket admits once on each of the venue's days", "[entrance]")
     testkit::check_sql_cases(s, "box-office", "select ordinal from tickets.entries order by scanned_at",
         {
             {"the next morning", workshop + scan("05 17:00"), scan("06 08:30"), "()", "(1) (1)"},
-            {"across midnight in UTC", workshop + scan("05 09:00"), scan("05 14:00"), "(duplicate)", "(1) (2)"},
-            {"both ends of a long day", workshop + scan("06 00:10"), scan("06 23:50"), "(duplicate)", "(1) (2)"},
+            {"across midnight in UTC", workshop + scan("05 09:00"), scan("05 14:00"), "(duplicate)",
+                "(1) (2)"},
+            {"both ends of a long day", workshop + scan("06 00:10"), scan("06 23:50"), "(duplicate)",
+                "(1) (2)"},
             {"yesterday's offline scan", workshop + scan("06 09:00"), scan("05 09:00"), "()", "(1) (1)"},
-            {"the night after the end", workshop + scan("07 09:00"), scan("08 00:00"), "(duplicate)", "(1) (2)"},
+            {"the night after the end", workshop + scan("07 09:00"), scan("08 00:00"), "(duplicate)",
+                "(1) (2)"},
             {"a party", lasts("04 22:00", "05 06:00") + scan("04 23:00"), scan("05 01:00"), "(duplicate)",
                 "(1) (2)"},
             {"an evening and a morning", lasts("04 18:00", "05 12:00") + scan("04 18:00"), scan("05 09:00"),

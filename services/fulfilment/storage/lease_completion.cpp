@@ -26,7 +26,7 @@ using texts::say;
 
 constexpr std::size_t max_quote_length = 300; // characters of a result that a notification repeats
 
-constexpr db::statement select_locked{"fulfilment.lock_task", R"(
+constexpr db::statement select_locked{"fulfilment.select_locked", R"(
     select t.task_id, t.number, t.package_id, p.course_id, p.title, t.user_id, t.state, t.attempt_count, p.max_attempts, p.retry_seconds,
       t.token, t.worker_id, t.is_started
     from fulfilment.tasks t join fulfilment.packages p using (package_id)

@@ -23,12 +23,12 @@ namespace {
 using site::error_kind;
 using site::request_error;
 
-constexpr db::statement select_of_buyer{"fulfilment.tasks_of_buyer", R"(
+constexpr db::statement select_of_buyer{"fulfilment.select_of_buyer", R"(
     select * from fulfilment.task_rows left join fulfilment.task_topics using (task_id)
     where user_id = $1 and ($2::uuid is null or package_id = $2) and ($3::bigint is null or number < $3)
     order by number desc limit $4)"};
 
-constexpr db::statement select_task{"fulfilment.task",
+constexpr db::statement select_task{"fulfilment.select_task",
     "select * from fulfilment.task_rows left join fulfilment.task_topics using (task_id) where task_id = $1"};
 
 constexpr db::statement select_tasks{"fulfilment.tasks", R"(
@@ -59,7 +59,7 @@ constexpr db::statement clear_early_reasons{"fulfilment.clear_early_reasons", R"
     update fulfilment.lease_results set result = '' where token in (
       select token from fulfilment.lease_results where task_id = $1 and result <> '' order by token desc offset 20))"};
 
-constexpr db::statement select_open_of_buyer{"fulfilment.open_tasks_of",
+constexpr db::statement select_open_of_buyer{"fulfilment.select_open_of_buyer",
     "select task_id from fulfilment.tasks where user_id = $1 and state in ('waiting', 'leased', 'failed')"};
 
 constexpr db::statement select_email{
@@ -79,7 +79,7 @@ constexpr db::statement delete_worker{
     "fulfilment.delete_worker", "update fulfilment.workers set user_id = null, name = '' where user_id = $1"};
 
 constexpr db::statement update_tasks_owner{
-    "fulfilment.move_tasks", "update fulfilment.tasks set user_id = $2 where user_id = $1"};
+    "fulfilment.update_tasks_owner", "update fulfilment.tasks set user_id = $2 where user_id = $1"};
 
 constexpr db::statement update_days_owner{"fulfilment.move_days", R"(
     with gone as (delete from fulfilment.buyer_days where user_id = $1 returning package_id, day, ends_at)

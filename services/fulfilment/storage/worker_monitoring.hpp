@@ -22,8 +22,8 @@ struct worker_stats
 {
     base::uuid worker_id{};
     std::string name;
-    int active_leases = 0;    // tasks that the worker holds now
-    int leased = 0; // all leases, including the current ones
+    int active_leases = 0; // tasks that the worker holds now
+    int leased = 0;        // all leases, including the current ones
     int done = 0;
     int failed = 0;                                 // leases that failed or expired
     std::optional<std::chrono::milliseconds> p95{}; // from lease to result; nothing: none is done

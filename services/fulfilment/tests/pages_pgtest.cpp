@@ -85,8 +85,8 @@ TEST_CASE("a buyer submits a link, staff review it on the site, and the buyer re
 {
     pages_fixture o;
     testkit::avoid_midnight();
-    CHECK_THAT(
-        o.get_page(o.anna, "/homework"), Contains("Submissions left today: 2") && Contains("name=\"address\""));
+    CHECK_THAT(o.get_page(o.anna, "/homework"),
+        Contains("Submissions left today: 2") && Contains("name=\"address\""));
 
     const auto wrong = o.submit_link("t.me/school");
     CHECK(wrong.status == 422);
@@ -244,10 +244,12 @@ TEST_CASE("a member with the homework permission is notified of a submission, an
     const auto task = o.redirect_target(o.gateway.post(curator, "/admin/homework/next", {}));
     CHECK_THAT(o.get_page(curator, task), Contains("/result"));
     CHECK(o.gateway.get(seller, task).status == 404);
-    CHECK_THAT(o.get_page(curator, "/admin/homework"), !Contains("package") && Contains("/admin/homework/workers"));
     CHECK_THAT(
-        o.get_page(seller, "/admin/homework/packages"), Contains("Reviews") && !Contains("/admin/homework/workers"));
-    CHECK(o.gateway.get(curator, "/admin/homework/packages/" + o.uuid_text(o.reviews.package_id)).status == 404);
+        o.get_page(curator, "/admin/homework"), !Contains("package") && Contains("/admin/homework/workers"));
+    CHECK_THAT(o.get_page(seller, "/admin/homework/packages"),
+        Contains("Reviews") && !Contains("/admin/homework/workers"));
+    CHECK(o.gateway.get(curator, "/admin/homework/packages/" + o.uuid_text(o.reviews.package_id)).status ==
+          404);
 
     o.submit_link("github.com/ann/lists"); // the queue fills again
     CHECK(notified("11 minutes") == "3");

@@ -66,7 +66,7 @@ constexpr db::statement select_unlock_step{"monitor.select_unlock_step", R"(
       '' as problem from monitor.daemon_liveness('boomstream-grant') s
     left join access.v_trials t on t.user_id = $1 and t.course_id = $2 and t.lesson_id = $3)"};
 
-constexpr db::statement select_lock_step{"monitor.closing_of_canary", R"(
+constexpr db::statement select_lock_step{"monitor.select_lock_step", R"(
     select s.*, coalesce(t.state = 'revoked' or t.closing, true) as is_taken, coalesce(t.state = 'revoked', true) as is_done,
       '' as problem from monitor.daemon_liveness('boomstream-grant') s
     left join access.v_trials t on t.user_id = $1 and t.course_id = $2 and t.lesson_id = $3)"};

@@ -1,7 +1,7 @@
 #include "storage/account_merge_and_deletion.hpp"
-#include "storage/certificates/templates.hpp"
 #include "storage/certificates/eligibility_queries.hpp"
 #include "storage/certificates/signing_keys.hpp"
+#include "storage/certificates/templates.hpp"
 #include "storage/certificates/verification.hpp"
 #include "storage/retained_sanctions.hpp"
 #include "tests/fixture.hpp"
@@ -91,7 +91,8 @@ public:
 } // namespace
 
 // Moodle's customcert issued to everybody who was enrolled, teachers included (its issue 672).
-TEST_CASE("enabling a certificate_template issues certificates to past graduates, as forecast", "[issuing][with-monitor]")
+TEST_CASE("enabling a certificate_template issues certificates to past graduates, as forecast",
+    "[issuing][with-monitor]")
 {
     issuing_fixture s;
     const auto id = s.add_template("is_enabled = false, since = null");
@@ -315,8 +316,9 @@ TEST_CASE(
     CHECK(s.verification_result(reissued) == "withdrawn");
     CHECK(s.gateway.get(s.anonymous_visitor(), file).status == 410);
     CHECK(s.revocation_list().size() == 6); // Anna's four, and the twin's and Boris's under the stolen key
-    CHECK(s.query_number(
-              "select count(*) from rewards.certificate_versions where document ->> 'name' like 'Anna%'") == 0);
+    CHECK(
+        s.query_number(
+            "select count(*) from rewards.certificate_versions where document ->> 'name' like 'Anna%'") == 0);
 }
 
 TEST_CASE("a revocation by staff survives erasure, unlinking and merging", "[issuing]")

@@ -51,7 +51,8 @@ struct certificate_admin_fixture : school
 using Catch::Contains;
 
 TEST_CASE(
-    "a certificate_template previews how many certificates it issues, and never issues more than previewed", "[templates]")
+    "a certificate_template previews how many certificates it issues, and never issues more than previewed",
+    "[templates]")
 {
     certificate_admin_fixture s;
     s.clara.authors_of = {5, 6};

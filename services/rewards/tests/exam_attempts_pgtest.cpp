@@ -143,8 +143,8 @@ TEST_CASE("an exam is failed, bought again and passed, and no correct answer lea
               .headers.get("Location")
               .value_or("") == h.page + "?overtaken=1");
     CHECK(h.send_answer(anna, first, 2, "x")["field"] == "ordinal");
-    CHECK(h.call_api(anna, "PUT", first + "/answers/1", R"({"version": 1, "selected_options": [0]})")["field"] ==
-          "selected_options");
+    CHECK(h.call_api(anna, "PUT", first + "/answers/1",
+              R"({"version": 1, "selected_options": [0]})")["field"] == "selected_options");
     CHECK(h.send_answer(boris, first, 1, "x")["status"] == 404);
     CHECK(h.call_api(boris, "POST", first + "/submit")["status"] == 404);
     h.send_answer(anna, first, 1, "Sesame");

@@ -52,7 +52,7 @@ constexpr db::statement settle_email{"learning.settle_email", R"(
       due_at = case when account_as_of > $6::timestamptz then due_at
         else now() + $5::bigint * interval '1 second' end
     where user_id = $1::uuid and course_id = $2::bigint)"};
-constexpr db::statement back_off_rejected_email{"learning.rest_refused_email", R"(
+constexpr db::statement back_off_rejected_email{"learning.back_off_rejected_email", R"(
     update email_lookups set absences = absences + 1, claimed_until = null,
       due_at = now() + $3::bigint * interval '1 second'
     where user_id = $1::uuid and course_id = $2::bigint)"};

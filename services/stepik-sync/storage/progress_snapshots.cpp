@@ -25,7 +25,7 @@ constexpr db::statement select_context{"learning.reading_context", R"(
     left join courses c using (course_id) left join enrollments e using (course_id, stepik_user_id)
     left join token_readings r using (course_id, stepik_user_id))"};
 
-constexpr db::statement select_tasks{"learning.tasks_of_student", R"(
+constexpr db::statement select_tasks{"learning.select_tasks", R"(
     select lesson_id, s.step_id, s.step_id in (select unnest(passed_steps) from token_readings
         where course_id = $1::bigint and stepik_user_id = $2::bigint) as is_passed
     from v_steps s join v_structure l using (course_id, lesson_id)

@@ -12,7 +12,8 @@
 
 namespace coursegate::stepik_sync {
 
-BOOST_DESCRIBE_STRUCT(known_lesson, (), (module_id, position, title, steps_amount, gradable_steps, is_removed))
+BOOST_DESCRIBE_STRUCT(
+    known_lesson, (), (module_id, position, title, steps_amount, gradable_steps, is_removed))
 BOOST_DESCRIBE_STRUCT(known_step, (), (lesson_id, position, block, gradable, is_removed))
 
 namespace {

@@ -57,7 +57,7 @@ constexpr db::statement postpone_lookup{"learning.postpone_lookup", R"(
 constexpr db::statement deprioritize_lookup{"learning.deprioritize_lookup", R"(
     update lookups set absences = absences + 1, claimed_until = null
     where course_id = $1::bigint and stepik_user_id = $2::bigint)"};
-constexpr db::statement back_off_rejected{"learning.rest_refused_lookup", R"(
+constexpr db::statement back_off_rejected{"learning.back_off_rejected", R"(
     update lookups set absences = absences + 1, claimed_until = null,
       due_at = now() + $3::bigint * interval '1 second'
     where course_id = $1::bigint and stepik_user_id = $2::bigint)"};

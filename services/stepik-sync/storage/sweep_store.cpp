@@ -159,7 +159,7 @@ constexpr db::statement end_sweep{"learning.end_sweep", R"(
       extract(epoch from now() - started_at)::double precision as seconds)"};
 // absent_steps: gradable steps that were known before the sweep and that no row of it lists. Rows without any
 // result (students who never opened the course) say nothing about them.
-constexpr db::statement mark_sweep_succeeded{"learning.good_sweep", R"(
+constexpr db::statement mark_sweep_succeeded{"learning.mark_sweep_succeeded", R"(
     with layouts as (
       select distinct layout from enrollments where course_id = $1::bigint and last_read_at >= $2::timestamptz
         and layout is not null),

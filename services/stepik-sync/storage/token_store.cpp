@@ -49,7 +49,7 @@ constexpr db::statement replace_tokens{"learning.save_refreshed", R"(
     where stepik_user_id = $1 and connection_id = $2 and refreshes = $3)"};
 
 // Returns the account and one of its courses, if any course depends on the tokens.
-constexpr db::statement discard_tokens{"learning.mark_tokens_lost", R"(
+constexpr db::statement discard_tokens{"learning.discard_tokens", R"(
     with lost as (
       update student_tokens set lost_at = now(), access_token_ciphertext = null, refresh_token_ciphertext = null
       where stepik_user_id = $1 and connection_id = $2 and refreshes = $3 and lost_at is null

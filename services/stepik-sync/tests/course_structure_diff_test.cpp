@@ -55,8 +55,8 @@ known_structure as_stored(const structure_change& c, const known_structure& befo
     }
     for (auto l : before.lessons)
         if (!there.contains(l.id)) {
-            l.is_removed =
-                std::find(c.is_removed.begin(), c.is_removed.end(), l.id) != c.is_removed.end() || l.is_removed;
+            l.is_removed = std::find(c.is_removed.begin(), c.is_removed.end(), l.id) != c.is_removed.end() ||
+                           l.is_removed;
             out.lessons.push_back(l);
         }
     return out;

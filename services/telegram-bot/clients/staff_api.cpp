@@ -248,9 +248,9 @@ async::task<gateway_result<std::vector<student_course>>> staff_api::list_lessons
 async::task<gateway_result<lesson_trail>> staff_api::explain_access(
     base::uuid id, std::int64_t course_id, std::int64_t lesson_id, std::string language)
 {
-    const auto a =
-        co_await get("/v1/access-explanation?user=" + base::to_string(id) + "&course=" + std::to_string(course_id) +
-                     "&lesson=" + std::to_string(lesson_id) + "&lang=" + language);
+    const auto a = co_await get("/v1/access-explanation?user=" + base::to_string(id) +
+                                "&course=" + std::to_string(course_id) +
+                                "&lesson=" + std::to_string(lesson_id) + "&lang=" + language);
     co_return parse_response<lesson_trail>(a, parse_access_trail);
 }
 

@@ -22,7 +22,7 @@ constexpr db::statement select_page{"telegram.select_page", R"(
 // Telegram first, then email if Telegram failed; each channel has its own notification id. `ends` has the courses'
 // ends and the students' own. An end is announced only if it closes an unlocked video: an entitlement keeps its
 // lessons open beyond the student's own end.
-constexpr db::statement select_unnotified_expiries{"telegram.untold_closings", R"(
+constexpr db::statement select_unnotified_expiries{"telegram.select_unnotified_expiries", R"(
     select s.user_id, c.course_id, coalesce(nullif(c.title, ''), c.course_id::text) as title, ends.access_until,
       first.state = 'failed' as tried, case when first.state = 'failed' then ids.by_mail else ids.by_bot end as notification_id
     from (select e.course_id, e.access_until, s.user_id, false as is_own from catalog.v_access_expiries e, accounts.v_students s

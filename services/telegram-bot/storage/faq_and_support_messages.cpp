@@ -34,7 +34,8 @@ std::optional<faq_entry> find_faq_entry(db::transaction& tx, const base::uuid& e
     return db::read_first<faq_entry>(tx.exec(select_faq_entry, entry_id));
 }
 
-std::optional<question_message> find_question_message(db::transaction& tx, const std::string& deduplication_key)
+std::optional<question_message> find_question_message(
+    db::transaction& tx, const std::string& deduplication_key)
 {
     constexpr std::string_view before = "question/";
     if (!deduplication_key.starts_with(before))

@@ -34,6 +34,7 @@ struct question_message
 };
 // The message that a notification's fact, "question/<message id>", names. nullopt for another fact, and for a message
 // that is erased.
-std::optional<question_message> find_question_message(db::transaction& tx, const std::string& deduplication_key);
+std::optional<question_message> find_question_message(
+    db::transaction& tx, const std::string& deduplication_key);
 
 } // namespace coursegate::telegram_bot

@@ -25,11 +25,11 @@ constexpr db::statement delete_queued_notification{"telegram.delete_queued_notif
     email as (delete from telegram.mail_queue where email_id = $1)
     delete from telegram.messages m using notice n where m.bot = n.bot and m.key = 'notice/' || n.notification_id)"};
 
-constexpr db::statement select_waiting_requests{"telegram.waiting_wanted", R"(
+constexpr db::statement select_waiting_requests{"telegram.select_waiting_requests", R"(
     select payload, tried_telegram from telegram.notification_requests
     where user_id = $1 and notification_id is null and dropped is null order by known_at, deduplication_key)"};
 
-constexpr db::statement update_dropped_request{"telegram.drop_wanted",
+constexpr db::statement update_dropped_request{"telegram.update_dropped_request",
     "update telegram.notification_requests set dropped = $3, payload = null where user_id = $1 and deduplication_key = $2"};
 
 constexpr db::statement update_notified{"telegram.update_notified",
@@ -38,7 +38,7 @@ constexpr db::statement update_notified{"telegram.update_notified",
 constexpr db::statement update_erased{"telegram.update_erased",
     "update telegram.notification_requests set payload = null where notification_id = any ($1::uuid[])"};
 
-constexpr db::statement update_undelivered_request{"telegram.tell_wanted_anew", R"(
+constexpr db::statement update_undelivered_request{"telegram.update_undelivered_request", R"(
     update telegram.notification_requests set notification_id = null,
       tried_telegram = tried_telegram or notification_id = any ($2::uuid[])
     where notification_id = any ($1::uuid[]))"};
@@ -63,7 +63,8 @@ events::notification_requested read_requested_event(const pqxx::row& r)
 void save_notification_request(db::transaction& tx, const events::notification_requested& what)
 {
     const auto data = events::wrap("telegram-bot", what).data;
-    if (tx.exec(insert_request, what.user_id, what.deduplication_key, data, what.about_user_id).affected_rows() > 0)
+    if (tx.exec(insert_request, what.user_id, what.deduplication_key, data, what.about_user_id)
+            .affected_rows() > 0)
         wake_subscriber(tx, what.user_id, what.urgent, std::chrono::milliseconds(0));
 }
 

@@ -47,14 +47,14 @@ constexpr db::statement select_next_due{"telegram.next_listener",
     "select greatest(0, date_part('epoch', due_at - now()) * 1000000)::bigint as microseconds"
     " from telegram.notification_recipients where due_at is not null order by due_at limit 1"};
 
-constexpr db::statement select_waiting{"telegram.waiting_openings", R"(
+constexpr db::statement select_waiting{"telegram.select_waiting", R"(
     select course_id, lesson_id, is_backfill, known_at, tried_telegram,
       is_backfill and exists (select from telegram.unlocked_lessons told where told.user_id = o.user_id
         and told.course_id = o.course_id and told.is_backfill and told.notification_id is not null) as is_summed_up
     from telegram.unlocked_lessons o where user_id = $1 and notification_id is null and dropped is null
     order by course_id, lesson_id)"};
 
-constexpr db::statement update_dropped{"telegram.drop_opening",
+constexpr db::statement update_dropped{"telegram.update_dropped",
     "update telegram.unlocked_lessons set dropped = $4 where user_id = $1 and course_id = $2 and lesson_id = $3"};
 
 constexpr db::statement update_subscriber{"telegram.update_subscriber", R"(
@@ -94,7 +94,7 @@ constexpr db::statement wake_subscribers{"telegram.wake_listeners",
 
 // $2: the notifications that Telegram rejected although the chat exists. A gone chat is marked as such, and another
 // bot may still reach the person.
-constexpr db::statement update_undelivered{"telegram.tell_again",
+constexpr db::statement update_undelivered{"telegram.update_undelivered",
     "update telegram.unlocked_lessons set notification_id = null,"
     "   tried_telegram = tried_telegram or notification_id = any($2::uuid[]) where notification_id = any($1::uuid[])"};
 

@@ -11,7 +11,7 @@ BOOST_DESCRIBE_STRUCT(recent_link, (), (telegram_id, first_name, linked_at))
 
 namespace {
 
-constexpr db::statement select_unsent_security_alerts{"telegram.untold_ways_in", R"(
+constexpr db::statement select_unsent_security_alerts{"telegram.select_unsent_security_alerts", R"(
     select 'sign_in_methods/' || n.notification_id as key, n.telegram_id, n.language, n.changes::text as changes
     from accounts.v_security_alerts n
     where not exists (select from messages m where m.bot = any ($1) and m.key = 'sign_in_methods/' || n.notification_id)

@@ -74,7 +74,8 @@ std::optional<unsolicited_notification> as_unsolicited(
     db::transaction& tx, const events::notification_requested& n)
 {
     if (n.sender_course_id)
-        return unsolicited_notification{n.user_id, n.deduplication_key, *n.sender_course_id, unsolicited_kind::offer};
+        return unsolicited_notification{
+            n.user_id, n.deduplication_key, *n.sender_course_id, unsolicited_kind::offer};
     if (!n.course_id || n.is_requested.value_or(false) ||
         !tx.exec(select_staff_recipient, n.user_id, *n.course_id).empty())
         return std::nullopt;
@@ -106,7 +107,8 @@ admission check_sender_limits(db::transaction& tx, const unsolicited_notificatio
     senders.push_back("course/" + std::to_string(n.course_id));
 
     tx.exec(lock_counts);
-    const auto sender_status = tx.exec(select_sender_status, n.user_id, n.deduplication_key, n.course_id, senders)[0];
+    const auto sender_status =
+        tx.exec(select_sender_status, n.user_id, n.deduplication_key, n.course_id, senders)[0];
     if (const auto token = db::get_optional<base::uuid>(sender_status, "token"))
         return {"", token, is_student};
     const bool is_ticket = n.deduplication_key.starts_with("tickets/"); // each event needs its own
@@ -115,8 +117,8 @@ admission check_sender_limits(db::transaction& tx, const unsolicited_notificatio
     const bool is_counted = !is_student && !is_follow_up(n, sender_status);
     if (is_counted && db::get<int>(sender_status, "today") >= daily_unsolicited_limit)
         return {"the sender has reached the daily limit"};
-    const auto row =
-        tx.exec(insert_admitted, n.user_id, n.deduplication_key, n.course_id, senders, is_offer, is_counted)[0];
+    const auto row = tx.exec(
+        insert_admitted, n.user_id, n.deduplication_key, n.course_id, senders, is_offer, is_counted)[0];
     return {"", db::get<base::uuid>(row, "token"), is_student};
 }
 

@@ -48,7 +48,8 @@ TEST_CASE("claim_member_steps chooses a member's next step and stores the intent
         "insert into accounts.user_roles (user_id, role) select id, 'admin' from accounts.users;";
     const auto asks =
         update_member_sql("status = 'left', is_managed = false, requested_at = now(), by_our_link = true");
-    const auto refunded = update_member_sql("loss = 'refunded', is_confirmed_loss = true, checked_at = now()");
+    const auto refunded =
+        update_member_sql("loss = 'refunded', is_confirmed_loss = true, checked_at = now()");
     const auto unexplained =
         update_member_sql("loss = 'revoked', lost_at = now() - interval '21 s', checked_at = now()");
 

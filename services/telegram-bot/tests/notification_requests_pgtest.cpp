@@ -24,8 +24,8 @@ struct request_fixture : notification_fixture
 {
     events::notification_requested make_event(const std::string& deduplication_key = "webhook_off/1") const
     {
-        events::notification_requested n(
-            events::sender::school(), anna, deduplication_key, heading, text, {{"address", "https://a.example.org/<x>"}});
+        events::notification_requested n(events::sender::school(), anna, deduplication_key, heading, text,
+            {{"address", "https://a.example.org/<x>"}});
         n.set_link("/admin/webhooks/1", "View webhook");
         return n;
     }
@@ -316,7 +316,8 @@ TEST_CASE("a notification waits for the end of quiet hours unless it is urgent",
         "update telegram.notification_requests set payload = replace(payload, '\"until\":\"20', '\"until\":\"19')");
     d.end_quiet_hours();
     CHECK(d.count_messages() == 2);
-    CHECK(d.query_value("select dropped from telegram.notification_requests where deduplication_key = 'stream/1'") ==
+    CHECK(d.query_value(
+              "select dropped from telegram.notification_requests where deduplication_key = 'stream/1'") ==
           "notification expired");
 }
 
@@ -481,7 +482,8 @@ TEST_CASE("notifications that an author causes for non-students have a daily lim
                                : "array_remove('{news,lessons,expiry}', '" + topic + "'::text)"));
 
     if (kind == "offer")
-        for (const auto* deduplication_key : {"gift/1", "gift/2"}) { // a non-student is notified of a course once
+        for (const auto* deduplication_key : {"gift/1", "gift/2"})
+        { // a non-student is notified of a course once
             auto n = d.make_event(deduplication_key);
             n.sender_course_id = 5;
             d.request_notification(n);
@@ -561,8 +563,8 @@ TEST_CASE("a guest gets a ticket to a second event, but no second invitation", "
     request_fixture d;
     const auto arrives = [&](const std::string& deduplication_key) {
         const int before = d.count_messages();
-        d.request_notification(
-            events::notification_requested(events::sender::course(5), d.anna, deduplication_key, heading, heading));
+        d.request_notification(events::notification_requested(
+            events::sender::course(5), d.anna, deduplication_key, heading, heading));
         return d.count_messages() > before;
     };
     CHECK(arrives("tickets/1/made/1"));

@@ -157,8 +157,9 @@ base::uuid request_more_devices(db::transaction& tx, const actor& by, const base
     o.lesson_id = lesson_to_check;
     write_request(tx, o);
     if (!lesson_to_check)
-        write_audit(tx, by, "devices.increase_limit", audit_user_name(user_id) + "/" + course_audit_target(course_id),
-            nullptr, nlohmann::json{{"request_id", base::to_string(o.request_id)}});
+        write_audit(tx, by, "devices.increase_limit",
+            audit_user_name(user_id) + "/" + course_audit_target(course_id), nullptr,
+            nlohmann::json{{"request_id", base::to_string(o.request_id)}});
     events::device_reset_requested e;
     e.request_id = o.request_id;
     e.user_id = user_id;
@@ -201,8 +202,8 @@ base::uuid request_buyer_import(db::transaction& tx, const actor& by, std::int64
     e.user_id = base::to_string(user_id);
     e.actor = o.actor;
     e.reason = by.why.value_or("");
-    write_audit(tx, by, "buyer.import", "user/" + *e.user_id + "/" + course_audit_target(course_id),
-        nullptr, nlohmann::json{{"request_id", base::to_string(o.request_id)}, {"resolution", e.resolution}});
+    write_audit(tx, by, "buyer.import", "user/" + *e.user_id + "/" + course_audit_target(course_id), nullptr,
+        nlohmann::json{{"request_id", base::to_string(o.request_id)}, {"resolution", e.resolution}});
     outbox::add(tx, service_name, e, cause_of(by));
     return o.request_id;
 }

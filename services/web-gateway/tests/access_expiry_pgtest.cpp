@@ -23,7 +23,8 @@ void publish_expired(running_gateway& g)
 
 reply explain_access(classroom& c, int lesson)
 {
-    return c.g.call("GET", "/v1/access-explanation?lang=en&course=5&user=" + c.anna + "&lesson=" + std::to_string(lesson));
+    return c.g.call("GET",
+        "/v1/access-explanation?lang=en&course=5&user=" + c.anna + "&lesson=" + std::to_string(lesson));
 }
 
 } // namespace

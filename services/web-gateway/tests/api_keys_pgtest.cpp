@@ -229,15 +229,15 @@ TEST_CASE("an author's key sees and changes the author's course and nobody else'
     CHECK(o.call_with_key(key, "GET", "/v1/users?email=anna@example.org").size("/users") == 0);
     CHECK(o.call_with_key(key, "GET", "/v1/users/" + o.anna).error_summary() == "404 user_not_found id");
     CHECK(o.call_with_key(key, "GET", "/v1/users/" + o.boris).status == 200);
-    CHECK(o.call_with_key(key, "GET", "/v1/access-explanation?user=boris@example.net&lesson=501").at("/course/course_id") ==
-          "6");
-    CHECK(o.call_with_key(key, "GET", "/v1/access-explanation?user=anna@example.org&lesson=501").error_summary() ==
-          "404 user_not_found user");
-    CHECK(o.call_with_key(key, "GET", "/v1/access-explanation?stepik_user=900&course=5&lesson=501").error_summary() ==
-          "404 course_not_found course");
+    CHECK(o.call_with_key(key, "GET", "/v1/access-explanation?user=boris@example.net&lesson=501")
+              .at("/course/course_id") == "6");
+    CHECK(o.call_with_key(key, "GET", "/v1/access-explanation?user=anna@example.org&lesson=501")
+              .error_summary() == "404 user_not_found user");
+    CHECK(o.call_with_key(key, "GET", "/v1/access-explanation?stepik_user=900&course=5&lesson=501")
+              .error_summary() == "404 course_not_found course");
     // A user who is not enrolled in the author's course appears only as an ID.
-    CHECK(o.call_with_key(key, "GET", "/v1/access-explanation?stepik_user=900&course=6&lesson=501").at("/user/email") ==
-          "null");
+    CHECK(o.call_with_key(key, "GET", "/v1/access-explanation?stepik_user=900&course=6&lesson=501")
+              .at("/user/email") == "null");
     CHECK(o.call_with_key(key, "GET", "/v1/audit-log?course=5").error_summary() ==
           "404 course_not_found course");
 

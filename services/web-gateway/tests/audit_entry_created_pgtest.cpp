@@ -64,8 +64,8 @@ TEST_CASE("a change in another daemon is audited once, with its original time")
 
     const auto row = nlohmann::json::parse(database.query_value(
         "select jsonb_agg(to_jsonb(a) - 'id' - 'at' - 'received_at') from accounts.audit_log a"));
-    CHECK(row ==
-          nlohmann::json::parse(R"([{"actor": "user/00000000-0000-0000-0000-00000000000a", "on_behalf_of": null,
+    CHECK(row == nlohmann::json::parse(
+                     R"([{"actor": "user/00000000-0000-0000-0000-00000000000a", "on_behalf_of": null,
         "action": "broadcast.send", "target": "course/5/broadcast/7", "course_id": 5, "before": {"price": 3}, "after": null,
         "reason": "it rains", "request_id": "r-1", "address": "203.0.113.7", "api_key_id": null,
         "via_daemon": "telegram-bot", "daemon": "telegram-bot"}])"));
@@ -100,8 +100,8 @@ TEST_CASE("a daemon can audit only its own subjects, and the row names it by its
     for (const auto& sender : slices::all()) {
         INFO(sender.service);
         // web-gateway decides by some of these who may come in.
-        for (const auto* what : {"role.assign", "session.start", "identity.link", "password.set", "user.merge",
-                 "sign_in_link.create", "telegram_link.create", "grant.grant", "course.change"})
+        for (const auto* what : {"role.assign", "session.start", "identity.link", "password.set",
+                 "user.merge", "sign_in_link.create", "telegram_link.create", "grant.grant", "course.change"})
             CHECK(note(sender.role(), sender.service, what) == "refused");
         for (const auto& owner : slices::all())
             for (const auto& subject : owner.audits)

@@ -229,8 +229,8 @@ TEST_CASE("an author connects a new course, and each problem has its own message
     CHECK(page.contains("Lessons have not been synced from Stepik yet."));
     CHECK(o.g.count_events("course_connected") == 2); // and the classroom's
     CHECK(o.g.last_event("course_connected").at("/data/course_id") == "7");
-    CHECK(
-        o.g.count_rows("accounts.audit_log where target = 'course/7' and actor = 'user/" + o.anna + "'") == 1);
+    CHECK(o.g.count_rows("accounts.audit_log where target = 'course/7' and actor = 'user/" + o.anna + "'") ==
+          1);
     CHECK(o.g.query_value("select kind from catalog.subscriptions where course_id = 7") == "group");
     CHECK(o.g.query_value("select string_agg(a::text, '') from accounts.audit_log a").find("right-secret") ==
           std::string::npos);

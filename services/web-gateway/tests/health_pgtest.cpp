@@ -79,7 +79,8 @@ TEST_CASE("the device limit is shown to the student and staff, and one button ra
     const auto key = c.create_api_key(c.anna, {"me", "read", "grants"});
     CHECK(has(c.call_with_key(key, "GET", "/v1/me/lessons/501?course=5").at("/sentence"),
         "reached the device limit"));
-    CHECK(has(c.g.call("GET", "/v1/access-explanation?user=anna@example.org&lesson=501&lang=en").at("/student/sentence"),
+    CHECK(has(c.g.call("GET", "/v1/access-explanation?user=anna@example.org&lesson=501&lang=en")
+                  .at("/student/sentence"),
         "reached the device limit"));
     CHECK_FALSE(c.b.get("/lessons/504?course=5").contains("reached the device limit"));
 

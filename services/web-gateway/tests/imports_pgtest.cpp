@@ -169,8 +169,8 @@ TEST_CASE("a started import creates new students once and reports the other rows
     const auto path = o.preview(mixed_csv);
     CHECK(o.start_import(path).status == 303);
     CHECK(o.start_import(path).status == 303); // pressed twice
-    CHECK(o.g.count_rows("accounts.audit_log where action = 'import.start' and actor = 'user/" + o.clara + "'") ==
-          1);
+    CHECK(o.g.count_rows(
+              "accounts.audit_log where action = 'import.start' and actor = 'user/" + o.clara + "'") == 1);
     const auto going = o.author.get(path);
     CHECK(going.contains("<progress"));
     CHECK(going.contains("5 of 7 rows"));

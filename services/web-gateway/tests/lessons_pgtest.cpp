@@ -320,7 +320,8 @@ TEST_CASE("a locked lesson gives the same explanation as GET /v1/access-explanat
     CHECK(c.b.get("/lessons/504").contains("data-updating=\"false\""));
     for (const int lesson : {502, 504}) {
         const auto id = std::to_string(lesson);
-        const auto why = c.g.call("GET", "/v1/access-explanation?user=" + c.anna + "&course=5&lang=en&lesson=" + id);
+        const auto why =
+            c.g.call("GET", "/v1/access-explanation?user=" + c.anna + "&course=5&lang=en&lesson=" + id);
         const auto page = c.b.get("/lessons/" + id);
         CHECK(page.contains(why.at("/student/sentence")));
         CHECK_FALSE(page.contains("/watch\""));

@@ -167,8 +167,9 @@ TEST_CASE("two accounts are merged after a preview, and no unlocked lesson is lo
     CHECK(s.g.query_value(
               "select merged_into from accounts.v_merged_accounts where user_id = '" + s.anna + "'") == id);
     CHECK(
-        s.g.query_value("select string_agg(plays_of_kept_account || '+' || plays_of_merged_account, ' ' order by lesson_id)"
-                        " from accounts.v_merged_plays") == "2+3 0+4");
+        s.g.query_value(
+            "select string_agg(plays_of_kept_account || '+' || plays_of_merged_account, ' ' order by lesson_id)"
+            " from accounts.v_merged_plays") == "2+3 0+4");
 }
 
 TEST_CASE("an author loses access to an account once a used account is merged into it")

@@ -278,8 +278,8 @@ TEST_CASE("deleting an account erases all personal data", "[with-webhook-sender]
                         c.anna + "' OR actor = 'user/" + c.anna + "'");
     for (const auto* personal : {"anna@", "Anna"})
         CHECK_FALSE(has(log, personal));
-    CHECK(
-        c.g.count_rows("accounts.audit_log where address is not null and actor = 'user/" + c.anna + "'") == 0);
+    CHECK(c.g.count_rows("accounts.audit_log where address is not null and actor = 'user/" + c.anna + "'") ==
+          0);
     CHECK(c.g.count_rows(
               "accounts.audit_log where address = '192.0.2.7' and target = 'user/" + c.anna + "'") == 0);
     const auto row = c.g.last_audit();

@@ -223,7 +223,8 @@ TEST_CASE("grants are listed newest first, filtered and in pages")
     g.add_course();
     const auto anna = g.add_user("anna@example.org", 900);
     const auto boris = g.add_user("boris@example.org", 901);
-    const auto add = [&](int ordinal, const std::string& user, int lesson, const char* state, const char* cause) {
+    const auto add = [&](int ordinal, const std::string& user, int lesson, const char* state,
+                         const char* cause) {
         g.sql(R"(
     insert into fixture.v_grants (grant_id, user_id, course_id, lesson_id, subscription_code, boom_media,
         state,

@@ -77,7 +77,7 @@ constexpr db::statement select_owner{
     "webhooks.rights_of_owner", "select $1::uuid is null as by_token, * from webhooks.rights_of($1)"};
 
 // The lease of 30 seconds is longer than an attempt and storing its outcome may take.
-constexpr db::statement take_due{"webhooks.take_due_deliveries", R"(
+constexpr db::statement take_due{"webhooks.take_due", R"(
     update webhooks.deliveries set attempt_count = attempt_count + 1, last_attempt_at = now(),
       first_attempt_at = coalesce(first_attempt_at, now()),
       claimed_until = now() + interval '30 seconds', due_at = now() + interval '30 seconds'

@@ -59,7 +59,7 @@ constexpr db::statement update_state{"webhooks.change_webhook_state",
 constexpr db::statement select_secret{
     "webhooks.webhook_secret", "select secret_ciphertext from webhooks.webhooks where webhook_id = $1"};
 
-constexpr db::statement update_secret{"webhooks.replace_webhook_secret",
+constexpr db::statement update_secret{"webhooks.update_secret",
     "update webhooks.webhooks set old_secret_ciphertext = $4,"
     " old_secret_until = now() + make_interval(hours => $3), secret_ciphertext = $2 where webhook_id = $1"};
 

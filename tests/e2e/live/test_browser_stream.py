@@ -26,7 +26,9 @@ def has_segment(school, show):
 def send_chunk(author, show, browser_stream_id, take, chunk, content=b"x", kind="video/webm;codecs=vp8,opus"):
     path = f"/admin{show['path']}/live/browser-stream"
     return json.loads(
-        author.send(path, path, browser_stream_id=browser_stream_id, take=str(take), chunk=str(chunk), type=kind, bytes=content)
+        author.send(
+            path, path, browser_stream_id=browser_stream_id, take=str(take), chunk=str(chunk), type=kind, bytes=content
+        )
     )["answer"]
 
 

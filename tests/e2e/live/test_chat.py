@@ -46,7 +46,9 @@ def test_messages_and_reactions_arrive_once_in_batches(school, show, anna, host)
     reader = Reader(school, anna, show)
     idempotency_key = str(uuid.uuid4())
     first = send_message(anna, show, "<b>Привет</b>", idempotency_key)
-    assert send_message(anna, show, "<b>Привет</b>", idempotency_key) == first and first["message"]["name"] == "Анна П.", first
+    assert (
+        send_message(anna, show, "<b>Привет</b>", idempotency_key) == first and first["message"]["name"] == "Анна П."
+    ), first
     assert "error" in send_message(anna, show, " ") and "error" in send_message(anna, show, "я" * 301)
     assert send_message(host, show, "Начинаем")["message"].items() >= {"name": "Вера Иванова", "is_staff": True}.items()
     assert (
@@ -182,7 +184,14 @@ def test_chat_by_the_api(school, show):
     )[0]
 
     def call_api(method, path, body=None, idempotency_key=None):
-        return call(school.world.gateway_url, method, f"/v1/me/streams/{show['show_id']}/{path}", body, key, idempotency_key=idempotency_key)
+        return call(
+            school.world.gateway_url,
+            method,
+            f"/v1/me/streams/{show['show_id']}/{path}",
+            body,
+            key,
+            idempotency_key=idempotency_key,
+        )
 
     response = call_api("POST", "messages", {"text": "Из программы"}, idempotency_key="one")
     assert (

@@ -97,7 +97,8 @@ def notified_users(school, show):
     eventually(
         120,
         "a holder is notified, and the staff last",
-        lambda: find_notifications(school.world, f"{deduplication_key}/staff") and find_notifications(school.world, deduplication_key),
+        lambda: find_notifications(school.world, f"{deduplication_key}/staff")
+        and find_notifications(school.world, deduplication_key),
     )
     return [reader for reader, _, _ in find_notifications(school.world, deduplication_key)]
 

@@ -24,7 +24,13 @@ def post_order(person, product, payment_method, **fields):
     csrf = re.search(r'name="csrf" value="([^"]+)"', person.get("/profile"))[1]
     page = person.get(
         f"/shop/{product}/order",
-        {"csrf": csrf, "idempotency_key": str(uuid.uuid4()), "payment_method": payment_method, "email": person.email, **fields},
+        {
+            "csrf": csrf,
+            "idempotency_key": str(uuid.uuid4()),
+            "payment_method": payment_method,
+            "email": person.email,
+            **fields,
+        },
     )
     return (re.search(r"/purchases/([0-9a-f-]{36})", page) or [None, None])[1]
 

@@ -142,7 +142,11 @@ def test_state_follows_the_schedule(school):
     assert "Пора начинать" in school.seller.get(studio.page)
     assert studio.run_action("start")["state"] == "live" and "Пора начинать" not in school.seller.get(studio.page)
     url = ingest_url(school, show)
-    assert [after(-60, "interrupted", 20), after(-20, since=40), after(-60, since=40)] == ["interrupted", "interrupted", "ended"]
+    assert [after(-60, "interrupted", 20), after(-20, since=40), after(-60, since=40)] == [
+        "interrupted",
+        "interrupted",
+        "ended",
+    ]
     assert not accepts_stream(school, url) and world.gateway("GET", f"{studio.api}/key")["key"] is None
     assert studio.run_action("reopen")["state"] == "interrupted" and not accepts_stream(school, url)
     assert after(24 * 60) == "waiting"  # postponed

@@ -16,7 +16,9 @@ def test_holder_of_a_given_ticket_hears_nothing_after_a_block(school):
         query = """select coalesce(dropped, case when token is null then 'sent' else 'sent with a block button' end)
             from telegram.notification_requests left join telegram.unsolicited_notifications using (user_id, deduplication_key)
             where user_id = %s and deduplication_key like %s and num_nonnulls(dropped, notification_id) > 0"""
-        return eventually(120, f"the bot has handled {deduplication_key}", lambda: world.sql(query, person.id, deduplication_key))[0][0]
+        return eventually(
+            120, f"the bot has handled {deduplication_key}", lambda: world.sql(query, person.id, deduplication_key)
+        )[0][0]
 
     def check(deduplication_key):
         assert [outcome(person, deduplication_key) for person in people] == [

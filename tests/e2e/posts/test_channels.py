@@ -328,6 +328,8 @@ def test_sales_stop_when_the_bot_is_removed_or_the_owner_changes(school, author,
     eventually(
         120,
         "the audit log has the channel's story",
-        lambda: {what for what, in world.sql("select action from accounts.audit_log where target like %s", f"%{channel}")}
+        lambda: {
+            what for what, in world.sql("select action from accounts.audit_log where target like %s", f"%{channel}")
+        }
         == {"channel.connect", "channel.change_access", "channel.disconnect"},
     )

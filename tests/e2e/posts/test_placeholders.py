@@ -87,7 +87,9 @@ def brightness(school, name, jpeg):
 def test_facts_of_a_product_and_a_course(school):
     world, product_id = school.world, str(uuid.uuid4())
     ((seller_id,),) = world.sql("select seller_id::text from billing.seller_courses where course_id = %s", COURSE)
-    ((lessons,),) = world.sql("select count(*) from learning.v_structure where course_id = %s and not is_removed", COURSE)
+    ((lessons,),) = world.sql(
+        "select count(*) from learning.v_structure where course_id = %s and not is_removed", COURSE
+    )
 
     def sell(**changes):
         world.gateway(

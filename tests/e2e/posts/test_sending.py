@@ -63,7 +63,9 @@ class Case:
         assert not self.messages()
 
     def assert_notified(self, deduplication_key):
-        eventually(240, f"the notification {deduplication_key}", lambda: find_notifications(self.world, deduplication_key))
+        eventually(
+            240, f"the notification {deduplication_key}", lambda: find_notifications(self.world, deduplication_key)
+        )
 
     def messages(self):
         return posts_in(self.school, self.chat)

@@ -31,8 +31,8 @@ nlohmann::json json_of(const order& o)
         {"title", o.title}, {"total", json_of(o.total)}, {"code", json_or_null(o.code)},
         {"state", json_of(o.state)}, {"is_complimentary", o.is_complimentary}, {"is_test", o.is_test},
         {"created_at", json_of(o.created_at)}, {"paid_at", json_of(o.paid_at)},
-        {"ends_at", json_of(o.ends_at)}, {"unlock_mode", std::string(to_string(o.opens))}, {"quantity", o.quantity},
-        {"returned", o.returned}, {"tracking_tag", json_or_null(o.tracking_tag)}};
+        {"ends_at", json_of(o.ends_at)}, {"unlock_mode", std::string(to_string(o.opens))},
+        {"quantity", o.quantity}, {"returned", o.returned}, {"tracking_tag", json_or_null(o.tracking_tag)}};
 }
 
 money parse_money_body(site::body_reader& body)

@@ -13,8 +13,8 @@ namespace coursegate::box_office {
 
 struct ticket_delivery
 {
-    std::string deduplication_key;     // the notification's deduplication key
-    std::string occasion; // made, restored, transferred
+    std::string deduplication_key; // the notification's deduplication key
+    std::string occasion;          // made, restored, transferred
     base::uuid recipient_id{};
     texts::user_locale locale{};
     bool has_email = false;

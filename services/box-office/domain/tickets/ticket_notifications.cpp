@@ -13,7 +13,8 @@ using texts::say;
 
 // The notification leads to /tickets. `heading` and `text` may have {title}, {number} and {when}.
 events::notification_requested ticket_notification(events::sender from, const ticket& t,
-    const base::uuid& recipient, std::string deduplication_key, std::string_view heading, std::string_view text)
+    const base::uuid& recipient, std::string deduplication_key, std::string_view heading,
+    std::string_view text)
 {
     events::notification_requested n(from, recipient, std::move(deduplication_key), heading, text,
         {{"title", t.show_title}, {"number", std::to_string(t.number)}});
@@ -62,7 +63,8 @@ events::notification_requested delivery_notification(
     const auto& t = d.tickets.front();
     const bool is_unasked = d.is_gift && d.occasion != "transferred";
     auto n = ticket_notification(events::sender::course_if(is_unasked, t.course_id), t, d.recipient_id,
-        d.deduplication_key, d.tickets.size() > 1 ? say("Your tickets for “{title}”") : say("Your ticket for “{title}”"),
+        d.deduplication_key,
+        d.tickets.size() > 1 ? say("Your tickets for “{title}”") : say("Your ticket for “{title}”"),
         delivery_text(d));
     n.details = delivery_details(d, s, tr);
     if (d.tickets.size() == 1 && t.may_watch && !t.has_entrance)

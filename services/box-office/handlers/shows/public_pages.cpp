@@ -64,8 +64,9 @@ std::string tracking_query(const std::string& from, char joiner)
 
 order_params parse_order_params(const http::request& request)
 {
-    order_params out{request.query.get("ticket_type").value_or(""), request.query.get("quantity").value_or(""),
-        request.query.get("from").value_or(""), request.query.get("code").value_or("")};
+    order_params out{request.query.get("ticket_type").value_or(""),
+        request.query.get("quantity").value_or(""), request.query.get("from").value_or(""),
+        request.query.get("code").value_or("")};
     if (out.quantity != "10" && (out.quantity.size() != 1 || out.quantity < "1" || out.quantity > "9"))
         out.quantity = "1";
     if (out.from.size() > 64)

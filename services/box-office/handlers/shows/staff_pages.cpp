@@ -116,7 +116,8 @@ nlohmann::json cancellation_data(const site::page_translator& tr, const visitor&
         {"orders", std::to_string(orders)}, {"is_moving", p.in_progress + p.not_started > 0},
         {"is_done", p.returned == orders}, {"has_stuck", !p.stuck_orders.empty()}};
     for (const auto& order_id : p.stuck_orders)
-        data["stuck"].push_back({{"order_id", order_id}, {"ordinal", std::to_string(data["stuck"].size() + 1)}});
+        data["stuck"].push_back(
+            {{"order_id", order_id}, {"ordinal", std::to_string(data["stuck"].size() + 1)}});
     return data;
 }
 

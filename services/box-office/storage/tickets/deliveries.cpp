@@ -6,7 +6,8 @@
 
 namespace coursegate::box_office {
 
-BOOST_DESCRIBE_STRUCT(ticket_delivery, (), (deduplication_key, occasion, recipient_id, has_email, has_other_account))
+BOOST_DESCRIBE_STRUCT(
+    ticket_delivery, (), (deduplication_key, occasion, recipient_id, has_email, has_other_account))
 
 namespace {
 

@@ -31,7 +31,7 @@ constexpr db::statement select_accepted_keys{"tickets.public_keys",
 constexpr db::statement insert_signing_key{"tickets.add_key",
     "insert into tickets.keys (number, public_key, private_key_ciphertext) values ($1, $2, $3) on conflict do nothing"};
 
-constexpr db::statement update_compromised_keys{"tickets.mark_keys_stolen",
+constexpr db::statement update_compromised_keys{"tickets.update_compromised_keys",
     "update tickets.keys set compromised_at = now() where number < $1 and compromised_at is null"};
 
 constexpr db::statement select_ticket_by_number{
@@ -61,8 +61,8 @@ int rotate_signing_key(
     add_signing_key(tx, keys, number);
     if (are_others_stolen)
         tx.exec(update_compromised_keys, number);
-    site::write_audit(tx, "box-office", by, "ticket.rotate_key", "ticket-key/" + std::to_string(number), nullptr,
-        {{"is_compromised", are_others_stolen}});
+    site::write_audit(tx, "box-office", by, "ticket.rotate_key", "ticket-key/" + std::to_string(number),
+        nullptr, {{"is_compromised", are_others_stolen}});
     return number;
 }
 

@@ -30,11 +30,11 @@ page_response worker_statistics_page(const context& ctx, http::request& request,
     nlohmann::json data{
         {"none", found.empty()}, {"site", ctx.site_url}, {"workers", nlohmann::json::array()}};
     for (const auto& w : found)
-        data["workers"].push_back(
-            {{"worker", w.name.empty() ? tr.text(say("someone")) : w.name}, {"active_leases", tr.number(w.active_leases)},
-                {"leased", tr.number(w.leased)}, {"done", tr.number(w.done)}, {"failed", tr.number(w.failed)},
-                {"p95", w.p95 ? site::format_duration(*w.p95, ctx.pages, tr.seen_by) : "–"},
-                {"seen", tr.time_ago(w.last_seen_at)}, {"is_silent", w.silent_since.has_value()}});
+        data["workers"].push_back({{"worker", w.name.empty() ? tr.text(say("someone")) : w.name},
+            {"active_leases", tr.number(w.active_leases)}, {"leased", tr.number(w.leased)},
+            {"done", tr.number(w.done)}, {"failed", tr.number(w.failed)},
+            {"p95", w.p95 ? site::format_duration(*w.p95, ctx.pages, tr.seen_by) : "–"},
+            {"seen", tr.time_ago(w.last_seen_at)}, {"is_silent", w.silent_since.has_value()}});
     co_return render_staff_page(ctx, who, "worker_stats", "/workers", std::move(data));
 }
 

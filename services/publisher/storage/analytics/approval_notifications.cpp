@@ -31,7 +31,8 @@ constexpr db::statement update_approvals_requested{"posts.update_approvals_reque
 void notify_approvers(db::transaction& tx, const post& p, events::notification_requested notification)
 {
     if (p.state == "draft" || p.state == "held")
-        notification.deduplication_key = "post_waits/" + base::to_string(p.post_id) + "/" + notification.deduplication_key;
+        notification.deduplication_key =
+            "post_waits/" + base::to_string(p.post_id) + "/" + notification.deduplication_key;
     notification.course_id = p.course_id;
     notification.set_link(p.path(), texts::say("View post"));
     for (const auto& user_id : db::column<base::uuid>(tx.exec(select_post_approvers, p.course_id), "user_id"))

@@ -286,9 +286,9 @@ post save_post(db::transaction& tx, const site::visitor& who, const site::actor&
     else if (count_posts(tx, std::vector{p.course_id}, base::time_point::min(), base::time_point::max()) >=
              max_posts_per_course)
         throw site::limit_reached("course_id",
-            {std::string(say(
-                 "A course can have up to {max} posts. Posts are deleted two years after their scheduled "
-                 "date.")),
+            {std::string(
+                 say("A course can have up to {max} posts. Posts are deleted two years after their scheduled "
+                     "date.")),
                 {{"max", std::to_string(max_posts_per_course)}}});
     p.subject_title = title_in_lists(p, require_current_facts(check_post_facts_and_texts(tx, p)));
     if (p.is_trusted && !uses_only_template_texts(p))

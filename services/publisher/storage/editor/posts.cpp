@@ -16,7 +16,7 @@ constexpr db::statement select_post_by_id{
     "posts.select_post_by_id", "select * from posts where post_id = $1"};
 constexpr db::statement lock_post_by_id{
     "posts.lock_post_by_id", "select * from posts where post_id = $1 for no key update"};
-constexpr db::statement select_published_placements{"posts.select_placements_out",
+constexpr db::statement select_published_placements{"posts.select_published_placements",
     "select from placements where post_id = $1 and state in ('requested', 'sent', 'unconfirmed', 'withdrawn') limit 1"};
 
 post require_visible_post(const site::visitor& who, std::optional<post> found)

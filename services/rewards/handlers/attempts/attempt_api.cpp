@@ -42,8 +42,8 @@ nlohmann::json student_exam_or_question_json(const answered_question& q, std::in
         for (std::size_t n = 0; n < q.content.options.size(); ++n)
             options.push_back(labelled_option(q.content, n));
     return {{"ordinal", ordinal}, {"kind", to_string(q.content.kind)}, {"question", q.content.text},
-        {"options", options}, {"selected_options", q.given.picked}, {"text", q.given.text}, {"version", q.version},
-        {"is_case_sensitive", q.content.is_case_sensitive},
+        {"options", options}, {"selected_options", q.given.picked}, {"text", q.given.text},
+        {"version", q.version}, {"is_case_sensitive", q.content.is_case_sensitive},
         {"clarification", clarifying_question(q.content, q.given).in_english()}};
 }
 
@@ -112,7 +112,8 @@ async::task<http::response> put_answer_route(const context& ctx, http::request& 
 {
     const auto id = site::path_uuid(request, "id");
     answer_input write;
-    write.ordinal = site::validate_number(request.path_parameters.at("ordinal"), "ordinal", 0, max_answer_version);
+    write.ordinal =
+        site::validate_number(request.path_parameters.at("ordinal"), "ordinal", 0, max_answer_version);
     site::body_reader sent(request);
     write.given = {sent.optional_integers("selected_options", 100), sent.optional_text("text").value_or("")};
     write.version = sent.integer("version");

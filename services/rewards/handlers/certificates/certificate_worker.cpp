@@ -1,7 +1,7 @@
 #include "handlers/certificates/certificate_worker.hpp"
 
-#include "storage/certificates/templates.hpp"
 #include "storage/certificates/issuance_queue.hpp"
+#include "storage/certificates/templates.hpp"
 
 #include "coursegate/events/course_structure_synced.hpp"
 #include "coursegate/events/entitlement_changed.hpp"

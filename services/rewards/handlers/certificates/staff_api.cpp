@@ -1,9 +1,9 @@
 // The staff's JSON API of templates and certificates. Each write is one transaction, and can be repeated.
 #include "handlers/certificates/staff_routes.hpp"
 #include "storage/certificates/certificates.hpp"
-#include "storage/certificates/template_editing.hpp"
 #include "storage/certificates/eligibility_queries.hpp"
 #include "storage/certificates/staff_holder_queries.hpp"
+#include "storage/certificates/template_editing.hpp"
 
 #include "coursegate/site/idempotency.hpp"
 #include "coursegate/site/image_upload.hpp"
@@ -24,7 +24,8 @@ nlohmann::json template_with_forecast_json(const certificate_template& d, const 
     return out;
 }
 
-async::task<http::response> list_templates_route(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> list_templates_route(
+    const context& ctx, http::request& request, const visitor& who)
 {
     site::query_reader(request).reject_unread_fields();
     auto body = [&](db::transaction& tx) { return list_visible_templates(tx, site::rights_of(who)); };

@@ -3,8 +3,8 @@
 #include "handlers/certificates/staff_routes.hpp"
 #include "handlers/staff_tabs.hpp"
 #include "storage/certificates/certificates.hpp"
-#include "storage/certificates/template_editing.hpp"
 #include "storage/certificates/staff_holder_queries.hpp"
+#include "storage/certificates/template_editing.hpp"
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/site/audience.hpp"
@@ -111,8 +111,8 @@ nlohmann::json holder_overview_data(const site::page_translator& tr, const visit
             std::ranges::all_of(one.courses, [&](auto id) { return of_course.can_edit(id); });
         out["templates"].push_back({{"template_title", one.title}, {"is_enabled", one.is_enabled},
             {"exam_id", one.exam_id ? base::to_string(*one.exam_id) : ""},
-            {"path", may_change ? template_editor_path(one.template_id) : ""}, {"issued", tr.number(n.issued)},
-            {"template_id", base::to_string(one.template_id)}});
+            {"path", may_change ? template_editor_path(one.template_id) : ""},
+            {"issued", tr.number(n.issued)}, {"template_id", base::to_string(one.template_id)}});
         sum = {{}, sum.issued + n.issued, sum.earned + n.earned, sum.withdrawn + n.withdrawn,
             sum.recent + n.recent};
     }

@@ -4,10 +4,10 @@
 #include "handlers/certificates/staff_routes.hpp"
 #include "handlers/sales/sale_status.hpp"
 #include "handlers/staff_tabs.hpp"
-#include "storage/certificates/template_editing.hpp"
-#include "storage/certificates/templates.hpp"
 #include "storage/certificates/eligibility_queries.hpp"
 #include "storage/certificates/student_certificates.hpp"
+#include "storage/certificates/template_editing.hpp"
+#include "storage/certificates/templates.hpp"
 #include "storage/exams/exam_queries.hpp"
 
 #include "coursegate/base/encoding.hpp"
@@ -76,7 +76,8 @@ std::string template_form_query_string(const template_form_values& entered)
 }
 
 // Default texts are excluded, so that they follow the courses and the language.
-template_form_values template_to_form_values(db::transaction& tx, const context& ctx, const certificate_template& saved)
+template_form_values template_to_form_values(
+    db::transaction& tx, const context& ctx, const certificate_template& saved)
 {
     return {saved.title == default_certificate_title(tx, saved) ? "" : saved.title,
         saved.text == default_certificate_text(ctx.pages.translations(), saved) ? "" : saved.text,
@@ -84,8 +85,8 @@ template_form_values template_to_form_values(db::transaction& tx, const context&
         "", "", saved.is_sold ? "on" : "", saved.courses};
 }
 
-certificate_template parse_template_form(db::transaction& tx, const context& ctx, const visitor& who, certificate_template out,
-    const template_form_values& entered)
+certificate_template parse_template_form(db::transaction& tx, const context& ctx, const visitor& who,
+    certificate_template out, const template_form_values& entered)
 {
     out.courses = entered.courses;
     out.exam_id.reset();
@@ -263,12 +264,15 @@ http::response render_template_view(const context& ctx, const visitor& who, cons
 async::task<http::response> load_and_render_template(const context& ctx, const visitor& who, base::uuid id,
     std::optional<template_form_values> sent, std::string error = {}, bool asks_again = false)
 {
-    auto body = [&](db::transaction& tx) { return load_template_view(tx, ctx, who, id, sent, !error.empty()); };
+    auto body = [&](db::transaction& tx) {
+        return load_template_view(tx, ctx, who, id, sent, !error.empty());
+    };
     const auto view = co_await ctx.db.snapshot(body);
     co_return render_template_view(ctx, who, id, view, error, asks_again);
 }
 
-async::task<http::response> template_editor_page(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> template_editor_page(
+    const context& ctx, http::request& request, const visitor& who)
 {
     return load_and_render_template(ctx, who, site::path_uuid(request, "id"), parse_template_query(request));
 }
@@ -284,8 +288,8 @@ async::task<http::response> new_template_page(const context& ctx, http::request&
         const auto known = site::course_titles(tx, rights.editable_courses());
         const auto templates = list_visible_templates(tx, rights);
         for (const auto& c : known)
-            if (std::ranges::none_of(
-                    templates, [&](const certificate_template& o) { return o.courses.front() == c.course_id; }))
+            if (std::ranges::none_of(templates,
+                    [&](const certificate_template& o) { return o.courses.front() == c.course_id; }))
                 return std::optional(c.course_id);
         return known.empty() ? std::nullopt : std::optional(known.front().course_id);
     };
@@ -321,7 +325,8 @@ async::task<http::response> redirect_to_first_template(
 // The button `what` is "preview", "save" or "on". If more people would get the certificate than the page has
 // announced, nothing is saved, and the page comes back with the new number. A crash before COMMIT changes
 // nothing, and a form that is sent again saves the same values.
-async::task<http::response> handle_save_template(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> handle_save_template(
+    const context& ctx, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "id");
     auto f = site::submitted_form(request);

@@ -226,7 +226,8 @@ api_response backtest_rule_route(const context& ctx, http::request& request, con
         nlohmann::json out{{"occasions", past.occasions}, {"gifts", past.gifts}, {"stars", past.stars},
             {"balance", site::json_of(s.snapshot.balance)}, {"not_sent_gifts", nlohmann::json::array()}};
         for (const auto& [why, occasions] : past.not_sent_gifts)
-            out["not_sent_gifts"].push_back({{"occasions", occasions}, {"skip_reason", skip_reason_json(why)}});
+            out["not_sent_gifts"].push_back(
+                {{"occasions", occasions}, {"skip_reason", skip_reason_json(why)}});
         return out;
     });
 }

@@ -33,7 +33,7 @@ constexpr db::statement lock_overdue_attempts{"rewards.lock_overdue_attempts", R
     where s.submitted_at is null and t.submitted_at is null and not t.is_open
     limit $1 for no key update of s skip locked)"};
 
-constexpr db::statement update_sees_gateway{"rewards.sees_gateway", R"(
+constexpr db::statement update_sees_gateway{"rewards.update_sees_gateway", R"(
     update rewards.exam_clock set sees_gateway = not sees_gateway where sees_gateway <> rewards.gateway_is_connected())"};
 
 void write_exam_heartbeat(db::transaction& tx)

@@ -23,7 +23,7 @@ BOOST_DESCRIBE_STRUCT(lesson_result, (), (lesson_id, title, asked, missed))
 namespace {
 
 // An attempt that the staff gave after the last attempt ends the pause.
-constexpr db::statement select_taker{"rewards.taker", R"(
+constexpr db::statement select_taker{"rewards.select_taker", R"(
     select exists (select from rewards.certificate_templates d where d.exam_id = $1 and d.is_enabled) as is_offered,
         exists (select from rewards.certificate_templates d join rewards.certificates c using (template_id)
             where d.exam_id = $1 and d.is_enabled and c.user_id = $2 and c.state <> 'withdrawn') as has_finished,
@@ -40,13 +40,13 @@ constexpr db::statement select_taker_attempts{"rewards.select_taker_attempts", R
     select * from rewards.timed_attempts where exam_id = $1 and user_id = $2
     order by submitted_at is null desc, started_at desc)"};
 
-constexpr db::statement select_taker_exams{"rewards.taker_exams", R"(
+constexpr db::statement select_taker_exams{"rewards.select_taker_exams", R"(
     select d.exam_id from rewards.certificate_templates d join rewards.certificates c using (template_id)
     where c.user_id = $1 and c.state <> 'withdrawn' and d.is_enabled and d.exam_id is not null
     union select exam_id from rewards.exam_attempts where user_id = $1
     order by exam_id)"};
 
-constexpr db::statement lock_taker_attempts{"rewards.lock_taker", R"(
+constexpr db::statement lock_taker_attempts{"rewards.lock_taker_attempts", R"(
     select pg_advisory_xact_lock(hashtextextended('rewards.exam_attempts/' || other_id, 0))
     from accounts.v_same_person where user_id = $1 order by other_id)"};
 

@@ -1,9 +1,9 @@
 #include "storage/certificates/certificates.hpp"
 
-#include "storage/certificates/templates.hpp"
 #include "storage/certificates/document_json.hpp"
 #include "storage/certificates/eligibility_queries.hpp"
 #include "storage/certificates/issuing.hpp"
+#include "storage/certificates/templates.hpp"
 
 #include "coursegate/db/rows.hpp"
 #include "coursegate/site/audit.hpp"

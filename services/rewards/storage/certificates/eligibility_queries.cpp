@@ -133,8 +133,8 @@ issuance_state issuance_state_from_row(const pqxx::row& row, const required_less
 
 } // namespace
 
-std::vector<issuance_state> load_issuance_states(
-    db::transaction& tx, const certificate_template& d, const std::optional<std::vector<base::uuid>>& user_ids)
+std::vector<issuance_state> load_issuance_states(db::transaction& tx, const certificate_template& d,
+    const std::optional<std::vector<base::uuid>>& user_ids)
 {
     std::vector<issuance_state> out;
     if (d.courses.empty())
@@ -171,7 +171,8 @@ issuance_forecast forecast_issuance(db::transaction& tx, const certificate_templ
     return out;
 }
 
-certificate_document build_certificate_document(db::transaction& tx, const certificate_template& d, const std::string& name)
+certificate_document build_certificate_document(
+    db::transaction& tx, const certificate_template& d, const std::string& name)
 {
     certificate_document out;
     out.language = d.language;

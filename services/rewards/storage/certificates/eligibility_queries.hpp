@@ -19,8 +19,8 @@ candidate load_candidate(db::transaction& tx, const certificate_template& d, con
 std::vector<candidate> list_candidates(db::transaction& tx, const certificate_template& d);
 
 // The same with the rows of rewards.certificates, for these accounts (deleted ones are excluded) or for all of them.
-std::vector<issuance_state> load_issuance_states(
-    db::transaction& tx, const certificate_template& d, const std::optional<std::vector<base::uuid>>& user_ids);
+std::vector<issuance_state> load_issuance_states(db::transaction& tx, const certificate_template& d,
+    const std::optional<std::vector<base::uuid>>& user_ids);
 
 // Counts who would receive a certificate.
 issuance_forecast forecast_issuance(db::transaction& tx, const certificate_template& d);

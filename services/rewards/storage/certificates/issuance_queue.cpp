@@ -1,8 +1,8 @@
 #include "storage/certificates/issuance_queue.hpp"
 
-#include "storage/certificates/templates.hpp"
 #include "storage/certificates/eligibility_queries.hpp"
 #include "storage/certificates/issuing.hpp"
+#include "storage/certificates/templates.hpp"
 
 #include "coursegate/db/rows.hpp"
 
@@ -15,14 +15,14 @@ namespace {
 
 // Each upsert locks a row that exists. The worker skips that row until the marking transaction has committed, and
 // so never deletes a row before it can read the fact that the row stands for.
-constexpr db::statement upsert_due_person{"rewards.mark_due", R"(
+constexpr db::statement upsert_due_person{"rewards.upsert_due_person", R"(
     insert into rewards.issuance_queue as u (template_id, user_id, is_bulk)
     select d.template_id, $1, false from rewards.certificate_templates d
     where d.is_enabled or d.is_sold or d.template_id in (select template_id from rewards.certificates where user_id = $1)
     order by 1
     on conflict (template_id, user_id) do update set is_bulk = false, since = least(u.since, excluded.since))"};
 
-constexpr db::statement upsert_due_pass{"rewards.mark_pass_due", R"(
+constexpr db::statement upsert_due_pass{"rewards.upsert_due_pass", R"(
     insert into rewards.issuance_queue as u (template_id, user_id, is_bulk)
     select d.template_id, s.user_id, $3 from rewards.certificate_templates d, accounts.v_students s
     where $1 = any(d.courses) and (d.is_enabled or d.is_sold) and s.stepik_user_id = $2
@@ -32,7 +32,7 @@ constexpr db::statement upsert_due_pass{"rewards.mark_pass_due", R"(
 
 // $3: the rows lead to notifications. After the first fifty, ten of them become due in a second. That is a third of
 // what Telegram takes from a bot, so no queue of messages builds up in front of other notifications.
-constexpr db::statement upsert_due_batch{"rewards.mark_batch_due", R"(
+constexpr db::statement upsert_due_batch{"rewards.upsert_due_batch", R"(
     insert into rewards.issuance_queue as u (template_id, user_id, is_bulk, since)
     select $1, user_id, true, now() + case when $3 then greatest(0, ordinal - 50) else 0 end * interval '100 ms'
     from unnest($2::uuid[]) with ordinality as p (user_id, ordinal) order by 2

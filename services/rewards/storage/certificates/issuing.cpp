@@ -69,7 +69,8 @@ std::string generate_certificate_code()
 class certificate_reconciler
 {
 public:
-    certificate_reconciler(db::transaction& tx, const signing_context& signing, const certificate_template& d, bool is_bulk)
+    certificate_reconciler(
+        db::transaction& tx, const signing_context& signing, const certificate_template& d, bool is_bulk)
         : tx_(tx), signing_(signing), template_(d), is_bulk_(is_bulk)
     {}
 
@@ -171,8 +172,8 @@ events::cause cause_of_change(const site::actor* by)
 
 } // namespace
 
-void reconcile_certificates(db::transaction& tx, const signing_context& signing, const certificate_template& d,
-    const std::vector<base::uuid>& user_ids, bool is_bulk)
+void reconcile_certificates(db::transaction& tx, const signing_context& signing,
+    const certificate_template& d, const std::vector<base::uuid>& user_ids, bool is_bulk)
 {
     tx.exec(lock_certificates_of_people, d.template_id, user_ids);
     certificate_reconciler clerk(tx, signing, d, is_bulk);
@@ -205,8 +206,8 @@ certificate mark_revoked(db::transaction& tx, const certificate_template& d, con
     return c;
 }
 
-certificate mark_restored(
-    db::transaction& tx, const certificate_template& d, const base::uuid& certificate_id, const site::actor* by)
+certificate mark_restored(db::transaction& tx, const certificate_template& d,
+    const base::uuid& certificate_id, const site::actor* by)
 {
     tx.exec(update_restored, certificate_id);
     auto c = find_certificate(tx, certificate_id).value();

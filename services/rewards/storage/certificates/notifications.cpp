@@ -21,8 +21,8 @@ struct certificate_notification
     std::string link;
 };
 
-void notify_certificate_holder(db::transaction& tx, const certificate_template& d, const certificate& c, bool is_unasked,
-    const certificate_notification& content)
+void notify_certificate_holder(db::transaction& tx, const certificate_template& d, const certificate& c,
+    bool is_unasked, const certificate_notification& content)
 {
     events::notification_requested n(events::sender::course_if(is_unasked, d.courses.front()), c.user_id,
         "certificate/" + base::to_string(c.certificate_id) + "/" + content.deduplication_key, content.heading,
@@ -71,7 +71,8 @@ void publish_certificate_event(db::transaction& tx, const certificate& c, const 
     }
 }
 
-void notify_certificate_state(db::transaction& tx, const certificate_template& d, const certificate& c, bool is_unasked)
+void notify_certificate_state(
+    db::transaction& tx, const certificate_template& d, const certificate& c, bool is_unasked)
 {
     certificate_notification content{"ready", say("Your certificate is ready"),
         say("Congratulations! Your certificate “{title}” is ready to download and share."),

@@ -15,7 +15,8 @@ void publish_certificate_event(db::transaction& tx, const certificate& c, const 
 
 // Notifies the holder of the state of `c`: "ready" once, each missing thing once, and each revocation. `is_unasked`:
 // an act of the staff causes the notification, so its reader can block such notifications.
-void notify_certificate_state(db::transaction& tx, const certificate_template& d, const certificate& c, bool is_unasked);
+void notify_certificate_state(
+    db::transaction& tx, const certificate_template& d, const certificate& c, bool is_unasked);
 
 // Notifies the holder that a revocation has been undone.
 void notify_certificate_restored(db::transaction& tx, const certificate_template& d, const certificate& c);

@@ -1,7 +1,7 @@
 #include "storage/certificates/signing_keys.hpp"
 
-#include "storage/certificates/templates.hpp"
 #include "storage/certificates/issuance_queue.hpp"
+#include "storage/certificates/templates.hpp"
 
 #include "coursegate/db/rows.hpp"
 #include "coursegate/site/audit.hpp"
@@ -26,7 +26,7 @@ constexpr db::statement select_public_keys{"rewards.public_keys",
 constexpr db::statement insert_key{"rewards.add_key",
     "insert into rewards.keys (number, public_pem, private_key_ciphertext) values ($1, $2, $3) on conflict do nothing"};
 
-constexpr db::statement update_compromised_keys{"rewards.mark_keys_stolen",
+constexpr db::statement update_compromised_keys{"rewards.update_compromised_keys",
     "update rewards.keys set compromised_at = now() where number < $1 and compromised_at is null"};
 
 void generate_signing_key(db::transaction& tx, const base::keyring& keys, int number)
@@ -78,8 +78,8 @@ public_key rotate_signing_key(
         for (const auto& d : list_templates(tx))
             enqueue_template_candidates(tx, d.template_id);
     }
-    site::write_audit(tx, "rewards", by, "certificate.rotate_key", "certificate-key/" + std::to_string(number),
-        nullptr, {{"is_compromised", are_others_stolen}});
+    site::write_audit(tx, "rewards", by, "certificate.rotate_key",
+        "certificate-key/" + std::to_string(number), nullptr, {{"is_compromised", are_others_stolen}});
     return list_public_keys(tx).front();
 }
 

@@ -1,8 +1,8 @@
 #include "storage/certificates/student_certificates.hpp"
 
 #include "storage/certificates/certificates.hpp"
-#include "storage/certificates/templates.hpp"
 #include "storage/certificates/eligibility_queries.hpp"
+#include "storage/certificates/templates.hpp"
 #include "storage/sales/product_offer_lookup.hpp"
 
 #include "coursegate/courses/access_trail.hpp"

@@ -1,7 +1,7 @@
 #include "storage/certificates/template_editing.hpp"
 
-#include "storage/certificates/templates.hpp"
 #include "storage/certificates/issuance_queue.hpp"
+#include "storage/certificates/templates.hpp"
 #include "storage/exams/exam_queries.hpp"
 
 #include "coursegate/base/encoding.hpp"
@@ -84,12 +84,13 @@ bool can_view_template(const site::staff_rights& rights, const certificate_templ
     return std::ranges::all_of(d.courses, [&](auto id) { return rights.can_view(id); });
 }
 
-void audit_template(db::transaction& tx, const site::actor& by, std::string_view what, const certificate_template& d,
-    const nlohmann::json& before, const nlohmann::json& after)
+void audit_template(db::transaction& tx, const site::actor& by, std::string_view what,
+    const certificate_template& d, const nlohmann::json& before, const nlohmann::json& after)
 {
     site::write_audit(tx, "rewards", by, what,
-        "course/" + std::to_string(d.courses.front()) + "/certificate_template/" + base::to_string(d.template_id), before,
-        after);
+        "course/" + std::to_string(d.courses.front()) + "/certificate_template/" +
+            base::to_string(d.template_id),
+        before, after);
 }
 
 nlohmann::json template_content_json(const certificate_template& d)
@@ -116,8 +117,8 @@ void validate_template_courses(db::transaction& tx, const site::staff_rights& ri
 
 // Staff with permission in all courses of a template see its holders. So a member of one team who could move the template
 // to a course of their own would take the holders along, and would shut the author out.
-void require_owner_to_move_template(
-    db::transaction& tx, const site::visitor& who, const certificate_template& saved, const certificate_template& wanted)
+void require_owner_to_move_template(db::transaction& tx, const site::visitor& who,
+    const certificate_template& saved, const certificate_template& wanted)
 {
     if (saved.courses == wanted.courses || (!saved.is_enabled && is_unused_template(tx, saved.template_id)))
         return;
@@ -144,8 +145,8 @@ void require_sales_permission(const site::visitor& who, const certificate_templa
 }
 
 // A paid certificate is given away by making it free, and also by issuing a free one beside it.
-void authorize_free_template(
-    db::transaction& tx, const site::visitor& who, const std::optional<certificate_template>& saved, const certificate_template& wanted)
+void authorize_free_template(db::transaction& tx, const site::visitor& who,
+    const std::optional<certificate_template>& saved, const certificate_template& wanted)
 {
     const bool was_sold = saved && saved->is_sold;
     if (wanted.is_sold || (!was_sold && !may_issue_new_certificates(saved, wanted)))
@@ -166,7 +167,8 @@ nlohmann::json template_json(const certificate_template& d)
     return out;
 }
 
-std::vector<certificate_template> list_visible_templates(db::transaction& tx, const site::staff_rights& rights)
+std::vector<certificate_template> list_visible_templates(
+    db::transaction& tx, const site::staff_rights& rights)
 {
     auto out = list_templates(tx);
     std::erase_if(out, [&](const certificate_template& d) { return !can_view_template(rights, d); });
@@ -186,7 +188,8 @@ std::optional<certificate_template> find_own_template(
     return out;
 }
 
-certificate_template lock_own_template(db::transaction& tx, const site::staff_rights& rights, const base::uuid& template_id)
+certificate_template lock_own_template(
+    db::transaction& tx, const site::staff_rights& rights, const base::uuid& template_id)
 {
     tx.exec(lock_template_row, template_id);
     auto found = find_own_template(tx, rights, template_id);
@@ -235,7 +238,8 @@ certificate_template validate_template(db::transaction& tx, const texts::catalog
     return d;
 }
 
-bool may_issue_new_certificates(const std::optional<certificate_template>& saved, const certificate_template& wanted)
+bool may_issue_new_certificates(
+    const std::optional<certificate_template>& saved, const certificate_template& wanted)
 {
     return wanted.is_enabled && (!saved || !saved->is_enabled || saved->courses != wanted.courses ||
                                     saved->exam_id != wanted.exam_id || saved->is_sold != wanted.is_sold);
@@ -271,9 +275,10 @@ certificate_template save_template(
 
     const auto before = saved ? template_content_json(*saved) : nlohmann::json();
     if (const auto after = template_content_json(wanted); before != after) {
-        tx.exec(upsert_template, id, wanted.courses, wanted.exam_id, wanted.language, wanted.title, wanted.text,
-            wanted.signer, wanted.signer_role, wanted.is_sold);
-        audit_template(tx, by, saved ? "certificate_template.change" : "certificate_template.create", wanted, before, after);
+        tx.exec(upsert_template, id, wanted.courses, wanted.exam_id, wanted.language, wanted.title,
+            wanted.text, wanted.signer, wanted.signer_role, wanted.is_sold);
+        audit_template(tx, by, saved ? "certificate_template.change" : "certificate_template.create", wanted,
+            before, after);
     }
     const bool was_on = saved && saved->is_enabled;
     if (wanted.is_enabled && !was_on)
@@ -298,8 +303,8 @@ void save_signature_image(
     tx.exec(update_signature, locked.template_id, key);
     if (locked.signature)
         tx.exec(delete_unused_signature, *locked.signature);
-    audit_template(tx, by, "certificate_template.change", locked, {{"signature", site::json_of(locked.signature)}},
-        {{"signature", site::json_of(key)}});
+    audit_template(tx, by, "certificate_template.change", locked,
+        {{"signature", site::json_of(locked.signature)}}, {{"signature", site::json_of(key)}});
 }
 
 bool is_unused_template(db::transaction& tx, const base::uuid& template_id)

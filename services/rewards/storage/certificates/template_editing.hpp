@@ -25,14 +25,16 @@ inline constexpr std::size_t max_courses_per_template = 10;
 nlohmann::json template_json(const certificate_template& d);
 
 // The templates whose courses `permissions` sees all, the oldest first.
-std::vector<certificate_template> list_visible_templates(db::transaction& tx, const site::staff_rights& rights);
+std::vector<certificate_template> list_visible_templates(
+    db::transaction& tx, const site::staff_rights& rights);
 
 // Nullopt if there is no such template. Throws site::request_error: not_found if `permissions` does not see all of its
 // courses, forbidden if `permissions` only sees them.
 std::optional<certificate_template> find_own_template(
     db::transaction& tx, const site::staff_rights& rights, const base::uuid& template_id);
 // The same, but a missing template is not_found, too. Keeps the template locked.
-certificate_template lock_own_template(db::transaction& tx, const site::staff_rights& rights, const base::uuid& template_id);
+certificate_template lock_own_template(
+    db::transaction& tx, const site::staff_rights& rights, const base::uuid& template_id);
 
 // What an empty title and an empty text stand for: the courses' titles, and "has successfully completed".
 std::string default_certificate_title(db::transaction& tx, const certificate_template& d);
@@ -45,7 +47,8 @@ certificate_template validate_template(db::transaction& tx, const texts::catalog
 
 // True if saving `pending` over `saved` may give certificates to people who have none: `pending` is enabled, and `saved`
 // is missing, is disabled, or requires something else.
-bool may_issue_new_certificates(const std::optional<certificate_template>& saved, const certificate_template& wanted);
+bool may_issue_new_certificates(
+    const std::optional<certificate_template>& saved, const certificate_template& wanted);
 
 // Creates or changes the template, and enables or disables it as `is_enabled` says. `pending` comes from validate_template();
 // its `signature` and `since` are ignored, and `notifies_past_graduates` counts only where may_issue_new_certificates(). Returns

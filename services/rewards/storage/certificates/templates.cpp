@@ -30,8 +30,10 @@ constexpr db::statement update_template_off{"rewards.switch_template_off",
 
 void audit_template_toggle(db::transaction& tx, const site::actor& by, const certificate_template& d)
 {
-    site::write_audit(tx, "rewards", by, d.is_enabled ? "certificate_template.enable" : "certificate_template.disable",
-        "course/" + std::to_string(d.courses.front()) + "/certificate_template/" + base::to_string(d.template_id),
+    site::write_audit(tx, "rewards", by,
+        d.is_enabled ? "certificate_template.enable" : "certificate_template.disable",
+        "course/" + std::to_string(d.courses.front()) + "/certificate_template/" +
+            base::to_string(d.template_id),
         {{"title", d.title}, {"is_enabled", !d.is_enabled}},
         {{"title", d.title}, {"is_enabled", d.is_enabled},
             {"notifies_past_graduates", d.notifies_past_graduates}});
@@ -52,8 +54,8 @@ std::vector<certificate_template> list_templates(db::transaction& tx)
 void enable_template(
     db::transaction& tx, const site::actor& by, const base::uuid& template_id, bool notifies_past_graduates)
 {
-    if (const auto d =
-            db::read_first<certificate_template>(tx.exec(update_template_on, template_id, notifies_past_graduates)))
+    if (const auto d = db::read_first<certificate_template>(
+            tx.exec(update_template_on, template_id, notifies_past_graduates)))
     {
         audit_template_toggle(tx, by, *d);
         enqueue_template_candidates(tx, template_id);

@@ -50,7 +50,7 @@ constexpr db::statement select_exam_totals{"rewards.exam_totals", R"(
     select count(distinct user_id) as participants, count(distinct user_id) filter (where is_passed) as passed
     from rewards.exam_attempts where exam_id = $1 and not is_trial)"};
 
-constexpr db::statement select_exam_takers{"rewards.exam_takers", R"(
+constexpr db::statement select_exam_takers{"rewards.select_exam_takers", R"(
     select page.*, rewards.attempts_left($1, user_id) as attempts_left from (
       select t.*, p.name, p.email from (
         select user_id, count(*) as attempts, max(100 * correct_count / jsonb_array_length(questions)) as best_percent,

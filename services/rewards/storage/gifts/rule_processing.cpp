@@ -47,12 +47,13 @@ constexpr db::statement update_waiting{"gifts.update_waiting", R"(
     update rewards.gift_bots set courses = $2, for_finishers = $3, for_new_gifts = $4, waiting_since = $5
     where bot = $1 and (courses, for_finishers, for_new_gifts, waiting_since) is distinct from ($2, $3, $4, $5))"};
 
-void notify_bot_manager(db::transaction& tx, const bot& b, const base::uuid& user_id, const std::string& deduplication_key,
-    std::string_view heading, texts::phrase text, const std::string& path, bool is_urgent = false)
+void notify_bot_manager(db::transaction& tx, const bot& b, const base::uuid& user_id,
+    const std::string& deduplication_key, std::string_view heading, texts::phrase text,
+    const std::string& path, bool is_urgent = false)
 {
     text.values["bot"] = b.username;
-    events::notification_requested n(
-        events::sender::school(), user_id, "gifts/" + b.name + "/" + deduplication_key, heading, text.text, text.values);
+    events::notification_requested n(events::sender::school(), user_id,
+        "gifts/" + b.name + "/" + deduplication_key, heading, text.text, text.values);
     n.set_link(path, say("View gifts"));
     n.urgent = is_urgent;
     outbox::add(tx, "rewards", n);

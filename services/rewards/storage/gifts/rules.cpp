@@ -35,7 +35,7 @@ constexpr db::statement upsert_rule{"gifts.save_rule", R"(
     where r.bot = $2
     returning *)"};
 
-constexpr db::statement update_asking{"gifts.set_asking", R"(
+constexpr db::statement update_asking{"gifts.update_asking", R"(
     update rewards.gift_rules set requires_approval = $2, author_id = $3, stopped_by = null, updated_at = now()
     where rule_id = $1 returning *)"};
 
@@ -153,8 +153,9 @@ void set_requires_approval(
             "version", say("An automatic rule requires both a daily limit and a total limit."));
     const auto changed =
         db::read<rule>(tx.exec(update_asking, seen.rule_id, requires_approval, seen.author_id)[0]);
-    site::write_audit(tx, "rewards", by, requires_approval ? "gift.rule_require_approval" : "gift.rule_automatic",
-        bot_audit_target(b), site::json_of(before), site::json_of(changed));
+    site::write_audit(tx, "rewards", by,
+        requires_approval ? "gift.rule_require_approval" : "gift.rule_automatic", bot_audit_target(b),
+        site::json_of(before), site::json_of(changed));
     wake_worker(tx);
 }
 

@@ -117,7 +117,8 @@ base::result<classroom*> world::add_course(const course_request& r)
     if (!r.title.empty())
         entry->course.title = r.title;
     entry->course.owner = original.owner + ordinal * 10; // each course has its own author
-    add_person(entry->course.owner, "Автор", "Песочницы", "author" + std::to_string(ordinal) + "@example.org");
+    add_person(
+        entry->course.owner, "Автор", "Песочницы", "author" + std::to_string(ordinal) + "@example.org");
     applications_[r.client_id] = {r.client_id, r.client_secret, entry->course.owner};
     entry->project_key = r.project_key.empty() ? std::string(sample_key) : r.project_key;
     if (find_project(entry->project_key) == nullptr)

@@ -300,7 +300,7 @@ http::response show_bot_ledger(world& w, const http::request& r)
     return control_response(json{{"entries", entries}, {"sent", sent}, {"last_at", time_or_null(last)},
         {"refused", refused}, {"hasty", hasty},
         {"max", {{"of_bot_in_a_second", peaks.of_bot}, {"to_chat_in_a_second", peaks.to_chat},
-                     {"to_group_in_a_minute", peaks.to_group}}}});
+                    {"to_group_in_a_minute", peaks.to_group}}}});
 }
 
 http::response clear_ledger(world& w, const http::request& r)

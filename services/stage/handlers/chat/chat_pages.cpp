@@ -108,8 +108,8 @@ nlohmann::json submit_message_form(
     db::transaction& tx, const context&, const http::request& request, const visitor& who, site::form& f)
 {
     const auto by = require_participant(tx, request, who);
-    return {
-        {"message", add_chat_message(tx, by, f.text("text"), site::validate_uuid(f.text("idempotency_key"), "idempotency_key"))}};
+    return {{"message", add_chat_message(tx, by, f.text("text"),
+                            site::validate_uuid(f.text("idempotency_key"), "idempotency_key"))}};
 }
 
 nlohmann::json submit_reaction_form(
@@ -118,8 +118,8 @@ nlohmann::json submit_reaction_form(
     std::vector<std::int64_t> counts;
     for (const auto* kind : reaction_kinds)
         counts.push_back(site::validate_number(f.text_or(kind, "0"), kind, 0, max_reactions));
-    add_reactions(
-        tx, require_participant(tx, request, who), counts, site::validate_uuid(f.text("idempotency_key"), "idempotency_key"));
+    add_reactions(tx, require_participant(tx, request, who), counts,
+        site::validate_uuid(f.text("idempotency_key"), "idempotency_key"));
     return nlohmann::json::object();
 }
 

@@ -27,7 +27,7 @@ constexpr db::statement delete_session_chunks{"stage.delete_session_chunks", R"(
     from fetched)"};
 constexpr db::statement call_end_ingest_session{
     "stage.call_end_ingest_session", "select stage.end_ingest_session($1, 'lost')"};
-constexpr db::statement delete_old_ingest_sessions{"stage.delete_old_takes",
+constexpr db::statement delete_old_ingest_sessions{"stage.delete_old_ingest_sessions",
     "delete from stage.ingest_sessions where last_chunk_at < now() - interval '1 hour'"};
 
 } // namespace

@@ -31,7 +31,7 @@ constexpr db::statement delete_live_guest{
     "stage.delete_live_guest", "delete from stage.live_guests where user_id = $1"};
 
 // A guest who has the page open, or who has got the ticket after the first minutes, needs no notification.
-constexpr db::statement mark_notified_viewers{"stage.mark_called_guests", R"(
+constexpr db::statement mark_notified_viewers{"stage.mark_notified_viewers", R"(
     with due as (
         select g.user_id, g.show_id from stage.live_guests g join stage.streams s using (show_id)
         where s.state = 'live' and s.started_at > now() - interval '10 minutes' and not g.is_notified

@@ -143,8 +143,8 @@ std::optional<concat_job> claim_concat_job(db::transaction& tx)
     auto job = db::read_first<concat_job>(rows);
     if (job) { // the stream may be live again
         job->times = recording_time_spans(tx, job->show_id);
-        std::erase_if(
-            job->times, [&](const aired_span& t) { return t.begins > db::get<double>(rows[0], "stream_ended_at"); });
+        std::erase_if(job->times,
+            [&](const aired_span& t) { return t.begins > db::get<double>(rows[0], "stream_ended_at"); });
     }
     return job;
 }
@@ -178,8 +178,8 @@ bool notify_recording_ready(db::transaction& tx)
             break;
         last = db::get<base::uuid>(row, "user_id");
         events::notification_requested n(
-            events::sender::course_update(s->course_id, !db::get<bool>(row, "is_unasked")), *last, deduplication_key,
-            heading, say("You can watch it until {ends}."), {{"title", s->title}});
+            events::sender::course_update(s->course_id, !db::get<bool>(row, "is_unasked")), *last,
+            deduplication_key, heading, say("You can watch it until {ends}."), {{"title", s->title}});
         n.until = n.times["ends"] = db::get<base::time_point>(row, "until");
         n.topic = "streams";
         n.time_zone = s->time_zone;
@@ -188,8 +188,8 @@ bool notify_recording_ready(db::transaction& tx)
         outbox::add(tx, "stage", n);
     }
     if (s && s->is_over() && !last)
-        notify_recording_staff(
-            tx, *s, deduplication_key + "/staff", heading, say("You can download it or add it to a lesson."), {});
+        notify_recording_staff(tx, *s, deduplication_key + "/staff", heading,
+            say("You can download it or add it to a lesson."), {});
     tx.exec(update_recording_announced, show_id, last);
     return true;
 }

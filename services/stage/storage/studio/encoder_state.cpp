@@ -69,7 +69,8 @@ void notify_signal_loss(db::transaction& tx)
         const auto show_id = db::get<std::string>(row, "show_id");
         const auto since = db::get<base::time_point>(row, "state_since");
         events::notification_requested n(events::sender::school(), db::get<base::uuid>(row, "user_id"),
-            "stream-interrupted/" + show_id + "/" + base::to_iso8601(since), say("Video signal lost: {title}"),
+            "stream-interrupted/" + show_id + "/" + base::to_iso8601(since),
+            say("Video signal lost: {title}"),
             say("“{title}” lost its video signal {when}, and viewers are waiting. Start streaming again, "
                 "or end the stream in the studio."),
             {{"title", db::get<std::string>(row, "title")}});

@@ -74,7 +74,8 @@ struct integration_hooks
     std::vector<async::task<void> (*)(bot_context&, const update_context&, const lesson_card&, message&)>
         on_lesson_card;
     std::vector<async::task<void> (*)(bot_context&, const update_context&, message&)> on_staff_menu;
-    std::vector<void (*)(const texts::localizer&, std::string_view deduplication_key, message&)> on_notification;
+    std::vector<void (*)(const texts::localizer&, std::string_view deduplication_key, message&)>
+        on_notification;
 
     // Null: nothing is offered, and every checkout is rejected.
     std::vector<offered_product> (*list_products)(db::transaction&, const update_context&) = nullptr;

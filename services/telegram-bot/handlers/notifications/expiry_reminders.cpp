@@ -18,8 +18,10 @@ void send_expiry_reminder(
     if (!bot || who.has_muted(events::topics::expiry))
         return record_unreachable(tx, c);
     // An author can move the end again and again.
-    const auto deduplication_key = "closing/" + std::to_string(c.course_id) + "/" + base::to_iso8601(c.closes_at);
-    const auto admitted = check_sender_limits(tx, {c.user_id, deduplication_key, c.course_id, unsolicited_kind::video});
+    const auto deduplication_key =
+        "closing/" + std::to_string(c.course_id) + "/" + base::to_iso8601(c.closes_at);
+    const auto admitted =
+        check_sender_limits(tx, {c.user_id, deduplication_key, c.course_id, unsolicited_kind::video});
     if (!admitted.dropped.empty())
         return record_unreachable(tx, c);
     const texts::localizer tr(ctx.texts, who.locale, who.now);

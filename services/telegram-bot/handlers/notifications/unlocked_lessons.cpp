@@ -134,9 +134,10 @@ std::optional<base::uuid> filter_unsolicited(
     std::optional<base::uuid> token;
     for (const auto& o : all) {
         if (!by_course.contains(o.course_id)) {
-            const auto deduplication_key = "opened/" + std::to_string(o.course_id) + "/" + std::to_string(o.lesson_id);
-            by_course[o.course_id] =
-                check_sender_limits(tx, {who.user_id, deduplication_key, o.course_id, unsolicited_kind::video});
+            const auto deduplication_key =
+                "opened/" + std::to_string(o.course_id) + "/" + std::to_string(o.lesson_id);
+            by_course[o.course_id] = check_sender_limits(
+                tx, {who.user_id, deduplication_key, o.course_id, unsolicited_kind::video});
         }
         const auto& admitted = by_course.at(o.course_id);
         if (!admitted.dropped.empty())

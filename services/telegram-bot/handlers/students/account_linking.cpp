@@ -113,9 +113,9 @@ message confirm_account_message(const update_context& t, const link_result& done
                                            : say("Are these your accounts? I will merge them into one."))};
     for (const auto& a : done.offered) {
         const auto both = a.name.empty() || a.email.empty() ? a.name + a.email : a.name + ", " + a.email;
-        const auto maker = a.is_self_registered      ? say("Created by the account owner.")
-                           : a.made_by.empty() ? say("Created by the school.")
-                                               : say("Created by {who}.");
+        const auto maker = a.is_self_registered ? say("Created by the account owner.")
+                           : a.made_by.empty()  ? say("Created by the school.")
+                                                : say("Created by {who}.");
         m.html += "\n\n" + (both.empty() ? std::string() : "<b>" + escape_html(both) + "</b>\n") +
                   t.tr.text(maker, {{"who", escape_html(a.made_by)}});
     }

@@ -28,8 +28,7 @@ void register_rewards(
         "telegram-bot.gifts", "telegram_bot.on_gift_requested", on_gift_requested{gift_ctx});
     daemon.run_when(
         gift_is_unsettled, "look_after_gifts", [gift_ctx] { return process_pending_gifts(gift_ctx); });
-    daemon.run_periodically(
-        1min, "reconcile-gifts", [gift_ctx] { return reconcile_late_gifts(gift_ctx); });
+    daemon.run_periodically(1min, "reconcile-gifts", [gift_ctx] { return reconcile_late_gifts(gift_ctx); });
     daemon.run_periodically(
         cfg.gifts_poll, "read_gift_lists", [&] { return refresh_gift_catalogs(ctx, telegram); });
     daemon.run_periodically(1h, "clean_up_gifts", [&ctx] { return clean_up_gifts(ctx.db); });

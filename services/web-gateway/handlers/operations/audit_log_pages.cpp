@@ -167,8 +167,9 @@ async::task<http::response> audit_log_page(gateway& g, http::request& request, c
     data["rows"] = nlohmann::json::array();
     for (const auto& r : rows) {
         data["rows"].push_back({{"when", tr.format_time(r.at)}, {"when_exactly", base::to_iso8601(r.at)},
-            {"action", audit_action_label(tr, r.action)}, {"reason", audit_reason_text(tr, r.reason.value_or(""))},
-            {"action_name", r.action}, {"exact_target", target_with_email(r)}, {"address", r.address.value_or("")},
+            {"action", audit_action_label(tr, r.action)},
+            {"reason", audit_reason_text(tr, r.reason.value_or(""))}, {"action_name", r.action},
+            {"exact_target", target_with_email(r)}, {"address", r.address.value_or("")},
             {"request_id", r.request_id}, {"before", pretty_json(r.before)}, {"after", pretty_json(r.after)},
             {"daemon", r.daemon.value_or("")},
             {"received", r.received_at ? tr.format_time(*r.received_at) : ""}});

@@ -67,7 +67,8 @@ std::string import_formatter::format_stepik_status(const std::string& state) con
             say("Several Stepik users match this email address. Select the right one on the student page."));
     if (state == "linked_to_other_user")
         return text(say("Their Stepik account is already linked to another account."));
-    if (state == "student_of_other_author") // found before unverified IDs were restricted to their author's courses
+    if (state ==
+        "student_of_other_author") // found before unverified IDs were restricted to their author's courses
         return text(
             say("This student is also enrolled with another author. They can link Stepik by signing in "
                 "with it, or an admin can link it."));

@@ -84,7 +84,7 @@ http::response render_recovery_codes(
     for (const auto& code : response.at("codes"))
         data["codes"].push_back({{"code", code}});
     data["next_action"] = pending_resume_path(request).empty() ? std::string(second_factor_settings_path)
-                                                          : pending_resume_path(request);
+                                                               : pending_resume_path(request);
     return g.pages.render("recovery_codes", data, reader_of(who));
 }
 

@@ -163,8 +163,8 @@ stored_response request_link_confirmation(
     nlohmann::json out;
     out["question"] = base::to_string(save_link_confirmation(tx, telegram.id, q));
     for (const auto& a : load_link_candidates(tx, q.user_ids))
-        out["accounts"].push_back(
-            {{"name", a.name}, {"email", a.email}, {"made_by", a.made_by}, {"is_self_registered", a.is_self_registered}});
+        out["accounts"].push_back({{"name", a.name}, {"email", a.email}, {"made_by", a.made_by},
+            {"is_self_registered", a.is_self_registered}});
     return json_response(202, out);
 }
 

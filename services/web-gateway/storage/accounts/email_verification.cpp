@@ -7,14 +7,14 @@
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr db::statement insert_verification_link{"accounts.remember_email_link",
+constexpr db::statement insert_verification_link{"accounts.insert_verification_link",
     "insert into accounts.email_links (token_hash, user_id, email, expires_at)"
     " values ($1, $2, $3, now() + make_interval(mins => $4))"};
 
 constexpr db::statement select_verification_link{"accounts.email_of_link",
     "select email from accounts.email_links where token_hash = $1 and user_id = $2 and expires_at > now()"};
 
-constexpr db::statement consume_verification_link{"accounts.take_email_link",
+constexpr db::statement consume_verification_link{"accounts.consume_verification_link",
     "delete from accounts.email_links where token_hash = $1 and user_id = $2 and expires_at > now()"
     " returning email"};
 

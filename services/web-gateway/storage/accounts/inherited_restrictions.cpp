@@ -11,7 +11,7 @@ constexpr db::statement insert_retained_restrictions{"accounts.retain_restrictio
     insert into accounts.retained_restrictions (user_id, course_id, lesson_id, access_until)
     select $1::uuid, * from accounts.restrictions_of($1))"};
 
-constexpr db::statement insert_unverified_id{"accounts.remember_unverified_id", R"(
+constexpr db::statement insert_unverified_id{"accounts.insert_unverified_id", R"(
     insert into accounts.former_identities (user_id, identity_hmac, courses)
     select id, accounts.unverified_id_hmac(stepik_user_id), coalesce(stepik_courses, array(select course_id from catalog.courses))
     from accounts.users where id = $1 and stepik_user_id is not null and stepik_verified_at is null

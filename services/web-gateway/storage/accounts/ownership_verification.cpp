@@ -69,14 +69,14 @@ constexpr db::statement end_stepik{"accounts.end_others_stepik", R"(
     update accounts.users set stepik_verified_at = null, updated_at = now()
     where id = $1 and stepik_verified_at < coalesce($2::timestamptz, 'infinity'))"};
 
-constexpr db::statement end_password{"accounts.end_others_password",
+constexpr db::statement end_password{"accounts.end_password",
     "delete from accounts.password_hashes where user_id = $1 and set_at < coalesce($2::timestamptz, 'infinity')"};
 
 constexpr db::statement end_keys{"accounts.end_others_keys",
     "delete from accounts.api_keys where user_id = $1 and created_at < coalesce($2::timestamptz, 'infinity')"};
 
 // The holder of a delegated session may be its issuer, who must not get the ID's other courses.
-constexpr db::statement restrict_delegated_stepik_id{"accounts.confine_lent_stepik_id", R"(
+constexpr db::statement restrict_delegated_stepik_id{"accounts.restrict_delegated_stepik_id", R"(
     update accounts.users set stepik_courses = accounts.author_course_scope($2), updated_at = now()
     where id = $1 and stepik_user_id is not null and stepik_courses is null returning stepik_user_id)"};
 

@@ -14,36 +14,36 @@ namespace coursegate::web_gateway {
 namespace {
 
 constexpr db::statement select_hash{
-    "accounts.password_hash", "select hash from accounts.password_hashes where user_id = $1"};
+    "accounts.select_hash", "select hash from accounts.password_hashes where user_id = $1"};
 
 // The newest first: a password that somebody has just set is no guess at an older account's.
-constexpr db::statement select_hashes{"accounts.passwords_of_email", R"(
+constexpr db::statement select_hashes{"accounts.select_hashes", R"(
     select user_id, hash from (select p.* from accounts.password_hashes p join accounts.users u on u.id = p.user_id
       where lower(u.email) = lower($1) order by u.shares_email, p.set_at limit $2) p order by set_at desc)"};
 
-constexpr db::statement lock_hash{"accounts.hold_password",
+constexpr db::statement lock_hash{"accounts.lock_hash",
     "select 1 from accounts.password_hashes where user_id = $1 and hash = $2 for share"};
 
-constexpr db::statement update_hash{"accounts.renew_password_hash",
-    "update accounts.password_hashes set hash = $3 where user_id = $1 and hash = $2"};
+constexpr db::statement update_hash{
+    "accounts.update_hash", "update accounts.password_hashes set hash = $3 where user_id = $1 and hash = $2"};
 
-constexpr db::statement insert_reset_link{"accounts.remember_password_link",
+constexpr db::statement insert_reset_link{"accounts.insert_reset_link",
     "insert into accounts.password_links (token_hash, user_id, expires_at)"
     " select $1, id, now() + make_interval(mins => $3) from accounts.users where id = $2"};
 
-constexpr db::statement select_reset_link{"accounts.owner_of_password_link",
+constexpr db::statement select_reset_link{"accounts.select_reset_link",
     "select user_id from accounts.password_links where token_hash = $1 and expires_at > now()"};
 
-constexpr db::statement consume_reset_link{"accounts.take_password_link",
+constexpr db::statement consume_reset_link{"accounts.consume_reset_link",
     "delete from accounts.password_links where token_hash = $1 and expires_at > now() returning user_id"};
 
-constexpr db::statement delete_reset_links{"accounts.delete_password_links", R"(with mailed as (
+constexpr db::statement delete_reset_links{"accounts.delete_reset_links", R"(with mailed as (
     delete from accounts.sign_in_links where user_id = $1 and signed_in_by = 'mail_link'),
     letters as (delete from accounts.email_sign_ins where used_at is null
       and lower(email) = (select lower(email) from accounts.users where id = $1 and email_verified_at is not null))
     delete from accounts.password_links where user_id = $1)"};
 
-constexpr db::statement upsert_hash{"accounts.set_password",
+constexpr db::statement upsert_hash{"accounts.upsert_hash",
     "insert into accounts.password_hashes (user_id, hash) values ($1, $2)"
     " on conflict (user_id) do update set hash = $2, set_at = now() returning xmax <> 0 as had_one"};
 
@@ -51,12 +51,12 @@ constexpr db::statement lock_password_owner{
     "accounts.lock_password_owner", "select 1 from accounts.users where id = $1 for update"};
 
 constexpr db::statement delete_hash{
-    "accounts.remove_password", "delete from accounts.password_hashes where user_id = $1 returning user_id"};
+    "accounts.delete_hash", "delete from accounts.password_hashes where user_id = $1 returning user_id"};
 
-constexpr db::statement end_password_sessions{"accounts.end_sessions_by_password",
+constexpr db::statement end_password_sessions{"accounts.end_password_sessions",
     "delete from accounts.sessions where user_id = $1 and signed_in_by = 'password'"};
 
-constexpr db::statement delete_old_reset_links{"accounts.purge_password_links",
+constexpr db::statement delete_old_reset_links{"accounts.delete_old_reset_links",
     "delete from accounts.password_links where token_hash in"
     " (select token_hash from accounts.password_links where expires_at < now() limit $1)"};
 

@@ -28,7 +28,7 @@ constexpr db::statement insert_session{"accounts.start_session", R"(
        where giver is not null and accounts.is_only_author(giver))))"};
 
 constexpr db::statement delete_by_token{
-    "accounts.replace_session", "delete from accounts.sessions where token_hash = $1 returning session_id"};
+    "accounts.delete_by_token", "delete from accounts.sessions where token_hash = $1 returning session_id"};
 
 // The inner SELECT hides the list from the planner, which would otherwise plan again for each short list.
 // LIMIT gives each token the plan of a single look-up, instead of a join over whole tables.

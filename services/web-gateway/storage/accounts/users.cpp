@@ -89,7 +89,7 @@ constexpr db::statement confirm_stepik_id{"accounts.confirm_stepik_id", R"(
     update accounts.users set stepik_courses = null, updated_at = now()
     where id = $1 and stepik_courses is not null and not accounts.acts_as_author($2))"};
 
-constexpr db::statement restrict_stepik_id{"accounts.confine_stepik_note", R"(
+constexpr db::statement restrict_stepik_id{"accounts.restrict_stepik_id", R"(
     update accounts.users set stepik_courses = accounts.author_course_scope(created_by)
     where id = $1 and stepik_verified_at is null)"};
 

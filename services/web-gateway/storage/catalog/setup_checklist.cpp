@@ -50,8 +50,8 @@ std::vector<setup_checklist> load_setup_checklists(
 void dismiss_setup_checklist(db::transaction& tx, const actor& by, std::int64_t course_id)
 {
     if (tx.exec(mark_checklist_dismissed, course_id).affected_rows() == 1)
-        write_audit(
-            tx, by, "course.dismiss_checklist", "course/" + std::to_string(course_id), nullptr, {{"shown", false}});
+        write_audit(tx, by, "course.dismiss_checklist", "course/" + std::to_string(course_id), nullptr,
+            {{"shown", false}});
 }
 
 } // namespace coursegate::web_gateway

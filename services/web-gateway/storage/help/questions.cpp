@@ -53,7 +53,7 @@ constexpr db::statement select_question_messages{"accounts.question_messages", R
     where m.question_id = any ($1::uuid[]) order by m.ordinal)"};
 
 // $1: the named course; $2: the person's own.
-constexpr db::statement select_courses_to_ask{"accounts.courses_to_ask", R"(
+constexpr db::statement select_courses_to_ask{"accounts.select_courses_to_ask", R"(
     select course_id, coalesce(nullif(title, ''), course_id::text) as title from catalog.courses
     where case when exists (select from catalog.courses where course_id = $1) then course_id = $1
       when cardinality($2::bigint[]) > 0 then course_id = any ($2) else state = 'connected' end
@@ -144,11 +144,12 @@ std::string_view question_subject_text(const question_thread& q)
                        : say("The question is about “{course}”.");
 }
 
-void notify_staff_of_question(db::transaction& tx, const question_thread& q, const std::string& deduplication_key)
+void notify_staff_of_question(
+    db::transaction& tx, const question_thread& q, const std::string& deduplication_key)
 {
     for (const auto& row : tx.exec(select_answerers, q.course_id)) {
-        events::notification_requested n(events::sender::school(), db::get<base::uuid>(row, "user_id"), deduplication_key,
-            say("You have a new question"), question_subject_text(q));
+        events::notification_requested n(events::sender::school(), db::get<base::uuid>(row, "user_id"),
+            deduplication_key, say("You have a new question"), question_subject_text(q));
         if (q.course_id)
             n.values["course"] = q.course;
         if (q.homework_number)
@@ -162,7 +163,8 @@ void notify_staff_of_question(db::transaction& tx, const question_thread& q, con
     }
 }
 
-void notify_asker_of_answer(db::transaction& tx, const question_thread& q, const std::string& deduplication_key)
+void notify_asker_of_answer(
+    db::transaction& tx, const question_thread& q, const std::string& deduplication_key)
 {
     events::notification_requested n(events::sender::reply(), q.user_id, deduplication_key,
         say("Your question has been answered"),

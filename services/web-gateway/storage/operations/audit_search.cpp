@@ -84,8 +84,8 @@ std::vector<audit_row> find_audit_rows(
         if (!rows.empty())
             target = db::get<std::string>(rows[0], "target");
     }
-    auto out = db::read_all<audit_row>(tx.exec(select_audit_rows, f.visible_courses, f.own, f.person, f.action,
-        target, f.course_id, f.from, f.to, before, limit, f.daemon));
+    auto out = db::read_all<audit_row>(tx.exec(select_audit_rows, f.visible_courses, f.own, f.person,
+        f.action, target, f.course_id, f.from, f.to, before, limit, f.daemon));
     fill_in_emails(tx, out);
     return out;
 }

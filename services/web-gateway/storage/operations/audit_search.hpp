@@ -33,14 +33,14 @@ struct audit_row
     std::string request_id;
     std::optional<std::string> address{};
     std::optional<base::uuid> api_key_id{};        // the API key that `actor` used
-    std::optional<std::string> via_daemon{};          // the daemon that acted for `actor`
+    std::optional<std::string> via_daemon{};       // the daemon that acted for `actor`
     std::optional<std::string> daemon{};           // the daemon that wrote the row; nothing in old rows
     std::optional<base::time_point> received_at{}; // when another daemon's audit event arrived
 };
 // Its database columns and API response fields.
 BOOST_DESCRIBE_STRUCT(audit_row, (),
-    (id, at, actor, on_behalf_of, action, target, course_id, before, after, reason, request_id, address, api_key_id,
-        via_daemon, daemon, received_at))
+    (id, at, actor, on_behalf_of, action, target, course_id, before, after, reason, request_id, address,
+        api_key_id, via_daemon, daemon, received_at))
 
 struct audit_filter
 {
@@ -50,7 +50,7 @@ struct audit_filter
     std::string own;                                            // "user/<id>", with `visible_courses`
 
     std::optional<std::string> person{}; // part of an email or name, or the name in the log
-    std::optional<std::string> action{};   // "grant" or "grant.revoke"
+    std::optional<std::string> action{}; // "grant" or "grant.revoke"
     std::optional<std::string> target{}; // this target and all below it; an email means that user
     std::optional<std::int64_t> course_id{};
     std::optional<std::string> daemon{}; // rows that this daemon wrote, or that were done through it

@@ -23,13 +23,13 @@ constexpr db::statement select_may_brand{"catalog.may_brand_school", R"(
         where r.user_id = $1 and r.role = 'author' and r.course_id = c.course_id)) from catalog.courses c), false) as is_so)"};
 
 constexpr db::statement select_logo{
-    "catalog.mark_of_school", "select logo from catalog.school where logo_id = $1"};
+    "catalog.select_logo", "select logo from catalog.school where logo_id = $1"};
 
 constexpr db::statement upsert_school{"catalog.change_school", R"(
     insert into catalog.school as s (name, accent) values ($1, $2)
     on conflict (is_singleton) do update set name = excluded.name, accent = excluded.accent, updated_at = now())"};
 
-constexpr db::statement update_logo{"catalog.change_mark",
+constexpr db::statement update_logo{"catalog.update_logo",
     "update catalog.school set logo = $1, logo_id = case when $1::bytea is not null then gen_random_uuid() end"};
 
 nlohmann::json audit_snapshot(const school_branding& s)

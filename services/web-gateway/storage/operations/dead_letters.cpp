@@ -14,7 +14,7 @@ BOOST_DESCRIBE_STRUCT(redrive, (), (queue, who, at, sent, previously_processed))
 
 namespace {
 
-constexpr db::statement select_handled{"accounts.handled_messages", R"(
+constexpr db::statement select_handled{"accounts.select_handled", R"(
     select distinct message_id from accounts.v_handled_messages
     where slice = $1 and (handler, message_id) in (select * from unnest($2::text[], $3::text[])))"};
 

@@ -25,13 +25,13 @@ constexpr db::statement delete_attempt{"accounts.delete_attempt",
     "delete from accounts.sign_in_attempts where cookie_hash = $1 and method = $2"
     " returning session_id, next, replaces, expires_at <= now() as is_late"};
 
-constexpr db::statement insert_sign_in_link{"accounts.remember_link", R"(
+constexpr db::statement insert_sign_in_link{"accounts.insert_sign_in_link", R"(
     insert into accounts.sign_in_links (token_hash, user_id, signed_in_by, expires_at, purge_at, issued_by)
     select $1::bytea, id, $3::text, now() + make_interval(mins => $4), now() + interval '2 days',
       case when $3 = 'staff_link' then $5 end
     from accounts.users where id = $2 and deleted_at is null returning expires_at)"};
 
-constexpr db::statement select_sign_in_link{"accounts.is_link_good",
+constexpr db::statement select_sign_in_link{"accounts.select_sign_in_link",
     "select 1 from accounts.sign_in_links where token_hash = $1 and used_at is null and expires_at > now()"
     " and accounts.may_issue_sign_in(issued_by, user_id)"};
 

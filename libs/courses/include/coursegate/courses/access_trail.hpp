@@ -77,7 +77,7 @@ struct trail_grant
     std::optional<base::time_point> end_date{};
     bool is_lent = false;        // the grant ends with the entitlement that unlocked it
     bool has_lapsed = false;     // closed because that entitlement has ended
-    std::string entitled_by{};  // of a grant that has lapsed: the service whose entitlement had unlocked it
+    std::string entitled_by{};   // of a grant that has lapsed: the service whose entitlement had unlocked it
     bool has_no_devices = false; // unlocked, but plays only on devices that the student has used before
 
     std::vector<std::string> videos{}; // the lesson's videos that have a working code through this grant

@@ -33,8 +33,8 @@ namespace coursegate::courses {
 struct unlock_conditions
 {
     std::int64_t lesson_id = 0;
-    bool is_removed = false;  // not part of the course (any more)
-    bool has_tasks = false; // a lesson without tasks can't be passed
+    bool is_removed = false; // not part of the course (any more)
+    bool has_tasks = false;  // a lesson without tasks can't be passed
     rule_kind rule = rule_kind::on_pass;
     int days = 0;            // for after_days
     bool passes_too = false; // the rule is the default: a pass on Stepik counts even under with_previous

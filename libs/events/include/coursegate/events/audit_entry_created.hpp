@@ -12,17 +12,17 @@ struct audit_entry_created
     static constexpr std::string_view type = "audit_entry_created";
     static constexpr int version = 1;
 
-    std::string actor;                           // "user/<id>", "admin-token", or a daemon
+    std::string actor;                         // "user/<id>", "admin-token", or a daemon
     std::optional<std::string> on_behalf_of{}; // the person that the admin token's holder named
-    std::string action;                          // "webhook.create"
+    std::string action;                        // "webhook.create"
     std::string target;                        // "course/247644/webhook/<id>"
     std::optional<std::string> before{};       // JSON as text, without secrets
     std::optional<std::string> after{};        // JSON as text, without secrets
-    std::optional<std::string> reason{};          // for staff
+    std::optional<std::string> reason{};       // for staff
     std::optional<std::string> request_id{};
-    std::optional<std::string> address{};   // the person's IP address
-    std::optional<base::uuid> api_key_id{}; // set if the person acted through an API key
-    std::optional<std::string> via_daemon{};   // the daemon that acted for the person
+    std::optional<std::string> address{};    // the person's IP address
+    std::optional<base::uuid> api_key_id{};  // set if the person acted through an API key
+    std::optional<std::string> via_daemon{}; // the daemon that acted for the person
     base::time_point done_at{};
 
     std::string subject() const { return target; }

@@ -63,10 +63,10 @@ struct notification_requested
     static constexpr std::string_view type = "notification_requested";
     static constexpr int version = 1;
 
-    base::uuid user_id{}; // the account at Coursegate
-    std::string deduplication_key;     // the deduplication key: a person is notified only once of each fact
-    std::string heading;  // what has happened, in a few words; also the subject of an email
-    std::string text;     // what it means, and what to do; both are translatable texts
+    base::uuid user_id{};          // the account at Coursegate
+    std::string deduplication_key; // the deduplication key: a person is notified only once of each fact
+    std::string heading;           // what has happened, in a few words; also the subject of an email
+    std::string text;              // what it means, and what to do; both are translatable texts
     std::map<std::string, std::string> values{}; // for the {placeholders} of `heading` and `text`
     // The time called "ends" is an end: at the reader's midnight it is shown as the last day before it.
     std::map<std::string, base::time_point> times{}; // likewise; shown with the date and the zone

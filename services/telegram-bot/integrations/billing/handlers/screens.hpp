@@ -18,7 +18,8 @@ std::vector<offered_product> list_star_products(db::transaction& tx, const updat
 // subscriptions.cpp: /subscriptions, and the buttons "renewal[_<subscription>[_yes]]"
 async::task<response> show_subscriptions(bot_context& ctx, const update_context& t);
 // Adds "Cancel subscription" to the reminder of a renewal.
-void add_cancel_subscription_button(const texts::localizer& tr, std::string_view deduplication_key, message& m);
+void add_cancel_subscription_button(
+    const texts::localizer& tr, std::string_view deduplication_key, message& m);
 
 // payment_support.cpp: the person's orders and their sellers
 async::task<response> show_payment_support(bot_context& ctx, const update_context& t);

@@ -104,7 +104,8 @@ async::task<response> show_subscriptions(bot_context& ctx, const update_context&
 }
 
 // billing's key is "subscription/<id>/reminder/<time>".
-void add_cancel_subscription_button(const texts::localizer& tr, std::string_view deduplication_key, message& m)
+void add_cancel_subscription_button(
+    const texts::localizer& tr, std::string_view deduplication_key, message& m)
 {
     constexpr std::string_view prefix = "subscription/";
     const auto end = deduplication_key.find("/reminder/");

@@ -39,7 +39,7 @@ constexpr db::statement update_renewal_stopped{
     "telegram.stop_star_renewal", "update star_payments set renewal_stopped_at = now() where charge_id = $1"};
 
 constexpr db::statement update_read_at{
-    "telegram.mark_stars_read", "update bots set stars_read_at = $2 where name = $1"};
+    "telegram.update_read_at", "update bots set stars_read_at = $2 where name = $1"};
 constexpr db::statement select_cursor{"telegram.stars_read", "select stars_read from bots where name = $1"};
 constexpr db::statement update_cursor{
     "telegram.move_stars_read", "update bots set stars_read = $3 where name = $1 and stars_read = $2"};

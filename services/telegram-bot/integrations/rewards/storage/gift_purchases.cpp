@@ -11,7 +11,7 @@ BOOST_DESCRIBE_STRUCT(gift_cursor, (), (bot_id, passed))
 
 namespace {
 
-constexpr db::statement insert_wanted_gift{"telegram.add_wanted_gift", R"(
+constexpr db::statement insert_wanted_gift{"telegram.insert_wanted_gift", R"(
     insert into gift_calls (purchase_id, bot, user_id, channel, gift_id, stars, message)
     values ($1, $2, case when $4::text is null then $3::uuid end, $4, $5, $6, $7) on conflict do nothing)"};
 
