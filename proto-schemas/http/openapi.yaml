@@ -4541,7 +4541,7 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [buyers, count, total_students, next_cursor]
+                required: [buyers, count, matched_students, next_cursor]
                 properties:
                   buyers:
                     type: array
@@ -4557,7 +4557,7 @@ paths:
                         is_ignored: {type: boolean, description: Staff chose to ignore this buyer.}
                         user_id: {type: string, format: uuid, nullable: true, description: The student with this email address.}
                   count: {type: integer, minimum: 0}
-                  total_students: {type: integer, minimum: 0}
+                  matched_students: {type: integer, minimum: 0}
                   next_cursor: {$ref: '#/components/schemas/NextCursor'}
               example:
                 buyers:
@@ -4569,7 +4569,7 @@ paths:
                     is_ignored: false
                     user_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e8f
                 count: 12
-                total_students: 9
+                matched_students: 9
                 next_cursor: null
         '304': {$ref: '#/components/responses/NotModified'}
         '400': {$ref: '#/components/responses/BadInput'}

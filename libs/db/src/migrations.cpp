@@ -249,11 +249,11 @@ std::vector<applied> migrate(session& owner, const std::vector<migration>& all)
     for (std::size_t i = 0; i < all.size(); ++i) {
         const auto& m = all[i];
         const auto path = m.schema + "/" + m.name;
-        bool was_enrolled = std::ranges::count(state.pending, path) == 0;
+        bool was_there = std::ranges::count(state.pending, path) == 0;
         try {
-            if (!was_enrolled)
+            if (!was_there)
                 run_schema_change(owner, path, max_tries,
-                    [&](transaction& tx) { was_enrolled = apply_migration(tx, m, hashes[i], true); });
+                    [&](transaction& tx) { was_there = apply_migration(tx, m, hashes[i], true); });
         }
         catch (const base::dependency_down&) {
             throw;
@@ -264,9 +264,9 @@ std::vector<applied> migrate(session& owner, const std::vector<migration>& all)
         catch (const constraint_violation& e) {
             throw std::runtime_error(fmt::format("migration {}/{} failed: {}", m.schema, m.name, e.what()));
         }
-        if (!was_enrolled)
+        if (!was_there)
             log::info("migration applied", {{"schema", m.schema}, {"migration", m.name}});
-        out.push_back(applied{m.schema, m.name, was_enrolled});
+        out.push_back(applied{m.schema, m.name, was_there});
     }
     return out;
 }

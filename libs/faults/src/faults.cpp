@@ -45,7 +45,7 @@ template <class... More>
 std::vector<fault> query_visible_faults(
     db::transaction& tx, const db::statement& statement, const readers& who, More... more)
 {
-    std::vector<std::string> all, everywhere, of_authors, total_students;
+    std::vector<std::string> all, everywhere, of_authors, of_students;
     for (const auto& k : kinds()) {
         all.push_back(k.name);
         if (is_visible_in_all_courses(k, who))
@@ -53,11 +53,11 @@ std::vector<fault> query_visible_faults(
         if (is_visible_to(k, "author"))
             of_authors.push_back(k.name);
         if (!k.says_of_student.empty())
-            total_students.push_back(k.name);
+            of_students.push_back(k.name);
     }
     std::vector<fault> out;
     for (const auto& row :
-        tx.exec(statement, all, everywhere, of_authors, who.authors_of, total_students, more...))
+        tx.exec(statement, all, everywhere, of_authors, who.authors_of, of_students, more...))
     {
         auto& f = out.emplace_back(db::read<fault>(row));
         f.kind = &kinds().at(static_cast<std::size_t>(db::get<int>(row, "ordinal") - 1));

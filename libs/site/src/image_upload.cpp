@@ -70,8 +70,8 @@ async::task<std::invoke_result_t<F&>> run_in_upload_turn(base::uuid user_id, F w
     if (!turn)
         throw async::busy("too many images from one user");
     // Otherwise a user could queue more work by abandoning requests.
-    const auto is_pending = std::make_shared<bool>();
-    auto unless_abandoned = [caller = std::weak_ptr(is_pending), work = std::move(work)] {
+    const auto is_awaited = std::make_shared<bool>();
+    auto unless_abandoned = [caller = std::weak_ptr(is_awaited), work = std::move(work)] {
         if (caller.expired())
             throw async::busy("the upload was abandoned");
         return work();

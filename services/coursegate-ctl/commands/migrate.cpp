@@ -150,7 +150,7 @@ int run_migrate(runtime::environment& env, const std::vector<std::string>& argv)
     const auto removed = slices::remove_disabled_modules(session);
 
     const auto topology = slices::full_topology();
-    const bool was_enrolled = is_declared(broker, topology);
+    const bool was_there = is_declared(broker, topology);
     apply_topology(broker);
     const auto declared_at = std::chrono::steady_clock::now();
 
@@ -163,12 +163,12 @@ int run_migrate(runtime::environment& env, const std::vector<std::string>& argv)
     slices::rebuild_extension_views(session);
     slices::apply_roles(session, roles);
 
-    if (!was_enrolled)
+    if (!was_there)
         std::this_thread::sleep_until(declared_at + delay_after_declaration);
     if (args.has("--json")) {
         fmt::print("{}\n", nlohmann::json{{"dry_run", false}, {"migrations", fresh},
                                {"removed_modules", removed}, {"roles", roles.size()},
-                               {"queues", amqp::queue_count(topology)}, {"queues_were_there", was_enrolled}}
+                               {"queues", amqp::queue_count(topology)}, {"queues_were_there", was_there}}
                                .dump(2));
         return 0;
     }
@@ -180,7 +180,7 @@ int run_migrate(runtime::environment& env, const std::vector<std::string>& argv)
     fmt::print("database: {} migration{} applied\n", fresh.size(), fresh.size() == 1 ? "" : "s");
     fmt::print("roles: {} set up\n", roles.size());
     fmt::print(
-        "broker: {} queues {}\n", amqp::queue_count(topology), was_enrolled ? "already exist" : "declared");
+        "broker: {} queues {}\n", amqp::queue_count(topology), was_there ? "already exist" : "declared");
     return 0;
 }
 

@@ -91,7 +91,7 @@ public:
 } // namespace
 
 // Moodle's customcert issued to everybody who was enrolled, teachers included (its issue 672).
-TEST_CASE("enabling a certificate_template issues certificates to past graduates, as forecast",
+TEST_CASE("enabling a template issues certificates to past graduates, as forecast",
     "[issuing][with-monitor]")
 {
     issuing_fixture s;

@@ -121,11 +121,11 @@ void connection_monitor::log_changes(const health_report& v)
     update_gauges(v);
     if (!v.changed)
         return;
-    const auto was_enrolled = [&](const std::string& name) {
+    const auto was_there = [&](const std::string& name) {
         return std::find(v.before.begin(), v.before.end(), name) != v.before.end();
     };
     for (const auto& p : v.problems)
-        if (!was_enrolled(p.name))
+        if (!was_there(p.name))
             log::warning(in_english(p.message),
                 {{"course_id", v.course_id}, {"problem", p.name}, {"blocking", p.blocking}});
     for (const auto& name : v.before)

@@ -237,7 +237,7 @@ TEST_CASE("each staff command and button checks the team member's permission", "
     stub_responses(w);
     const auto lesson = encode_short_uuid(*base::parse_uuid(staff_anna)) + "_5_502";
     const auto id = encode_short_uuid(*base::parse_uuid(request));
-    const std::vector<std::string> total_students{"staff_problems", "staff_incident", "staff_again_x",
+    const std::vector<std::string> of_students{"staff_problems", "staff_incident", "staff_again_x",
         "staff_find", "staff_student_" + lesson, "staff_lessons_" + lesson, "staff_lesson_" + lesson,
         "staff_open_" + lesson, "staff_close_" + lesson, "staff_neutral", "staff_order_" + id, "cast_new",
         "cast_passed_5", "cast_unpassed_5", "cast_to_5_everybody", "cast_edit_" + id, "cast_send_" + id,
@@ -264,7 +264,7 @@ TEST_CASE("each staff command and button checks the team member's permission", "
             for (const auto* button : {"Find a student", "Problems", "Message students", "Recent broadcasts"})
                 CHECK(staff_fixture::has_button(menu, button) == helps);
             w.calls.clear();
-            for (const auto& data : total_students) {
+            for (const auto& data : of_students) {
                 INFO(data);
                 const auto resp = co_await w.press_button(who, data);
                 CHECK(is_refused(resp) != helps);

@@ -160,8 +160,8 @@ TEST_CASE("authors and members read only their own sections of a shared contact"
         CHECK(page.status == (by_right.contains(held) ? 200 : 404));
         CHECK(sections_of(page) == (by_right.contains(held) ? by_right.at(held) : std::set<std::string>()));
         CHECK(page.contains("Total paid") == (held == "sales"));
-        for (const auto* total_students : {"Own thing noted", "79161234567", "progress-map", "/notes"})
-            CHECK(page.contains(total_students) == (held == "students"));
+        for (const auto* of_students : {"Own thing noted", "79161234567", "progress-map", "/notes"})
+            CHECK(page.contains(of_students) == (held == "students"));
         CHECK_FALSE(page.contains("Rival"));
         CHECK(member.get(c.page_of(c.nina)).status == 404);
     }

@@ -146,11 +146,11 @@ struct course_pages_fixture : classroom
 
     page_response submit_connect_form(const std::string& course, const std::string& id,
         const std::string& secret, const std::string& key, const std::string& subscription,
-        bool is_confirmed_loss = false)
+        bool is_sure = false)
     {
         fields form{{"csrf", csrf}, {"course", course}, {"client_id", id}, {"client_secret", secret},
             {"api_key", key}, {"subscription", subscription}};
-        if (is_confirmed_loss)
+        if (is_sure)
             form.emplace_back("sure", "on");
         return at.post("/admin/courses/connect", form);
     }

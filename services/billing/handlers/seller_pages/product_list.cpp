@@ -112,7 +112,7 @@ async::task<http::response> products_page(const context& ctx, http::request& req
                 {"prices", format_prices(tr, p)}, {"term", format_access_term(tr, p)},
                 {"level", format_stock_level(tr, levels[p.product_id])},
                 {"size", own.empty() ? std::string() : format_content_summary(tr, own, p.title)},
-                {"is_pending", std::ranges::count(awaited, p.product_id) > 0},
+                {"is_awaited", std::ranges::count(awaited, p.product_id) > 0},
                 {"waiting_path", path_of_product_editor(p.product_id) + "/waitlist"},
                 {"is_on_sale", p.state == "on_sale"}});
     }

@@ -225,7 +225,7 @@ async::task<http::response> render_overview(const context& ctx, const visitor& w
         data["courses"].push_back({{"course_id", c.course_id}, {"course_title", c.title}});
     data["has_courses"] = !o.courses_left.empty();
     for (const auto* how : {"each", "daily", "none"})
-        data["hears_" + std::string(how)] = o.notification_frequency == how;
+        data["notifies_" + std::string(how)] = o.notification_frequency == how;
     data["period_start"] = site::format_iso_date(period.bounds.front(), presenter.seen_by);
     data["today"] = site::format_iso_date(base::now(), presenter.seen_by);
     co_return render_sales_page(ctx, who, "sales", data);

@@ -108,7 +108,7 @@ async::task<http::response> own_tickets_page(const context& ctx, http::request& 
             s.is_cancelled() && !s.is_over(tr.now()) &&
             std::ranges::any_of(tickets, [](const auto& t) { return t.status != "transferred"; });
         if (is_valid || is_news || watches)
-            data[is_valid ? "ahead" : watches ? "recorded" : "was_cancelled"].push_back(std::move(one));
+            data[is_valid ? "ahead" : watches ? "recorded" : "cancelled_tickets"].push_back(std::move(one));
         else
             data["earlier"].insert(data["earlier"].begin(), std::move(one));
     }

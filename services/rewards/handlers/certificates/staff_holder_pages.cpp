@@ -198,8 +198,8 @@ async::task<http::response> export_holders_csv(const context& ctx, http::request
     only->cursor.reset();
     // The export permission reveals no students whom the member may not view.
     auto rights = site::rights_of(who);
-    const auto total_students = site::rights_of(who, site::right::students);
-    std::erase_if(rights.own, [&](auto id) { return !total_students.can_view(id); });
+    const auto of_students = site::rights_of(who, site::right::students);
+    std::erase_if(rights.own, [&](auto id) { return !of_students.can_view(id); });
     const auto by = who.as_actor(request);
     auto note = [&](db::transaction& tx) {
         std::set<std::int64_t> courses;

@@ -125,10 +125,10 @@ template_preview build_template_preview(
     out.forecast = forecast_issuance(tx, out.proposed);
     out.default_title = default_certificate_title(tx, out.proposed);
     // A student's name is only for those who see the students.
-    const auto total_students = site::rights_of(who, site::right::students);
+    const auto of_students = site::rights_of(who, site::right::students);
     auto name = out.forecast.longest_name;
     if (name.empty() ||
-        !std::ranges::all_of(out.proposed.courses, [&](auto id) { return total_students.can_view(id); }))
+        !std::ranges::all_of(out.proposed.courses, [&](auto id) { return of_students.can_view(id); }))
         name = ctx.pages.text(out.proposed.language, texts::say("Alexandra Constantinescu"));
     out.sample = build_certificate_document(tx, out.proposed, name);
     out.sample.time_zone = who.time_zone;

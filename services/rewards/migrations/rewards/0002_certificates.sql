@@ -18,7 +18,7 @@ create table certificate_templates (
     signature text references signature_pictures,
     is_sold boolean not null default false,
     is_enabled boolean not null default false,
-    since timestamptz, -- when the design was last enabled
+    since timestamptz, -- when the template was last enabled
     notifies_past_graduates boolean not null default false, -- students who finished before `since` get a notification, too
     created_at timestamptz not null default now()
 );
@@ -33,7 +33,7 @@ create table certificates (
     courses bigint[] not null default '{}', -- that the person had finished at `earned_at`
     stepik_user_id bigint, -- whose passes earned it
     earned_at timestamptz not null, -- when the last lesson was passed
-    is_past_graduate boolean not null default false, -- finished before the design was enabled, or the course connected
+    is_past_graduate boolean not null default false, -- finished before the template was enabled, or the course connected
     issued_at timestamptz, -- of the first version
     version integer not null default 0, -- the newest row of `certificate_versions`; 0: none yet
     name text, -- as typed for this certificate; null: the account's

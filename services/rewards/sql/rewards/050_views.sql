@@ -1,7 +1,7 @@
 -- What other slices read. billing sells certificates and exam attempts as goods (libs/slices/README.md has the
 -- columns).
 
--- Attempts are sold for exams that a design requires. Titles are in the language of that design.
+-- Attempts are sold for exams that a template requires. Titles are in the language of that template.
 create or replace view v_goods as
     select template_id as item_id, courses[1] as course_id, '/certificates' as path,
         case language when 'ru' then 'Сертификат' when 'uk' then 'Сертифікат' else 'Certificate' end || ': ' || title as title

@@ -54,7 +54,7 @@ async::task<http::response> own_channels_page(
             }
         co_return http::response::text(204, "");
     }
-    data["is_singleton"] = data["channels"].size() == 1;
+    data["is_one"] = data["channels"].size() == 1;
     data["none"] = data["channels"].empty();
     co_return site::to_response(ctx.pages.render_content("own_channels", data, reader_of(who)));
 }

@@ -282,11 +282,11 @@ void parse_full_name(new_user& params, const std::string& cell, bool is_surname_
     const auto blank = is_surname_first ? name.find(' ') : name.rfind(' ');
     const auto before = name.substr(0, blank);
     const auto behind = blank == name.npos ? std::string() : name.substr(blank + 1);
-    const bool is_singleton = behind.empty();
+    const bool is_one = behind.empty();
     params.first_name =
-        validate_line(is_surname_first && !is_singleton ? behind : before, "first_name", max_name_length);
+        validate_line(is_surname_first && !is_one ? behind : before, "first_name", max_name_length);
     params.last_name =
-        validate_line(is_surname_first && !is_singleton ? before : behind, "last_name", max_name_length);
+        validate_line(is_surname_first && !is_one ? before : behind, "last_name", max_name_length);
 }
 
 void parse_cell(

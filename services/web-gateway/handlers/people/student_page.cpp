@@ -412,12 +412,12 @@ async::task<http::response> student_lessons_form(gateway& g, http::request& requ
             only = {params.course_id, *params.lessons.begin()};
         auto by = actor_with_reason(who, request, f);
         by.message_to_student = note_for_student(f);
-        const bool is_confirmed_loss = f.text_or("sure", "") == "on";
+        const bool is_sure = f.text_or("sure", "") == "on";
         f.reject_unread_fields();
         require_can_edit(who, params.course_id);
         if (params.lessons.empty() && !params.all)
             throw request_error(error_kind::invalid, slug::missing_field, "Select a lesson.", "lesson");
-        if (!is_confirmed_loss && (params.all || params.lessons.size() > 1)) {
+        if (!is_sure && (params.all || params.lessons.size() > 1)) {
             question = co_await confirm_lesson_access_page(g, who, id, params, by);
             co_return;
         }

@@ -77,15 +77,15 @@ std::vector<result_group> find_groups(db::transaction& tx, const visitor& who,
     std::vector<result_group> out{
         {"page", std::string(say("Pages")), right::member, find_pages(tx, pages, request)},
         {"contact", std::string(say("Contacts"))}};
-    const auto total_students = rights_of(who, right::students);
+    const auto of_students = rights_of(who, right::students);
     std::vector<found_contact> people;
-    if (total_students.is_staff())
-        people = search_contacts(tx, search_scope(who, total_students), request,
+    if (of_students.is_staff())
+        people = search_contacts(tx, search_scope(who, of_students), request,
             input::parse_stepik_id(request.query.words, input::stepik_entity::user).value);
     std::ranges::transform(people, std::back_inserter(out.back().rows), row_of_contact);
 
     // A member who sees orders but no students finds them by their buyers' names, too.
-    auto of_rows = total_students;
+    auto of_rows = of_students;
     std::map<std::string, staff_rights> kinds;
     for (const auto& kind : slices::row_kinds("accounts.v_search_results")) {
         const auto may = rights_of(who, kind.needs);
@@ -96,7 +96,7 @@ std::vector<result_group> find_groups(db::transaction& tx, const visitor& who,
         if (kind.needs != right::member)
             of_rows.own.insert(may.own.begin(), may.own.end());
     }
-    if (!total_students.sees_all && of_rows.own != total_students.own)
+    if (!of_students.sees_all && of_rows.own != of_students.own)
         std::ranges::copy(search_contacts(tx, search_scope(who, of_rows), request, std::nullopt),
             std::back_inserter(people));
     for (auto& row : search_rows(tx, kinds, request, people))
