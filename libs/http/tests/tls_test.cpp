@@ -228,7 +228,7 @@ void check_refused(const base::result<client_response>& a, const tls_server& ser
 
 } // namespace
 
-TEST_CASE_METHOD(fixture,
+TEST_CASE_METHOD(tls_fixture,
     "a server whose certificate is signed by the CA and for its name is trusted, and the connection kept")
 {
     tls_server server(loop, good);
@@ -244,7 +244,7 @@ TEST_CASE_METHOD(fixture,
     CHECK(get(server.url("127.0.0.1"), trusting).has_value());
 }
 
-TEST_CASE_METHOD(fixture, "a server signed by an unknown CA is rejected before anything is sent")
+TEST_CASE_METHOD(tls_fixture, "a server signed by an unknown CA is rejected before anything is sent")
 {
     tls_server server(loop, make_certificate("server", "DNS:localhost", &untrusted));
     check_refused(get(server.url("localhost"), trusting), server);
@@ -256,7 +256,7 @@ TEST_CASE_METHOD(fixture, "a server signed by an unknown CA is rejected before a
     CHECK(get(server.url("localhost"), unverified).has_value());
 }
 
-TEST_CASE_METHOD(fixture, "a certificate for another name, or one that has expired, is rejected")
+TEST_CASE_METHOD(tls_fixture, "a certificate for another name, or one that has expired, is rejected")
 {
     tls_server other(loop, make_certificate("localhost", "DNS:example.org", &authority));
     check_refused(get(other.url("localhost"), trusting), other);
@@ -268,13 +268,13 @@ TEST_CASE_METHOD(fixture, "a certificate for another name, or one that has expir
     CHECK(a.error().detail.find("expired") != std::string::npos);
 }
 
-TEST_CASE_METHOD(fixture, "TLS older than 1.2 is rejected")
+TEST_CASE_METHOD(tls_fixture, "TLS older than 1.2 is rejected")
 {
     tls_server server(loop, good, true);
     check_refused(get(server.url("localhost"), trusting), server);
 }
 
-TEST_CASE_METHOD(fixture, "what isn't TLS, and a CA file that isn't there, are not_sent")
+TEST_CASE_METHOD(tls_fixture, "what isn't TLS, and a CA file that isn't there, are not_sent")
 {
     wire::scripted_server plain(loop, [](wire::peer& p, int) -> async::task<void> {
         co_await p.send("HTTP/1.1 400 Bad Request\r\n\r\n");
@@ -292,7 +292,7 @@ TEST_CASE_METHOD(fixture, "what isn't TLS, and a CA file that isn't there, are n
     CHECK(b.error().detail.find("CA file") != std::string::npos);
 }
 
-TEST_CASE_METHOD(fixture, "a handshake that never ends is not_sent after connect_timeout")
+TEST_CASE_METHOD(tls_fixture, "a handshake that never ends is not_sent after connect_timeout")
 {
     wire::scripted_server silent(
         loop, [](wire::peer& p, int) -> async::task<void> { const auto rest = co_await p.read_all(); });
@@ -303,7 +303,7 @@ TEST_CASE_METHOD(fixture, "a handshake that never ends is not_sent after connect
     CHECK(a.error().code == errc::not_sent);
 }
 
-TEST_CASE_METHOD(fixture, "a body that ends with the connection is whole only if TLS says so")
+TEST_CASE_METHOD(tls_fixture, "a body that ends with the connection is whole only if TLS says so")
 {
     tls_server polite(loop, good);
     const auto a = get(polite.url("localhost", "/until-end"), trusting);

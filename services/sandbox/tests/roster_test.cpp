@@ -44,7 +44,8 @@ struct roster_fixture : sandbox_fixture
 
 } // namespace
 
-TEST_CASE_METHOD(school, "a student who leaves has no row until they return, and keeps their progress")
+TEST_CASE_METHOD(
+    roster_fixture, "a student who leaves has no row until they return, and keeps their progress")
 {
     const auto both = add_students(2, {{"passed_lessons", 3}});
     const auto joined = row_of(both[0])[0]["date_joined"];
@@ -66,7 +67,7 @@ TEST_CASE_METHOD(school, "a student who leaves has no row until they return, and
     CHECK(update_student(1, {{"enrolled", true}}).status == 404);
 }
 
-TEST_CASE_METHOD(school, "a student becomes staff, whom pages of students leave out")
+TEST_CASE_METHOD(roster_fixture, "a student becomes staff, whom pages of students leave out")
 {
     const auto user = add_students(1)[0];
     update_student(user, {{"is_teacher", true}});
@@ -74,7 +75,7 @@ TEST_CASE_METHOD(school, "a student becomes staff, whom pages of students leave 
     CHECK(row_of(user)[0]["is_teacher"] == true);
 }
 
-TEST_CASE_METHOD(school, "a row that no page shows is there when asked for alone")
+TEST_CASE_METHOD(roster_fixture, "a row that no page shows is there when asked for alone")
 {
     const auto all = add_students(3);
     update_student(all[1], {{"on_pages", false}});
@@ -83,7 +84,7 @@ TEST_CASE_METHOD(school, "a row that no page shows is there when asked for alone
     CHECK(learners_count() == 3);
 }
 
-TEST_CASE_METHOD(school, "pages from different orders show some rows twice and others never")
+TEST_CASE_METHOD(roster_fixture, "pages from different orders show some rows twice and others never")
 {
     add_students(60);
     call_control("PUT", "settings", {{"shuffle_pages", true}});
@@ -95,7 +96,7 @@ TEST_CASE_METHOD(school, "pages from different orders show some rows twice and o
     CHECK(learners_count() == 60);
 }
 
-TEST_CASE_METHOD(school, "rows go on listing a step that is gone, until it is taken out of them, too")
+TEST_CASE_METHOD(roster_fixture, "rows go on listing a step that is gone, until it is taken out of them, too")
 {
     const auto user = add_students(1)[0];
     const auto steps = get_from_stepik("/api/lessons/1855854").value["lessons"][0]["steps"];

@@ -18,7 +18,7 @@ using namespace coursegate::web_gateway::tests;
 
 namespace {
 
-struct probe
+struct enumeration_probe
 {
     std::string route; // as the route table has it
     std::string query{};
@@ -26,7 +26,7 @@ struct probe
 };
 
 // Person n has hn@example.org, the phone 7916000000n, the Stepik ID 91n and the Telegram ID 7n.
-const std::vector<probe> probes{
+const std::vector<enumeration_probe> probes{
     {"GET /v1/users", "?email=h1%40example.org"},
     {"GET /v1/users", "?stepik_user_id=911"},
     {"GET /v1/users", "?q=h1"},
@@ -111,7 +111,7 @@ struct enumeration_fixture : classroom
             (is_json ? mask_volatile_values(page.text) : std::to_string(std::ranges::count(page.text, '<'))));
     }
 
-    void run_probe(const probe& p)
+    void run_probe(const enumeration_probe& p)
     {
         const auto method = p.route.substr(0, p.route.find(' '));
         auto target = p.route.substr(method.size() + 1);
@@ -208,7 +208,7 @@ TEST_CASE("each route that names a person, and each unique field of an account, 
                 route, route.begin(), [](char c) { return static_cast<char>(std::toupper(c)); });
             route += " " + path.key();
             INFO(route);
-            CHECK((!names || std::ranges::find(probes, route, &probe::route) != probes.end()));
+            CHECK((!names || std::ranges::find(probes, route, &enumeration_probe::route) != probes.end()));
         }
     // Staff write neither Google's subject nor the HMAC of an older system's code.
     running_gateway g;

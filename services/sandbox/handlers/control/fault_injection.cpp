@@ -11,7 +11,7 @@ using json = nlohmann::ordered_json;
 
 namespace {
 
-json json_of(const fault_rule& f)
+json fault_json(const fault_rule& f)
 {
     json out{{"id", f.id}, {"target", to_string(f.target)}, {"kind", to_string(f.kind)}, {"share", f.share},
         {"left", f.count ? json(*f.count) : json(nullptr)}, {"path", f.path}, {"hits", f.hits}};
@@ -28,7 +28,7 @@ http::response list_faults(world& w, const http::request&)
 {
     auto out = json::array();
     for (const auto& f : w.faults.rules())
-        out.push_back(json_of(f));
+        out.push_back(fault_json(f));
     return control_response(json{{"faults", out}});
 }
 
@@ -76,7 +76,7 @@ http::response clear_faults(world& w, const http::request&)
 {
     auto removed = json::array();
     for (const auto& f : w.faults.clear())
-        removed.push_back(json_of(f));
+        removed.push_back(fault_json(f));
     return control_response(json{{"faults", json::array()}, {"removed", removed}});
 }
 

@@ -15,7 +15,7 @@ namespace coursegate::sandbox {
 
 namespace {
 
-using fields = std::map<std::string, std::string>;
+using signed_fields = std::map<std::string, std::string>;
 using key = std::unique_ptr<EVP_PKEY, decltype(&EVP_PKEY_free)>;
 
 // The same at every start, and not secret: programs that verify the sandbox's signatures store its public
@@ -43,7 +43,7 @@ std::string sign_ed25519(std::string_view text)
     return out;
 }
 
-std::string data_check_string(const fields& f)
+std::string data_check_string(const signed_fields& f)
 {
     std::string out;
     for (const auto& [name, value] : f)
@@ -51,7 +51,7 @@ std::string data_check_string(const fields& f)
     return out;
 }
 
-std::string as_query(const fields& f)
+std::string as_query(const signed_fields& f)
 {
     std::string out;
     for (const auto& [name, value] : f)
@@ -64,9 +64,9 @@ std::string unix_time_text(base::time_point t)
     return std::to_string(std::chrono::duration_cast<std::chrono::seconds>(t.time_since_epoch()).count());
 }
 
-fields signed_login(const telegram::account& person, const telegram::bot& b, base::time_point now)
+signed_fields signed_login(const telegram::account& person, const telegram::bot& b, base::time_point now)
 {
-    fields f{{"auth_date", unix_time_text(now)}, {"id", std::to_string(person.id)},
+    signed_fields f{{"auth_date", unix_time_text(now)}, {"id", std::to_string(person.id)},
         {"first_name", person.first_name}};
     if (!person.last_name.empty())
         f["last_name"] = person.last_name;
@@ -84,7 +84,7 @@ std::string signed_init_data(const telegram::account& person, const telegram::bo
     nlohmann::ordered_json user{{"id", person.id}, {"first_name", person.first_name},
         {"last_name", person.last_name}, {"username", person.username}, {"language_code", person.language},
         {"allows_write_to_pm", true}};
-    fields f{{"auth_date", unix_time_text(now)},
+    signed_fields f{{"auth_date", unix_time_text(now)},
         {"query_id", "AAH" + base::to_base64url(base::random_bytes(15))}, {"user", user.dump()}};
     if (!start_param.empty())
         f["start_param"] = start_param;

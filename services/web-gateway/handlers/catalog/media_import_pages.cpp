@@ -5,6 +5,7 @@
 #include "handlers/catalog/course_pages.hpp"
 #include "handlers/catalog/media_list.hpp"
 #include "handlers/catalog/media_view.hpp"
+#include "handlers/middleware/admin_menu.hpp"
 #include "handlers/middleware/staff_auth.hpp"
 #include "handlers/middleware/user_concurrency_limits.hpp"
 #include "storage/audit_log.hpp"

@@ -2,6 +2,7 @@
 
 #include "domain/catalog/media_table.hpp"
 #include "handlers/catalog/course_pages.hpp"
+#include "handlers/middleware/admin_menu.hpp"
 #include "handlers/middleware/staff_auth.hpp"
 #include "storage/catalog/media.hpp"
 

@@ -4,6 +4,7 @@
 #include "domain/catalog/rule_validation.hpp"
 #include "domain/user.hpp"
 #include "handlers/catalog/course_pages.hpp"
+#include "handlers/middleware/admin_menu.hpp"
 #include "handlers/middleware/staff_auth.hpp"
 #include "storage/catalog/access_rules.hpp"
 #include "storage/catalog/courses.hpp"

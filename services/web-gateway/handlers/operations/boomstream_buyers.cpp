@@ -1,5 +1,6 @@
 #include "handlers/operations/boomstream_buyers.hpp"
 
+#include "handlers/middleware/admin_menu.hpp"
 #include "handlers/middleware/json_serializers.hpp"
 #include "handlers/middleware/staff_auth.hpp"
 #include "storage/catalog/courses.hpp"

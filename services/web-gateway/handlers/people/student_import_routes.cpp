@@ -1,5 +1,6 @@
 #include "handlers/people/student_import_routes.hpp"
 
+#include "handlers/middleware/admin_menu.hpp"
 #include "handlers/middleware/staff_auth.hpp"
 #include "handlers/middleware/user_concurrency_limits.hpp"
 #include "handlers/people/import_formatter.hpp"

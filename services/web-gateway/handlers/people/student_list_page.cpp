@@ -1,6 +1,7 @@
 #include "handlers/people/student_list_page.hpp"
 
 #include "handlers/catalog/course_pages.hpp"
+#include "handlers/middleware/admin_menu.hpp"
 #include "handlers/middleware/last_seen_format.hpp"
 #include "handlers/middleware/staff_auth.hpp"
 #include "handlers/middleware/user_concurrency_limits.hpp"
