@@ -109,7 +109,7 @@ def fill_product_page(author, product):
         cover=_png(800, 450, _code_editor_pixel),
         face=_png(176, 176, _portrait_pixel),
         teacher="Вера Иванова",
-        teacher_about="Десять лет пишет на Python и шесть лет учит тех, кто начинает с нуля.",
+        teacher_bio="Десять лет пишет на Python и шесть лет учит тех, кто начинает с нуля.",
     )
     for question, answer in (
         ("Я никогда не программировал. Получится?", "Да: курс начинается с первой строки кода."),

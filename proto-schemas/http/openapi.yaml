@@ -1611,29 +1611,29 @@ paths:
               schema:
                 type: object
                 additionalProperties: false
-                required: [user_id, from, dry_run, moved_fields, ends, lessons_opened, lessons_closed, sessions_ended]
+                required: [user_id, from, dry_run, merged_fields, ends, lessons_unlocked, lessons_locked, sessions_ended]
                 properties:
                   user_id: {type: string, format: uuid}
                   from: {type: string, format: uuid}
                   dry_run: {type: boolean}
-                  moved_fields:
+                  merged_fields:
                     type: array
                     items: {type: string, enum: [email, stepik, telegram, google, phone, password]}
                   ends:
                     type: array
                     description: Data of the other account that is discarded as duplicate or unneeded.
                     items: {type: string, enum: [email, stepik, telegram, google, phone, password]}
-                  lessons_opened: {type: integer, minimum: 0}
-                  lessons_closed: {type: integer, minimum: 0}
+                  lessons_unlocked: {type: integer, minimum: 0}
+                  lessons_locked: {type: integer, minimum: 0}
                   sessions_ended: {type: integer, minimum: 0}
               example:
                 user_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e8f
                 from: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e90
                 dry_run: true
-                moved_fields: [email, telegram]
+                merged_fields: [email, telegram]
                 ends: [google]
-                lessons_opened: 3
-                lessons_closed: 0
+                lessons_unlocked: 3
+                lessons_locked: 0
                 sessions_ended: 1
         '400': {$ref: '#/components/responses/BadInput'}
         '401': {$ref: '#/components/responses/Unauthorized'}
@@ -2158,8 +2158,8 @@ paths:
                       last_ok_at: '2026-01-02T03:09:07.000000Z'
                       circuit: closed
                       rate_per_second: 5.0
-                      waiting_fresh: 0
-                      waiting_backfill: 0
+                      pending_new_grants: 0
+                      pending_backfill_grants: 0
         '400': {$ref: '#/components/responses/BadInput'}
         '304': {$ref: '#/components/responses/NotModified'}
         '401': {$ref: '#/components/responses/Unauthorized'}
@@ -3401,7 +3401,7 @@ paths:
                 asker: Ann Lee
                 course_id: 247644
                 course: Python from the start
-                in_bot: false
+                replies_in_bot: false
                 waiting_since: '2026-01-02T03:04:05.678901Z'
                 is_student: true
                 passed: 3
@@ -4141,7 +4141,7 @@ paths:
                   - dry_run: true
                     missing: 3
                     extra: 0
-                    wrong_expiry: 0
+                    wrong_expiry_count: 0
                     repaired: 0
                     started_at: '2026-01-02T03:04:05.678901Z'
                     state: done
@@ -4163,7 +4163,7 @@ paths:
       summary: Reconcile grants with Boomstream buyers
       description: >-
         Finds missing buyers, extra buyers and wrong expiry dates. With `dry_run: false`, fixes them using at most
-        `budget` write calls. Emits `audit_requested`.
+        `max_repairs` write calls. Emits `audit_requested`.
       parameters:
         - $ref: '#/components/parameters/Actor'
         - $ref: '#/components/parameters/IdempotencyKey'
@@ -4176,9 +4176,9 @@ paths:
               additionalProperties: false
               properties:
                 dry_run: {type: boolean, default: true}
-                budget: {type: integer, minimum: 0, maximum: 100000, default: 100}
+                max_repairs: {type: integer, minimum: 0, maximum: 100000, default: 100}
                 reason: {$ref: '#/components/schemas/Reason'}
-            example: {dry_run: false, budget: 50}
+            example: {dry_run: false, max_repairs: 50}
       responses:
         '202':
           description: Accepted. Poll for the result.
@@ -5755,7 +5755,7 @@ components:
               entries: {type: array, items: {$ref: '#/components/schemas/FaqEntry'}}
     Question:
       type: object
-      required: [question_id, user_id, asker, course_id, course, in_bot, waiting_since, is_student, passed, lessons, messages]
+      required: [question_id, user_id, asker, course_id, course, replies_in_bot, waiting_since, is_student, passed, lessons, messages]
       properties:
         question_id: {type: string, format: uuid}
         user_id: {type: string, format: uuid}
@@ -5765,7 +5765,7 @@ components:
         lesson_id: {type: integer, format: int64, nullable: true, description: The lesson at which the question was asked.}
         lesson: {type: string, description: Its title.}
         homework_number: {type: integer, format: int64, nullable: true, description: The submission that the requester names.}
-        in_bot: {type: boolean, description: The answer goes to the bot's chat.}
+        replies_in_bot: {type: boolean, description: The answer goes to the bot's chat.}
         waiting_since: {$ref: '#/components/schemas/NullableTime'}
         is_student: {type: boolean, description: The requester is enrolled in the course or has an unlocked video in it.}
         passed: {type: integer, description: The lessons of the course that the requester has passed.}
@@ -5944,8 +5944,8 @@ components:
         last_ok_at: {$ref: '#/components/schemas/NullableTime'}
         circuit: {type: string}
         rate_per_second: {type: number}
-        waiting_fresh: {type: integer}
-        waiting_backfill: {type: integer}
+        pending_new_grants: {type: integer}
+        pending_backfill_grants: {type: integer}
         pending_expiry_updates: {type: integer, minimum: 0, description: Buyers whose new access expiry has not been sent to Boomstream yet.}
     CourseDetails:
       allOf:
@@ -6139,12 +6139,12 @@ components:
                 findings: {description: What was found. An object or a list., nullable: true}
     Audit:
       type: object
-      required: [dry_run, missing, extra, wrong_expiry, repaired, started_at]
+      required: [dry_run, missing, extra, wrong_expiry_count, repaired, started_at]
       properties:
         dry_run: {type: boolean}
         missing: {type: integer, description: At Boomstream.}
         extra: {type: integer, description: Boomstream buyers without a grant.}
-        wrong_expiry: {type: integer}
+        wrong_expiry_count: {type: integer}
         repaired: {type: integer}
         started_at: {$ref: '#/components/schemas/NullableTime'}
 

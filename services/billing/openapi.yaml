@@ -292,7 +292,7 @@ paths:
                 title: 'Premiere: Stalls'
                 quantity: 2
                 joined_at: '2027-01-05T10:00:00Z'
-                expired_offers: 0
+                expired_offer_count: 0
                 waitlist_position: 3
                 seats_left: 1
                 order_id: null
@@ -351,12 +351,12 @@ paths:
                     type: array
                     items:
                       type: object
-                      required: [email, quantity, joined_at, expired_offers, waitlist_position, order_id, offered_until, reason]
+                      required: [email, quantity, joined_at, expired_offer_count, waitlist_position, order_id, offered_until, reason]
                       properties:
                         email: {type: string}
                         quantity: {type: integer}
                         joined_at: {type: string, format: date-time}
-                        expired_offers: {type: integer}
+                        expired_offer_count: {type: integer}
                         waitlist_position: {type: integer, nullable: true}
                         order_id: {type: string, format: uuid, nullable: true}
                         offered_until: {type: string, format: date-time, nullable: true}
@@ -702,13 +702,13 @@ components:
     WaitlistEntry:
       type: object
       description: A waitlist entry has either a position or an offer.
-      required: [product_id, title, quantity, joined_at, expired_offers, waitlist_position, seats_left, order_id, offered_until]
+      required: [product_id, title, quantity, joined_at, expired_offer_count, waitlist_position, seats_left, order_id, offered_until]
       properties:
         product_id: {type: string, format: uuid}
         title: {type: string}
         quantity: {type: integer}
         joined_at: {type: string, format: date-time}
-        expired_offers: {type: integer, description: The number of expired offers. The entry is removed after the second.}
+        expired_offer_count: {type: integer, description: The number of expired offers. The entry is removed after the second.}
         waitlist_position: {type: integer, nullable: true}
         seats_left: {type: integer, nullable: true}
         order_id: {type: string, format: uuid, nullable: true}

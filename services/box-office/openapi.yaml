@@ -410,7 +410,7 @@ paths:
                 entrance_id: 01900000-0000-7000-8000-000000000036
                 show_id: 01900000-0000-7000-8000-000000000035
                 title: Main entrance
-                shows_names: true
+                shows_attendee_names: true
                 opens_at: '2027-01-14T16:00:00Z'
                 closes_at: '2027-01-16T00:00:00Z'
                 state: early
@@ -443,15 +443,15 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [sold, held, free, waiting, by_season, checked_in, without_ticket, ticket_types, totals, days, sources, funnel]
+                required: [sold, held, free, waiting, season_pass_tickets, checked_in, orders_without_ticket, ticket_types, totals, days, sources, funnel]
                 properties:
                   sold: {type: integer, description: 'Seats that are paid for or given, less those that were returned.'}
                   held: {type: integer, description: Seats reserved by unpaid orders and waitlist offers.}
                   free: {type: integer, nullable: true, description: 'Null: no limit.'}
                   waiting: {type: integer, description: People on the waitlist.}
-                  by_season: {type: integer, description: Tickets that came with a season pass.}
+                  season_pass_tickets: {type: integer, description: Tickets that came with a season pass.}
                   checked_in: {type: integer, description: Tickets checked in.}
-                  without_ticket: {type: integer, description: Paid orders that lack a ticket.}
+                  orders_without_ticket: {type: integer, description: Paid orders that lack a ticket.}
                   ticket_types:
                     type: array
                     items:
@@ -482,7 +482,7 @@ paths:
                       tickets: {$ref: '#/components/schemas/ShowRevenue'}
                       tips: {$ref: '#/components/schemas/ShowRevenue'}
                       products: {$ref: '#/components/schemas/ShowRevenue'}
-              example: {sold: 0, held: 2, free: 98, waiting: 0, by_season: 0, checked_in: 0, without_ticket: 0, ticket_types: [], totals: [], days: [], sources: [], funnel: {clicked: 9, registered: 0, attended: 0, bought: 0, bought_without_attending: 0, tickets: {orders: 0, revenue: []}, tips: {orders: 0, revenue: []}, products: {orders: 0, revenue: []}}}
+              example: {sold: 0, held: 2, free: 98, waiting: 0, season_pass_tickets: 0, checked_in: 0, orders_without_ticket: 0, ticket_types: [], totals: [], days: [], sources: [], funnel: {clicked: 9, registered: 0, attended: 0, bought: 0, bought_without_attending: 0, tickets: {orders: 0, revenue: []}, tips: {orders: 0, revenue: []}, products: {orders: 0, revenue: []}}}
         '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
@@ -510,13 +510,13 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [attendees, next_cursor, tickets, absent, absent_free, without_ticket]
+                required: [attendees, next_cursor, tickets, absent, free_no_show_count, orders_without_ticket]
                 properties:
                   attendees:
                     type: array
                     items:
                       type: object
-                      required: [ticket_id, number, name, email, kind, is_free, arrived_at, free_seats_missed]
+                      required: [ticket_id, number, name, email, kind, is_free, arrived_at, missed_free_event_count]
                       properties:
                         ticket_id: {type: string, format: uuid}
                         number: {type: integer}
@@ -525,14 +525,14 @@ paths:
                         kind: {type: string}
                         is_free: {type: boolean}
                         arrived_at: {type: string, format: date-time, nullable: true}
-                        free_seats_missed:
+                        missed_free_event_count:
                           type: integer
                           description: Other past events of the course with check-in for which the attendee had a free ticket. 0 if they ever attended.
                   next_cursor: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/NextCursor'}
                   tickets: {type: integer}
                   absent: {type: integer}
-                  absent_free: {type: integer}
-                  without_ticket:
+                  free_no_show_count: {type: integer}
+                  orders_without_ticket:
                     type: array
                     description: Paid orders that lack a ticket.
                     items:
@@ -542,7 +542,7 @@ paths:
                         order_id: {type: string, format: uuid}
                         email: {type: string}
                         paid_at: {type: string, format: date-time}
-              example: {attendees: [], next_cursor: null, tickets: 0, absent: 0, absent_free: 0, without_ticket: []}
+              example: {attendees: [], next_cursor: null, tickets: 0, absent: 0, free_no_show_count: 0, orders_without_ticket: []}
         '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
@@ -1144,12 +1144,12 @@ components:
         refunded: {type: string}
     Entrance:
       type: object
-      required: [entrance_id, show_id, title, shows_names, opens_at, closes_at, state, url]
+      required: [entrance_id, show_id, title, shows_attendee_names, opens_at, closes_at, state, url]
       properties:
         entrance_id: {type: string, format: uuid}
         show_id: {type: string, format: uuid}
         title: {type: string}
-        shows_names: {type: boolean, description: False if the link was shown to someone who lacks the `students` permission now.}
+        shows_attendee_names: {type: boolean, description: False if the link was shown to someone who lacks the `students` permission now.}
         opens_at: {type: string, format: date-time, description: 24 hours before the event.}
         closes_at: {type: string, format: date-time, description: 6 hours after its end.}
         state: {type: string, enum: [early, open, over, ended], description: A closed entrance accepts late scans for a week.}

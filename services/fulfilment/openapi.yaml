@@ -688,7 +688,7 @@ components:
         p95_ms: {type: integer, format: int64, nullable: true, description: From the order to the result.}
     WorkerStatistics:
       type: object
-      required: [worker_id, name, active_leases, leased, done, failed, p95_ms, last_seen_at, silent_since]
+      required: [worker_id, name, active_leases, leased, done, failed, p95_ms, last_seen_at, unresponsive_since]
       properties:
         worker_id: {type: string, format: uuid}
         name: {type: string}
@@ -698,7 +698,7 @@ components:
         failed: {type: integer, description: Includes expired leases.}
         p95_ms: {type: integer, format: int64, nullable: true, description: From lease to result.}
         last_seen_at: {type: string, format: date-time}
-        silent_since: {type: string, format: date-time, nullable: true, description: Set when the worker let a lease expire and has been inactive for two lease periods.}
+        unresponsive_since: {type: string, format: date-time, nullable: true, description: Set when the worker let a lease expire and has been inactive for two lease periods.}
     PackageInput:
       type: object
       required: [course_id, title]

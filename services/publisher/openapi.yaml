@@ -61,7 +61,7 @@ paths:
                 channel_ids: {type: array, maxItems: 20, items: {type: string, format: uuid}}
                 send_at: {type: [string, 'null'], format: date-time, description: 'If null or in the past, the post is published on approval.'}
                 time_zone: {type: string, description: The time zone shown in the editor.}
-                if_late: {type: string, enum: [send, skip, ask]}
+                late_policy: {type: string, enum: [send, skip, ask]}
                 ad_label: {type: string, maxLength: 200, description: 'Ad disclosure, added as the last line.'}
                 has_poster: {type: boolean}
                 is_trusted: {type: boolean, description: Publish an unedited template without reapproval if its facts change.}
@@ -123,7 +123,7 @@ paths:
                 channel_ids: {type: array, maxItems: 20, items: {type: string, format: uuid}}
                 send_at: {type: [string, 'null'], format: date-time, description: 'If null or in the past, the post is published on approval.'}
                 time_zone: {type: string, description: The time zone shown in the editor.}
-                if_late: {type: string, enum: [send, skip, ask]}
+                late_policy: {type: string, enum: [send, skip, ask]}
                 ad_label: {type: string, maxLength: 200, description: 'Ad disclosure, added as the last line.'}
                 has_poster: {type: boolean}
                 is_trusted: {type: boolean, description: Publish an unedited template without reapproval if its facts change.}
@@ -287,7 +287,7 @@ paths:
           content:
             application/json:
               schema: {type: object, required: [placements], properties: {placements: {type: array, items: {$ref: '#/components/schemas/PostOutcome'}}}}
-              example: {placements: [{placement_id: 01900000-0000-7000-8000-000000000020, channel_id: 01900000-0000-7000-8000-000000000021, channel: Algebra, state: sent, reason: '', sent_at: '2030-01-10T10:00:00.000000Z', url: 'https://t.me/algebra/17', is_changing: false, decisions: []}]}
+              example: {placements: [{placement_id: 01900000-0000-7000-8000-000000000020, channel_id: 01900000-0000-7000-8000-000000000021, channel: Algebra, state: sent, reason: '', sent_at: '2030-01-10T10:00:00.000000Z', url: 'https://t.me/algebra/17', has_pending_edit: false, decisions: []}]}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
@@ -323,7 +323,7 @@ paths:
           content:
             application/json:
               schema: {type: object, required: [placements], properties: {placements: {type: array, items: {$ref: '#/components/schemas/PostOutcome'}}}}
-              example: {placements: [{placement_id: 01900000-0000-7000-8000-000000000020, channel_id: 01900000-0000-7000-8000-000000000021, channel: Algebra, state: sent, reason: '', sent_at: '2030-01-10T10:00:00.000000Z', url: 'https://t.me/algebra/17', is_changing: false, decisions: []}]}
+              example: {placements: [{placement_id: 01900000-0000-7000-8000-000000000020, channel_id: 01900000-0000-7000-8000-000000000021, channel: Algebra, state: sent, reason: '', sent_at: '2030-01-10T10:00:00.000000Z', url: 'https://t.me/algebra/17', has_pending_edit: false, decisions: []}]}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
@@ -660,7 +660,7 @@ components:
       content:
         application/json:
           schema: {$ref: '#/components/schemas/Post'}
-          example: {post_id: 01900000-0000-7000-8000-000000000037, course_id: 67, subject_kind: course, subject_id: '67', subject_title: Algebra, locale: en, time_zone: UTC, texts: ['{{title}}: {{link}}'], ad_label: '', has_poster: true, is_trusted: false, send_at: '2030-01-10T10:00:00.000000Z', if_late: send, state: draft, status: draft, hold_reason: null, revision: 1, approved_at: null, path: /admin/posts/01900000-0000-7000-8000-000000000037, placements: [], similar_posts: [], facts_digest: 0123456789ab, previews: [{html: 'Algebra: https://school.example/p/xxxxxxxxxxxx', length: 46, errors: [], warnings: []}]}
+          example: {post_id: 01900000-0000-7000-8000-000000000037, course_id: 67, subject_kind: course, subject_id: '67', subject_title: Algebra, locale: en, time_zone: UTC, texts: ['{{title}}: {{link}}'], ad_label: '', has_poster: true, is_trusted: false, send_at: '2030-01-10T10:00:00.000000Z', late_policy: send, state: draft, status: draft, hold_reason: null, revision: 1, approved_at: null, path: /admin/posts/01900000-0000-7000-8000-000000000037, placements: [], similar_posts: [], facts_digest: 0123456789ab, previews: [{html: 'Algebra: https://school.example/p/xxxxxxxxxxxx', length: 46, errors: [], warnings: []}]}
     DraftConflict:
       description: A limit is reached, or the post is published or cancelled.
       content:
@@ -692,7 +692,7 @@ components:
       items: {type: object, required: [rule, found, message], properties: {rule: {type: string}, found: {type: string}, message: {type: string}}}
     Post:
       type: object
-      required: [post_id, course_id, subject_kind, subject_id, subject_title, locale, time_zone, texts, ad_label, has_poster, is_trusted, send_at, if_late, state, status, hold_reason, revision, approved_at, path, placements, similar_posts, facts_digest, previews]
+      required: [post_id, course_id, subject_kind, subject_id, subject_title, locale, time_zone, texts, ad_label, has_poster, is_trusted, send_at, late_policy, state, status, hold_reason, revision, approved_at, path, placements, similar_posts, facts_digest, previews]
       properties:
         post_id: {type: string, format: uuid}
         course_id: {type: integer}
@@ -706,7 +706,7 @@ components:
         has_poster: {type: boolean}
         is_trusted: {type: boolean}
         send_at: {type: string, format: date-time}
-        if_late: {type: string, enum: [send, skip, ask]}
+        late_policy: {type: string, enum: [send, skip, ask]}
         state: {type: string, enum: [draft, approved, held, done, cancelled]}
         status: {$ref: '#/components/schemas/PostStatus'}
         hold_reason: {type: [string, 'null'], description: '`facts_changed`, `subject_gone` or `late`.'}
@@ -742,7 +742,7 @@ components:
               warnings: {$ref: '#/components/schemas/PostFindings'}
     PostOutcome:
       type: object
-      required: [placement_id, channel_id, channel, state, reason, sent_at, url, is_changing, decisions]
+      required: [placement_id, channel_id, channel, state, reason, sent_at, url, has_pending_edit, decisions]
       properties:
         placement_id: {type: string, format: uuid}
         channel_id: {type: string, format: uuid}
@@ -758,7 +758,7 @@ components:
             `skipped`, `deleted_manually` and `unknown_message`. With `sent` it says why the post can't be changed.
         sent_at: {type: string, format: date-time, nullable: true}
         url: {type: string, nullable: true, description: The message in Telegram.}
-        is_changing: {type: boolean, description: An edit or removal is in progress.}
+        has_pending_edit: {type: boolean, description: An edit or removal is in progress.}
         decisions:
           type: array
           items: {type: string, enum: [retry, mark_published, dismiss]}

@@ -258,7 +258,7 @@ paths:
         content:
           application/json:
             schema: {$ref: '#/components/schemas/GiftRuleInput'}
-            example: {occasion: certificate, stars_to: 25, text: 'Well done!', max_stars_per_day: 150, max_gifts_per_person: 1}
+            example: {occasion: certificate, max_price_stars: 25, text: 'Well done!', max_stars_per_day: 150, max_gifts_per_person: 1}
       responses:
         '200':
           description: The rule.
@@ -269,7 +269,7 @@ paths:
                 rule_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e96
                 bot: dev
                 occasion: certificate
-                stars_to: 25
+                max_price_stars: 25
                 text: Well done!
                 max_stars_per_day: 150
                 max_gifts_per_person: 1
@@ -322,7 +322,7 @@ paths:
         content:
           application/json:
             schema: {$ref: '#/components/schemas/GiftRuleInput'}
-            example: {occasion: certificate, stars_to: 25, text: 'Well done!', max_stars_per_day: 150, max_gifts_per_person: 1}
+            example: {occasion: certificate, max_price_stars: 25, text: 'Well done!', max_stars_per_day: 150, max_gifts_per_person: 1}
       responses:
         '200':
           description: The sums.
@@ -1669,11 +1669,11 @@ components:
         bot: {type: string, description: 'Default: the first of `GET /v1/gifts`.'}
         occasion: {type: string, enum: [certificate, new_gift]}
         course_id: {type: integer, format: int64, nullable: true}
-        gift_id: {type: string, nullable: true, description: 'One gift: `stars_from` and `stars_to` are then both its price. Null: the rarest, then the most expensive within the ranges.'}
-        stars_from: {type: integer, minimum: 1, nullable: true}
-        stars_to: {type: integer, minimum: 1, nullable: true}
-        total_from: {type: integer, minimum: 1, nullable: true, description: Total supply of a limited-edition gift.}
-        total_to: {type: integer, minimum: 1, nullable: true}
+        gift_id: {type: string, nullable: true, description: 'One gift: `min_price_stars` and `max_price_stars` are then both its price. Null: the rarest, then the most expensive within the ranges.'}
+        min_price_stars: {type: integer, minimum: 1, nullable: true}
+        max_price_stars: {type: integer, minimum: 1, nullable: true}
+        min_supply: {type: integer, minimum: 1, nullable: true, description: Total supply of a limited-edition gift.}
+        max_supply: {type: integer, minimum: 1, nullable: true}
         max_stars_per_day: {type: integer, minimum: 1, nullable: true, description: Within any 24 hours.}
         max_gifts_per_person: {type: integer, minimum: 1, nullable: true}
         max_total_stars: {type: integer, minimum: 1, nullable: true}
@@ -1687,11 +1687,11 @@ components:
         bot: {type: string}
         occasion: {type: string, enum: [certificate, new_gift]}
         course_id: {type: integer, format: int64, nullable: true}
-        gift_id: {type: string, nullable: true, description: 'One gift: `stars_from` and `stars_to` are then both its price. Null: the rarest, then the most expensive within the ranges.'}
-        stars_from: {type: integer, minimum: 1, nullable: true}
-        stars_to: {type: integer, minimum: 1, nullable: true}
-        total_from: {type: integer, minimum: 1, nullable: true, description: Total supply of a limited-edition gift.}
-        total_to: {type: integer, minimum: 1, nullable: true}
+        gift_id: {type: string, nullable: true, description: 'One gift: `min_price_stars` and `max_price_stars` are then both its price. Null: the rarest, then the most expensive within the ranges.'}
+        min_price_stars: {type: integer, minimum: 1, nullable: true}
+        max_price_stars: {type: integer, minimum: 1, nullable: true}
+        min_supply: {type: integer, minimum: 1, nullable: true, description: Total supply of a limited-edition gift.}
+        max_supply: {type: integer, minimum: 1, nullable: true}
         max_stars_per_day: {type: integer, minimum: 1, nullable: true, description: Within any 24 hours.}
         max_gifts_per_person: {type: integer, minimum: 1, nullable: true}
         max_total_stars: {type: integer, minimum: 1, nullable: true}
@@ -1772,7 +1772,7 @@ components:
               title: {type: string}
     OwnAttempt:
       type: object
-      required: [attempt_id, exam_id, is_trial, started_at, ends_at, submitted_at, is_open, ms_left, extra_time_seconds,
+      required: [attempt_id, exam_id, is_trial, started_at, ends_at, submitted_at, is_open, remaining_ms, extra_time_seconds,
         question_count, pass_percent, correct_count, is_passed]
       properties:
         attempt_id: {type: string, format: uuid}
@@ -1782,7 +1782,7 @@ components:
         ends_at: {type: string, format: date-time, description: Extended after an outage.}
         submitted_at: {type: string, format: date-time, nullable: true}
         is_open: {type: boolean, description: Answers are accepted.}
-        ms_left: {type: integer, format: int64, description: "Until `ends_at`, by the server's clock."}
+        remaining_ms: {type: integer, format: int64, description: "Until `ends_at`, by the server's clock."}
         extra_time_seconds: {type: integer, description: For outages. `ends_at` includes them.}
         question_count: {type: integer}
         pass_percent: {type: integer}

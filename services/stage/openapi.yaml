@@ -755,7 +755,7 @@ paths:
                 properties:
                   audience:
                     type: object
-                    required: [admitted, watched, watched_live, watched_recording, live_seconds, recording_seconds, saw_offer, bought, viewers_now]
+                    required: [admitted, watched, watched_live, watched_recording, live_seconds, recording_seconds, offer_viewer_count, bought, viewers_now]
                     properties:
                       admitted: {type: integer, description: 'People who may watch, or have watched.'}
                       watched: {type: integer}
@@ -763,7 +763,7 @@ paths:
                       watched_recording: {type: integer}
                       live_seconds: {type: integer}
                       recording_seconds: {type: integer}
-                      saw_offer: {type: integer}
+                      offer_viewer_count: {type: integer}
                       bought: {type: integer, description: Viewers who have bought an offered product through its card.}
                       viewers_now: {type: integer}
                   peak: {type: integer, description: Peak viewers per minute.}
@@ -930,8 +930,8 @@ components:
               version: {type: string, format: uuid, nullable: true, description: Changes when the recording is reprocessed.}
               seconds: {type: integer}
               bytes: {type: integer, format: int64}
-              skipped: {type: integer, description: Segments that were empty or damaged.}
-              encoded: {type: integer, description: Segments with a different resolution or codec.}
+              skipped_segments: {type: integer, description: Segments that were empty or damaged.}
+              reencoded_segments: {type: integer, description: Segments with a different resolution or codec.}
               paused_seconds: {type: integer, description: How long the stream ran while the disk was full.}
               watched_until: {type: string, format: date-time, nullable: true, description: When the last viewer's access expires.}
               delete_at: {type: string, format: date-time, nullable: true}

@@ -118,7 +118,7 @@ paths:
               additionalProperties: false
               properties:
                 telegram_id: {type: integer, format: int64, description: One member.}
-                all_held: {type: boolean, description: All members whose removal awaits approval. Use instead of `telegram_id`.}
+                all_pending_removals: {type: boolean, description: All members whose removal awaits approval. Use instead of `telegram_id`.}
                 is_managed: {type: boolean, description: 'True: remove when access ends. False: never remove.'}
             example: {telegram_id: 7000000001, is_managed: true}
       responses:

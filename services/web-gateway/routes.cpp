@@ -432,7 +432,7 @@ std::vector<http::route> routes(gateway& g)
         {"GET", "/profile/api-keys", with_session_auth(g, api_keys_page)},
         {"POST", "/profile/api-keys", with_session_auth(g, create_api_key_form)},
         {"POST", "/profile/api-keys/revoke", with_session_auth(g, revoke_api_key_form)},
-        {"GET", "/profile/data", with_session_auth(g, export_my_data_route)},
+        {"GET", "/profile/export", with_session_auth(g, export_my_data_route)},
         {"POST", "/profile/delete", with_session_auth(g, delete_account_form)},
 
         // The admin area: authors and staff
@@ -549,9 +549,9 @@ std::vector<http::route> routes(gateway& g)
         {"POST", "/admin/courses/{course_id}/media/codes",
             with_staff_auth(g, right::course, verify_media_codes_form)},
         {"GET", "/admin/courses/{course_id}/media/csv", with_staff_auth(g, right::course, media_csv)},
-        {"GET", "/admin/courses/{course_id}/media/choice",
+        {"GET", "/admin/courses/{course_id}/media/select",
             with_staff_auth(g, right::course, media_choice_page)},
-        {"POST", "/admin/courses/{course_id}/media/choice",
+        {"POST", "/admin/courses/{course_id}/media/select",
             with_staff_auth(g, right::course, media_choice_form), list_limit},
         {"GET", "/admin/courses/{course_id}/subscription",
             with_staff_auth(g, right::course, subscription_page)},

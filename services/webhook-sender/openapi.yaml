@@ -57,7 +57,7 @@ paths:
                 url: {$ref: '#/components/schemas/WebhookUrl'}
                 types: {$ref: '#/components/schemas/WebhookTypes'}
                 course_id: {type: integer, format: int64, minimum: 1, nullable: true, description: 'If omitted: all current and future courses that the owner can edit.'}
-                with_contacts: {type: boolean, default: false, description: 'Events about a student or a buyer carry `email`, `first_name` and `last_name`.'}
+                includes_contact_details: {type: boolean, default: false, description: 'Events about a student or a buyer carry `email`, `first_name` and `last_name`.'}
                 state: {type: string, enum: [active, paused], default: active}
             example: {url: 'https://example.org/hooks/coursegate', types: [lesson_passed, grant_issued], course_id: 247644}
       responses:
@@ -71,7 +71,7 @@ paths:
                 url: https://example.org/hooks/coursegate
                 types: [grant_issued, lesson_passed]
                 course_id: 247644
-                with_contacts: false
+                includes_contact_details: false
                 owner: anna@example.org
                 state: active
                 disabled_reason: null
@@ -112,7 +112,7 @@ paths:
                 url: https://example.org/hooks/coursegate
                 types: [grant_issued, lesson_passed]
                 course_id: 247644
-                with_contacts: false
+                includes_contact_details: false
                 owner: anna@example.org
                 state: active
                 disabled_reason: null
@@ -149,7 +149,7 @@ paths:
                 url: {$ref: '#/components/schemas/WebhookUrl'}
                 types: {$ref: '#/components/schemas/WebhookTypes'}
                 course_id: {type: integer, format: int64, minimum: 1, nullable: true}
-                with_contacts: {type: boolean}
+                includes_contact_details: {type: boolean}
                 state: {type: string, enum: [active, paused]}
             example: {state: paused}
       responses:
@@ -220,7 +220,7 @@ paths:
                 url: https://example.org/hooks/coursegate
                 types: [grant_issued, lesson_passed]
                 course_id: 247644
-                with_contacts: false
+                includes_contact_details: false
                 owner: anna@example.org
                 state: active
                 disabled_reason: null
@@ -295,7 +295,7 @@ paths:
                     type: array
                     items:
                       type: object
-                      required: [event_id, type, event, state, attempt_count, created_at, last_attempt_at, next_attempt_at, status, answer, problem, duration_ms]
+                      required: [event_id, type, event, state, attempt_count, created_at, last_attempt_at, next_attempt_at, response_status, response_body, problem, duration_ms]
                       properties:
                         event_id: {type: string, format: uuid, description: The header `webhook-id`.}
                         type: {type: string}
@@ -309,8 +309,8 @@ paths:
                           format: date-time
                           nullable: true
                           description: Null while an earlier event for the same student is pending.
-                        status: {type: integer, nullable: true, description: HTTP status of the last response.}
-                        answer: {type: string, description: Its first 1024 bytes.}
+                        response_status: {type: integer, nullable: true, description: HTTP status of the last response.}
+                        response_body: {type: string, description: Its first 1024 bytes.}
                         problem: {type: string, description: Why no response was received.}
                         duration_ms: {type: integer, nullable: true}
                   next_cursor: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/NextCursor'}
@@ -324,8 +324,8 @@ paths:
                     created_at: '2026-01-02T03:09:05.140000Z'
                     last_attempt_at: '2026-01-02T03:09:10.200000Z'
                     next_attempt_at: '2026-01-02T03:09:19.900000Z'
-                    status: 503
-                    answer: later
+                    response_status: 503
+                    response_body: later
                     problem: ''
                     duration_ms: 41
                 next_cursor: '4711'
@@ -430,13 +430,13 @@ components:
     DeliveryState: {type: string, enum: [waiting, delivered, abandoned]}
     Webhook:
       type: object
-      required: [webhook_id, url, types, course_id, with_contacts, owner, state, disabled_reason, failing_since, old_secret_until, created_at]
+      required: [webhook_id, url, types, course_id, includes_contact_details, owner, state, disabled_reason, failing_since, old_secret_until, created_at]
       properties:
         webhook_id: {type: string, format: uuid}
         url: {$ref: '#/components/schemas/WebhookUrl'}
         types: {$ref: '#/components/schemas/WebhookTypes'}
         course_id: {type: integer, format: int64, nullable: true, description: 'Null: all courses that the owner can edit.'}
-        with_contacts: {type: boolean}
+        includes_contact_details: {type: boolean}
         owner: {type: string, nullable: true, description: 'Email address; null for the admin token.'}
         state: {type: string, enum: [active, paused, 'off']}
         disabled_reason:

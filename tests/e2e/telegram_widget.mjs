@@ -81,7 +81,7 @@ await onEachScreen(site, async (page, screen) => {
   await assertAccessibleOn(screen, page, 'widget', ['iframe']); // which is Telegram's
   await page.screenshot({ path: `${images}/telegram-widget-${screen}.png`, scale: 'css' });
   // Whatever that script may become: it reads nothing of the person's.
-  assert.equal(await page.evaluate(() => fetch('/profile/data').then(() => 'read', () => 'refused')), 'refused');
+  assert.equal(await page.evaluate(() => fetch('/profile/export').then(() => 'read', () => 'refused')), 'refused');
   await agree();
   await page.waitForURL(`${site}/profile/identities`);
   await page.getByText(person.username).waitFor();

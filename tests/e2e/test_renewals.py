@@ -33,7 +33,7 @@ def shop(running_shop):
 def charges_of(shop, who):
     """The states of the charges that billing has started."""
     started = """select p.state from billing.payments p join billing.orders using (order_id)
-        where subscription_id = %s and charged_method is not null order by p.created_at"""
+        where subscription_id = %s and charged_method_token is not null order by p.created_at"""
     return [state for state, in shop.world.sql(started, who.order)]
 
 
@@ -86,7 +86,7 @@ def test_each_provider_renews_at_the_agreed_price_until_cancelled(shop):
     shop.run_until(shop.now() + 33 * DAY)
     assert shop.provider_payments() == before
     assert not any(shop.has_access(who) for who in everybody)
-    tokens = "select from billing.payments join billing.orders using (order_id) where product_id = %s and charged_method <> ''"
+    tokens = "select from billing.payments join billing.orders using (order_id) where product_id = %s and charged_method_token <> ''"
     assert not shop.world.sql(tokens, shop.product)
     shop.assert_ledgers_agree()
 

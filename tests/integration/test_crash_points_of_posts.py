@@ -55,7 +55,9 @@ class PostCrashRun(CrashRun):
     def start_operation(self):
         # Each followed product makes the comparison of facts rarer, and each second of waiting adds idle calls to
         # the points.
-        self.world.sql("update posts.placements set follows_until = null where last_facts #>> '{prices,RUB}' = '70000'")
+        self.world.sql(
+            "update posts.placements set auto_update_until = null where last_facts #>> '{prices,RUB}' = '70000'"
+        )
         if self.product:
             put_product(self.school, self.product, "700")
         self.product = put_product(self.school)

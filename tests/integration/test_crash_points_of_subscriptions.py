@@ -57,7 +57,7 @@ class GroupMoveCrashRun(SubscriptionCrashRun):
         """The student is moved without the timer. Each is the course's first, whose buyer is read back."""
         self.world.sql(
             "delete from access.group_migrations; update access.subscription_lists set next_at = now();"
-            " with turn as (update access.buyers set may_move = true where user_id = %s returning user_id)"
+            " with turn as (update access.buyers set is_selected_for_migration = true where user_id = %s returning user_id)"
             " insert into access.reconcile_queue (user_id, priority) select user_id, 'backfill' from turn on conflict do nothing",
             self.users[self.passed],
         )

@@ -42,7 +42,7 @@ def test_analytics_are_exact_and_fast():
                 select gen_random_uuid(), 'viewer' || n || '@example.org', 'Viewer', 900000000 + n
                     from generate_series(1, %s) n;
             insert into learning.enrollments (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep,
-                found_by)
+                discovery_source)
                 select %s, stepik_user_id, now(), now(), true, gen_random_uuid()
                     from accounts.users where first_name = 'Viewer';
             insert into stage.viewed_minutes (show_id, user_id, minute, seconds)
@@ -61,7 +61,7 @@ def test_analytics_are_exact_and_fast():
             show_id,
         )
         numbers = world.gateway("GET", f"/v1/streams/{show_id}/analytics")
-        assert (numbers["peak"], numbers["audience"]["live_seconds"], numbers["audience"]["saw_offer"]) == (
+        assert (numbers["peak"], numbers["audience"]["live_seconds"], numbers["audience"]["offer_viewer_count"]) == (
             VIEWERS,
             VIEWERS * 7200,
             VIEWERS,

@@ -101,10 +101,12 @@ def record_with_interruptions(school):
     restart_stage(world)
     created = await_recording(school, show, state="ready")
     got = frames_by_colour(download(seller(school), show))
-    print(f"frames sent {sent}, recorded {got}; {created['seconds']} s, {created['encoded']} pieces encoded")
+    print(
+        f"frames sent {sent}, recorded {got}; {created['seconds']} s, {created['reencoded_segments']} pieces reencoded_segments"
+    )
     assert (
         not got["red"]
-        and not created["encoded"]
+        and not created["reencoded_segments"]
         and not any(abs(got[colour] - frames) > RATE for colour, frames in sent.items())
     ), "the recording is not what was sent"
     eventually(

@@ -68,7 +68,7 @@ def test_modules_catch_up_without_old_notifications_or_false_alarms():
         eventually(120, "two videos count", lambda: world.metric("monitor", "coursegate_access_videos_total") == 2)
         assert world.metric("monitor", "coursegate_access_late_total") == 0
         assert not sql("select * from monitor.pending_events where stepik_user_id = %s", earlier["user"])
-        eventually(60, "the status is green", lambda: call(world.gateway_url, "GET", "/status/light")[0] == 200)
+        eventually(60, "the status is green", lambda: call(world.gateway_url, "GET", "/status/indicator")[0] == 200)
 
         add_order(school)  # billing has never heard of this course's lessons.
         bought = "select count(*) from access.v_grants where state = 'confirmed' and entitled_by = 'billing'"

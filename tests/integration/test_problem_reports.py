@@ -111,7 +111,7 @@ INJECTIONS = {  # kind: (SQL that causes it, SQL that fixes it). A course has on
     "devices": (
         grant_sql(2, "confirmed")
         + "; insert into access.buyers (buyer_id, user_id, course_id, subscription_code, boom_media, state, priority, hash_ciphertext,"
-        f" ends_at, used_up_at) values (gen_random_uuid(), {STUDENT}, 5, 's2', 'm', 'live', 'fresh', 'x', now(), now())",
+        f" ends_at, activations_exhausted_at) values (gen_random_uuid(), {STUDENT}, 5, 's2', 'm', 'live', 'fresh', 'x', now(), now())",
         "delete from access.grants; delete from access.buyers",
     ),
     "subscription_gone": finding_sql("subscription_gone"),
@@ -125,7 +125,7 @@ INJECTIONS = {  # kind: (SQL that causes it, SQL that fixes it). A course has on
     "migration_stopped": (
         "insert into access.group_migrations values (5, 's', true);"
         " insert into access.buyers (buyer_id, user_id, course_id, subscription_code, boom_media, state, priority, hash_ciphertext,"
-        f" ends_at, must_move) values (gen_random_uuid(), {STUDENT}, 5, 'g', 'm', 'live', 'fresh', 'x', now(), true)",
+        f" ends_at, needs_migration_from_group) values (gen_random_uuid(), {STUDENT}, 5, 'g', 'm', 'live', 'fresh', 'x', now(), true)",
         "delete from access.group_migrations; delete from access.buyers",
     ),
     "free_lessons": (

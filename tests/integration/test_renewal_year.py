@@ -127,7 +127,7 @@ class Year:
 
     def note_reminders(self):
         for user, at in self.world.sql(
-            "select user_id, known_at from telegram.notification_requests where deduplication_key like '%/reminder/%'"
+            "select user_id, enqueued_at from telegram.notification_requests where deduplication_key like '%/reminder/%'"
         ):
             self.reminded[user].add(at)
 
@@ -166,7 +166,7 @@ class Year:
             assert all(earlier[3] == later[2] for earlier, later in zip(periods, periods[1:])), about
             assert shop.has_access(who) == (who.order not in self.last_periods), about
             payments = self.world.sql(
-                """select object_id, charged_method is not null, o.state = 'paid' from billing.payments
+                """select object_id, charged_method_token is not null, o.state = 'paid' from billing.payments
                     join billing.orders o using (order_id) where subscription_id = %s and object_id is not null""",
                 who.order,
             )

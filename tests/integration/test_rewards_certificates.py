@@ -30,7 +30,7 @@ def enable_for_past_graduates(world):
         insert into accounts.users (id, email, first_name, stepik_user_id)
             select gen_random_uuid(), n || '@example.org', 'Old', n from generate_series(1, {count}) n;
         insert into learning.enrollments (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep,
-            found_by)
+            discovery_source)
             select {course}, n, now(), now(), true, gen_random_uuid() from generate_series(1, {count}) n;
         insert into learning.lesson_progress (course_id, stepik_user_id, lesson_id, passed, steps_passed,
             steps_total, missing_steps,

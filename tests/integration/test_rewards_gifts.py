@@ -116,8 +116,8 @@ def test_rule_stops_after_a_call_with_unknown_outcome(world, gift_scenario):
     limits = {
         "occasion": "certificate",
         "gift_id": GIFT,
-        "stars_from": PRICE,
-        "stars_to": PRICE,
+        "min_price_stars": PRICE,
+        "max_price_stars": PRICE,
         "max_stars_per_day": 500,
         "max_total_stars": 500,
     }

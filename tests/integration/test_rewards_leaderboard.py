@@ -22,7 +22,7 @@ insert into learning.stepik_lessons (course_id, lesson_id, module_id, position, 
   select 5, l, mod(l, 5), l, 'Lesson', 1, 1, now() from generate_series(1, {LESSONS}) l;
 insert into accounts.users (id, email, stepik_user_id)
     select gen_random_uuid(), u || '@example.org', u from generate_series(1, {STUDENTS}) u;
-insert into learning.enrollments (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep, found_by)
+insert into learning.enrollments (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep, discovery_source)
   select 5, u, now(), now(), true, gen_random_uuid() from generate_series(1, {STUDENTS}) u;
 insert into learning.lesson_progress (course_id, stepik_user_id, lesson_id, passed, steps_passed, steps_total,
     missing_steps, passed_before,

@@ -20,9 +20,9 @@ rng = random.Random(seed)
 # By the orders' own rows, without billing's functions.
 WRONG = f"""
 select s.stock_id, s.taken, o.rows from billing.stocks s, lateral (
-  select case when s.of_product then count(distinct user_id) else coalesce(sum(quantity - returned), 0) end as rows
+  select case when s.has_product_sources then count(distinct user_id) else coalesce(sum(quantity - returned), 0) end as rows
   from billing.orders where product_id = any (s.sources) and state in ('open', 'paid')) o
-where s.taken <> o.rows or not s.of_product and s.taken > {SHOW_SEATS}"""
+where s.taken <> o.rows or not s.has_product_sources and s.taken > {SHOW_SEATS}"""
 
 
 class SalesSimulation:

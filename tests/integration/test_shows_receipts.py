@@ -65,7 +65,7 @@ def test_each_prepayment_gets_one_second_receipt():
 
         world.stop("billing")
         # the day that billing knew has come
-        world.sql("update billing.products set happens_at = now() where listed_by is not null")
+        world.sql("update billing.products set event_starts_at = now() where listing_module is not null")
         world.start("billing")
         wait(3)
         assert count("state = 'waiting'") == ORDERS

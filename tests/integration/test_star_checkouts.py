@@ -40,7 +40,7 @@ def create_invoices(world, buyers):
         buyers,
     )
     world.sql(
-        "insert into billing.payments (payment_id, order_id, account_id, currency, amount, state, request_key) "
+        "insert into billing.payments (payment_id, order_id, account_id, currency, amount, state, provider_idempotency_key) "
         "select gen_random_uuid(), order_id, %s, 'XTR', 250, 'open', order_id from billing.orders",
         account,
     )

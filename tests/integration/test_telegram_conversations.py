@@ -308,7 +308,7 @@ def approver_conversation(school, language, channel):
 
     c.record_event(
         "two drafts have waited for five minutes",
-        lambda: world.sql("update posts.posts set ask_approval_at = now() where state = 'draft'"),
+        lambda: world.sql("update posts.posts set approval_reminder_at = now() where state = 'draft'"),
     )
     enable_staff_commands(world)
     c.press("staff_post_")

@@ -27,7 +27,7 @@ def add_recipients(world, lesson):
         days = {"tom": 20, "ulla": 730}.get(name, 1)
         world.sql(
             """insert into learning.enrollments (course_id, stepik_user_id, date_joined, last_viewed, last_read_at, first_seen_at,
-                in_first_sweep, found_by)
+                in_first_sweep, discovery_source)
             values (%(course)s, %(who)s, now() - interval '3 years', now() - %(days)s * interval '1 day', now(), now(), true, gen_random_uuid());
             insert into learning.lesson_progress (course_id, stepik_user_id, lesson_id, passed, steps_passed, steps_total, missing_steps, backfill)
             values (%(course)s, %(who)s, %(lesson)s, false, 1, 2, '{}', false);

@@ -52,7 +52,7 @@ insert into billing.orders (order_id, number, seller_id, product_id, user_id, em
 insert into billing.order_goods (order_id, item_id, course_id)
   select new_id, item_id, course_id from sales join billing.order_goods on order_id = sample;
 insert into billing.order_courses (order_id, course_id, user_id) select new_id, %(course)s, user_id from sales;
-insert into billing.payments (payment_id, order_id, account_id, currency, amount, state, request_key, object_id, created_at,
+insert into billing.payments (payment_id, order_id, account_id, currency, amount, state, provider_idempotency_key, object_id, created_at,
     succeeded_at)
   select new_id, new_id, account_id, currency, amount, state, new_id, new_id, at, at
     from sales join billing.payments on order_id = sample;
@@ -75,7 +75,7 @@ insert into fulfilment.tasks (task_id, package_id, order_id, user_id, day, state
   select user_id, %(package)s, new_id, user_id, at, case when mod(n, 100) = 0 then 'waiting' else 'done' end, at,
          case when mod(n, 100) > 0 then at end from sales where sample = %(order)s;
 update webhooks.webhooks set user_id = %(owner)s;
-insert into webhooks.deliveries (webhook_id, event_id, type, course_id, ordering_key, body, state, attempt_count, last_attempt_at, status)
+insert into webhooks.deliveries (webhook_id, event_id, type, course_id, ordering_key, body, state, attempt_count, last_attempt_at, response_status)
   select %(webhook)s, new_id, 'grant_issued', %(course)s, '', '{}', 'delivered', 1, now(), 200 from sales;
 
 -- The show: half of the ticket holders have checked in, and the others have watched the stream for half an hour.

@@ -53,7 +53,7 @@ def check_statistics(world, worker):
     expect("the names of the statistics", set(numbers), set(STATISTICS.split(", ")))
     ((orders, paid),) = world.sql("select count(*), count(*) filter (where state = 'paid') from billing.orders")
     ((kopecks,),) = world.sql(
-        "select sum(total) from billing.orders where state = 'paid' and currency = 'RUB' and given_by is null"
+        "select sum(total) from billing.orders where state = 'paid' and currency = 'RUB' and granted_free_by is null"
     )
     expect(
         "orders and revenue",

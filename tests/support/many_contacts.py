@@ -72,7 +72,7 @@ class NamedStudents:
         )
         self.world.sql(
             "insert into learning.enrollments (course_id, stepik_user_id, date_joined, last_viewed, last_read_at,"
-            " first_seen_at, in_first_sweep, found_by)"
+            " first_seen_at, in_first_sweep, discovery_source)"
             " select %s, stepik_user_id, now(), now(), now(), now(), false, id from accounts.users"
             " where stepik_user_id >= %s",
             COURSE,

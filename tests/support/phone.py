@@ -29,7 +29,7 @@ def insert_enrollments(world, stepik_ids):
         stepik_ids,
     )
     world.sql(
-        "insert into learning.enrollments (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep, found_by) "
+        "insert into learning.enrollments (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep, discovery_source) "
         "select %s, id, now(), now(), false, gen_random_uuid() from unnest(%s::bigint[]) id",
         COURSE,
         stepik_ids,

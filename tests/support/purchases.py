@@ -155,7 +155,7 @@ class PurchaseScenario:
 
     def reconcile(self):
         """Runs the nightly reconciliation, which finds refunds whose webhooks were lost."""
-        self.world.sql("update billing.provider_accounts set compare_at = now()")
+        self.world.sql("update billing.provider_accounts set next_reconciliation_at = now()")
 
     def assert_settled(self, limit=180, free=()):
         """By the providers' ledgers and ours: each order paid once, each refund returned once, and nothing else but the `free` orders."""

@@ -27,10 +27,10 @@ HOUR, DAY = datetime.timedelta(hours=1), datetime.timedelta(days=1)
 NEXT_RETRY = """
     select min(at) from (
         select next_check_at as at from billing.payments where state <> 'succeeded' and next_check_at is not null
-            and (state <> 'open' or charged_method is not null or next_check_at <= now())
+            and (state <> 'open' or charged_method_token is not null or next_check_at <= now())
         union all select next_reversal_check_at from billing.payments where next_reversal_check_at is not null
         union all select next_check_at from billing.refunds where next_check_at is not null
-        union all select release_at from billing.saved_methods where release_at is not null
+        union all select detach_at from billing.saved_methods where detach_at is not null
         union all select due_at from billing.subscriptions where due_at <= now() + interval '1 minute'
         union all select now() from billing.outbox
         union all select now() from telegram.outbox
@@ -155,7 +155,7 @@ class RenewalShop:
     def _read_stars(self):
         """The bot reads Telegram's list when it starts and each minute, by a timer that our clock does not move."""
         overdue = """select from billing.v_subscriptions, telegram.v_bots where provider = 'stars' and state = 'active'
-            and renews_at + interval '2 hours' between coalesce(stars_read_at, '-infinity') and now()"""
+            and renews_at + interval '2 hours' between coalesce(star_transactions_read_at, '-infinity') and now()"""
         charges = sum("source" in one for one in self.star_transactions())
         has_all = lambda: self.world.sql("select count(*) from telegram.star_payments")[0][0] == charges
         with contextlib.suppress(Failed):  # their updates may have expired, or been lost in a restore
@@ -296,7 +296,7 @@ class RenewalShop:
 
     def reconcile(self):
         began = self.now()
-        behind = "select from billing.provider_accounts where coalesce(compared_until < %s, true)"
+        behind = "select from billing.provider_accounts where coalesce(reconciled_until < %s, true)"
 
         def is_done():  # a call that fails postpones its account by an hour, so we ask again
             is_behind = self.world.sql(behind, began)

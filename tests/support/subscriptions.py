@@ -26,7 +26,7 @@ def pass_lessons(world, lessons, students=1):
 
 def has_finished_trial(world, subscription):
     return world.sql(
-        "select 1 from access.duplicate_email_probes where subscription_code = %s and shares_address and due_at is null",
+        "select 1 from access.duplicate_email_probes where subscription_code = %s and allows_duplicate_email and due_at is null",
         subscription,
     )
 

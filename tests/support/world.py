@@ -562,7 +562,7 @@ class World:
             " on conflict (user_id) do update set confirmed_at = now(), bot_unlocked_until = excluded.bot_unlocked_until",
             user,
         )
-        self.sql("update accounts.sessions set second_factor_at = now() where user_id = %s", user)
+        self.sql("update accounts.sessions set second_factor_verified_at = now() where user_id = %s", user)
 
     def pass_lesson(self, stepik_id, lesson_id):
         self.control("POST", "/pass", {"course": COURSE, "user": stepik_id, "lesson": lesson_id})

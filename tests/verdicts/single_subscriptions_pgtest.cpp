@@ -79,7 +79,7 @@ TEST_CASE("a trial that is cut off at any call has the right result and leaves n
                 };
                 c.sql("delete from access.duplicate_email_probes");
                 co_await c.wait_for_address_trial();
-                CHECK(c.query_value("select shares_address from access.duplicate_email_probes") ==
+                CHECK(c.query_value("select allows_duplicate_email from access.duplicate_email_probes") ==
                       (same_email == "second" ? "t" : "f"));
                 CHECK(c.live_buyers_in("SINGLE1").empty());
             }
@@ -94,7 +94,8 @@ TEST_CASE("subscriptions with one video each share one trial")
     c.run_with_sandbox([&] {
         return c.until("both results", [&] {
             return c.query_number(
-                       "select count(*) from access.duplicate_email_probes where shares_address") == 2;
+                       "select count(*) from access.duplicate_email_probes where allows_duplicate_email") ==
+                   2;
         });
     });
     CHECK(c.calls["addbuyer"] == 2);

@@ -215,9 +215,9 @@ private:
         const auto by_rules = evaluate_access(for_everybody, terms, without_purchase, now_);
         const auto unbought = evaluate_access(course_, terms, without_purchase, now_);
         for (std::size_t i = 0; i < terms.size(); ++i) {
-            const auto has = [&](bool by_rule) {
+            const auto has = [&](bool follows_unlock_rules) {
                 return std::ranges::any_of(buyer.entitlements, [&](const courses::entitlement& e) {
-                    return e.by_rule == by_rule && e.is_active_at(now_) &&
+                    return e.follows_unlock_rules == follows_unlock_rules && e.is_active_at(now_) &&
                            (e.lesson_id == 0 || e.lesson_id == terms[i].lesson_id);
                 });
             };
@@ -278,7 +278,7 @@ private:
         if (*rc::gen::arbitrary<bool>())
             e.until = e.since + day * *rc::gen::inRange(1, 4);
         e.slice = pick_random<std::string>({"shop", "guest-list"});
-        e.by_rule = *rc::gen::arbitrary<bool>();
+        e.follows_unlock_rules = *rc::gen::arbitrary<bool>();
         if (e.lesson_id == 0 || *rc::gen::arbitrary<bool>()) {
             done_.entitlements.push_back(std::move(e));
             return;
@@ -359,7 +359,7 @@ private:
                     g.subscription_code = held.subscription;
                     g.state = to_string(held.state);
                     g.has_group_code = held.covers.is_scope_open(boomstream_grant::whole_group);
-                    g.videos = g.has_group_code ? held.covers.videos : held.covers.open_scopes;
+                    g.videos = g.has_group_code ? held.covers.videos : held.covers.playable_scopes;
                     g.is_lent = !held.entitled_by.empty();
                     g.has_lapsed = held.has_lapsed();
                 }

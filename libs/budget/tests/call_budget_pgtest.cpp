@@ -213,11 +213,11 @@ TEST_CASE_METHOD(fixture, "an urgent call of one instance goes ahead of the othe
     caller person, other;
     begin(loop, second, urgent, person);
     wait_until([&] {
-        return query_value("select urgent_until > clock_timestamp() from learning.call_budgets"
+        return query_value("select urgent_priority_until > clock_timestamp() from learning.call_budgets"
                            " where provider = 'shop'") == "t";
     });
     // The urgent marker lasts 300 ms and is renewed; a slow check would miss it.
-    sql("update learning.call_budgets set urgent_until = clock_timestamp() + interval '3 seconds'");
+    sql("update learning.call_budgets set urgent_priority_until = clock_timestamp() + interval '3 seconds'");
     begin(loop, first, usual, other);
     mine.release();
     wait_until([&] { return person.is_in; });

@@ -83,14 +83,14 @@ bool has_to_buy(const course& c, const unlock_conditions& l, const student_statu
 // The index of the matching entitlement that lasts longest. An entitlement for the whole course does not unlock a
 // lesson that has left the course.
 std::optional<std::size_t> find_entitlement(const student_status& who, const unlock_conditions& l,
-    const lesson_status& there, bool by_rule, base::time_point now)
+    const lesson_status& there, bool follows_unlock_rules, base::time_point now)
 {
     const auto end = [](const entitlement& e) { return e.until.value_or(base::time_point::max()); };
     std::optional<std::size_t> out;
     for (std::size_t i = 0; i < who.entitlements.size(); ++i) {
         const auto& e = who.entitlements[i];
         const bool is_meant = e.lesson_id == 0 ? !l.is_removed || there.lent : e.lesson_id == l.lesson_id;
-        if (is_meant && e.by_rule == by_rule && e.is_active_at(now) &&
+        if (is_meant && e.follows_unlock_rules == follows_unlock_rules && e.is_active_at(now) &&
             (!out || end(e) > end(who.entitlements[*out])))
             out = i;
     }

@@ -29,7 +29,7 @@ std::vector<entitlement> parse_entitlements(std::string_view column)
         e.slice = text_of(row[3]);
         e.source = text_of(row[4]);
         e.cause = text_of(row[5]);
-        e.by_rule = row[6].get<bool>();
+        e.follows_unlock_rules = row[6].get<bool>();
         out.push_back(std::move(e));
     }
     return out;

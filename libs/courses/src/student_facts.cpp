@@ -24,7 +24,7 @@ constexpr db::statement select_students{"student.courses", R"(
     with heads as materialized (
       select c.course_id, c.title, c.state, c.default_subscription, c.contact, ends.access_until, reserved_since,
         reserved_path, reserved_not, h.ok as reading_ok,
-        award_path, concat_ws(' ', c.map_version, h.last_structure_at,
+        award_path, concat_ws(' ', c.media_version, h.last_structure_at,
           (select version from access.v_media_versions seen where seen.course_id = c.course_id)) as syllabus
       from catalog.v_course_titles c left join learning.v_course_health h on h.course_id = c.course_id
       left join (select distinct on (course_id) course_id, least(greatest(since, 'epoch'), '9999-12-31') as reserved_since,
@@ -77,7 +77,7 @@ constexpr db::statement select_students{"student.courses", R"(
         where user_id = u.user_id and course_id = c.course_id) given
       cross join lateral (
         select json_agg(json_build_array(lesson_id, least(greatest(since, 'epoch'), '9999-12-31'),
-            nullif(least(until, '9999-12-31'), '9999-12-31'), slice, source, cause, coalesce(by_rule, false)))
+            nullif(least(until, '9999-12-31'), '9999-12-31'), slice, source, cause, coalesce(follows_unlock_rules, false)))
           as entitlements from access.v_entitlements
         where user_id = u.user_id and course_id = c.course_id and (until is null or until > now())) had
       cross join lateral (select array_agg(array[lesson_id, part, position, to_the_end::int]) as watching

@@ -20,23 +20,23 @@ constexpr db::statement select_recipient{"mail.select_recipient", R"(
 
 // An email stops counting when its recipient verifies the address, so a whole class can sign up from one network.
 constexpr db::statement select_waiting_sources{"mail.select_waiting_sources", R"(
-    with used as (select source, count(*) as n from mail_queue q where charged_at > now() - interval '1 day'
+    with used as (select source, count(*) as n from mail_queue q where quota_charged_at > now() - interval '1 day'
         and not exists (select from accounts.v_mailboxes m join accounts.v_emails e using (user_id)
           where m.mailbox_id = q.mailbox_id and e.verified_at >= q.created_at)
       group by source)
     select source, coalesce((select n from used where used.source = w.source), 0)::int as by_source,
       (select coalesce(sum(n), 0) from used)::int as by_all
-    from mail_queue w where state = 'waiting' and source is not null and charged_at is null and due_at <= now() and until > now()
+    from mail_queue w where state = 'waiting' and source is not null and quota_charged_at is null and due_at <= now() and until > now()
     group by source order by by_source, min(due_at))"};
 
 constexpr db::statement charge_oldest{"mail.charge_oldest", R"(
-    update mail_queue set charged_at = now() where email_id = (select email_id from mail_queue
-      where state = 'waiting' and source = $1 and charged_at is null and due_at <= now() and until > now()
+    update mail_queue set quota_charged_at = now() where email_id = (select email_id from mail_queue
+      where state = 'waiting' and source = $1 and quota_charged_at is null and due_at <= now() and until > now()
       order by due_at limit 1 for update skip locked))"};
 
 constexpr db::statement mark_held{"mail.mark_held", R"(
     update mail_queue set held_at = now() where email_id in (select email_id from mail_queue
-      where state = 'waiting' and source = any ($1) and charged_at is null and held_at is null for update skip locked))"};
+      where state = 'waiting' and source = any ($1) and quota_charged_at is null and held_at is null for update skip locked))"};
 
 // One source leaves a third to the others.
 bool fits_budget(int by_source, int by_all, int budget)

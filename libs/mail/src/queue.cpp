@@ -32,7 +32,7 @@ constexpr db::statement take_due{"mail.take_due", R"(
     update mail_queue set attempt_count = attempt_count + 1, due_at = now() + interval '2 minutes', state = 'sending',
       unconfirmed_at = case when state = 'sending' then coalesce(unconfirmed_at, now()) else unconfirmed_at end
     where email_id = (select email_id from mail_queue where state in ('waiting', 'sending') and due_at <= now()
-        and (source is null or charged_at is not null or until < now() - interval '1 minute')
+        and (source is null or quota_charged_at is not null or until < now() - interval '1 minute')
       order by due_at limit 1 for update skip locked)
     returning email_id, kind, user_id, email, language, subject, body, coalesce(secret_ciphertext, '') as secret_ciphertext,
       until, attempt_count, created_at)"};
@@ -53,7 +53,7 @@ constexpr db::statement clear_text{"mail.clear_text",
 
 constexpr db::statement delete_old{"mail.delete_old", R"(
     delete from mail_queue where created_at < now() - interval '1 day'
-      and coalesce(charged_at < now() - interval '1 day', true) and ($1 or state not in ('waiting', 'sending')))"};
+      and coalesce(quota_charged_at < now() - interval '1 day', true) and ($1 or state not in ('waiting', 'sending')))"};
 
 constexpr db::statement select_branding{
     "mail.select_branding", "select nullif(name, '') as name, accent from catalog.v_school"};

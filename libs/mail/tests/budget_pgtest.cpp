@@ -41,7 +41,7 @@ TEST_CASE_METHOD(mail_budget_fixture, "one source leaves a third of the budget t
     CHECK(count_sendable(9) == 6);
     request(5, "other");
     CHECK(count_sendable(9) == 3);
-    sql("update accounts.mail_queue set charged_at = charged_at - interval '25 hours'");
+    sql("update accounts.mail_queue set quota_charged_at = quota_charged_at - interval '25 hours'");
     CHECK(count_sendable(9) == 6 + 2);
 }
 

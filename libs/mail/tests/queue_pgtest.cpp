@@ -220,7 +220,7 @@ TEST_CASE_METHOD(queue_fixture, "emails are deleted after a day, including unsen
         CHECK(column_of_all("state") == "sent");
         poll_queue_once(settings_for(server));
         CHECK(column_of_all("state") == "sent"); // it counts against the budget for a day
-        database.sql("update telegram.mail_queue set charged_at = created_at");
+        database.sql("update telegram.mail_queue set quota_charged_at = created_at");
         poll_queue_once(settings_for(server));
     }
     CHECK(column_of_all("state").empty());

@@ -60,8 +60,8 @@ nlohmann::json json_of(const auth_state& p)
     out["at"] = to_microseconds(p.signed_in_at);
     out["has_factor"] = p.has_factor;
     out["now"] = to_microseconds(p.now);
-    if (p.second_factor_at)
-        out["second_factor_at"] = to_microseconds(*p.second_factor_at);
+    if (p.second_factor_verified_at)
+        out["second_factor_verified_at"] = to_microseconds(*p.second_factor_verified_at);
     return out;
 }
 
@@ -72,8 +72,8 @@ auth_state parse_auth_state(const nlohmann::json& j)
     out.signed_in_at = from_microseconds(j.at("at").get<std::int64_t>());
     out.has_factor = j.at("has_factor").get<bool>();
     out.now = from_microseconds(j.at("now").get<std::int64_t>());
-    if (const auto at = find_optional<std::int64_t>(j, "second_factor_at"))
-        out.second_factor_at = from_microseconds(*at);
+    if (const auto at = find_optional<std::int64_t>(j, "second_factor_verified_at"))
+        out.second_factor_verified_at = from_microseconds(*at);
     return out;
 }
 

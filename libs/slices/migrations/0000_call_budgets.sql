@@ -5,8 +5,8 @@ create table call_budgets (
     provider     text             primary key,
     next_at      timestamptz      not null default '-infinity', -- the earliest start of the next call
     paused_until timestamptz      not null default '-infinity', -- the provider asked for it (Retry-After)
-    urgent_until timestamptz      not null default '-infinity', -- an urgent call waits: others yield
-    slowed_to    double precision not null default 1,           -- the share of the rate when the pause ends, …
+    urgent_priority_until timestamptz      not null default '-infinity', -- an urgent call waits: others yield
+    throttled_per_second    double precision not null default 1,           -- the share of the rate when the pause ends, …
     recovery     interval         not null default '0',         -- … which grows by the whole rate in this time
     per_second   double precision not null default 0,           -- informational: the rate …
     circuit      text             not null default 'closed'     -- … and whether the provider responds

@@ -20,13 +20,13 @@ create table mail_queue (
     mailbox_id uuid,                                     -- as in accounts.v_mailboxes
     source     text,                                     -- whose share of the budget it needs; null: it needs none
     held_at    timestamptz,                              -- when it first found the budget used up
-    charged_at timestamptz,                              -- when the budget admitted it
+    quota_charged_at timestamptz,                              -- when the budget admitted it
     -- unsure: the repeated try ended like the first
     constraint mail_queue_state_known check (state in ('waiting', 'sending', 'sent', 'failed', 'unconfirmed'))
 );
 create index mail_queue_open on mail_queue (due_at) where state in ('waiting', 'sending');
 create index mail_queue_by_mailbox on mail_queue (mailbox_id, kind);
-create index mail_queue_uncharged on mail_queue (source, due_at) where state = 'waiting' and source is not null and charged_at is null;
-create index mail_queue_charged on mail_queue (charged_at) where charged_at is not null;
+create index mail_queue_uncharged on mail_queue (source, due_at) where state = 'waiting' and source is not null and quota_charged_at is null;
+create index mail_queue_charged on mail_queue (quota_charged_at) where quota_charged_at is not null;
 create index mail_queue_by_user on mail_queue (user_id);
 create index mail_queue_by_age on mail_queue (created_at);

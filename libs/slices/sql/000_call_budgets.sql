@@ -4,8 +4,8 @@
 create or replace function budget_share(p_budget call_budgets, p_at timestamptz) returns double precision
 language sql stable as $$
     select case when p_budget.recovery = '0' or p_budget.paused_until + p_budget.recovery <= p_at then 1
-        when p_budget.paused_until >= p_at then p_budget.slowed_to
-        else least(1, p_budget.slowed_to
+        when p_budget.paused_until >= p_at then p_budget.throttled_per_second
+        else least(1, p_budget.throttled_per_second
             + extract(epoch from p_at - p_budget.paused_until) / extract(epoch from p_budget.recovery)) end
 $$;
 
@@ -42,8 +42,8 @@ begin
 
     if budget.paused_until > t then
         quiet_us := extract(epoch from least(budget.paused_until, t + interval '1 day') - t) * 1000000;
-    elsif budget.urgent_until > t and not p_urgent then
-        wait_us := extract(epoch from budget.urgent_until - t) * 1000000;
+    elsif budget.urgent_priority_until > t and not p_urgent then
+        wait_us := extract(epoch from budget.urgent_priority_until - t) * 1000000;
     elsif free > t + (case when p_urgent then interval '2 seconds' else interval '2 milliseconds' end) then
         wait_us := extract(epoch from free - t) * 1000000;
     elsif free > t then
@@ -70,8 +70,8 @@ begin
     if taken > 0 and p_per_second > 0 then
         wait_us := greatest(0, extract(epoch from free - t) * 1000000);
         update call_budgets set next_at = free + make_interval(secs => taken / p_per_second) where provider = p_provider;
-    elsif taken = 0 and p_urgent and quiet_us = 0 and budget.urgent_until < t + interval '150 milliseconds' then
-        update call_budgets set urgent_until = t + interval '300 milliseconds' where provider = p_provider;
+    elsif taken = 0 and p_urgent and quiet_us = 0 and budget.urgent_priority_until < t + interval '150 milliseconds' then
+        update call_budgets set urgent_priority_until = t + interval '300 milliseconds' where provider = p_provider;
     end if;
 
     if p_places > 0 then

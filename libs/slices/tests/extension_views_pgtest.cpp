@@ -27,9 +27,9 @@ struct extension_fixture
     insert into shop.orders values ('00000000-0000-0000-0000-00000000000a', 5);
     create view shop.v_sold as select buyer as user_id, course as course_id, null::int as lesson_id, now() as since,
       null::timestamptz as until, 'order 7' as source, 'purchase' as cause,
-      true as by_rule from shop.orders;
+      true as follows_unlock_rules from shop.orders;
     create view raffles.v_invited as select user_id, 6 as course_id, 61 as lesson_id, since, until, source, cause,
-      false as by_rule from shop.v_sold;
+      false as follows_unlock_rules from shop.v_sold;
     create view shop.v_for_buyers as select 5 as course_id, now() as since, '/shop?course=5' as path,
       '{51}'::bigint[] as free_lessons)");
     }
@@ -46,7 +46,7 @@ struct extension_fixture
     std::string all_rows(db::session& reader)
     {
         static constexpr db::statement rows{"test.rows",
-            "select coalesce(string_agg(concat_ws(' ', slice, course_id, lesson_id, source, cause, case when by_rule then 'by rule' end), ', ' order by slice), '')"
+            "select coalesce(string_agg(concat_ws(' ', slice, course_id, lesson_id, source, cause, case when follows_unlock_rules then 'by rule' end), ', ' order by slice), '')"
             " as rows from access.v_entitlements"};
         return reader.transact(
             [](db::transaction& tx) { return db::get<std::string>(tx.exec(rows)[0], "rows"); });
@@ -104,7 +104,7 @@ TEST_CASE("a view that lacks a column is named, and the union stays as it was")
     m.run_sql("create view raffles.v_half as select user_id, course_id from shop.v_sold");
     CHECK_THROWS_WITH(m.rebuild_view({{"raffle", "raffles.v_half"}}),
         Catch::Contains("services/raffle/slice.json") &&
-            Catch::Contains("lesson_id, since, until, source, cause, by_rule"));
+            Catch::Contains("lesson_id, since, until, source, cause, follows_unlock_rules"));
     CHECK_THROWS_WITH(m.rebuild_view({{"raffle", "raffles.v_none"}}), Catch::Contains("raffles.v_none"));
     CHECK(m.all_rows(m.data.owner()) == "shop 5 order 7 purchase by rule");
 }

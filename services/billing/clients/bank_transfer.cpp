@@ -26,7 +26,7 @@ async::task<payment_response> bank_transfer::create_payment(const provider_accou
 {
     payment_response out;
     out.transition = payment_trigger::accepted;
-    out.pay_text = fields::json_text(a.settings, "details");
+    out.payment_instructions = fields::json_text(a.settings, "details");
     out.next_poll_at = base::time_point::max();
     co_return out;
 }

@@ -66,7 +66,7 @@ nlohmann::json invoice_request_json(const payment_request& p)
 bool matches_refund(const nlohmann::json& transfer, const refund_request& r)
 {
     const auto key = fields::json_text(transfer, "spend_id");
-    return (key.empty() || key == base::to_string(r.request_key)) &&
+    return (key.empty() || key == base::to_string(r.provider_idempotency_key)) &&
            fields::json_text(transfer, "user_id") == std::to_string(r.payment.telegram_id.value_or(0)) &&
            fields::parse_amount(
                fields::json_text(transfer, "amount"), fields::json_text(transfer, "asset")) == r.amount;
@@ -164,7 +164,7 @@ async::task<payment_response> crypto_pay::fetch_payment(const provider_account& 
 
 async::task<refund_response> crypto_pay::find_refund(const provider_account& a, const refund_request& r)
 {
-    nlohmann::json wanted{{"spend_id", base::to_string(r.request_key)}};
+    nlohmann::json wanted{{"spend_id", base::to_string(r.provider_idempotency_key)}};
     const auto got = co_await call_api(a, "getTransfers", std::move(wanted));
     if (!got.is_ok())
         co_return unknown_outcome_response<refund_response>(got);
@@ -189,7 +189,7 @@ async::task<refund_response> crypto_pay::refund(const provider_account& a, const
             co_return out;
     }
     nlohmann::json payload{{"user_id", *r.payment.telegram_id}, {"asset", to_string(r.amount.currency)},
-        {"amount", to_decimal_string(r.amount)}, {"spend_id", base::to_string(r.request_key)},
+        {"amount", to_decimal_string(r.amount)}, {"spend_id", base::to_string(r.provider_idempotency_key)},
         {"comment", "№ " + std::to_string(r.payment.order_number)}};
     const auto got = co_await call_api(a, "transfer", std::move(payload));
     if (got.is_ok())

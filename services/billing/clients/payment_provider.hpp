@@ -62,7 +62,7 @@ struct provider_account
 struct payment_request
 {
     base::uuid payment_id{};
-    base::uuid request_key{};
+    base::uuid provider_idempotency_key{};
     base::time_point first_asked_at{}; // with this key
     bool is_retry = false;             // a retry: an earlier call with this key has an unknown outcome
     std::string object_id;             // the provider's id; empty until the provider has responded
@@ -103,10 +103,10 @@ struct payment_response
         true; // false: the call's outcome is unknown, and of the fields below only `last_error` counts
     std::optional<payment_trigger> transition{}; // nothing: no change
     std::string object_id{};
-    std::string pay_url{};         // where the buyer pays, or
-    std::string pay_text{};        // what the buyer reads instead: bank account details
-    std::optional<money> amount{}; // the provider's figure; compared with ours before we credit anything
-    std::string reference{};       // compared, too
+    std::string pay_url{};              // where the buyer pays, or
+    std::string payment_instructions{}; // what the buyer reads instead: bank account details
+    std::optional<money> amount{};      // the provider's figure; compared with ours before we credit anything
+    std::string reference{};            // compared, too
     std::optional<money> fee{};
     std::string detail{};     // the provider's reason for a failure; contains no secret
     std::string last_error{}; // set if the provider rejects the account's keys; shown to the seller
@@ -123,7 +123,7 @@ struct payment_response
 struct refund_request
 {
     base::uuid refund_id{};
-    base::uuid request_key{};
+    base::uuid provider_idempotency_key{};
     base::time_point first_asked_at{};
     bool is_retry = false;
     std::string object_id;

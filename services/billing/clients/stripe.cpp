@@ -161,7 +161,7 @@ async::task<payment_response> stripe::create_payment(const provider_account& a, 
     if (age > stripe_objects::checkout_session_ttl)
         co_return co_await find_in_stripe_list(a, p, "not_found");
     auto body = stripe_objects::checkout_session_body(p);
-    const auto got = co_await post(a, "/checkout/sessions", std::move(body), p.request_key);
+    const auto got = co_await post(a, "/checkout/sessions", std::move(body), p.provider_idempotency_key);
     if (got.is_ok())
         co_return stripe_objects::parse_checkout_session(got.body);
     // An earlier call may have created the session, whatever Stripe says of this call.
@@ -207,7 +207,7 @@ async::task<payment_response> stripe::find_charge(const provider_account& a, con
 async::task<payment_response> stripe::charge_saved_method(const provider_account& a, const payment_request& p)
 {
     auto body = stripe_objects::renewal_intent_body(p);
-    const auto got = co_await post(a, "/payment_intents", std::move(body), p.request_key);
+    const auto got = co_await post(a, "/payment_intents", std::move(body), p.provider_idempotency_key);
     if (got.is_ok())
         co_return stripe_objects::parse_renewal_intent(got.body);
     const auto& declined = fields::json_member(fields::json_member(got.body, "error"), "payment_intent");
@@ -285,7 +285,7 @@ async::task<refund_response> stripe::refund(const provider_account& a, const ref
     if (base::now() - r.first_asked_at > stripe_idempotency_ttl)
         co_return co_await find_in_stripe_list(a, r, "not_found");
     auto body = stripe_objects::stripe_refund_body(r);
-    const auto got = co_await post(a, "/refunds", std::move(body), r.request_key);
+    const auto got = co_await post(a, "/refunds", std::move(body), r.provider_idempotency_key);
     if (got.is_ok())
         co_return stripe_objects::parse_stripe_refund(got.body);
     // Rejected keys do not fail the refund: it goes through once the seller has corrected the keys.

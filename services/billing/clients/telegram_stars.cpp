@@ -106,9 +106,10 @@ async::task<refund_response> stars::refund(const provider_account&, const refund
     }
     const auto body = [&](db::transaction& tx) {
         auto charge = find_star_charge(tx, r.payment);
-        const bool is_answered = charge && (charge->returned_at || charge->refused_request == r.request_key);
+        const bool is_answered =
+            charge && (charge->returned_at || charge->refused_request == r.provider_idempotency_key);
         if (charge && !is_answered)
-            request_star_refund(tx, charge->charge_id, r.request_key);
+            request_star_refund(tx, charge->charge_id, r.provider_idempotency_key);
         return charge;
     };
     const auto charge = co_await db_.transact(body);
@@ -116,7 +117,7 @@ async::task<refund_response> stars::refund(const provider_account&, const refund
         out.transition = refund_trigger::returned;
         out.object_id = charge->charge_id;
     }
-    else if (!charge || charge->refused_request == r.request_key) {
+    else if (!charge || charge->refused_request == r.provider_idempotency_key) {
         out.transition = refund_trigger::refused;
         out.detail = charge ? charge->refusal : "manual";
     }

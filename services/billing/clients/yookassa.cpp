@@ -320,7 +320,7 @@ async::task<payment_response> yookassa::create_payment(const provider_account& a
     if (base::now() - p.first_asked_at > idempotency_key_ttl)
         co_return co_await find_in_yookassa_list(a, p);
     auto body = create_payment_body(a, p);
-    const auto got = co_await post(a, "/payments", std::move(body), p.request_key);
+    const auto got = co_await post(a, "/payments", std::move(body), p.provider_idempotency_key);
     if (got.is_ok())
         co_return parse_payment(a, got.body);
     if (is_idempotency_key_reused(got)) // our settings or texts changed since the first call
@@ -350,7 +350,7 @@ async::task<payment_response> yookassa::charge_saved_method(
     const provider_account& a, const payment_request& p)
 {
     auto body = create_payment_body(a, p);
-    const auto got = co_await post(a, "/payments", std::move(body), p.request_key);
+    const auto got = co_await post(a, "/payments", std::move(body), p.provider_idempotency_key);
     if (got.is_ok())
         co_return parse_payment(a, got.body);
     const auto parameter = fields::json_text(got.body, "parameter");
@@ -414,7 +414,7 @@ async::task<refund_response> yookassa::refund(const provider_account& a, const r
     if (lacks_email || base::now() - r.first_asked_at > idempotency_key_ttl)
         co_return co_await find_in_yookassa_list(a, r);
     auto body = create_refund_body(a, r);
-    const auto got = co_await post(a, "/refunds", std::move(body), r.request_key);
+    const auto got = co_await post(a, "/refunds", std::move(body), r.provider_idempotency_key);
     if (got.is_ok())
         co_return parse_refund(a, got.body);
     if (is_idempotency_key_reused(got))

@@ -30,7 +30,7 @@ constexpr base::enum_names<resolution, 3> resolution_names{
 
 constexpr db::statement insert_discrepancy{"billing.add_difference", R"(
     insert into billing.discrepancies (discrepancy_id, kind, account_id, object_id, payment_id, order_id,
-      our_amount, our_currency, their_amount, their_currency)
+      our_amount, our_currency, provider_amount, provider_currency)
     values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10) on conflict (account_id, object_id, kind) do nothing)"};
 
 constexpr db::statement select_discrepancies{"billing.differences_of", R"(
@@ -70,7 +70,7 @@ discrepancy read_discrepancy(const pqxx::row& r)
     out.kind = discrepancy_kinds.find(db::get<std::string>(r, "kind")).value();
     out.order_number = db::get_optional<std::int64_t>(r, "number");
     out.ours = read_money(r, "our_amount", "our_currency");
-    out.theirs = read_money(r, "their_amount", "their_currency");
+    out.theirs = read_money(r, "provider_amount", "provider_currency");
     out.resolutions = resolutions_for(out.kind,
         out.theirs && out.theirs->parts > 0 && (!out.ours || out.ours->currency == out.theirs->currency));
     return out;

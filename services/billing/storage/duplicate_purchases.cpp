@@ -16,7 +16,7 @@ constexpr db::statement select_duplicate_purchases{"billing.double_purchases", R
       and a.begins_at < coalesce(b.ends_at, 'infinity') and b.begins_at < coalesce(a.ends_at, 'infinity')
     where b.seller_id = $1 and ($2::uuid is null or b.order_id = $2) and b.state = 'paid'
       and b.user_id in (select merged_into from accounts.v_merged_accounts)
-      and b.total > 0 and b.given_by is null and coalesce(b.ends_at > now(), true)
+      and b.total > 0 and b.granted_free_by is null and coalesce(b.ends_at > now(), true)
       and not exists (select from jsonb_to_recordset(b.contents) as c(item_id uuid) where c.item_id is not null)
       and not exists (select from billing.payments p join billing.refunds r using (payment_id) where p.order_id = b.order_id)
       and (select least(sum(w.plays_of_kept_account), sum(w.plays_of_merged_account)) > 1 from accounts.v_merged_plays w

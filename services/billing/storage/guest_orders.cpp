@@ -13,7 +13,7 @@ namespace {
 
 constexpr db::statement select_guest_order{"billing.order_of_guest", R"(
     select from billing.orders where order_id = $1
-      or user_id = $2 and product_id = $3 and state = 'paid' and given_by is not null and quantity > returned)"};
+      or user_id = $2 and product_id = $3 and state = 'paid' and granted_free_by is not null and quantity > returned)"};
 
 } // namespace
 

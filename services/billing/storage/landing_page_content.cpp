@@ -10,7 +10,7 @@
 
 namespace coursegate::billing {
 
-BOOST_DESCRIBE_STRUCT(landing_texts, (), (trailer, teacher, teacher_about, questions))
+BOOST_DESCRIBE_STRUCT(landing_texts, (), (trailer, teacher, teacher_bio, questions))
 BOOST_DESCRIBE_STRUCT(allowance, (), (title, submissions_per_day, due_hours))
 BOOST_DESCRIBE_STRUCT(landing_content, (),
     (cover, face, free_lesson, free_title, has_poster, students, rating_tenths, reviews, course_id))
@@ -29,7 +29,7 @@ constexpr db::statement select_landing{"billing.story_of", R"(
       pictures as (select kind, '/shop/' || product_id || '/pictures/' || picture_id as path
         from billing.product_pictures where product_id = $1)
     select coalesce(t.trailer, '') as trailer, coalesce(t.teacher, '') as teacher,
-      coalesce(t.teacher_about, '') as teacher_about, coalesce(t.questions, '') as questions,
+      coalesce(t.teacher_bio, '') as teacher_bio, coalesce(t.questions, '') as questions,
       coalesce((select path from pictures where kind = 'cover'), '') as cover,
       coalesce((select path from pictures where kind = 'face'), '') as face,
       coalesce('/free/' || f.course_id || '/' || f.lesson_id, '') as free_lesson, coalesce(f.lesson_title, '') as free_title,
@@ -57,9 +57,9 @@ constexpr db::statement select_faq{"billing.faq_of", R"(
     order by breadth, list, position limit 30)"};
 
 constexpr db::statement upsert_texts{"billing.save_page_texts", R"(
-    insert into billing.product_pages (product_id, trailer, teacher, teacher_about, questions) values ($1, $2, $3, $4, $5)
+    insert into billing.product_pages (product_id, trailer, teacher, teacher_bio, questions) values ($1, $2, $3, $4, $5)
     on conflict (product_id) do update set trailer = excluded.trailer, teacher = excluded.teacher,
-      teacher_about = excluded.teacher_about, questions = excluded.questions)"};
+      teacher_bio = excluded.teacher_bio, questions = excluded.questions)"};
 
 constexpr db::statement upsert_image{"billing.upsert_image", R"(
     insert into billing.product_pictures (product_id, kind, picture_id, jpeg) values ($1, $2, gen_random_uuid(), $3)
@@ -115,7 +115,7 @@ void save_landing_texts(db::transaction& tx, const base::uuid& product_id, const
     if (!trailer.empty() && !is_web_url(trailer))
         throw validation_error("trailer", say("Enter the full video URL, starting with https://."));
     const auto teacher = validate_form_line(params.teacher, "teacher", 100);
-    const auto description = validate_markdown(params.teacher_about, "teacher_about", 1000);
+    const auto description = validate_markdown(params.teacher_bio, "teacher_bio", 1000);
     if (teacher.empty() && !description.empty())
         throw validation_error("teacher", say("Enter the instructor name."));
     const auto questions = validate_markdown(params.questions, "questions", 6000);

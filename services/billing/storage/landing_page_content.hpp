@@ -17,8 +17,8 @@ struct landing_texts
 {
     std::string trailer; // a URL
     std::string teacher;
-    std::string teacher_about; // Markdown
-    std::string questions;     // as parse_faq() reads them; only pages from before the shared lists have any
+    std::string teacher_bio; // Markdown
+    std::string questions;   // as parse_faq() reads them; only pages from before the shared lists have any
 };
 
 // How much a package gives.
@@ -54,7 +54,7 @@ struct landing_content
 };
 landing_content load_landing_content(db::transaction& tx, const base::uuid& product_id);
 
-// Throws `request_error` naming "trailer", "teacher", "teacher_about" or "questions".
+// Throws `request_error` naming "trailer", "teacher", "teacher_bio" or "questions".
 void save_landing_texts(db::transaction& tx, const base::uuid& product_id, const landing_texts& params);
 
 // `kind`: "cover" or "face". `jpeg` is stored as it is, so it must come from site::reencode_image; an empty `jpeg`

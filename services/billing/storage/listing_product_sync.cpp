@@ -27,30 +27,30 @@ constexpr db::statement upsert_listed_products{"billing.follow_listings", R"(
       wanted as (select item_id, seller_id, title, description, term,
           case when is_on_sale and coalesce(sells_until > now(), true) and missing in ('', 'payment_method')
             then 'on_sale' else 'withdrawn' end,
-          slice, path, page_title, staff_path, happens_at, is_in_person, is_restricted, max_per_order, max_per_person,
+          slice, path, page_title, staff_path, event_starts_at, is_in_person, is_restricted, max_per_order, max_per_person,
           amount is null, time_zone
         from listed
-        except select product_id, seller_id, title, description, term, state, listed_by, listed_path, listed_title, staff_path,
-          happens_at, is_in_person, is_restricted, max_per_order, max_per_person, has_open_amount, time_zone
+        except select product_id, seller_id, title, description, term, state, listing_module, listing_path, listing_title, staff_path,
+          event_starts_at, is_in_person, is_restricted, max_per_order, max_per_person, allows_custom_amount, time_zone
         from billing.products where product_id in (select item_id from listed)),
-      saved as (insert into billing.products as p (product_id, seller_id, title, description, term, state, listed_by, listed_path,
-          listed_title, staff_path, happens_at, is_in_person, is_restricted, max_per_order, max_per_person,
-          has_open_amount, time_zone)
+      saved as (insert into billing.products as p (product_id, seller_id, title, description, term, state, listing_module, listing_path,
+          listing_title, staff_path, event_starts_at, is_in_person, is_restricted, max_per_order, max_per_person,
+          allows_custom_amount, time_zone)
         select * from wanted
         on conflict (product_id) do update set seller_id = excluded.seller_id, title = excluded.title,
-          description = excluded.description, term = excluded.term, state = excluded.state, listed_path = excluded.listed_path,
-          listed_title = excluded.listed_title, staff_path = excluded.staff_path, happens_at = excluded.happens_at,
+          description = excluded.description, term = excluded.term, state = excluded.state, listing_path = excluded.listing_path,
+          listing_title = excluded.listing_title, staff_path = excluded.staff_path, event_starts_at = excluded.event_starts_at,
           is_in_person = excluded.is_in_person, is_restricted = excluded.is_restricted,
           max_per_order = excluded.max_per_order, max_per_person = excluded.max_per_person,
-          has_open_amount = excluded.has_open_amount, time_zone = excluded.time_zone
-        where p.listed_by = excluded.listed_by)
+          allows_custom_amount = excluded.allows_custom_amount, time_zone = excluded.time_zone
+        where p.listing_module = excluded.listing_module)
     update billing.products p set state = 'withdrawn'
-    where listed_by is not null and state = 'on_sale' and product_id not in (select item_id from listed)
+    where listing_module is not null and state = 'on_sale' and product_id not in (select item_id from listed)
       and ($1 = 0 or exists (select from billing.product_contents c where c.product_id = p.product_id and c.course_id = $1)))"};
 
 constexpr db::statement upsert_listed_parts{"billing.follow_contents_and_prices", R"(
     with listed as (select l.item_id, l.course_id, l.currency, l.amount from billing.judged_listings l
-        join billing.products p on p.product_id = l.item_id and p.listed_by = l.slice
+        join billing.products p on p.product_id = l.item_id and p.listing_module = l.slice
         where l.missing <> 'id'
           and (l.course_id = $1::bigint or $1 = 0 and coalesce(l.sells_until > now() - interval '1 day', true))),
       old_contents as (delete from billing.product_contents c using listed l
@@ -68,18 +68,18 @@ constexpr db::statement upsert_listed_parts{"billing.follow_contents_and_prices"
 constexpr db::statement end_orders_off_sale{"billing.end_orders_off_sale", R"(
     update billing.orders set expires_at = now() where order_id = any (array(
       select o.order_id from billing.orders o join billing.products p using (product_id)
-      where o.state = 'open' and o.expires_at > now() and p.listed_by is not null
+      where o.state = 'open' and o.expires_at > now() and p.listing_module is not null
         and billing.is_off_sale(o.product_id, o.user_id, o.currency)
       for no key update of o skip locked)))"};
 
 // The orders of an account that was just merged into another are about to move to that account.
 constexpr db::statement select_former_guest{"billing.order_of_former_guest", R"(
-    select o.order_id, o.user_id, p.listed_title, p.listed_path, l.course_id, o.given_by is null as has_asked
+    select o.order_id, o.user_id, p.listing_title, p.listing_path, l.course_id, o.granted_free_by is null as has_asked
     from billing.products p join billing.orders o using (product_id)
-    join billing.v_listings l on l.item_id = p.product_id and l.slice = p.listed_by
-    where p.is_restricted and p.happens_at > now() and l.happens_at > now() and o.state = 'paid' and o.total = 0
+    join billing.v_listings l on l.item_id = p.product_id and l.slice = p.listing_module
+    where p.is_restricted and p.event_starts_at > now() and l.event_starts_at > now() and o.state = 'paid' and o.total = 0
       and not exists (select from billing.v_listing_guests g
-        where g.item_id = p.product_id and g.slice = p.listed_by and g.user_id = o.user_id)
+        where g.item_id = p.product_id and g.slice = p.listing_module and g.user_id = o.user_id)
       and not exists (select from accounts.v_merged_accounts j where j.user_id = o.user_id)
     limit 1 for no key update of o skip locked)"};
 
@@ -87,9 +87,9 @@ constexpr db::statement select_former_guest{"billing.order_of_former_guest", R"(
 
 const db::due_condition listings_need_check{std::chrono::seconds(5), R"(
     exists (select from billing.products p join billing.orders o using (product_id)
-      where p.is_restricted and p.happens_at > now() and o.state = 'paid' and o.total = 0)
+      where p.is_restricted and p.event_starts_at > now() and o.state = 'paid' and o.total = 0)
     or exists (select from billing.orders o join billing.products p using (product_id)
-      where o.state = 'open' and p.listed_by is not null)
+      where o.state = 'open' and p.listing_module is not null)
     or exists (select from billing.v_listings l left join billing.products p on p.product_id = l.item_id
       where (l.is_on_sale and coalesce(l.sells_until > now(), true)) <> coalesce(p.state = 'on_sale', false)))"};
 
@@ -117,8 +117,8 @@ bool revoke_ineligible_order(db::transaction& tx)
         "order/" + base::to_string(order_id) + "/lapsed", say("Your free seat at “{title}” was released"),
         say("It was included in a season pass or course that no longer covers the event date. Your "
             "ticket is no longer valid."),
-        {{"title", db::get<std::string>(r, "listed_title")}});
-    n.set_link(db::get<std::string>(r, "listed_path"), say("View event"));
+        {{"title", db::get<std::string>(r, "listing_title")}});
+    n.set_link(db::get<std::string>(r, "listing_path"), say("View event"));
     outbox::add(tx, service, n);
     return true;
 }

@@ -53,7 +53,7 @@ constexpr db::statement delete_user_entitlements{
 
 constexpr db::statement insert_retained_orders{"billing.retain_orders", R"(
     insert into billing.retained_orders (order_id, user_id) select order_id, user_id from billing.orders
-    where user_id = $1 and (holds_redemption or total = 0 or paid_at is null and created_at > now() - interval '1 day'))"};
+    where user_id = $1 and (reserves_promo_code or total = 0 or paid_at is null and created_at > now() - interval '1 day'))"};
 
 constexpr db::statement delete_retained_orders{"billing.purge_retained_orders", R"(
     delete from billing.retained_orders

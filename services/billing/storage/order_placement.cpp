@@ -57,12 +57,12 @@ constexpr db::statement lock_codes{"billing.lock_codes", R"(
 constexpr db::statement select_offer{"billing.product_to_order", R"(
     select state = 'on_sale' and not g.is_paused as is_on_sale,
       coalesce(until <= now(), false) or billing.is_off_sale($1, $2, $3) as has_ended,
-      contents = '[]' as is_empty, has_open_amount, seller_id,
+      contents = '[]' as is_empty, allows_custom_amount, seller_id,
       (select min(amount) from billing.prices where product_id = $1 and (currency = $3 or amount = 0)) as price,
       (billing.quantity_limit($1, $2)).max_count as max_quantity,
       jsonb_build_object('seller_id', seller_id, 'title', title, 'term', term, 'days', days, 'until', until,
         'contents', contents) as terms,
-      not exists (select from billing.unowned_contents($2, contents, p.until, w.on_progress_courses)) as is_owned
+      not exists (select from billing.unowned_contents($2, contents, p.until, w.progress_gated_course_ids)) as is_owned
     from billing.products p, billing.product_unlock_mode($1) w, billing.product_goods($1) g, lateral (
       select coalesce(jsonb_agg(jsonb_strip_nulls(jsonb_build_object('course_id', course_id, 'module_id', module_id,
         'lesson_id', lesson_id, 'item_id', item_id)) order by course_id, module_id, lesson_id, item_id), '[]') as contents
@@ -83,7 +83,7 @@ constexpr db::statement select_usable_code{"billing.code_to_use", R"(
       select count(*) filter (where is_replaced) as replaced, count(*) filter (where not is_replaced) as kept
       from (select o.state = 'open' and o.product_id = $1 and o.user_id = $2
               and not exists (select from billing.ledger l where l.order_id = o.order_id) as is_replaced
-            from billing.orders_of_person($2) o where o.code_id = c.code_id and o.holds_redemption) held) uses
+            from billing.orders_of_person($2) o where o.code_id = c.code_id and o.reserves_promo_code) held) uses
     where p.product_id = $1 and c.code = $3)"};
 
 constexpr db::statement select_is_full{"billing.is_code_full",
@@ -95,18 +95,18 @@ constexpr db::statement select_is_full{"billing.is_code_full",
 constexpr db::statement end_stale_hold{"billing.end_stale_hold", R"(
     update billing.orders set expires_at = least(expires_at, now()) where order_id = (
       select o.order_id from billing.orders o join billing.stale_code_holds h using (order_id)
-      where h.code_id = $1 and h.user_id <> $2 and o.state = 'open' and o.holds_redemption
+      where h.code_id = $1 and h.user_id <> $2 and o.state = 'open' and o.reserves_promo_code
         and h.unpaid_orders > (select count(*) from billing.orders_of_person($2) where code_id = $1 and paid_at is null)
       order by h.unpaid_orders desc, h.created_at limit 1 for no key update of o skip locked)
     returning order_id)"};
 
 constexpr db::statement count_unpaid{"billing.unpaid_orders_of_the_hour", R"(
-    select count(*) filter (where paid_at is null) as unpaid, count(*) filter (where total = 0 and given_by is null) as free
+    select count(*) filter (where paid_at is null) as unpaid, count(*) filter (where total = 0 and granted_free_by is null) as free
     from billing.orders_of_person($1) where created_at > now() - interval '1 hour')"};
 
 constexpr db::statement insert_order{"billing.insert_order", R"(
-    insert into billing.orders (order_id, product_id, user_id, email, currency, full_price, total, code_id, holds_redemption,
-      given_by, holds_seats, expires_at, quantity, tracking_tag, seller_id, title, term, days, until, contents,
+    insert into billing.orders (order_id, product_id, user_id, email, currency, full_price, total, code_id, reserves_promo_code,
+      granted_free_by, holds_seats, expires_at, quantity, tracking_tag, seller_id, title, term, days, until, contents,
       mailbox_id, network, renewal_consent)
     select $1, $2, $3, $4, $5, $6, $7, $8::uuid, $8::uuid is not null, $9, $13,
       now() + case when $13 then interval '10 minutes' else interval '30 minutes' end, $11, $12, terms.*,
@@ -131,7 +131,7 @@ struct product_offer
     bool has_ended = false;
     bool is_empty = true;
     bool is_owned = false;
-    bool has_open_amount = false;
+    bool allows_custom_amount = false;
     base::uuid seller_id{};
     std::optional<std::int64_t> price; // in the buyer's currency
     int max_quantity = 1;              // by the limits of an order and of a person
@@ -140,7 +140,7 @@ struct product_offer
     std::string terms; // JSON
 };
 BOOST_DESCRIBE_STRUCT(product_offer, (),
-    (is_on_sale, has_ended, is_empty, is_owned, has_open_amount, seller_id, price, max_quantity, terms))
+    (is_on_sale, has_ended, is_empty, is_owned, allows_custom_amount, seller_id, price, max_quantity, terms))
 
 product_offer load_product_offer(db::transaction& tx, const order_input& w)
 {
@@ -184,7 +184,7 @@ quote quote_price(db::transaction& tx, const order_input& w, const product_offer
 {
     if (!offer.is_on_sale || offer.has_ended)
         return {order_error::not_on_sale, {0, w.currency}, {0, w.currency}};
-    if (offer.has_open_amount)
+    if (offer.allows_custom_amount)
         return quote_custom_amount(tx, w, offer);
     if (!offer.price)
         return {order_error::no_such_price, {0, w.currency}, {0, w.currency}};
@@ -254,11 +254,12 @@ bool apply_renewal_terms(db::transaction& tx, const order_input& w, product_offe
 
 // False: the id belongs to another order. An order that costs nothing is paid at once, unless it is an offer.
 bool create_order(db::transaction& tx, const order_input& w, const product_offer& offer, const quote& price,
-    const std::optional<std::string>& given_by = {}, const events::cause& because = {})
+    const std::optional<std::string>& granted_free_by = {}, const events::cause& because = {})
 {
-    const auto inserted = tx.exec(insert_order, w.order_id, w.product_id, w.user_id, w.email,
-        to_string(price.total.currency), price.full_price.parts, price.total.parts, price.code_id, given_by,
-        offer.terms, w.quantity, w.tracking_tag, offer.seats.has_value(), w.network, w.renewal_consent);
+    const auto inserted =
+        tx.exec(insert_order, w.order_id, w.product_id, w.user_id, w.email, to_string(price.total.currency),
+            price.full_price.parts, price.total.parts, price.code_id, granted_free_by, offer.terms,
+            w.quantity, w.tracking_tag, offer.seats.has_value(), w.network, w.renewal_consent);
     if (inserted.affected_rows() == 0)
         return false;
     if (price.code_id)
@@ -332,7 +333,7 @@ order gift_product(db::transaction& tx, const site::actor& by, const order_input
     w.email = db::get<std::string>(person[0], "email");
     lock_buyer_and_orders(tx, w.user_id);
     auto offer = load_product_offer(tx, w);
-    if (offer.is_empty || offer.has_open_amount)
+    if (offer.is_empty || offer.allows_custom_amount)
         throw site::not_found("The product does not exist or has no content.", "product");
     if (offer.has_ended)
         throw site::invalid("product", "The access period of this product has ended.");

@@ -38,9 +38,9 @@ constexpr db::statement select_buyer{
 // bought the time of a subscription's period again.
 constexpr db::statement select_settlement_input{"billing.order_to_settle", R"(
     select o.*, (select code from billing.promo_codes where code_id = o.code_id), at_hand,
-      code_id is not null and not holds_redemption as lacks_use, coalesce(coalesce(until, ends_at) <= now(), false) as has_ended,
+      code_id is not null and not reserves_promo_code as lacks_use, coalesce(coalesce(until, ends_at) <= now(), false) as has_ended,
       billing.is_off_sale(o.product_id, o.user_id, o.currency) as is_off_sale,
-      not exists (select from billing.unowned_contents(o.user_id, o.contents, o.until, o.on_progress_courses))
+      not exists (select from billing.unowned_contents(o.user_id, o.contents, o.until, o.progress_gated_course_ids))
         or o.state = 'expired' and (select had > 0 and o.quantity > max_count from billing.quantity_limit(o.product_id, o.user_id))
         or o.state = 'expired' and o.begins_at is not null and exists (select from billing.orders e
           where e.user_id = o.user_id and e.state = 'paid' and e.ends_at > o.begins_at and billing.is_repeat_purchase(e, o))
@@ -50,26 +50,26 @@ constexpr db::statement select_settlement_input{"billing.order_to_settle", R"(
 constexpr db::statement reclaim_code_use{"billing.reclaim_code_use", R"(
     with taken as (update billing.promo_codes c set taken = taken + 1 from billing.orders o
         where o.order_id = $1 and c.code_id = o.code_id and (max_redemptions is null or taken < max_redemptions)
-          and (select count(*) from billing.orders_of_person(o.user_id) u where u.code_id = c.code_id and u.holds_redemption)
+          and (select count(*) from billing.orders_of_person(o.user_id) u where u.code_id = c.code_id and u.reserves_promo_code)
             < max_per_person
         returning o.order_id)
-    update billing.orders set holds_redemption = true where order_id in (select order_id from taken))"};
+    update billing.orders set reserves_promo_code = true where order_id in (select order_id from taken))"};
 
 // A renewal starts when the buyer's current term ends. Months count from the day on which the first of them began, in
 // the buyer's calendar. The order of a subscription's later period has its dates already.
 constexpr db::statement update_paid{"billing.pay_order", R"(
     update billing.orders o set state = $2, paid_at = now(), begins_at = coalesce(o.begins_at, b.begins_at),
-      counted_from = coalesce(o.counted_from, b.counted_from), months = coalesce(o.months, b.months),
+      billing_cycle_anchor = coalesce(o.billing_cycle_anchor, b.billing_cycle_anchor), months = coalesce(o.months, b.months),
       is_test = exists (select from billing.payments p where p.order_id = $1 and p.state = 'succeeded' and p.is_test),
       ends_at = coalesce(o.ends_at, case term when 'until' then until when 'days' then b.begins_at + days * interval '1 day'
-        when 'forever' then null else billing.months_later(b.counted_from, b.months,
+        when 'forever' then null else billing.months_later(b.billing_cycle_anchor, b.months,
           (select time_zone from accounts.v_notification_settings where user_id = o.user_id)) end)
     from (select n.order_id, coalesce(last.ends_at, now()) as begins_at,
-            coalesce(last.counted_from, last.ends_at, now()) as counted_from,
+            coalesce(last.billing_cycle_anchor, last.ends_at, now()) as billing_cycle_anchor,
             coalesce(last.months, 0) + case n.term when 'month' then 1 when 'year' then 12 end as months
           from billing.orders n left join lateral (
             select e.ends_at,
-              case when e.term in ('month', 'year') then coalesce(e.counted_from, e.begins_at) end as counted_from,
+              case when e.term in ('month', 'year') then coalesce(e.billing_cycle_anchor, e.begins_at) end as billing_cycle_anchor,
               coalesce(e.months, case e.term when 'month' then 1 when 'year' then 12 end) as months
             from billing.orders e where e.user_id = n.user_id and e.state = 'paid' and e.ends_at > now()
               and billing.is_repeat_purchase(n, e) and n.term in ('days', 'month', 'year')
@@ -77,7 +77,7 @@ constexpr db::statement update_paid{"billing.pay_order", R"(
           where n.order_id = $1) b
     where o.order_id = b.order_id returning o.*, (select code from billing.promo_codes where code_id = o.code_id),
       array(select distinct (c ->> 'course_id')::bigint from jsonb_array_elements(o.contents) c order by 1) as courses,
-      (select has_open_amount from billing.products p where p.product_id = o.product_id))"};
+      (select allows_custom_amount from billing.products p where p.product_id = o.product_id))"};
 
 // Expires the buyer's other orders that are for the same product, or whose contents the buyer now owns. Money
 // that arrives for them later is handled as for any expired order.
@@ -85,7 +85,7 @@ constexpr db::statement expire_redundant_orders{"billing.expire_redundant_orders
     update billing.orders o set state = $3, expires_at = now() from billing.orders p
     where p.order_id = $1 and o.user_id = p.user_id and o.order_id <> p.order_id and o.state = any ($2)
       and (o.product_id = p.product_id
-        or not exists (select from billing.unowned_contents(o.user_id, o.contents, o.until, o.on_progress_courses)))
+        or not exists (select from billing.unowned_contents(o.user_id, o.contents, o.until, o.progress_gated_course_ids)))
       and not exists (select from billing.ledger l where l.order_id = o.order_id)
     returning o.order_id)"};
 
@@ -227,8 +227,8 @@ void mark_order_paid(db::transaction& tx, const base::uuid& order_id, const even
         news.push_back(entitlement_changed_event(o.user_id, course_id, because));
     if (tx.exec(select_self_confirmed, order_id).empty())
         news.push_back(events::wrap(service,
-            db::get<bool>(r, "has_open_amount") ? custom_amount_notification(tx, o, courses.at(0))
-                                                : purchase_notification(tx, o, courses.at(0), renewing),
+            db::get<bool>(r, "allows_custom_amount") ? custom_amount_notification(tx, o, courses.at(0))
+                                                     : purchase_notification(tx, o, courses.at(0), renewing),
             because));
     if (!o.is_complimentary)
         news.push_back(events::wrap(service, order_paid_event(o, courses.at(0)), because));

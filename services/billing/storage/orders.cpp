@@ -58,7 +58,7 @@ constexpr db::statement select_balance{
     "billing.order_balance", "select at_hand from billing.order_balance($1)"};
 
 constexpr db::statement select_is_owned{"billing.is_owned", R"(
-    select not exists (select from billing.unowned_contents(o.user_id, o.contents, o.until, o.on_progress_courses)) as is_owned
+    select not exists (select from billing.unowned_contents(o.user_id, o.contents, o.until, o.progress_gated_course_ids)) as is_owned
     from billing.orders o where order_id = $1)"};
 
 constexpr db::statement select_quantity_limit{
@@ -69,7 +69,7 @@ constexpr db::statement update_expiry{"billing.wait_for_money",
     " where order_id = $1 and state = 'open' and not holds_seats"};
 
 constexpr db::statement free_uses{"billing.release_uses", R"(
-    with freed as (update billing.orders set holds_redemption = false where order_id = any ($1) and holds_redemption returning code_id)
+    with freed as (update billing.orders set reserves_promo_code = false where order_id = any ($1) and reserves_promo_code returning code_id)
     update billing.promo_codes c set taken = taken - f.uses
     from (select code_id, count(*) as uses from freed group by code_id) f where c.code_id = f.code_id)"};
 
@@ -91,7 +91,7 @@ order read_order(const pqxx::row& r)
     const auto in = parse_currency(db::get<std::string>(r, "currency")).value();
     auto out = db::read<order>(r);
     out.has_renewal_consent = !r["renewal_consent"].is_null();
-    out.is_complimentary = !r["given_by"].is_null();
+    out.is_complimentary = !r["granted_free_by"].is_null();
     out.code = db::get_optional<std::string>(r, "code").value_or("");
     out.full_price = {db::get<std::int64_t>(r, "full_price"), in};
     out.total = {db::get<std::int64_t>(r, "total"), in};

@@ -27,11 +27,11 @@ constexpr db::statement lease_due_payments{"billing.lease_due_payments", R"(
           requested_at = coalesce(p.requested_at, now()), poll_count = p.poll_count + 1, has_new_webhook = false,
           next_check_at = now() + interval '45 seconds', claimed_until = now() + interval '45 seconds'
         from due where p.payment_id = due.payment_id returning p.*, due.again)
-    select t.payment_id, t.request_key, t.requested_at, t.again, coalesce(t.object_id, '') as object_id, t.amount,
+    select t.payment_id, t.provider_idempotency_key, t.requested_at, t.again, coalesce(t.object_id, '') as object_id, t.amount,
       case when t.amount = o.total then o.quantity else 1 end as unit_count,
       t.currency, t.poll_count, o.title, o.number, o.order_id, o.user_id, o.email, o.expires_at, n.telegram_id, a.*,
       o.holds_seats and o.state <> 'open' as is_to_close, t.is_prepayment, t.is_test as is_test_payment,
-      t.saves_method, t.charged_method, (select ends_at from billing.orders
+      t.saves_method, t.charged_method_token, (select ends_at from billing.orders
         where subscription_id = o.subscription_id and period = o.period - 1) as previous_end
     from taken t join billing.provider_accounts a using (account_id) join billing.orders o using (order_id)
     left join accounts.v_notification_settings n on n.user_id = o.user_id)"};
@@ -45,11 +45,11 @@ constexpr db::statement lease_one_payment{"billing.lease_one_payment", R"(
           requested_at = coalesce(p.requested_at, now()), poll_count = p.poll_count + 1, has_new_webhook = false,
           next_check_at = now() + interval '45 seconds', claimed_until = now() + interval '45 seconds'
         from due where p.payment_id = due.payment_id returning p.*, due.again)
-    select t.payment_id, t.request_key, t.requested_at, t.again, coalesce(t.object_id, '') as object_id, t.amount,
+    select t.payment_id, t.provider_idempotency_key, t.requested_at, t.again, coalesce(t.object_id, '') as object_id, t.amount,
       case when t.amount = o.total then o.quantity else 1 end as unit_count,
       t.currency, t.poll_count, o.title, o.number, o.order_id, o.user_id, o.email, o.expires_at, n.telegram_id, a.*,
       o.holds_seats and o.state <> 'open' as is_to_close, t.is_prepayment, t.is_test as is_test_payment,
-      t.saves_method, t.charged_method, (select ends_at from billing.orders
+      t.saves_method, t.charged_method_token, (select ends_at from billing.orders
         where subscription_id = o.subscription_id and period = o.period - 1) as previous_end
     from taken t join billing.provider_accounts a using (account_id) join billing.orders o using (order_id)
     left join accounts.v_notification_settings n on n.user_id = o.user_id)"};
@@ -68,7 +68,7 @@ constexpr db::statement update_from_response{"billing.update_from_response", R"(
     update billing.payments set claimed_until = now() + interval '1 second',
       next_check_at = case when has_new_webhook then now() + interval '1 second' else $2::timestamptz end,
       state = $3, object_id = coalesce(nullif($4, ''), object_id), pay_url = coalesce(nullif($5, ''), pay_url),
-      pay_text = coalesce(nullif($6, ''), pay_text), detail = $7
+      payment_instructions = coalesce(nullif($6, ''), payment_instructions), detail = $7
     where payment_id = $1)"};
 
 constexpr db::statement update_succeeded{"billing.update_succeeded",
@@ -83,7 +83,7 @@ constexpr db::statement select_may_test{
 
 // Each reconciliation reads the account's mode first.
 constexpr db::statement schedule_mode_refresh{"billing.refresh_account_mode",
-    "update billing.provider_accounts set compare_at = now() where account_id = $1"};
+    "update billing.provider_accounts set next_reconciliation_at = now() where account_id = $1"};
 
 constexpr db::statement schedule_payment{"billing.schedule_payment", R"(
     update billing.payments set has_new_webhook = true, poll_count = 0, next_check_at = greatest(now(), claimed_until)
@@ -100,7 +100,7 @@ constexpr db::statement schedule_refunds{"billing.schedule_refunds", R"(
 
 constexpr db::statement insert_found{"billing.credit_found_payment", R"(
     insert into billing.payments
-      (payment_id, order_id, account_id, currency, amount, state, request_key, object_id, succeeded_at, is_test, created_at)
+      (payment_id, order_id, account_id, currency, amount, state, provider_idempotency_key, object_id, succeeded_at, is_test, created_at)
     values ($1, $2, $3, $4, $5, 'succeeded', $1, $6, now(), (select is_test from billing.provider_accounts where account_id = $3),
       coalesce($7, now()))
     on conflict (account_id, object_id) do nothing
@@ -117,7 +117,7 @@ due_payment read_due_payment(const pqxx::row& r, const base::keyring& keys)
     out.is_test = db::get<bool>(r, "is_test_payment");
     auto& p = out.request;
     p.payment_id = db::get<base::uuid>(r, "payment_id");
-    p.request_key = db::get<base::uuid>(r, "request_key");
+    p.provider_idempotency_key = db::get<base::uuid>(r, "provider_idempotency_key");
     p.first_asked_at = db::get<base::time_point>(r, "requested_at");
     p.is_retry = db::get<bool>(r, "again");
     p.object_id = db::get<std::string>(r, "object_id");
@@ -133,7 +133,7 @@ due_payment read_due_payment(const pqxx::row& r, const base::keyring& keys)
     p.expires_at = db::get<base::time_point>(r, "expires_at");
     p.should_close = db::get<bool>(r, "is_to_close");
     p.saves_method = db::get<bool>(r, "saves_method");
-    p.saved_method = db::get_optional<std::string>(r, "charged_method").value_or("");
+    p.saved_method = db::get_optional<std::string>(r, "charged_method_token").value_or("");
     // Not the order's own beginning, which may be later after a restore than it was at the first attempt.
     p.chargeable_since =
         db::get_optional<base::time_point>(r, "previous_end").value_or(p.first_asked_at) - charge_lead_time;
@@ -233,7 +233,7 @@ void record_provider_response(db::transaction& tx, const due_payment& p, const p
     else if (now != payment_state::succeeded) {
         const bool is_over = now == payment_state::cancelled || now == payment_state::failed;
         tx.exec(update_from_response, asked.payment_id, is_over ? std::nullopt : next_poll_time(p, a),
-            to_string(now), a.object_id, a.pay_url, a.pay_text, a.detail);
+            to_string(now), a.object_id, a.pay_url, a.payment_instructions, a.detail);
         if (is_over && !asked.saved_method.empty())
             wake_subscription_of(tx, asked.order_id);
     }

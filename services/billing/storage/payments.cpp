@@ -16,7 +16,8 @@
 namespace coursegate::billing {
 
 BOOST_DESCRIBE_STRUCT(payment, (),
-    (payment_id, order_id, provider, pay_url, pay_text, detail, created_at, succeeded_at, is_test))
+    (payment_id, order_id, provider, pay_url, payment_instructions, detail, created_at, succeeded_at,
+        is_test))
 
 namespace {
 
@@ -40,7 +41,7 @@ constexpr db::statement select_method{"billing.select_method",
 constexpr db::statement select_waiting{"billing.payment_that_waits", R"(
     select p.*, a.provider from billing.payments p join billing.provider_accounts a using (account_id)
     where p.order_id = $1 and p.account_id = $2 and p.amount = $3 and p.state in ('pending', 'requested', 'open')
-      and p.is_test = a.is_test and p.charged_method is null
+      and p.is_test = a.is_test and p.charged_method_token is null
     order by p.created_at desc limit 1)"};
 
 constexpr db::statement reselect_payment{"billing.reselect_payment", R"(
@@ -50,13 +51,13 @@ constexpr db::statement reselect_payment{"billing.reselect_payment", R"(
 // The caller calls the provider at once. If the caller crashes first, the payment worker takes the payment
 // when it is due, 3 seconds later.
 constexpr db::statement insert_payment{"billing.insert_payment",
-    "insert into billing.payments (payment_id, order_id, account_id, currency, amount, request_key, next_check_at, is_test,"
+    "insert into billing.payments (payment_id, order_id, account_id, currency, amount, provider_idempotency_key, next_check_at, is_test,"
     " saves_method) values ($1, $2, $3, $4, $5, $6, now() + interval '3 seconds', $7, $8)"};
 
 // One statement, because the buyer holds a promo code's lock that other buyers wait for.
 constexpr db::statement insert_first_payment{"billing.insert_first_payment", R"(
     with wanted as (
-      insert into billing.payments (payment_id, order_id, account_id, currency, amount, request_key, next_check_at, is_test,
+      insert into billing.payments (payment_id, order_id, account_id, currency, amount, provider_idempotency_key, next_check_at, is_test,
         saves_method)
       select $1, o.order_id, a.account_id, o.currency, o.total, gen_random_uuid(), now() + interval '3 seconds', a.is_test,
         o.renewal_consent is not null
@@ -87,18 +88,18 @@ constexpr db::statement select_payments{"billing.payments_of", R"(
 constexpr db::statement select_pending_payments{"billing.select_awaited", R"(
     select p.*, a.provider, o.number, o.email, o.title
     from billing.payments p join billing.provider_accounts a using (account_id) join billing.orders o using (order_id)
-    where a.seller_id = $1 and p.state = 'open' and p.pay_text <> '' and o.state in ('open', 'expired')
+    where a.seller_id = $1 and p.state = 'open' and p.payment_instructions <> '' and o.state in ('open', 'expired')
       and p.created_at > now() - interval '60 days' order by p.created_at, p.payment_id)"};
 
 constexpr db::statement update_arrived{"billing.confirm_payment",
     "update billing.payments set state = $4, amount = $2, succeeded_at = now(), next_check_at = null"
-    " where payment_id = $1 and state = any ($3) and pay_text <> '' returning payment_id"};
+    " where payment_id = $1 and state = any ($3) and payment_instructions <> '' returning payment_id"};
 
 payment read_payment(const pqxx::row& r)
 {
     auto out = db::read<payment>(r);
     out.amount = read_money(r, "amount", "currency").value();
-    out.is_automatic = !r["charged_method"].is_null();
+    out.is_automatic = !r["charged_method_token"].is_null();
     out.state = parse_payment_state(db::get<std::string>(r, "state"));
     return out;
 }

@@ -27,8 +27,8 @@ struct payment
     std::string provider;
     money amount;
     payment_state state = payment_state::pending;
-    std::string pay_url;  // where the buyer pays, or
-    std::string pay_text; // multi-line payment instructions instead
+    std::string pay_url;              // where the buyer pays, or
+    std::string payment_instructions; // multi-line payment instructions instead
     std::string detail;
     base::time_point created_at{};
     std::optional<base::time_point> succeeded_at{};

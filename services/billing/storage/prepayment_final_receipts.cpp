@@ -14,12 +14,12 @@ namespace {
 constexpr db::statement lock_due_prepayments{"billing.lock_due_prepayments", R"(
     select s.payment_id from billing.final_receipts s join billing.products p using (product_id)
     join billing.payments m using (payment_id) join billing.orders o using (order_id)
-    where s.state = 'waiting' and p.happens_at <= now() and exists (select from billing.v_listings l
-        where l.item_id = p.product_id and l.slice = p.listed_by and l.happens_at <= now())
+    where s.state = 'waiting' and p.event_starts_at <= now() and exists (select from billing.v_listings l
+        where l.item_id = p.product_id and l.slice = p.listing_module and l.event_starts_at <= now())
     limit 200 for no key update of s, o skip locked)"};
 
 constexpr db::statement set_final_receipt_amounts{"billing.set_final_receipt_amounts", R"(
-    update billing.final_receipts s set amount = greatest(x.amount, 0), earlier_refunds = x.refunds, due_at = now(),
+    update billing.final_receipts s set amount = greatest(x.amount, 0), earlier_refund_ids = x.refunds, due_at = now(),
       state = case when x.amount > 0 then 'due' else 'not_needed' end, next_check_at = case when x.amount > 0 then now() end
     from (select p.payment_id, array(select refund_id from billing.refunds r where r.payment_id = p.payment_id) as refunds,
         p.amount - (select coalesce(sum(amount), 0) from billing.refunds r where r.payment_id = p.payment_id)
@@ -43,7 +43,7 @@ constexpr db::statement update_final_receipt{"billing.update_final_receipt", R"(
     where payment_id = $1 and state = 'due')"};
 
 constexpr db::statement select_final_receipts{"billing.select_final_receipts", R"(
-    select s.state, a.issues_receipts as is_automatic, coalesce(s.amount, m.amount) as amount, m.currency, p.happens_at
+    select s.state, a.issues_receipts as is_automatic, coalesce(s.amount, m.amount) as amount, m.currency, p.event_starts_at
     from billing.payments m join billing.final_receipts s using (payment_id)
     join billing.provider_accounts a using (account_id) join billing.products p using (product_id)
     where m.order_id = $1 and s.state <> 'not_needed' and (s.state <> 'waiting'
@@ -54,7 +54,7 @@ constexpr db::statement select_final_receipts{"billing.select_final_receipts", R
 
 const db::due_condition final_receipt_is_due{std::chrono::seconds(2), R"(
     (select min(next_check_at) from billing.final_receipts) <= now() or exists (select from billing.final_receipts s
-      join billing.products p using (product_id) where s.state = 'waiting' and p.happens_at <= now()))"};
+      join billing.products p using (product_id) where s.state = 'waiting' and p.event_starts_at <= now()))"};
 
 std::vector<due_receipt> claim_due_receipts(db::transaction& tx, const base::keyring& keys, int limit)
 {
@@ -94,7 +94,7 @@ std::vector<final_receipt> final_receipts_of(db::transaction& tx, const base::uu
     for (const auto& r : tx.exec(select_final_receipts, order_id))
         out.push_back({db::get<std::string>(r, "state"), db::get<bool>(r, "is_automatic"),
             read_money(r, "amount", "currency").value(),
-            db::get_optional<base::time_point>(r, "happens_at")});
+            db::get_optional<base::time_point>(r, "event_starts_at")});
     return out;
 }
 

@@ -28,10 +28,10 @@ void record_provider_response(db::transaction& tx, const due_receipt& r, const r
 // What the seller has to know or to do about a prepayment.
 struct final_receipt
 {
-    std::string state;                            // "waiting", "due", "issued", "by_hand"
-    bool is_automatic = true;                     // the provider makes the receipts
-    money amount;                                 // of the payment while it waits, then of the final receipt
-    std::optional<base::time_point> happens_at{}; // nothing: the event was cancelled
+    std::string state;        // "waiting", "due", "issued", "by_hand"
+    bool is_automatic = true; // the provider makes the receipts
+    money amount;             // of the payment while it waits, then of the final receipt
+    std::optional<base::time_point> event_starts_at{}; // nothing: the event was cancelled
 };
 std::vector<final_receipt> final_receipts_of(db::transaction& tx, const base::uuid& order_id);
 

@@ -28,7 +28,7 @@ using texts::say;
 constexpr db::statement select_products{"billing.products_of",
     "select * from billing.product_rows, billing.product_unlock_mode(product_id), billing.product_goods(product_id),"
     " billing.product_capacity(product_id), billing.product_listing(product_id), billing.product_pricing(product_id)"
-    " where seller_id = $1 and not is_restricted and not has_open_amount order by created_at desc, product_id desc"};
+    " where seller_id = $1 and not is_restricted and not allows_custom_amount order by created_at desc, product_id desc"};
 
 constexpr db::statement select_product{"billing.find_product",
     "select * from billing.product_rows, billing.product_unlock_mode(product_id), billing.product_goods(product_id),"
@@ -38,9 +38,9 @@ constexpr db::statement select_product{"billing.find_product",
 constexpr db::statement select_on_sale{"billing.on_sale", R"(
     select * from billing.product_rows p, billing.product_unlock_mode(p.product_id), billing.product_goods(p.product_id) g,
       billing.product_capacity(p.product_id), billing.product_listing(p.product_id) l, billing.product_pricing(p.product_id) a
-    where p.state = 'on_sale' and not g.is_paused and not l.is_restricted and not a.has_open_amount
+    where p.state = 'on_sale' and not g.is_paused and not l.is_restricted and not a.allows_custom_amount
       and (p.until is null or p.until > now())
-      and ($1::bigint = 0 or l.listed_path = '' and exists (select from billing.product_contents x
+      and ($1::bigint = 0 or l.listing_path = '' and exists (select from billing.product_contents x
         where x.product_id = p.product_id and x.course_id = $1))
     order by (select min(case when x.item_id is not null then 2
           when x.module_id is null and x.lesson_id is null then 0 else 1 end)
@@ -51,7 +51,7 @@ constexpr db::statement lock_product{
     "billing.lock_product", "select from billing.products where product_id = $1 for no key update"};
 
 constexpr db::statement select_is_listed{"billing.is_listed", R"(
-    select from billing.products where product_id = $1 and listed_by is not null
+    select from billing.products where product_id = $1 and listing_module is not null
     union all select from billing.judged_listings where item_id = $1 and missing <> 'id')"};
 
 constexpr db::statement upsert_product{"billing.save_product", R"(
@@ -118,13 +118,13 @@ product read_product(const pqxx::row& r)
     out.opens = parse_unlock_mode(db::get<std::string>(r, "unlock_mode")).value();
     out.is_sold_per_unit = db::get<bool>(r, "is_by_piece");
     out.is_paused = db::get<bool>(r, "is_paused");
-    out.listed_path = db::get<std::string>(r, "listed_path");
-    out.listed_title = db::get<std::string>(r, "listed_title");
+    out.listing_path = db::get<std::string>(r, "listing_path");
+    out.listing_title = db::get<std::string>(r, "listing_title");
     out.staff_path = db::get<std::string>(r, "staff_path");
-    out.happens_at = db::get_optional<base::time_point>(r, "happens_at");
+    out.event_starts_at = db::get_optional<base::time_point>(r, "event_starts_at");
     out.zone = {db::get<std::string>(r, "time_zone"), db::get<bool>(r, "is_in_person")};
     out.is_restricted = db::get<bool>(r, "is_restricted");
-    out.has_open_amount = db::get<bool>(r, "has_open_amount");
+    out.allows_custom_amount = db::get<bool>(r, "allows_custom_amount");
     out.days = db::get_optional<int>(r, "days").value_or(0);
     const auto courses = db::get<std::vector<std::int64_t>>(r, "courses");
     const auto modules = db::get<std::vector<std::int64_t>>(r, "modules");

@@ -64,13 +64,13 @@ struct product
     bool is_sold_per_unit = false;
     bool is_paused = false;
     // Read only, and empty unless billing keeps the product for another daemon's listing (storage/listing_product_sync.hpp).
-    std::string listed_path{};  // the page that sells it
-    std::string listed_title{}; // of that page; empty: the product has its own card in the shop
-    std::string staff_path{};   // the page on which it is edited
-    std::optional<base::time_point> happens_at{};
-    texts::event_zone zone{}; // of happens_at
+    std::string listing_path{};  // the page that sells it
+    std::string listing_title{}; // of that page; empty: the product has its own card in the shop
+    std::string staff_path{};    // the page on which it is edited
+    std::optional<base::time_point> event_starts_at{};
+    texts::event_zone zone{}; // of event_starts_at
     bool is_restricted = false;
-    bool has_open_amount = false; // the buyer names the amount, and `prices` is empty
+    bool allows_custom_amount = false; // the buyer names the amount, and `prices` is empty
 
     bool is_purchasable() const { return state == "on_sale" && !is_paused; }
     bool is_free() const;

@@ -8,15 +8,15 @@ namespace {
 constexpr int max_invalid_codes_per_hour = 10;
 
 constexpr db::statement upsert_attempt{"billing.upsert_attempt", R"(
-    insert into billing.promo_code_attempts as t (user_id, wrong) select $1::uuid, 1
-    where $2::int > (select coalesce(sum(wrong), 0) from billing.promo_code_attempts where since > now() - interval '1 hour'
+    insert into billing.promo_code_attempts as t (user_id, failed_count) select $1::uuid, 1
+    where $2::int > (select coalesce(sum(failed_count), 0) from billing.promo_code_attempts where since > now() - interval '1 hour'
       and user_id in (select other_id from accounts.v_same_person where user_id = $1))
-    on conflict (user_id) do update set wrong = case when t.since > now() - interval '1 hour' then t.wrong + 1 else 1 end,
+    on conflict (user_id) do update set failed_count = case when t.since > now() - interval '1 hour' then t.failed_count + 1 else 1 end,
       since = case when t.since > now() - interval '1 hour' then t.since else now() end
-    where t.wrong < $2 or t.since <= now() - interval '1 hour' returning wrong)"};
+    where t.failed_count < $2 or t.since <= now() - interval '1 hour' returning failed_count)"};
 
 constexpr db::statement update_attempt{"billing.update_attempt",
-    "update billing.promo_code_attempts set wrong = wrong - 1 where user_id = $1 and wrong > 0"};
+    "update billing.promo_code_attempts set failed_count = failed_count - 1 where user_id = $1 and failed_count > 0"};
 
 constexpr db::statement delete_attempts{"billing.delete_attempts",
     "delete from billing.promo_code_attempts where since <= now() - interval '1 hour'"};

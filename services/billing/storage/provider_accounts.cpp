@@ -116,7 +116,7 @@ std::vector<seller_account> list_provider_accounts(db::transaction& tx, const ba
         a.has_secret = !r["secret_ciphertext"].is_null();
         a.has_webhook_secret = !r["webhook_secret_ciphertext"].is_null();
         a.webhook_path = "/billing/webhooks/" + a.provider + "/" + db::get<std::string>(r, "webhook_token");
-        a.compared_at = db::get_optional<base::time_point>(r, "compared_until");
+        a.compared_at = db::get_optional<base::time_point>(r, "reconciled_until");
         out.push_back(std::move(a));
     }
     return out;

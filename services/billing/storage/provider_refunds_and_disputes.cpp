@@ -57,7 +57,7 @@ constexpr db::statement reduce_stuck{
     "billing.reduce_stuck_refund", "update billing.refunds set amount = amount - $2 where refund_id = $1"};
 
 constexpr db::statement insert_external_refund{"billing.add_refund_succeeded_there", R"(
-    insert into billing.refunds (refund_id, payment_id, amount, state, decided_by, reason, request_key, object_id, returned_at)
+    insert into billing.refunds (refund_id, payment_id, amount, state, decided_by, reason, provider_idempotency_key, object_id, returned_at)
     values ($1, $2, $3, 'returned', $4, '', $1, $5, now()))"};
 
 constexpr db::statement select_fully_refunded{"billing.is_all_back", R"(

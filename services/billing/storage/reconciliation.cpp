@@ -18,14 +18,14 @@ namespace coursegate::billing {
 namespace {
 
 constexpr db::statement schedule_reconciliation{"billing.schedule_reconciliation",
-    "update billing.provider_accounts set compare_at = now() where seller_id = $1"};
+    "update billing.provider_accounts set next_reconciliation_at = now() where seller_id = $1"};
 
 // Rechecks the payments of the previous three days, which may have been paid late or refunded.
 constexpr db::statement claim_reconciliation{"billing.claim_reconciliation", R"(
-    update billing.provider_accounts set compare_at = now() + interval '1 hour' where account_id = (
-      select account_id from billing.provider_accounts where compare_at <= now()
-      order by compare_at limit 1 for update skip locked)
-    returning *, coalesce(compared_until, created_at) - interval '3 days' as since)"};
+    update billing.provider_accounts set next_reconciliation_at = now() + interval '1 hour' where account_id = (
+      select account_id from billing.provider_accounts where next_reconciliation_at <= now()
+      order by next_reconciliation_at limit 1 for update skip locked)
+    returning *, coalesce(reconciled_until, created_at) - interval '3 days' as since)"};
 
 constexpr db::statement select_known{"billing.known_payments", R"(
     select payment_id, order_id, coalesce(object_id, '') as object_id, state, amount, currency from billing.payments
@@ -44,8 +44,8 @@ constexpr db::statement select_missing_at_provider{"billing.payments_not_there",
       and succeeded_at < now() - interval '1 hour' and p.is_test = $4)"};
 
 constexpr db::statement update_reconciled{"billing.finish_comparison", R"(
-    update billing.provider_accounts set compared_until = now(),
-      compare_at = now() + interval '50 minutes' + random() * interval '10 minutes'
+    update billing.provider_accounts set reconciled_until = now(),
+      next_reconciliation_at = now() + interval '50 minutes' + random() * interval '10 minutes'
     where account_id = $1)"};
 
 std::optional<base::uuid> order_id_from_reference(const std::string& reference)

@@ -17,11 +17,11 @@ constexpr db::statement lease_refunds{"billing.lease_refunds", R"(
           requested_at = coalesce(r.requested_at, now()), poll_count = r.poll_count + 1, has_new_webhook = false,
           next_check_at = now() + interval '45 seconds', claimed_until = now() + interval '45 seconds'
         from due where r.refund_id = due.refund_id returning r.*, due.again)
-    select t.refund_id, t.request_key, t.requested_at, t.again, coalesce(t.object_id, '') as object_id, t.poll_count,
+    select t.refund_id, t.provider_idempotency_key, t.requested_at, t.again, coalesce(t.object_id, '') as object_id, t.poll_count,
       t.amount, coalesce(t.unit_count, 1) as unit_count, t.reason, p.payment_id, p.currency, p.amount as payment_amount,
       coalesce(p.object_id, '') as payment_object_id, o.title, o.number, o.order_id, o.user_id, o.email,
       p.is_prepayment, exists (select from billing.final_receipts s where s.payment_id = p.payment_id
-        and s.state <> 'waiting' and t.refund_id <> all (s.earlier_refunds)) as is_after_second_receipt,
+        and s.state <> 'waiting' and t.refund_id <> all (s.earlier_refund_ids)) as is_after_second_receipt,
       n.telegram_id, a.*
     from taken t join billing.payments p using (payment_id) join billing.provider_accounts a using (account_id)
     join billing.orders o using (order_id) left join accounts.v_notification_settings n on n.user_id = o.user_id)"};
@@ -42,7 +42,7 @@ due_refund read_due_refund(const pqxx::row& r, const base::keyring& keys)
     out.poll_count = db::get<int>(r, "poll_count");
     auto& one = out.request;
     one.refund_id = db::get<base::uuid>(r, "refund_id");
-    one.request_key = db::get<base::uuid>(r, "request_key");
+    one.provider_idempotency_key = db::get<base::uuid>(r, "provider_idempotency_key");
     one.first_asked_at = db::get<base::time_point>(r, "requested_at");
     one.is_retry = db::get<bool>(r, "again");
     one.object_id = db::get<std::string>(r, "object_id");

@@ -37,7 +37,7 @@ constexpr db::statement select_is_used{"billing.has_used_try", R"(
 
 constexpr db::statement select_is_cancelled{"billing.is_called_off", R"(
     select from billing.v_listings
-    where item_id = $1 and amount is not null and sells_until is not null and happens_at is null)"};
+    where item_id = $1 and amount is not null and sells_until is not null and event_starts_at is null)"};
 
 constexpr db::statement select_consequences{"billing.refund_consequences", R"(
     select distinct t.on_refund from billing.v_bought_goods b join billing.v_goods_terms t using (item_id)

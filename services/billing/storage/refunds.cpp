@@ -33,7 +33,7 @@ constexpr db::statement select_left{"billing.left_of_payments", R"(
     order by p.succeeded_at desc, p.payment_id desc)"};
 
 constexpr db::statement insert_refund{"billing.decide_refund",
-    "insert into billing.refunds (refund_id, payment_id, amount, decided_by, reason, request_key, next_check_at)"
+    "insert into billing.refunds (refund_id, payment_id, amount, decided_by, reason, provider_idempotency_key, next_check_at)"
     " values ($1, $2, $3, $4, $5, $6, now())"};
 
 constexpr db::statement update_withheld{
@@ -65,7 +65,7 @@ constexpr db::statement update_sent_manually{"billing.update_sent_manually",
     " where refund_id = $1"};
 
 constexpr db::statement update_for_retry{"billing.update_for_retry",
-    "update billing.refunds set state = $3, request_key = $2, requested_at = null, object_id = null,"
+    "update billing.refunds set state = $3, provider_idempotency_key = $2, requested_at = null, object_id = null,"
     " detail = '', poll_count = 0, next_check_at = now() where refund_id = $1"};
 
 refund read_refund(const pqxx::row& r)

@@ -43,7 +43,7 @@ constexpr db::statement select_renewal_state{"billing.renewal_state", R"(
       o.currency = 'XTR' as is_charged_by_provider, s.is_reminded, s.state = 'past_due' as is_past_due, s.grace_days_left,
       coalesce(s.retry_at, now()) as retry_at, billing.have_goods_ended(o, n.ends_at) as have_goods_ended,
       (select is_paused from billing.product_goods(o.product_id)) or a.is_test <> p.is_test as is_paused,
-      not exists (select from billing.unowned_contents(o.user_id, o.contents, null, o.on_progress_courses))
+      not exists (select from billing.unowned_contents(o.user_id, o.contents, null, o.progress_gated_course_ids))
         or n.paid_until > s.paid_until
         or exists (select from billing.orders e join billing.subscriptions t on t.subscription_id = e.order_id
           where e.user_id = o.user_id and t.state <> 'cancelled' and billing.is_repeat_purchase(e, o)
@@ -55,7 +55,7 @@ constexpr db::statement select_renewal_state{"billing.renewal_state", R"(
       charge.state as charge_state, charge.detail as charge_detail,
       case when o.currency = 'XTR' then now() > s.renews_at + interval '30 days' or exists (
         select from telegram.v_star_payments f join telegram.v_bots b on b.name = f.bot
-        where f.charge_id = p.object_id and b.stars_read_at > s.renews_at + interval '2 hours' and not exists (
+        where f.charge_id = p.object_id and b.star_transactions_read_at > s.renews_at + interval '2 hours' and not exists (
           select from telegram.v_star_payments c where c.payment_id = f.payment_id and not exists (
             select from billing.payments k where k.account_id = p.account_id and k.object_id = c.charge_id)))
         else false end as has_missed_stars
@@ -65,7 +65,7 @@ constexpr db::statement select_renewal_state{"billing.renewal_state", R"(
     cross join billing.next_period(o) n
     left join billing.orders due on due.subscription_id = s.subscription_id and due.period = s.period + 1
     left join lateral (select state, detail from billing.payments
-      where order_id = due.order_id and charged_method is not null order by created_at desc limit 1) charge on true
+      where order_id = due.order_id and charged_method_token is not null order by created_at desc limit 1) charge on true
     where s.subscription_id = $1)"};
 
 constexpr db::statement update_reminded{"billing.update_reminded", R"(
@@ -83,13 +83,13 @@ constexpr db::statement update_due_at{
 // check of seats, because the subscriber has one.
 constexpr db::statement insert_renewal_order{"billing.open_next_period", R"(
     insert into billing.orders (order_id, subscription_id, period, seller_id, product_id, user_id, email, mailbox_id, title,
-      term, days, currency, full_price, total, renewal_consent, is_test, contents, unlock_mode, on_progress_courses,
-      begins_at, ends_at, counted_from, months, expires_at, state)
+      term, days, currency, full_price, total, renewal_consent, is_test, contents, unlock_mode, progress_gated_course_ids,
+      begins_at, ends_at, billing_cycle_anchor, months, expires_at, state)
     select billing.renewal_order_id($1, s.period + 1), $1, s.period + 1, o.seller_id, o.product_id, o.user_id, o.email,
       o.mailbox_id, o.title, o.term, o.days, o.currency, o.full_price, o.full_price, o.renewal_consent, o.is_test,
       case when has_grown then today.contents else o.contents end, case when has_grown then mode.unlock_mode else o.unlock_mode end,
-      case when has_grown then mode.on_progress_courses else o.on_progress_courses end,
-      n.begins_at, n.ends_at, n.counted_from, n.months, n.ends_at,
+      case when has_grown then mode.progress_gated_course_ids else o.progress_gated_course_ids end,
+      n.begins_at, n.ends_at, n.billing_cycle_anchor, n.months, n.ends_at,
       case when s.state <> 'cancelled' then 'open' when s.period < s.lost_period then 'expired' else 'cancelled' end
     from billing.subscriptions s join billing.orders o on o.subscription_id = s.subscription_id and o.period = s.period,
       billing.next_period(o) n, billing.product_unlock_mode(o.product_id) mode,
@@ -104,14 +104,14 @@ constexpr db::statement select_next_order{"billing.order_of_next_period", R"(
 
 // The payment's ID is also its idempotency key.
 constexpr db::statement insert_charge{"billing.charge_saved_method", R"(
-    insert into billing.payments (payment_id, request_key, order_id, account_id, currency, amount, next_check_at, is_test, charged_method)
+    insert into billing.payments (payment_id, provider_idempotency_key, order_id, account_id, currency, amount, next_check_at, is_test, charged_method_token)
     select k.id, k.id, o.order_id, p.account_id, o.currency, o.total - b.at_hand, now(), p.is_test, m.token
     from billing.orders o join billing.subscriptions s using (subscription_id)
     join billing.payments p on p.payment_id = s.payment_id join billing.saved_methods m on m.payment_id = s.payment_id,
       billing.order_balance(o.order_id) b, lateral (select md5(o.order_id || '/' || count(*))::uuid as id
-        from billing.payments where order_id = o.order_id and charged_method is not null) k
+        from billing.payments where order_id = o.order_id and charged_method_token is not null) k
     where o.order_id = $1
-    on conflict (payment_id) do update set charged_method = excluded.charged_method)"};
+    on conflict (payment_id) do update set charged_method_token = excluded.charged_method_token)"};
 
 constexpr db::statement select_chargeable{"billing.may_charge", R"(
     select from billing.payments p join billing.orders o using (order_id) join billing.subscriptions s using (subscription_id)
@@ -136,7 +136,7 @@ constexpr db::statement select_subscription_of_period{"billing.subscription_of_p
     where o.seller_id = $2 and billing.renewal_order_id(s.subscription_id, s.period + 1) = $1 limit 1)"};
 
 constexpr db::statement insert_lost_payment{"billing.restore_renewal_payment", R"(
-    insert into billing.payments (payment_id, request_key, order_id, account_id, currency, amount, state, object_id, next_check_at,
+    insert into billing.payments (payment_id, provider_idempotency_key, order_id, account_id, currency, amount, state, object_id, next_check_at,
       is_test, saves_method)
     select $1, $1, order_id, $3, currency, $5, 'open', $4, now(), $7, true from billing.orders
     where order_id = $2 and currency = $6 on conflict do nothing)"};

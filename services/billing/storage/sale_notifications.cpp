@@ -47,7 +47,7 @@ constexpr db::statement claim_due_digests{"billing.claim_due_digests", R"(
         where n.seller_id = before.seller_id and n.user_id = before.user_id returning before.*)
     select d.user_id, d.locale, d.seller_id, now() as at, o.currency, count(*)::int as orders, sum(o.total)::bigint as total
     from due d join billing.orders o using (seller_id)
-    where o.given_by is null and o.paid_at > d.notified_until and o.paid_at <= now()
+    where o.granted_free_by is null and o.paid_at > d.notified_until and o.paid_at <= now()
     group by 1, 2, 3, 5 order by 1, 3, 5)"};
 
 constexpr db::statement delete_former_subscribers{"billing.delete_former_subscribers", R"(

@@ -4,33 +4,33 @@
 
 namespace coursegate::billing {
 
-BOOST_DESCRIBE_STRUCT(order_source, (), (title, note, path, happens_at))
+BOOST_DESCRIBE_STRUCT(order_source, (), (title, note, path, event_starts_at))
 BOOST_DESCRIBE_STRUCT(sales_totals, (), (orders, refunded_orders, free_registrations, revenue))
 BOOST_DESCRIBE_STRUCT(recent_sales, (), (today, has_sold))
 
 namespace {
 
 constexpr db::statement select_order_source{"billing.order_source", R"(
-    select title, note, path, happens_at from billing.v_sources join billing.seller_courses using (course_id)
+    select title, note, path, event_starts_at from billing.v_sources join billing.seller_courses using (course_id)
     where seller_id = $1 and tracking_tag = $2)"};
 
 // One pass over the orders serves all lists. The links of a post have one path, and so become one source.
 constexpr db::statement select_sales_figures{"billing.sales_figures", R"(
-    with named as materialized (select tracking_tag, title, note, path, happens_at
+    with named as materialized (select tracking_tag, title, note, path, event_starts_at
         from billing.v_sources join billing.seller_courses using (course_id) where seller_id = $1),
     sums as (select case when grouping(ordinal) = 0 then 'bar' when grouping(product_id) = 0 then 'product'
           when grouping(source) = 0 then 'source' else 'all' end as list, ordinal, product_id, source,
-        min(source_title) as source_title, min(note) as note, min(path) as path, min(happens_at) as happens_at,
+        min(source_title) as source_title, min(note) as note, min(path) as path, min(event_starts_at) as event_starts_at,
         (count(*) filter (where is_sale))::int as orders,
         (count(*) filter (where total > 0 and not is_sale))::int as refunded_orders,
         (count(*) filter (where is_free))::int as free_registrations, coalesce(sum(revenue), 0)::bigint as revenue
       from (select width_bucket(paid_at, $5::timestamptz[]) as ordinal, product_id, coalesce(n.path, tracking_tag) as source,
-          coalesce(n.title, tracking_tag) as source_title, n.note, n.path, n.happens_at, total, revenue, is_sale, is_free
+          coalesce(n.title, tracking_tag) as source_title, n.note, n.path, n.event_starts_at, total, revenue, is_sale, is_free
         from billing.v_paid_orders left join named n using (tracking_tag)
         where seller_id = $1 and (currency = $2 and total > 0 or is_free) and paid_at >= $3 and paid_at < $4) o
       group by grouping sets ((), (ordinal), (product_id), (source)))
     select list, ordinal, product_id, coalesce(p.title, source_title, '') as title, coalesce(note, '') as note,
-      coalesce(path, '') as path, s.happens_at, orders, refunded_orders, free_registrations, revenue
+      coalesce(path, '') as path, s.event_starts_at, orders, refunded_orders, free_registrations, revenue
     from (select *, row_number() over (partition by list order by revenue desc, free_registrations desc, source) as place
       from sums) s
     left join billing.products p using (product_id) where list <> 'source' or place <= 20 order by place)",
@@ -39,7 +39,7 @@ constexpr db::statement select_sales_figures{"billing.sales_figures", R"(
 // Views are stored by UTC day. A day belongs to the period that holds its noon.
 constexpr db::statement select_views_and_unpaid{"billing.views_and_unpaid", R"(
     with placed as (select product_id, count(*) as orders, count(*) filter (where paid_at is null) as unpaid
-        from billing.orders where seller_id = $1 and currency = $2 and total > 0 and given_by is null
+        from billing.orders where seller_id = $1 and currency = $2 and total > 0 and granted_free_by is null
           and (paid_at is not null or coalesce(period, 1) = 1)
           and coalesce(paid_at, created_at) >= $3 and coalesce(paid_at, created_at) < $4 group by 1)
     select coalesce(sum(o.unpaid), 0)::int as unpaid, coalesce(sum(greatest(o.orders,

@@ -20,7 +20,7 @@ struct order_source
     std::string title; // empty: the link had no tag
     std::string note;  // what it is, as a translatable text; empty for a mere tag
     std::string path;
-    std::optional<base::time_point> happens_at{};
+    std::optional<base::time_point> event_starts_at{};
 };
 // Only the seller's own posts and events have a title: anybody can put any tag into a link.
 order_source find_order_source(

@@ -7,29 +7,29 @@ namespace coursegate::billing {
 namespace {
 
 constexpr db::statement insert_saved_method{"billing.add_saved_method",
-    "insert into billing.saved_methods (payment_id, token, release_at) values ($1, $2, now()) on conflict do nothing"};
+    "insert into billing.saved_methods (payment_id, token, detach_at) values ($1, $2, now()) on conflict do nothing"};
 
 constexpr db::statement update_kept{
-    "billing.keep_saved_method", "update billing.saved_methods set release_at = null where payment_id = $1"};
+    "billing.keep_saved_method", "update billing.saved_methods set detach_at = null where payment_id = $1"};
 
 constexpr db::statement update_released{"billing.schedule_method_release",
-    "update billing.saved_methods set release_at = now() where payment_id = $1"};
+    "update billing.saved_methods set detach_at = now() where payment_id = $1"};
 
 constexpr db::statement lease_releases{"billing.lease_method_releases", R"(
-    with due as (select payment_id from billing.saved_methods where release_at <= now()
-        order by release_at limit $1 for update skip locked),
-      taken as (update billing.saved_methods m set release_attempts = release_attempts + 1,
-          release_at = now() + least(interval '1 hour', interval '5 seconds' * 2 ^ least(release_attempts, 10))
+    with due as (select payment_id from billing.saved_methods where detach_at <= now()
+        order by detach_at limit $1 for update skip locked),
+      taken as (update billing.saved_methods m set detach_attempt_count = detach_attempt_count + 1,
+          detach_at = now() + least(interval '1 hour', interval '5 seconds' * 2 ^ least(detach_attempt_count, 10))
         from due where m.payment_id = due.payment_id returning m.*)
     select t.payment_id, t.token, a.*
     from taken t join billing.payments p using (payment_id) join billing.provider_accounts a using (account_id))"};
 
 // Forgetting its token is the only way to revoke a card at YooKassa. A payment that the provider knows needs none.
 constexpr db::statement forget_charged_method{"billing.forget_charged_method", R"(
-    update billing.payments p set charged_method = ''
+    update billing.payments p set charged_method_token = ''
     from billing.saved_methods m join billing.payments saved using (payment_id) join billing.orders first using (order_id)
       join billing.orders o using (subscription_id)
-    where m.payment_id = $1 and p.order_id = o.order_id and p.charged_method = m.token and p.object_id is not null)"};
+    where m.payment_id = $1 and p.order_id = o.order_id and p.charged_method_token = m.token and p.object_id is not null)"};
 
 constexpr db::statement delete_method{
     "billing.delete_saved_method", "delete from billing.saved_methods where payment_id = $1"};
@@ -37,7 +37,7 @@ constexpr db::statement delete_method{
 } // namespace
 
 const db::due_condition method_release_is_due{
-    std::chrono::seconds(2), "(select min(release_at) from billing.saved_methods) <= now()"};
+    std::chrono::seconds(2), "(select min(detach_at) from billing.saved_methods) <= now()"};
 
 void add_saved_method(db::transaction& tx, const base::uuid& payment_id, const std::string& token)
 {

@@ -76,7 +76,7 @@ constexpr db::statement update_seats{"billing.update_seats", R"(
         and not exists (select from billing.products where shares_capacity_with = $1)))"};
 
 constexpr db::statement select_stock_level{"billing.stock_level", R"(
-    select s.max_count, s.taken, (billing.count_seats(s.of_product, s.sources)).held from billing.product_stocks($1) s
+    select s.max_count, s.taken, (billing.count_seats(s.has_product_sources, s.sources)).held from billing.product_stocks($1) s
     order by s.max_count - s.taken, s.max_count limit 1)"};
 
 // One statement, so that counters and orders are those of one moment.
@@ -87,7 +87,7 @@ constexpr db::statement compare_stocks{"billing.compare_stocks", R"(
       noted as (update billing.ledger_check_cursor
         set last_stock_id = (select stock_id from next order by stock_id offset 99))
     select s.stock_id, format('stock %s, taken capacity: %s counted, %s in orders', s.stock_id, s.taken, c.taken) as what
-    from billing.stocks s, billing.count_seats(s.of_product, s.sources) c
+    from billing.stocks s, billing.count_seats(s.has_product_sources, s.sources) c
     where s.stock_id = any (array(select stock_id from next union select order_id from billing.ledger_errors))
       and s.taken <> c.taken)"};
 

@@ -16,7 +16,7 @@ constexpr std::int64_t max_gifts_per_day = 2000;
 constexpr std::int64_t max_payments = 50; // of one order
 
 constexpr db::statement count_products{"billing.count_products",
-    "select count(*) as n from billing.products where seller_id = $1 and listed_by is null"};
+    "select count(*) as n from billing.products where seller_id = $1 and listing_module is null"};
 
 constexpr db::statement count_codes{
     "billing.count_codes", "select count(*) as n from billing.promo_codes where seller_id = $1"};
@@ -24,7 +24,7 @@ constexpr db::statement count_codes{
 constexpr db::statement count_gifts{"billing.count_gifts", R"(
     select count(*) as n from billing.orders
     where seller_id = (select seller_id from billing.products where product_id = $1)
-      and given_by is not null and created_at > now() - interval '1 day')"};
+      and granted_free_by is not null and created_at > now() - interval '1 day')"};
 
 constexpr db::statement count_payments{
     "billing.count_payments", "select count(*) as n from billing.payments where order_id = $1"};

@@ -109,9 +109,10 @@ std::optional<star_charge> find_star_charge(db::transaction& tx, const payment_r
     return rows.empty() ? std::nullopt : std::optional(read_star_charge(rows[0]));
 }
 
-void request_star_refund(db::transaction& tx, const std::string& charge_id, const base::uuid& request_key)
+void request_star_refund(
+    db::transaction& tx, const std::string& charge_id, const base::uuid& provider_idempotency_key)
 {
-    outbox::add(tx, "billing", events::stars_refund_requested{charge_id, request_key});
+    outbox::add(tx, "billing", events::stars_refund_requested{charge_id, provider_idempotency_key});
 }
 
 bool request_star_cancellation(db::transaction& tx, const std::string& charge_id)

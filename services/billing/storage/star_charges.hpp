@@ -43,7 +43,8 @@ struct star_charge
 };
 // The charge that paid this payment. If an invoice was paid twice, the second charge gets its own payment.
 std::optional<star_charge> find_star_charge(db::transaction& tx, const payment_request& p);
-void request_star_refund(db::transaction& tx, const std::string& charge_id, const base::uuid& request_key);
+void request_star_refund(
+    db::transaction& tx, const std::string& charge_id, const base::uuid& provider_idempotency_key);
 // Asks the bot to cancel the subscription that began with this charge. True: the bot has done so already.
 bool request_star_cancellation(db::transaction& tx, const std::string& charge_id);
 // An account's charges that were paid or refunded from `since` on, the oldest first, without the first `skip`.

@@ -89,7 +89,7 @@ constexpr db::statement select_new_term_end{"billing.end_of_new_term", R"(
 // Counts as billing.pay_order does.
 constexpr db::statement select_next_end{"billing.end_after_renewal", R"(
     select case when p.term = 'days' then o.ends_at + p.days * interval '1 day'
-      else billing.months_later(case when o.term in ('month', 'year') then coalesce(o.counted_from, o.begins_at) else o.ends_at end,
+      else billing.months_later(case when o.term in ('month', 'year') then coalesce(o.billing_cycle_anchor, o.begins_at) else o.ends_at end,
         coalesce(o.months, case o.term when 'month' then 1 when 'year' then 12 end, 0) + case p.term when 'month' then 1 else 12 end,
         (select time_zone from accounts.v_notification_settings where user_id = $1)) end as ends_at
     from billing.orders o join billing.products p using (product_id)

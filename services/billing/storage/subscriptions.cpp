@@ -35,7 +35,7 @@ constexpr db::statement select_renewing_providers{"billing.renewing_providers",
 constexpr db::statement select_paid_period{"billing.paid_period", R"(
     select coalesce(o.subscription_id, o.order_id) as subscription_id, coalesce(o.period, 1) as period, o.ends_at,
       (select m.payment_id from billing.payments p join billing.saved_methods m using (payment_id)
-       where p.order_id = $1 and m.release_attempts = 0 order by p.succeeded_at limit 1 for update of m) as payment_id,
+       where p.order_id = $1 and m.detach_attempt_count = 0 order by p.succeeded_at limit 1 for update of m) as payment_id,
       (select min(s.paid_at) from billing.payments p join telegram.v_star_payments s on s.charge_id = p.object_id
        where p.order_id = $1 and p.currency = 'XTR') as stars_paid_at
     from billing.orders o where order_id = $1)"};

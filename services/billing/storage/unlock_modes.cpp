@@ -15,14 +15,14 @@ namespace {
 
 constexpr db::statement select_missing_enrollment{"billing.missing_enrollment", R"(
     select c.course_id, s.stepik_user_id is not null as has_stepik
-    from billing.orders o join accounts.v_students s using (user_id), unnest(o.on_progress_courses) as c(course_id)
+    from billing.orders o join accounts.v_students s using (user_id), unnest(o.progress_gated_course_ids) as c(course_id)
     where o.order_id = $1 and o.state = 'paid' and coalesce(o.ends_at > now(), true)
       and not exists (select from accounts.v_user_enrollments e where e.course_id = c.course_id
         and e.user_id = s.user_id and e.left_at is null)
     order by 1 limit 1)"};
 
 constexpr db::statement select_products_of_course{"billing.products_of_course", R"(
-    select p.product_id, p.title, w.on_progress_courses <> '{}' as on_progress,
+    select p.product_id, p.title, w.progress_gated_course_ids <> '{}' as on_progress,
       (select count(distinct user_id) from billing.orders o where o.seller_id = p.seller_id
         and o.product_id = p.product_id and o.state = 'paid' and coalesce(o.ends_at > now(), true)) as buyers
     from billing.products p, billing.product_unlock_mode(p.product_id) w
@@ -37,7 +37,7 @@ constexpr db::statement update_unlock_modes{"billing.update_unlock_modes", R"(
     where exists (select from billing.product_contents c
         where c.product_id = p.product_id and c.course_id = $1 and c.item_id is null)
       and p.on_progress <> case when not is_for_buyers
-          then (select on_progress_courses <> '{}' from billing.product_unlock_mode(p.product_id))
+          then (select progress_gated_course_ids <> '{}' from billing.product_unlock_mode(p.product_id))
         when p.state = 'on_sale' then p.product_id = any ($2) else p.on_progress end
     returning p.product_id, p.on_progress)"};
 

@@ -39,7 +39,7 @@ constexpr db::statement lock_waitlist{"billing.lock_waitlist",
     "select pg_advisory_xact_lock(hashtextextended('billing.line/' || $1::uuid, 0))"};
 
 constexpr db::statement count_other_entries{"billing.count_other_entries", R"(
-    select (select count(*)::int from billing.waitlist_entries where product_id = $1 and user_id <> $2) as of_product,
+    select (select count(*)::int from billing.waitlist_entries where product_id = $1 and user_id <> $2) as has_product_sources,
       (count(*) filter (where product_id <> $1))::int as of_person,
       count(*) filter (where product_id = $1 and user_id <> $2) > 0 as has_alias
     from billing.waitlist_entries where user_id = $2 or mailbox_id = (select mailbox_id from accounts.v_mailboxes where user_id = $2))"};
@@ -110,7 +110,7 @@ void require_within_waitlist_limits(db::transaction& tx, const waitlist_input& p
             say("These seats are in demand, and you have already reserved some without paying. Pay for that order, try again tomorrow, or contact the seller."));
     tx.exec(lock_waitlist, params.product_id);
     const auto others = tx.exec(count_other_entries, params.product_id, params.user_id);
-    if (db::get<int>(others[0], "of_product") >= max_waitlist_size)
+    if (db::get<int>(others[0], "has_product_sources") >= max_waitlist_size)
         throw waitlist_error("waitlist_full", say("The waitlist is full. Try again later."));
     if (db::get<bool>(others[0], "has_alias"))
         throw waitlist_error("too_many_waitlists",

@@ -25,14 +25,14 @@ struct waitlist_entry
     std::string title;
     int quantity = 1;
     base::time_point joined_at{};
-    int expired_offers = 0;                 // offers that were not taken in time
+    int expired_offer_count = 0;            // offers that were not taken in time
     std::optional<int> waitlist_position{}; // from 1
     std::optional<int> seats_left{};        // of the product; nothing: its limit is gone
     std::optional<base::uuid> order_id{};
     std::optional<base::time_point> offered_until{};
 };
 BOOST_DESCRIBE_STRUCT(waitlist_entry, (),
-    (product_id, title, quantity, joined_at, expired_offers, waitlist_position, seats_left, order_id,
+    (product_id, title, quantity, joined_at, expired_offer_count, waitlist_position, seats_left, order_id,
         offered_until))
 
 // The oldest first; with `product_id`, at most one.
@@ -73,7 +73,7 @@ struct waitlist_member
     std::string email; // empty: the account has none
     int quantity = 1;
     base::time_point joined_at{};
-    int expired_offers = 0;
+    int expired_offer_count = 0;
     std::optional<int> waitlist_position{};
     std::optional<base::uuid> order_id{};
     std::optional<base::time_point> offered_until{};
@@ -82,7 +82,7 @@ struct waitlist_member
     base::uuid user_id{}; // not in the API
 };
 BOOST_DESCRIBE_STRUCT(waitlist_member, (),
-    (email, quantity, joined_at, expired_offers, waitlist_position, order_id, offered_until, reason))
+    (email, quantity, joined_at, expired_offer_count, waitlist_position, order_id, offered_until, reason))
 
 // For the seller: the offers, then the waitlist.
 std::vector<waitlist_member> list_waitlist_members(db::transaction& tx, const base::uuid& product_id);

@@ -22,7 +22,7 @@ constexpr db::statement select_has_entries{
 
 // Here and below, statements over many people skip locked rows and lock nothing else, so they can't deadlock.
 constexpr db::statement requeue_lapsed{"billing.requeue_lapsed_offers", R"(
-    update billing.waitlist_entries w set order_id = null, offered_until = null, since = clock_timestamp(), expired_offers = expired_offers + 1
+    update billing.waitlist_entries w set order_id = null, offered_until = null, since = clock_timestamp(), expired_offer_count = expired_offer_count + 1
     where order_id = any (array(
       select l.order_id from billing.waitlist_entries l join billing.orders o using (order_id)
         join billing.products p on p.product_id = l.product_id
@@ -46,7 +46,7 @@ constexpr db::statement lock_due_entry{"billing.lock_due_entry", R"(
       coalesce((select currency from billing.prices where product_id = $1
         order by currency <> w.currency, currency limit 1), w.currency) as priced_in,
       least(p.until, billing.offer_deadline(now(), billing.offer_duration($1, $2, w.quantity),
-        billing.product_time_zone($1), p.happens_at)) as until
+        billing.product_time_zone($1), p.event_starts_at)) as until
     from billing.waitlist_entries w join billing.products p using (product_id)
     where w.product_id = $1 and w.user_id = $2 and w.order_id is null
       and not exists (select from billing.orders o where o.user_id = $2 and o.product_id = $1 and o.state = 'open')
@@ -101,7 +101,7 @@ bool requeue_lapsed_offers(db::transaction& tx)
 {
     const auto lapsed = tx.exec(requeue_lapsed);
     for (const auto& r : lapsed) {
-        if (db::get<int>(r, "expired_offers") >= max_missed_offers) {
+        if (db::get<int>(r, "expired_offer_count") >= max_missed_offers) {
             remove_from_waitlist(
                 tx, r, say("We offered you a seat for “{title}” twice, and both offers expired."));
             continue;

@@ -192,7 +192,8 @@ TEST_CASE("months count from the first day, in the buyer's calendar")
     s.sql("update accounts.users set time_zone = 'Europe/Moscow'");
     s.pay_in_full(s.place_order_or_throw(anna, "month"));
     // 31 December, one o'clock at night in Moscow.
-    s.sql("update billing.orders set counted_from = '2098-12-30 22:00Z', ends_at = '2099-01-30 22:00Z'");
+    s.sql(
+        "update billing.orders set billing_cycle_anchor = '2098-12-30 22:00Z', ends_at = '2099-01-30 22:00Z'");
     for (const auto* end : {"2099-02-27T22:00:00Z", "2099-03-30T22:00:00Z", "2099-04-29T22:00:00Z"}) {
         const auto next = s.place_order_or_throw(anna, "month");
         s.pay_in_full(next);
@@ -210,19 +211,20 @@ TEST_CASE("an order keeps its unlock mode, whatever changes afterwards")
     const auto late = s.place_order_or_throw(anna, "course");
     s.sql("update billing.products set on_progress = false");
     s.pay_in_full(late);
-    const auto by_rule = [&](const order& o) {
-        return s.query_value("select by_rule::text from billing.v_entitlements where source = '" +
-                             shop_fixture::uuid_text(o.order_id) + "'");
+    const auto follows_unlock_rules = [&](const order& o) {
+        return s.query_value(
+            "select follows_unlock_rules::text from billing.v_entitlements where source = '" +
+            shop_fixture::uuid_text(o.order_id) + "'");
     };
     const auto has_to_enrol = [&](const order& o) {
         return s.transact(
             [&](db::transaction& tx) { return find_missing_enrollment(tx, o.order_id).has_value(); });
     };
     CHECK(s.reload_order(early).opens == unlock_mode::immediate);
-    CHECK(by_rule(early) == "false");
+    CHECK(follows_unlock_rules(early) == "false");
     CHECK(!has_to_enrol(early));
     CHECK(s.reload_order(late).opens == unlock_mode::on_progress);
-    CHECK(by_rule(late) == "true");
+    CHECK(follows_unlock_rules(late) == "true");
     CHECK(has_to_enrol(late));
     CHECK(s.place_order_or_throw(anna, "lesson").opens == unlock_mode::immediate); // more than she has
 }
@@ -373,7 +375,7 @@ TEST_CASE("the ledger check reports a payment without entries, and clears the re
     shop_fixture s;
     const auto o = s.place_order_or_throw(s.add_buyer(), "course");
     s.sql(
-        "insert into billing.payments (payment_id, order_id, account_id, currency, amount, state, request_key) values"
+        "insert into billing.payments (payment_id, order_id, account_id, currency, amount, state, provider_idempotency_key) values"
         " (gen_random_uuid(), '" +
         shop_fixture::uuid_text(o.order_id) + "', '" + shop_fixture::uuid_text(s.account) +
         "', 'RUB', 500, 'succeeded', gen_random_uuid())");
@@ -419,7 +421,7 @@ std::map<std::optional<order_error>, int> place_orders_concurrently(
 }
 
 const std::string uses_taken_and_held =
-    "select sum(taken) || ' ' || (select count(*) from billing.orders where holds_redemption) from billing.promo_codes";
+    "select sum(taken) || ' ' || (select count(*) from billing.orders where reserves_promo_code) from billing.promo_codes";
 
 } // namespace
 

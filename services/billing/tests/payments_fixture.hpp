@@ -157,14 +157,14 @@ public:
         transact([&](db::transaction& tx) { request_reconciliation(tx, clara, seller); });
         run_worker_until([&] {
             return query_value(
-                       "select count(*) from billing.provider_accounts where compared_until is null or compared_until < '" +
+                       "select count(*) from billing.provider_accounts where reconciled_until is null or reconciled_until < '" +
                        began + "'") == "0" &&
                    query_value("select count(*) from billing.payments where next_check_at is not null") ==
                        "0";
         });
         CHECK(
             query_value(
-                "select count(*) from billing.provider_accounts where compare_at > now() + interval '1 hour'") ==
+                "select count(*) from billing.provider_accounts where next_reconciliation_at > now() + interval '1 hour'") ==
             "0");
     }
     // With its loops running.

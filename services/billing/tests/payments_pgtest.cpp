@@ -256,7 +256,7 @@ TEST_CASE("a bank transfer is credited with the amount received", "[payments]")
     const auto awaited =
         t.transact([&](db::transaction& tx) { return list_pending_transfers(tx, t.seller); });
     REQUIRE(awaited.size() == 1);
-    CHECK(awaited[0].payment.pay_text == "Card 2200 0000 0000 0000");
+    CHECK(awaited[0].payment.payment_instructions == "Card 2200 0000 0000 0000");
     const auto confirm = [&](const base::uuid& payment_id, std::int64_t parts) {
         t.transact([&](db::transaction& tx) {
             confirm_bank_transfer(tx, t.clara, payment_id, {parts, currency::rub});

@@ -80,12 +80,12 @@ public:
         CHECK(query_number("select sum(amount) from billing.ledger") == 0);
         CHECK(has_no_rows(
             "select from billing.promo_codes c where taken > max_redemptions or taken <>"
-            " (select count(*) from billing.orders o where o.code_id = c.code_id and holds_redemption)"));
+            " (select count(*) from billing.orders o where o.code_id = c.code_id and reserves_promo_code)"));
         CHECK(has_no_rows(
-            "select from billing.orders o join billing.promo_codes c using (code_id) where holds_redemption"
+            "select from billing.orders o join billing.promo_codes c using (code_id) where reserves_promo_code"
             " group by c.code_id, user_id having count(*) > max(max_per_person)"));
         CHECK(has_no_rows(
-            "select from billing.orders where holds_redemption and state not in ('open', 'paid')"));
+            "select from billing.orders where reserves_promo_code and state not in ('open', 'paid')"));
         // Entitlements match paid orders exactly.
         const std::string due =
             "select o.order_id, o.user_id, s.lesson_id, o.ends_at from billing.orders o"

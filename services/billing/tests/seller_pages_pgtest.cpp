@@ -537,7 +537,7 @@ TEST_CASE("an uploaded image is re-encoded as JPEG, and a broken one changes not
                    "\r\n";
         };
         return s.gateway.call(who, "POST", "/admin/sales/products/" + base::to_string(s.product) + "/page",
-            part("csrf", who.csrf) + part("trailer", "") + part("teacher", "") + part("teacher_about", "") +
+            part("csrf", who.csrf) + part("trailer", "") + part("teacher", "") + part("teacher_bio", "") +
                 part("questions", "") + part(field, file) + "--cut--\r\n",
             {{"Content-Type", "multipart/form-data; boundary=cut"}});
     };

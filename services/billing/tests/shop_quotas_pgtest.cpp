@@ -68,11 +68,11 @@ TEST_CASE("gifts, free orders and payment attempts are limited")
 {
     shop_fixture s;
     const auto anna = s.add_buyer();
-    const auto add_orders = [&](const std::string& given_by, int count) {
+    const auto add_orders = [&](const std::string& granted_free_by, int count) {
         s.sql(
             "insert into billing.orders (order_id, seller_id, product_id, user_id, email, title, term, contents, currency,"
-            " full_price, total, given_by, state, expires_at, paid_at) select gen_random_uuid(), seller_id, product_id, '" +
-            s.uuid_text(anna) + "', '', '', 'forever', '[]', 'RUB', 0, 0, " + given_by +
+            " full_price, total, granted_free_by, state, expires_at, paid_at) select gen_random_uuid(), seller_id, product_id, '" +
+            s.uuid_text(anna) + "', '', '', 'forever', '[]', 'RUB', 0, 0, " + granted_free_by +
             ", 'refunded', now(), now() from billing.products, generate_series(1, " + std::to_string(count) +
             ") where title = 'course'");
     };
@@ -84,11 +84,12 @@ TEST_CASE("gifts, free orders and payment attempts are limited")
     const auto pay = [&] {
         s.transact([&](db::transaction& tx) { find_or_create_payment(tx, o.order_id, "transfer"); });
     };
-    s.sql("insert into billing.payments (payment_id, order_id, account_id, currency, amount, request_key)"
-          " select gen_random_uuid(), '" +
-          s.uuid_text(o.order_id) +
-          "', account_id, 'RUB', n, gen_random_uuid()"
-          " from billing.provider_accounts, generate_series(1, 50) n");
+    s.sql(
+        "insert into billing.payments (payment_id, order_id, account_id, currency, amount, provider_idempotency_key)"
+        " select gen_random_uuid(), '" +
+        s.uuid_text(o.order_id) +
+        "', account_id, 'RUB', n, gen_random_uuid()"
+        " from billing.provider_accounts, generate_series(1, 50) n");
     CHECK_THROWS_WITH(pay(), Contains("50 payment attempts"));
 
     add_orders("'user/clara'", 2000);

@@ -82,7 +82,7 @@ TEST_CASE_METHOD(
 
     advance_time("25 hours");
     process_offers();
-    CHECK(waitlist_entries_of(ann).at(0).expired_offers == 1);
+    CHECK(waitlist_entries_of(ann).at(0).expired_offer_count == 1);
     const auto declined = offered_order(bob);
     transact([&](db::transaction& tx) { leave_waitlist(tx, declined.product_id, bob); });
     CHECK(current_order_state(declined) == order_state::cancelled);

@@ -109,7 +109,7 @@ struct desired_grant
 {
     std::string subscription;
     std::string boom_media; // the lesson's first part in this subscription
-    coverage covers;        // without open_scopes
+    coverage covers;        // without playable_scopes
     cause grant_cause = cause::on_pass;
     std::string entitled_by; // the entitling slice; empty: no slice can end the grant
     call_priority priority = call_priority::fresh;

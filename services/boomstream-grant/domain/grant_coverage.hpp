@@ -23,13 +23,16 @@ struct coverage
 {
     std::vector<std::string> videos{};            // the lesson's videos in the grant's subscription
     std::vector<std::string> scopes{whole_group}; // each needs a buyer
-    std::vector<std::string> open_scopes{}; // those with a live buyer; empty until the grant is confirmed
+    std::vector<std::string> playable_scopes{}; // those with a live buyer; empty until the grant is confirmed
 
     bool operator==(const coverage&) const = default;
 
     bool has_video(const std::string& video) const { return std::ranges::count(videos, video) > 0; }
     bool needs_scope(const std::string& scope) const { return std::ranges::count(scopes, scope) > 0; }
-    bool is_scope_open(const std::string& scope) const { return std::ranges::count(open_scopes, scope) > 0; }
+    bool is_scope_open(const std::string& scope) const
+    {
+        return std::ranges::count(playable_scopes, scope) > 0;
+    }
 };
 
 } // namespace coursegate::boomstream_grant

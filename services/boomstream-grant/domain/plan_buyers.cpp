@@ -112,9 +112,9 @@ void planner::confirm_or_reopen_grant(planned_grant& g)
     }
     if (!g.active() || g.state != grant_state::confirmed)
         open.clear();
-    if (open != g.covers.open_scopes && std::ranges::any_of(grants_, &planned_grant::is_leaving))
+    if (open != g.covers.playable_scopes && std::ranges::any_of(grants_, &planned_grant::is_leaving))
         recheck_soon(); // this may complete a move
-    g.covers.open_scopes = std::move(open);
+    g.covers.playable_scopes = std::move(open);
 }
 
 void planner::ensure_slot_buyer(buyer_slot& s)
@@ -127,8 +127,8 @@ void planner::ensure_slot_buyer(buyer_slot& s)
         reschedule_buyer(*s.pending, s.grants, outdated);
     for (const auto* b : {s.live, s.pending}) {
         update_expiry(b, s.grants);
-        if (b && b->must_move != needs_migration(s))
-            plan_.move_changes.push_back({b->id, !b->must_move});
+        if (b && b->needs_migration_from_group != needs_migration(s))
+            plan_.move_changes.push_back({b->id, !b->needs_migration_from_group});
     }
     // With a live buyer that another lesson needs, closing a lesson needs no call to Boomstream.
     for (auto* g : s.grants)

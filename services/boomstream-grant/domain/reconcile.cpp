@@ -296,7 +296,7 @@ void planner::leave_former_subscriptions()
             return std::any_of(mine.begin(), mine.end(), [&](std::size_t i) {
                 const auto& g = grants_[i];
                 return g.subscription == w.subscription && g.active() && g.state == grant_state::confirmed &&
-                       g.covers.open_scopes == g.covers.scopes;
+                       g.covers.playable_scopes == g.covers.scopes;
             });
         };
         if (d.desired.empty() || !std::all_of(d.desired.begin(), d.desired.end(), is_open_in))

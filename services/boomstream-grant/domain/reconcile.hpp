@@ -57,9 +57,9 @@ struct buyer
     bool in_flight = false;          // a call is in flight, or its outcome is unknown
     bool needs_manual_retry = false; // wanted, and waits for manual action (no next try)
     bool is_spare = false;           // closing, but only after the student has watched with the new code
-    bool is_uncertain = false;  // wanted or closing, but a call of unknown outcome may have done that already
-    bool must_move = false;     // see plan::move_change
-    base::time_point ends_at{}; // access expiry, as sent or to be sent to Boomstream
+    bool is_uncertain = false; // wanted or closing, but a call of unknown outcome may have done that already
+    bool needs_migration_from_group = false; // see plan::move_change
+    base::time_point ends_at{};              // access expiry, as sent or to be sent to Boomstream
 };
 
 // A manual request to unlock or lock a lesson.
@@ -150,7 +150,7 @@ struct plan
         move_change // whether a group's buyer unlocks videos that the author has put into a single subscription
     {
         base::uuid buyer_id{};
-        bool must_move = false;
+        bool needs_migration_from_group = false;
     };
     struct confirmation // wanted or failed → confirmed without a call
     {

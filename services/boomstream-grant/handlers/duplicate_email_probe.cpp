@@ -54,11 +54,12 @@ async::task<bool> add_both_and_check_listed(call_sequence& calls, const test_buy
 async::task<void> probe_duplicate_email(
     db::pool& db, call_sequence& calls, const email_probe& t, const test_buyers& buyers)
 {
-    const bool shares_address = co_await add_both_and_check_listed(calls, buyers);
-    co_await db.transact([&](db::transaction& tx) { save_email_probe_result(tx, t, shares_address); });
+    const bool allows_duplicate_email = co_await add_both_and_check_listed(calls, buyers);
+    co_await db.transact(
+        [&](db::transaction& tx) { save_email_probe_result(tx, t, allows_duplicate_email); });
     log::info(
         "duplicate email probe finished", {{"course_id", t.course_id}, {"subscription", t.subscription_code},
-                                              {"shares_address", shares_address}});
+                                              {"allows_duplicate_email", allows_duplicate_email}});
 }
 
 async::task<void> delete_test_buyers(call_sequence& calls, const test_buyers& buyers)

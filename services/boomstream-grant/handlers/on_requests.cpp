@@ -37,7 +37,7 @@ void handle_waiting_student(db::transaction& tx, const events::device_reset_requ
 // The consumer logs it as a dead letter.
 events::verdict reject_unrecorded_request()
 {
-    metrics::get_counter("coursegate_unrecorded_requests_total",
+    metrics::get_counter("coursegate_unmatched_request_events_total",
         "Request events with no matching request recorded by web-gateway")
         .increment();
     return events::verdict::dead_letter("request was not recorded by web-gateway");
@@ -123,7 +123,7 @@ struct on_audit_requested
         a.request_id = e.request_id;
         a.course_id = e.course_id;
         a.dry_run = e.dry_run;
-        a.budget = e.budget;
+        a.max_repairs = e.max_repairs;
         a.actor = e.actor;
         const auto message = context.message_id();
         const recorded_request written{e.request_id, "audit", e.course_id};

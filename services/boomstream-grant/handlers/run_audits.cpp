@@ -32,12 +32,12 @@ struct comparison
     int repairs = 0;
 };
 
-// Repairs what can be repaired, `budget` findings at most. Throws claim_lost_error.
-void repair_within_budget(db::transaction& tx, const audit_start& a, int budget, comparison& c)
+// Repairs what can be repaired, `max_repairs` findings at most. Throws claim_lost_error.
+void repair_within_budget(db::transaction& tx, const audit_start& a, int max_repairs, comparison& c)
 {
     c.repaired.assign(c.findings.size(), false);
     std::vector<finding> chosen;
-    for (std::size_t i = 0; i < c.findings.size() && static_cast<int>(chosen.size()) < budget; ++i)
+    for (std::size_t i = 0; i < c.findings.size() && static_cast<int>(chosen.size()) < max_repairs; ++i)
         if (c.findings[i].can_repair) {
             chosen.push_back(c.findings[i]);
             c.repaired[i] = true;
@@ -128,7 +128,7 @@ async::task<call_result<std::vector<listed_buyer>>> workers::list_for_audit(
 async::task<void> workers::run_audit(audit_start a)
 {
     audit_result end;
-    int budget = a.request.dry_run ? 0 : std::max(0, a.request.budget - a.request.repaired);
+    int max_repairs = a.request.dry_run ? 0 : std::max(0, a.request.max_repairs - a.request.repaired);
     end.repaired = a.request.repaired;
     auto kept = nlohmann::json::array();
     std::size_t left_out = 0;
@@ -163,18 +163,18 @@ async::task<void> workers::run_audit(audit_start a)
             comparison c;
             record_subscription_problem(tx, a.request.course_id, subscription, "");
             c.findings = compare_buyer_list(tx, keys_, a.course, subscription, *listed, requested_at);
-            repair_within_budget(tx, a, budget, c);
+            repair_within_budget(tx, a, max_repairs, c);
             return c;
         };
         const auto c = co_await db_.transact(work);
-        budget -= c.repairs;
+        max_repairs -= c.repairs;
         end.repaired += c.repairs;
         for (std::size_t i = 0; i < c.findings.size(); ++i) {
             const auto& f = c.findings[i];
             end.missing += f.kind == finding_kind::missing;
             end.still_missing += f.kind == finding_kind::missing && !c.repaired[i];
             end.extra += f.kind == finding_kind::extra;
-            end.wrong_expiry += f.kind == finding_kind::wrong_expiry;
+            end.wrong_expiry_count += f.kind == finding_kind::wrong_expiry_count;
             if (kept.size() >= max_findings) {
                 ++left_out;
                 continue;
@@ -195,7 +195,7 @@ async::task<void> workers::run_audit(audit_start a)
     co_await db_.transact(finish);
     log::info("audit finished",
         {{"course_id", a.request.course_id}, {"dry_run", a.request.dry_run}, {"missing", end.missing},
-            {"extra", end.extra}, {"wrong_expiry", end.wrong_expiry}, {"repaired", end.repaired},
+            {"extra", end.extra}, {"wrong_expiry_count", end.wrong_expiry_count}, {"repaired", end.repaired},
             {"failed", end.failed.value_or("")}});
 }
 

@@ -24,18 +24,18 @@ using db::get_optional;
 namespace {
 
 constexpr db::statement insert_audit{"access.insert_audit",
-    "insert into audits (request_id, course_id, dry_run, budget, actor) values ($1, "
+    "insert into audits (request_id, course_id, dry_run, max_repairs, actor) values ($1, "
     "$2, $3, $4, $5) on conflict do nothing"};
 
 constexpr db::statement insert_daily{"access.insert_daily_audits", R"(
-    insert into audits (request_id, course_id, dry_run, budget, actor, daily_on)
+    insert into audits (request_id, course_id, dry_run, max_repairs, actor, scheduled_date)
     select gen_random_uuid(), c.course_id, true, 0, 'daily audit', current_date from catalog.v_courses c
     where c.state = 'connected' and c.boomstream_api_key_ciphertext is not null
       and c.connected_at < now() - interval '1 day'
-      and not exists (select from audits a where a.course_id = c.course_id and a.daily_on is not null
+      and not exists (select from audits a where a.course_id = c.course_id and a.scheduled_date is not null
         and a.dry_run
         and case when a.state = 'failed' then a.requested_at > now() - interval '1 hour'
-        else a.requested_at > now() - interval '23 hours' or a.daily_on = current_date end)
+        else a.requested_at > now() - interval '23 hours' or a.scheduled_date = current_date end)
     on conflict do nothing)"};
 
 constexpr db::statement claim_audit{"access.claim_audit", R"(
@@ -45,7 +45,7 @@ constexpr db::statement claim_audit{"access.claim_audit", R"(
     update audits a set state = 'running', started_at = coalesce(a.started_at, now()),
       claimed_until = now() + $1::bigint * interval '1 second', claims = a.claims + 1
     from next where a.request_id = next.request_id
-    returning a.request_id, a.course_id, a.dry_run, a.budget, a.actor, a.daily_on is not null as daily,
+    returning a.request_id, a.course_id, a.dry_run, a.max_repairs, a.actor, a.scheduled_date is not null as daily,
       a.claims, a.repaired)"};
 
 constexpr db::statement renew{"access.renew_audit",
@@ -99,13 +99,13 @@ constexpr db::statement close_again{"access.close_again", R"(
 
 constexpr db::statement finish{"access.finish_audit", R"(
     update audits set state = case when $7::text is null then 'done' else 'failed' end, missing = $2,
-      extra = $3, wrong_expiry = $4,
+      extra = $3, wrong_expiry_count = $4,
       repaired = $5, findings = $6::jsonb, detail = $7, claimed_until = null, finished_at = now()
     where request_id = $1 and state = 'running' and claims = $8 returning finished_at)"};
 
 constexpr db::statement insert_daily_repair{"access.insert_daily_repair", R"(
-    insert into audits (request_id, course_id, dry_run, budget, actor, daily_on)
-    select $1, course_id, false, $3, actor, daily_on from audits where request_id = $2 on conflict do nothing)"};
+    insert into audits (request_id, course_id, dry_run, max_repairs, actor, scheduled_date)
+    select $1, course_id, false, $3, actor, scheduled_date from audits where request_id = $2 on conflict do nothing)"};
 
 // Only for subscriptions that the course still uses.
 constexpr db::statement insert_gone_finding{"access.insert_gone_finding", R"(
@@ -144,7 +144,7 @@ std::vector<base::uuid> buyer_ids_of_kind(const std::vector<finding>& findings, 
 
 void add_audit(db::transaction& tx, const audit_request& a)
 {
-    tx.exec(insert_audit, a.request_id, a.course_id, a.dry_run, std::max(0, a.budget), a.actor);
+    tx.exec(insert_audit, a.request_id, a.course_id, a.dry_run, std::max(0, a.max_repairs), a.actor);
     tx.wake_after_commit(audits_topic);
 }
 
@@ -165,7 +165,7 @@ std::optional<audit_start> claim_next_audit(
         out.request.request_id = get<base::uuid>(rows[0], "request_id");
         out.request.course_id = get<std::int64_t>(rows[0], "course_id");
         out.request.dry_run = get<bool>(rows[0], "dry_run");
-        out.request.budget = get<int>(rows[0], "budget");
+        out.request.max_repairs = get<int>(rows[0], "max_repairs");
         out.request.actor = get<std::string>(rows[0], "actor");
         out.request.daily = get<bool>(rows[0], "daily");
         out.request.claim = get<int>(rows[0], "claims");
@@ -276,7 +276,7 @@ int repair_findings(db::transaction& tx, const std::vector<finding>& findings, c
             without_buyer.push_back(get<base::uuid>(row, "user_id"));
         mark_users_dirty(tx, without_buyer, call_priority::backfill); // finds open grants without a buyer
     }
-    if (const auto ids = buyer_ids_of_kind(findings, finding_kind::wrong_expiry); !ids.empty())
+    if (const auto ids = buyer_ids_of_kind(findings, finding_kind::wrong_expiry_count); !ids.empty())
         done += static_cast<int>(tx.exec(extend_buyers, ids, course.ends_at).affected_rows());
     if (const auto ids = buyer_ids_of_kind(findings, finding_kind::extra); !ids.empty())
         done += static_cast<int>(tx.exec(close_again, ids).affected_rows());
@@ -287,8 +287,8 @@ int repair_findings(db::transaction& tx, const std::vector<finding>& findings, c
 
 void finish_audit(db::transaction& tx, const audit_request& a, const audit_result& e, int daily_budget)
 {
-    const auto rows = tx.exec(
-        finish, a.request_id, e.missing, e.extra, e.wrong_expiry, e.repaired, e.findings, e.failed, a.claim);
+    const auto rows = tx.exec(finish, a.request_id, e.missing, e.extra, e.wrong_expiry_count, e.repaired,
+        e.findings, e.failed, a.claim);
     if (rows.empty())
         return; // the claim expired and another instance took the audit
     events::audit_completed done;
@@ -297,7 +297,7 @@ void finish_audit(db::transaction& tx, const audit_request& a, const audit_resul
     done.dry_run = a.dry_run;
     done.missing = e.missing;
     done.extra = e.extra;
-    done.wrong_expiry = e.wrong_expiry;
+    done.wrong_expiry_count = e.wrong_expiry_count;
     done.repaired = e.repaired;
     done.finished_at = get<base::time_point>(rows[0], "finished_at");
     outbox::add(tx, service_name, done);
@@ -308,7 +308,9 @@ void finish_audit(db::transaction& tx, const audit_request& a, const audit_resul
         else if (!a.dry_run)
             tx.exec(record_missing, a.course_id, e.still_missing);
     }
-    if (a.daily && a.dry_run && !e.failed && daily_budget > 0 && e.missing + e.extra + e.wrong_expiry > 0) {
+    if (a.daily && a.dry_run && !e.failed && daily_budget > 0 &&
+        e.missing + e.extra + e.wrong_expiry_count > 0)
+    {
         tx.exec(insert_daily_repair, base::new_uuid(), a.request_id, daily_budget);
         tx.wake_after_commit(audits_topic);
     }

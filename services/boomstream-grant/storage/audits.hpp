@@ -20,7 +20,7 @@ struct audit_request
     base::uuid request_id{};
     std::int64_t course_id = 0;
     bool dry_run = true;
-    int budget = 0;
+    int max_repairs = 0;
     std::string actor;
     bool daily = false;
     int claim = 0;    // fencing token: each new claim has a higher number
@@ -79,7 +79,7 @@ bool record_repairs(db::transaction& tx, const audit_request& a, int repairs);
 
 struct audit_result
 {
-    int missing = 0, extra = 0, wrong_expiry = 0, repaired = 0;
+    int missing = 0, extra = 0, wrong_expiry_count = 0, repaired = 0;
     int still_missing = 0;             // those that were not repaired
     std::string findings;              // JSON array
     std::optional<std::string> failed; // human-readable reason

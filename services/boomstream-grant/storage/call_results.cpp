@@ -16,7 +16,7 @@ namespace {
 
 // The claim stays until request_deadline. Only a move that Boomstream has accepted ($4) is looked for in the list.
 constexpr db::statement mark_unknown{"access.mark_unknown", R"(
-    update buyers b set read_from = case when t.reason = $4 then clock_timestamp() end, reason = t.reason
+    update buyers b set verify_after = case when t.reason = $4 then clock_timestamp() end, reason = t.reason
     from unnest($1::uuid[], $2::bigint[], $3::text[]) as t (buyer_id, call_number, reason)
     where b.buyer_id = t.buyer_id and b.call_number = t.call_number and b.request_deadline is not null)"};
 

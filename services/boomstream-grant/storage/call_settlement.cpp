@@ -30,15 +30,15 @@ constexpr db::statement lock_students_of_calls{"access.lock_students_of_answers"
       -- A lesson that has moved to another subscription leaves the former one once it is open there.
       or exists (select from grants g join grants o on o.user_id = g.user_id and o.course_id = g.course_id
           and o.lesson_id = g.lesson_id and o.grant_id <> g.grant_id
-        where g.user_id = s.user_id and g.state <> 'revoked' and g.open_scopes <> g.scopes
+        where g.user_id = s.user_id and g.state <> 'revoked' and g.playable_scopes <> g.scopes
           and o.state in ('requested', 'confirmed')) as look_again
     from students s where s.user_id = any (array(select unnest($1::uuid[]))) order by s.user_id for update of s)"};
 
 // A rotation: closes the buyer with the old code as soon as the buyer with the new code is live. In a move, the old
 // code stays valid for students who type it manually: see shared_code_migration.hpp.
 constexpr db::statement retire_replaced{"access.retire_replaced", R"(
-    update buyers o set state = 'closing', priority = case when b.moved_from is null then 'fresh' else 'backfill' end,
-      due_at = now() + case when b.moved_from = o.buyer_id then interval '30 days' else interval '0' end,
+    update buyers o set state = 'closing', priority = case when b.replaced_buyer_id is null then 'fresh' else 'backfill' end,
+      due_at = now() + case when b.replaced_buyer_id = o.buyer_id then interval '30 days' else interval '0' end,
       extend = false, failures = 0, misses = 0, settled_at = now()
     from unnest($1::uuid[], $2::bigint[]) as t (buyer_id, call_number) join buyers b on b.buyer_id = t.buyer_id
     where b.call_number = t.call_number and (b.state = 'requested') is true and o.user_id = b.user_id
@@ -54,7 +54,7 @@ constexpr db::statement confirm_buyers{"access.confirm_buyers", R"(
 
 constexpr db::statement confirm_complete{"access.confirm_complete_grants", R"(
     update grants g set state = 'confirmed', confirmed_at = clock_timestamp(), buyer_id = b.buyer_id, end_date = b.end_date,
-      open_scopes = g.scopes, attempts = g.attempts + case when g.state = 'requested' then 1 else 0 end, next_attempt_at = null,
+      playable_scopes = g.scopes, attempts = g.attempts + case when g.state = 'requested' then 1 else 0 end, next_attempt_at = null,
       provider_reason = null, request_deadline = null, updated_at = now()
     from unnest($1::uuid[]) as t (buyer_id) join buyers b using (buyer_id)
     where g.user_id = b.user_id and g.subscription_code = b.subscription_code and b.scope = any (g.scopes)
@@ -78,7 +78,7 @@ constexpr db::statement release_incomplete{"access.release_incomplete_grants", R
 // Grants confirmed earlier (a rotation, a repair, an added video) get the new buyer.
 constexpr db::statement reassign_grants{"access.reassign_grants", R"(
     update grants g set buyer_id = b.buyer_id, end_date = b.end_date, updated_at = now(),
-      open_scopes = array(select o.scope from buyers o where o.user_id = g.user_id and o.subscription_code = g.subscription_code
+      playable_scopes = array(select o.scope from buyers o where o.user_id = g.user_id and o.subscription_code = g.subscription_code
         and o.scope = any (g.scopes) and o.state = 'live' and not g.closing order by array_position(g.scopes, o.scope))
     from unnest($1::uuid[]) as t (buyer_id) join buyers b using (buyer_id)
     where g.user_id = b.user_id and g.subscription_code = b.subscription_code and b.scope = any (g.scopes)
@@ -98,7 +98,7 @@ constexpr db::statement record_devices{"access.record_devices", R"(
     update buyers b set renew = b.renew and t.devices < 0,
       activations_left = case when t.devices > 0 then t.devices else b.activations_left end,
       max_activations = greatest(b.max_activations, nullif(t.devices, -1)),
-      used_up_at = case when t.devices > 0 then null else b.used_up_at end,
+      activations_exhausted_at = case when t.devices > 0 then null else b.activations_exhausted_at end,
       due_at = case when b.renew and t.devices < 0 then now() else b.due_at end,
       extend = b.extend or (b.renew and t.devices < 0)
     from unnest($1::uuid[], $2::bigint[], $3::bigint[]) as t (buyer_id, call_number, devices)

@@ -61,7 +61,7 @@ constexpr db::statement lock_free_students{"access.lock_free_students",
 
 // OFFSET keeps the planner from hashing all live buyers instead of looking one up.
 constexpr db::statement select_call_parts{"access.select_call_parts", R"(
-    select b.buyer_id, b.hash_ciphertext, b.ends_at, b.moved_from is not null as is_migration, u.email,
+    select b.buyer_id, b.hash_ciphertext, b.ends_at, b.replaced_buyer_id is not null as is_migration, u.email,
       case when b.renew then coalesce(nullif(l.activations, 0), nullif(b.max_activations, 0), 0) end as activations,
       exists (select from grants g where g.user_id = b.user_id and g.subscription_code = b.subscription_code
         and b.scope = any (g.scopes) and g.state = 'confirmed') or exists (select from buyers o where o.user_id = b.user_id
@@ -77,10 +77,10 @@ constexpr db::statement select_call_parts{"access.select_call_parts", R"(
 constexpr db::statement mark_in_flight{"access.mark_in_flight", R"(
     update buyers b set state = case when b.state = 'pending' then 'requested' else b.state end,
       due_at = null, follows = false, call_number = b.call_number + 1, requested_at = clock_timestamp(),
-      request_deadline = now() + $3::bigint * interval '1 millisecond', read_from = null,
+      request_deadline = now() + $3::bigint * interval '1 millisecond', verify_after = null,
       failing_since = case when b.failures + b.misses > 0 then coalesce(b.failing_since, b.requested_at) end,
       alias = b.alias or (b.scope <> '*' and b.call_number = 0 and b.state = 'pending' and not exists (select from duplicate_email_probes a
-        where a.course_id = b.course_id and a.subscription_code = b.subscription_code and a.shares_address))
+        where a.course_id = b.course_id and a.subscription_code = b.subscription_code and a.allows_duplicate_email))
     from unnest($1::uuid[], $2::bigint[]) as t (buyer_id, call_number)
     where b.buyer_id = t.buyer_id and b.call_number = t.call_number and b.request_deadline is null
       and not exists (select from buyers o where o.user_id = b.user_id

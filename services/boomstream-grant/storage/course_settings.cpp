@@ -26,7 +26,7 @@ constexpr db::statement insert_media_first_seen{"access.insert_media_first_seen"
     order by lesson_id, code on conflict do nothing)"};
 
 constexpr db::statement select_types{"access.select_subscription_types", R"(
-    select subscription_code, coalesce(s.kind, '') as kind, coalesce(a.shares_address, false) as shares_address
+    select subscription_code, coalesce(s.kind, '') as kind, coalesce(a.allows_duplicate_email, false) as allows_duplicate_email
     from catalog.v_subscriptions s left join duplicate_email_probes a using (course_id, subscription_code) where course_id = $1)"};
 
 void read_subscriptions(db::transaction& tx, course_settings& course)
@@ -37,7 +37,7 @@ void read_subscriptions(db::transaction& tx, course_settings& course)
         course.types[code] = kind == "single"  ? subscription_type::single
                              : kind == "group" ? subscription_type::group
                                                : subscription_type::unknown;
-        if (get<bool>(row, "shares_address"))
+        if (get<bool>(row, "allows_duplicate_email"))
             course.allow_duplicate_emails.insert(code);
     }
 }

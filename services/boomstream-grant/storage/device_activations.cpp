@@ -19,7 +19,7 @@ constexpr db::statement lock_owners{"access.lock_owners_of_buyers",
 
 constexpr db::statement update_activations{"access.update_activations", R"(
     update buyers b set activations_left = t.n, max_activations = greatest(b.max_activations, t.n),
-      used_up_at = case when t.n = 0 and b.max_activations > 0 then coalesce(b.used_up_at, now()) end
+      activations_exhausted_at = case when t.n = 0 and b.max_activations > 0 then coalesce(b.activations_exhausted_at, now()) end
     from unnest($1::uuid[], $2::bigint[]) as t (buyer_id, n)
     where b.buyer_id = t.buyer_id and b.state = 'live' and b.request_deadline is null)"};
 
@@ -47,7 +47,7 @@ constexpr db::statement update_device_limit{"access.update_device_limit",
     " where subscription_code = $1"};
 
 constexpr db::statement renew_buyers{"access.renew_buyers", R"(
-    with open as (select b.buyer_id, b.used_up_at is not null as used_up from buyers b
+    with open as (select b.buyer_id, b.activations_exhausted_at is not null as used_up from buyers b
       where b.user_id = $1 and b.state = 'live' and exists (select from grants g where g.user_id = b.user_id
         and g.subscription_code = b.subscription_code and b.scope = any (g.scopes) and g.course_id = $2 and g.state = 'confirmed'))
     update buyers b set renew = true, extend = true, priority = 'fresh',

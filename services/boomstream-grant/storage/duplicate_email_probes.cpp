@@ -19,8 +19,8 @@ constexpr db::statement insert_email_probes{"access.add_duplicate_email_probes",
 
 // An author may have a subscription for each of fifty videos. One probe serves all of those.
 constexpr db::statement share_results{"access.share_trial_results", R"(
-    update duplicate_email_probes a set shares_address = o.shares_address, due_at = null
-    from (select course_id, bool_and(coalesce(shares_address, false)) as shares_address from duplicate_email_probes
+    update duplicate_email_probes a set allows_duplicate_email = o.allows_duplicate_email, due_at = null
+    from (select course_id, bool_and(coalesce(allows_duplicate_email, false)) as allows_duplicate_email from duplicate_email_probes
       where admits_buyers group by 1) o
     where a.course_id = o.course_id and a.claims = 0 and a.due_at is not null and cardinality(a.videos) = 1)"};
 
@@ -31,7 +31,7 @@ constexpr db::statement claim_next_probe{"access.claim_address_trial", R"(
       order by due_at, subscription_code limit 1 for update skip locked)
     update duplicate_email_probes a set claims = a.claims + 1, due_at = now() + $2::bigint * interval '1 millisecond'
     from next where (a.course_id, a.subscription_code) = (next.course_id, next.subscription_code)
-    returning a.*, a.shares_address is not null as has_result)"};
+    returning a.*, a.allows_duplicate_email is not null as has_result)"};
 
 constexpr db::statement select_probe_due_soon{"access.near_address_trial",
     "select 1 from duplicate_email_probes where due_at < now() + interval '15 seconds' limit 1"};
@@ -41,7 +41,7 @@ constexpr db::statement extend_probe_claim{"access.renew_address_trial", R"(
     where course_id = $1 and subscription_code = $2 and claims = $3 and not exists (select from accounts.v_boomstream_pause))"};
 
 constexpr db::statement store_result{"access.store_result",
-    "update duplicate_email_probes set shares_address = $4 where course_id = $1 and subscription_code = $2 and claims = $3"};
+    "update duplicate_email_probes set allows_duplicate_email = $4 where course_id = $1 and subscription_code = $2 and claims = $3"};
 
 constexpr db::statement end_attempt{"access.release_address_trial", R"(
     update duplicate_email_probes set failures = $4, due_at = now() + $5::bigint * interval '1 millisecond'
@@ -75,9 +75,9 @@ bool renew_email_probe_claim(db::transaction& tx, const email_probe& t, std::chr
                .affected_rows() == 1;
 }
 
-void save_email_probe_result(db::transaction& tx, const email_probe& t, bool shares_address)
+void save_email_probe_result(db::transaction& tx, const email_probe& t, bool allows_duplicate_email)
 {
-    tx.exec(store_result, t.course_id, t.subscription_code, t.claims, shares_address);
+    tx.exec(store_result, t.course_id, t.subscription_code, t.claims, allows_duplicate_email);
 }
 
 void release_email_probe(

@@ -41,7 +41,7 @@ bool is_email_probe_due_soon(db::transaction& tx);
 bool renew_email_probe_claim(db::transaction& tx, const email_probe& t, std::chrono::milliseconds claim);
 
 // These two change nothing if the claim was lost. Without `again` the probe is over.
-void save_email_probe_result(db::transaction& tx, const email_probe& t, bool shares_address);
+void save_email_probe_result(db::transaction& tx, const email_probe& t, bool allows_duplicate_email);
 void release_email_probe(
     db::transaction& tx, const email_probe& t, std::optional<std::chrono::milliseconds> again);
 

@@ -10,7 +10,7 @@ namespace {
 constexpr db::statement end_former{"access.end_former_buyers", R"(
     update buyers set due_at = now() where buyer_id in (
       select b.buyer_id from buyers b left join accounts.v_users u using (user_id) left join catalog.v_courses c using (course_id)
-      where b.may_move and b.state = 'closing' and b.due_at > now() + interval '1 hour'
+      where b.is_selected_for_migration and b.state = 'closing' and b.due_at > now() + interval '1 hour'
         and (not coalesce(u.has_code, false) or u.code_version <> b.code_version or c.access_until < b.ends_at
           or exists (select from accounts.v_student_expiries e where e.user_id = b.user_id and e.course_id = b.course_id
             and e.access_until < b.ends_at)
@@ -32,17 +32,17 @@ constexpr db::statement allow_migration{"access.allow_migration", R"(
       select b.buyer_id, (select coalesce(sum(cardinality(g.videos)), 0) from grants g where g.user_id = b.user_id
           and g.subscription_code = b.subscription_code) as videos
       from ready r cross join lateral (select buyer_id, user_id, subscription_code from buyers
-        where course_id = r.course_id and must_move and state = 'live' and not may_move
+        where course_id = r.course_id and needs_migration_from_group and state = 'live' and not is_selected_for_migration
         limit case when r.is_verified then $1::int else 1 end for update skip locked) b),
     counted as (select buyer_id, sum(videos) over (order by buyer_id) - videos as before from waiting)
-    update buyers b set may_move = true from counted c where b.buyer_id = c.buyer_id and c.before < $1
+    update buyers b set is_selected_for_migration = true from counted c where b.buyer_id = c.buyer_id and c.before < $1
     returning b.user_id)"};
 
 // The planner then withdraws the grants that these students were about to get.
 constexpr db::statement cancel_migrations{"access.call_off_group_migrations", R"(
-    update buyers set may_move = false where buyer_id in (select buyer_id from buyers
+    update buyers set is_selected_for_migration = false where buyer_id in (select buyer_id from buyers
       where course_id in (select course_id from group_migrations where is_stopped)
-        and must_move and state = 'live' and may_move for update skip locked)
+        and needs_migration_from_group and state = 'live' and is_selected_for_migration for update skip locked)
     returning user_id)"};
 
 constexpr db::statement record_verified{"access.record_verified", R"(

@@ -1,8 +1,8 @@
 // Migrates students out of a group after the author has put its videos into a single subscription. Pages use the old
 // grant until the new one is confirmed, so nobody loses a video on the way. The group's buyer goes through:
 //
-//   must_move →  set by the planner; lessons that unlock from now on use the single subscription
-//   may_move  →  each unlocked lesson gets a grant there, in the backfill queue, and without an event
+//   needs_migration_from_group →  set by the planner; lessons that unlock from now on use the single subscription
+//   is_selected_for_migration  →  each unlocked lesson gets a grant there, in the backfill queue, and without an event
 //   closing   →  all are confirmed. The old buyer stays until the student has watched again, or for 30 days.
 //                It goes at once when one of the student's lessons in the course closes.
 //

@@ -33,20 +33,20 @@ constexpr db::statement insert_grants{"access.insert_grants", R"(
           boom_media,
           stepik_user_id, state, cause, priority, passed_after, passed_before, seen_at, queued_at, requested_at,
           request_deadline,
-          confirmed_at, buyer_id, end_date, entitled_by, is_migration, videos, scopes, open_scopes)
+          confirmed_at, buyer_id, end_date, entitled_by, is_migration, videos, scopes, playable_scopes)
       select t.grant_id, t.user_id, t.course_id, t.lesson_id, t.code, t.media, nullif(t.stepik_user_id, 0),
         t.state, t.cause,
         t.priority, t.passed_after, t.passed_before, t.seen_at, clock_timestamp(),
         case when t.state = 'requested' then clock_timestamp() end,
         case when t.state = 'requested' then now() + $15::bigint * interval '1 millisecond' end,
         case when t.state = 'confirmed' then clock_timestamp() end, b.buyer_id, b.end_date, nullif(t.entitled_by, ''),
-        t.is_migration, string_to_array(t.videos, ','), string_to_array(t.scopes, ','), string_to_array(t.open_scopes, ',')
+        t.is_migration, string_to_array(t.videos, ','), string_to_array(t.scopes, ','), string_to_array(t.playable_scopes, ',')
       from unnest((select $1::uuid[]), $2::uuid[], $3::bigint[], $4::bigint[], $5::text[], $6::text[], $7::bigint[],
           $8::text[],
           $9::text[], $10::text[], $11::timestamptz[], $12::timestamptz[], $13::timestamptz[], $14::uuid[],
           $16::text[], $17::boolean[], $18::text[], $19::text[], $20::text[]) as t (grant_id, user_id,
           course_id, lesson_id, code, media, stepik_user_id, state, cause, priority, passed_after, passed_before,
-          seen_at, buyer_id, entitled_by, is_migration, videos, scopes, open_scopes)
+          seen_at, buyer_id, entitled_by, is_migration, videos, scopes, playable_scopes)
       left join lateral (select buyer_id, end_date from buyers where buyer_id = t.buyer_id limit 1) b on true
       returning g.*) select * from i where state = 'confirmed')"};
 
@@ -96,8 +96,8 @@ constexpr db::statement change_media{"access.change_grant_media", R"(
 
 constexpr db::statement change_coverage{"access.change_grant_coverage", R"(
     update grants g set videos = string_to_array(t.videos, ','), scopes = string_to_array(t.scopes, ','),
-      open_scopes = string_to_array(t.open_scopes, ','), updated_at = now()
-    from unnest($1::uuid[], $2::text[], $3::text[], $4::text[]) as t (grant_id, videos, scopes, open_scopes)
+      playable_scopes = string_to_array(t.playable_scopes, ','), updated_at = now()
+    from unnest($1::uuid[], $2::text[], $3::text[], $4::text[]) as t (grant_id, videos, scopes, playable_scopes)
     where g.grant_id = t.grant_id)"};
 
 constexpr db::statement delete_grants{
@@ -139,20 +139,20 @@ constexpr db::statement insert_buyers{"access.insert_buyers", R"(
         code_version, hash_ciphertext, hash_hmac, ends_at, asked, follows, scope, ordinal))"};
 
 constexpr db::statement change_moves{"access.change_moves", R"(
-    update buyers b set must_move = t.must_move, may_move = false
-    from unnest($1::uuid[], $2::boolean[]) as t (buyer_id, must_move) where b.buyer_id = t.buyer_id)"};
+    update buyers b set needs_migration_from_group = t.needs_migration_from_group, is_selected_for_migration = false
+    from unnest($1::uuid[], $2::boolean[]) as t (buyer_id, needs_migration_from_group) where b.buyer_id = t.buyer_id)"};
 
 // The buyer of a group that the student has left stays for a while: see group_subscription_migration.hpp.
 constexpr db::statement close_buyers{"access.close_buyers", R"(
     update buyers set state = 'closing', priority = $2, failures = 0, misses = 0,
-      due_at = now() + case when may_move and $2 = 'backfill' then interval '30 days' else interval '0' end,
+      due_at = now() + case when is_selected_for_migration and $2 = 'backfill' then interval '30 days' else interval '0' end,
       settled_at = now()
     where buyer_id = any($1::uuid[]) and (state in ('live', 'pending') or (state = 'closing' and due_at > now())))"};
 
 // Such a buyer unlocks every video of its group, so it goes as soon as one lesson closes.
 constexpr db::statement close_former_buyers{"access.close_former_buyers", R"(
     update buyers b set due_at = now(), priority = 'fresh' from grants g
-    where g.grant_id = any($1::uuid[]) and b.user_id = g.user_id and b.course_id = g.course_id and b.may_move
+    where g.grant_id = any($1::uuid[]) and b.user_id = g.user_id and b.course_id = g.course_id and b.is_selected_for_migration
       and b.state = 'closing' and b.due_at > now() + interval '1 hour')"};
 
 // Reopens buyers whose delete call has not gone out yet. An update that was pending before becomes due again.
@@ -191,13 +191,13 @@ constexpr db::statement update_requests{"access.answer_orders", R"(
 // unnest() cannot return an array for each row, so the lists are sent as text with commas.
 struct coverage_columns
 {
-    std::vector<std::string> videos, scopes, open_scopes;
+    std::vector<std::string> videos, scopes, playable_scopes;
 
     void add(const coverage& c)
     {
         videos.push_back(fmt::to_string(fmt::join(c.videos, ",")));
         scopes.push_back(fmt::to_string(fmt::join(c.scopes, ",")));
-        open_scopes.push_back(fmt::to_string(fmt::join(c.open_scopes, ",")));
+        playable_scopes.push_back(fmt::to_string(fmt::join(c.playable_scopes, ",")));
     }
 };
 
@@ -302,7 +302,7 @@ public:
         }
         for (const auto& m : p.move_changes) {
             move_of_.push_back(m.buyer_id);
-            must_move_.push_back(m.must_move);
+            must_move_.push_back(m.needs_migration_from_group);
         }
         revoked_.add(p.revoked);
         closing_.add(p.closings);
@@ -486,8 +486,8 @@ private:
         if (!reopened_.empty())
             queue_statement(reopen_grants, reopened_);
         if (!coverage_of_.empty())
-            queue_statement(
-                change_coverage, coverage_of_, coverages_.videos, coverages_.scopes, coverages_.open_scopes);
+            queue_statement(change_coverage, coverage_of_, coverages_.videos, coverages_.scopes,
+                coverages_.playable_scopes);
         if (!asked_buyers_.empty())
             queue_statement(mark_grants_asked, asked_buyers_);
         if (!fresh_.ids.empty())
@@ -495,7 +495,7 @@ private:
                 fresh_.lessons, fresh_.codes, fresh_.media, fresh_.stepik_ids, fresh_.states, fresh_.causes,
                 fresh_.priorities, db::timestamp_array(fresh_.after), db::timestamp_array(fresh_.before),
                 db::timestamp_array(fresh_.seen), fresh_.buyers, claim_ms_, fresh_.entitled_by, fresh_.moves,
-                fresh_.covers.videos, fresh_.covers.scopes, fresh_.covers.open_scopes));
+                fresh_.covers.videos, fresh_.covers.scopes, fresh_.covers.playable_scopes));
         if (!confirmed_.empty())
             issuing_.push_back(queue_statement(confirm_grants, confirmed_, confirmed_with_));
         if (!closing_.ids.empty()) {

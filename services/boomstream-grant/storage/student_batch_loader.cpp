@@ -57,7 +57,7 @@ constexpr db::statement select_progress{"access.select_progress", R"(
 
 constexpr db::statement select_entitlements{"access.select_entitlements", R"(
     select user_id, course_id, json_agg(json_build_array(lesson_id, least(greatest(since, 'epoch'), '9999-12-31'),
-        nullif(least(until, '9999-12-31'), '9999-12-31'), slice, source, cause, coalesce(by_rule, false))) as entitlements
+        nullif(least(until, '9999-12-31'), '9999-12-31'), slice, source, cause, coalesce(follows_unlock_rules, false))) as entitlements
     from v_entitlements where user_id = any (array(table named_students))
       and course_id = any (array(select course_id from catalog.v_courses))
       and (until is null or until > now()) group by 1, 2)"};
@@ -71,17 +71,17 @@ constexpr db::statement select_grants{"access.select_grants", R"(
       cause = 'entitled' as is_entitled, coalesce(entitled_by, '') as entitled_by,
       failed_at, queued_at, coalesce(provider_reason, '') as provider_reason,
       coalesce(revoked_by, '') as revoked_by,
-      coalesce(revoke_reason, '') as revoke_reason, revoked_at, videos, scopes, open_scopes
+      coalesce(revoke_reason, '') as revoke_reason, revoked_at, videos, scopes, playable_scopes
     from grants where user_id = any (array(table named_students)))"};
 
 constexpr db::statement select_buyers{"access.select_buyers", R"(
     select buyer_id, user_id, course_id, subscription_code, boom_media, state, priority, code_version, hash_ciphertext,
       request_deadline is not null as in_flight, state = 'pending' and due_at is null as waits, ends_at,
-      move_at is not null as is_shared, may_move and state = 'live' as may_move, must_move, scope, is_uncertain,
-      state = 'closing' and move_at is not null and due_at > now() + interval '1 day' as is_spare
+      migration_due_at is not null as is_shared, is_selected_for_migration and state = 'live' as is_selected_for_migration, needs_migration_from_group, scope, is_uncertain,
+      state = 'closing' and migration_due_at is not null and due_at > now() + interval '1 day' as is_spare
     from buyers where user_id = any (array(table named_students))
       -- A returning student gets their previous code; legacy codes may be shared with other projects.
-      and (state <> 'gone' or (hash_hmac is not null and move_at is null))
+      and (state <> 'gone' or (hash_hmac is not null and migration_due_at is null))
     order by state = 'gone')"};
 
 constexpr db::statement select_requests{"access.select_orders", R"(
@@ -278,7 +278,7 @@ private:
             g.boom_media = get<std::string>(row, "boom_media");
             g.covers.videos = get<std::vector<std::string>>(row, "videos");
             g.covers.scopes = get<std::vector<std::string>>(row, "scopes");
-            g.covers.open_scopes = get<std::vector<std::string>>(row, "open_scopes");
+            g.covers.playable_scopes = get<std::vector<std::string>>(row, "playable_scopes");
             g.state = parse_grant_state(get<std::string>(row, "state"));
             g.closing = get<bool>(row, "closing");
             g.is_manual = get<bool>(row, "by_hand");
@@ -317,8 +317,8 @@ private:
             b.is_shared = get<bool>(row, "is_shared");
             b.is_spare = get<bool>(row, "is_spare");
             b.is_uncertain = get<bool>(row, "is_uncertain");
-            b.must_move = get<bool>(row, "must_move");
-            if (get<bool>(row, "may_move"))
+            b.needs_migration_from_group = get<bool>(row, "needs_migration_from_group");
+            if (get<bool>(row, "is_selected_for_migration"))
                 s->who.may_leave.insert(b.subscription);
             if (!row["hash_ciphertext"].is_null())
                 out_.codes[s->who.user_id].push_back({b.id, b.course_id, b.code_version, b.is_shared,

@@ -20,7 +20,7 @@ namespace {
 // `courses`: claim_due_probes (api_key_health.cpp) would take a row.
 constexpr db::statement select_unresolved{"access.select_unresolved", R"(
     select exists (select from buyers where request_deadline <= now()) or
-      exists (select from buyers where read_from <= now() and request_deadline is not null) as calls,
+      exists (select from buyers where verify_after <= now() and request_deadline is not null) as calls,
       exists (select from provider_health where next_probe_at <= now() and (not ok or course_id = (
         select q.course_id from provider_health q join catalog.v_courses c using (course_id)
         where q.ok and c.state = 'connected' and (select max(last_ok_at) from provider_health) < now() - interval '1 minute'
@@ -32,7 +32,7 @@ constexpr db::statement select_unresolved{"access.select_unresolved", R"(
 
 constexpr db::statement select_unverified_lists{"access.select_unverified_lists", R"(
     select distinct course_id, subscription_code from buyers b
-    where request_deadline is not null and least(request_deadline, read_from) <= now() and reason = $2
+    where request_deadline is not null and least(request_deadline, verify_after) <= now() and reason = $2
       and course_id = any($1::bigint[]) and not exists (select from subscription_lists l
         where l.subscription_code = b.subscription_code and l.next_at > now()))"};
 
@@ -41,13 +41,13 @@ constexpr db::statement take_slot{"access.take_slot", R"(
     on conflict (subscription_code) do update set next_at = excluded.next_at where l.next_at <= now())"};
 
 constexpr db::statement select_unverified_moves{"access.select_unverified_moves", R"(
-    select buyer_id, call_number, user_id, hash_ciphertext, request_deadline <= now() as certain, moved_from is null as leaves_group
+    select buyer_id, call_number, user_id, hash_ciphertext, request_deadline <= now() as certain, replaced_buyer_id is null as leaves_group
     from buyers where subscription_code = $1 and course_id = $2 and reason = $3
-      and request_deadline is not null and least(request_deadline, read_from) <= now())"};
+      and request_deadline is not null and least(request_deadline, verify_after) <= now())"};
 
 // Absence from an early list proves nothing, so read the list again when request_deadline has passed.
 constexpr db::statement read_later{"access.read_later",
-    "update buyers b set read_from = null from unnest($1::uuid[], $2::bigint[]) as t (buyer_id, call_number)"
+    "update buyers b set verify_after = null from unnest($1::uuid[], $2::bigint[]) as t (buyer_id, call_number)"
     " where b.buyer_id = t.buyer_id and b.call_number = t.call_number and b.state = 'requested'"};
 
 constexpr db::statement select_expired{"access.select_expired_calls", R"(

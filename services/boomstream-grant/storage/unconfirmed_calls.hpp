@@ -6,7 +6,7 @@
 // deleted at Boomstream if no longer needed, and added again if needed again.
 //
 // A move (shared_code_migration.hpp, group_subscription_migration.hpp) that Boomstream has accepted is verified in the
-// list. An early list (read_from) can only confirm it. After request_deadline, a buyer that is not listed stops the moves.
+// list. An early list (verify_after) can only confirm it. After request_deadline, a buyer that is not listed stops the moves.
 #pragma once
 
 #include "coursegate/db/pool.hpp"

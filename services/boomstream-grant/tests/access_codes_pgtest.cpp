@@ -101,13 +101,13 @@ struct two_authors : world
     int count_migrated()
     {
         return query_number(
-            "select count(*) from access.buyers where moved_from is not null and state = 'live'");
+            "select count(*) from access.buyers where replaced_buyer_id is not null and state = 'live'");
     }
     // Without a response, or not found in Boomstream's list.
     int count_unverified()
     {
         return query_number(
-            "select count(*) from access.buyers where state = 'requested' and reason is not null and read_from is null");
+            "select count(*) from access.buyers where state = 'requested' and reason is not null and verify_after is null");
     }
     std::string migration_state() { return query_value("select state from access.code_migrations"); }
     std::string finding_summary()

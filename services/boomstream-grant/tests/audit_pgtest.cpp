@@ -56,7 +56,7 @@ TEST_CASE("a dry run reports every difference and changes nothing")
         co_await w.until("done", [&] { return audit_column_value(w, id, "state") == "done"; });
         CHECK(audit_column_value(w, id, "missing") == "1");
         CHECK(audit_column_value(w, id, "extra") == "1");
-        CHECK(audit_column_value(w, id, "wrong_expiry") == "1");
+        CHECK(audit_column_value(w, id, "wrong_expiry_count") == "1");
         CHECK(audit_column_value(w, id, "repaired") == "0");
         CHECK(audit_column_value(w, id, "jsonb_array_length(findings)") == "4");
         const auto findings = audit_column_value(w, id, "findings");
@@ -96,7 +96,8 @@ TEST_CASE("an audit repairs our buyers, ignores external ones, and issues nothin
         w.sql("update access.subscription_lists set next_at = now()");
         const auto again = co_await w.request_audit(false, 100);
         co_await w.until("done again", [&] { return audit_column_value(w, again, "state") == "done"; });
-        CHECK(audit_column_value(w, again, "missing || '/' || wrong_expiry || '/' || repaired") == "0/0/0");
+        CHECK(audit_column_value(w, again, "missing || '/' || wrong_expiry_count || '/' || repaired") ==
+              "0/0/0");
     });
     CHECK(w.stub.calls["updatebuyer"] == 1);
     CHECK(w.stub.calls["addbuyer"] == 4);
@@ -149,7 +150,7 @@ TEST_CASE("a shorter access than the course's is extended by the audit")
             base::to_string(users[0]) + "' limit 1");
         const auto id = co_await w.request_audit(false, 10);
         co_await w.until("done", [&] { return audit_column_value(w, id, "state") == "done"; });
-        CHECK(audit_column_value(w, id, "wrong_expiry || '/' || repaired") == "2/2");
+        CHECK(audit_column_value(w, id, "wrong_expiry_count || '/' || repaired") == "2/2");
         co_await w.until("extended",
             [&] { return w.stub.buyers["SUB11"]["111111112"].end == "2100-12-12 23:59:59" && w.is_idle(); });
     });
@@ -206,7 +207,7 @@ TEST_CASE("a resumed audit has only its remaining budget")
         w.stub.buyers.clear();
         // Its instance died after two repairs of three.
         w.sql(R"(
-    insert into access.audits (request_id, course_id, dry_run, budget, actor, state, claimed_until,
+    insert into access.audits (request_id, course_id, dry_run, max_repairs, actor, state, claimed_until,
         started_at, repaired, claims) values ('00000000-0000-7000-8000-000000000001', 247644, false, 3,
         'anna', 'running', now() - interval '1 second', now(), 2, 1))");
         (void)co_await w.request_audit(true, 0); // wakes the loop
@@ -284,12 +285,12 @@ TEST_CASE("an audit whose instance died is started again, and one that can't be 
     w.run_scenario([&]() -> async::task<void> {
         co_await wait_until_all_unlocked(w);
         w.sql(R"(
-    insert into access.audits (request_id, course_id, dry_run, budget, actor, state, claimed_until,
+    insert into access.audits (request_id, course_id, dry_run, max_repairs, actor, state, claimed_until,
         started_at)
     values ('00000000-0000-7000-8000-000000000001', 247644, true, 0, 'anna', 'running',
         now() - interval '1 second', now()))");
         const auto unknown_course = base::new_uuid();
-        w.sql("insert into access.audits (request_id, course_id, dry_run, budget, actor) values ('" +
+        w.sql("insert into access.audits (request_id, course_id, dry_run, max_repairs, actor) values ('" +
               base::to_string(unknown_course) + "', 4711, true, 0, 'anna')");
         (void)co_await w.request_audit(true, 0); // wakes the loop
         co_await w.until(

@@ -26,7 +26,7 @@ struct shop : world
         sql(R"(
     create schema shop;
     create table shop.v_entitlements (user_id uuid, course_id bigint, lesson_id bigint,
-      since timestamptz default now(), until timestamptz, source text, cause text, by_rule boolean);
+      since timestamptz default now(), until timestamptz, source text, cause text, follows_unlock_rules boolean);
     create table shop.v_reserved_courses (course_id bigint, since timestamptz, path text, free_lessons bigint[]))");
         register_shop_view();
         slices::rebuild_extension_view(
@@ -50,11 +50,11 @@ struct shop : world
     }
 
     // "null": the whole course.
-    async::task<void> buy(std::string lesson, bool by_rule = false)
+    async::task<void> buy(std::string lesson, bool follows_unlock_rules = false)
     {
-        sql("insert into shop.v_entitlements (user_id, course_id, lesson_id, source, by_rule) values ('" +
+        sql("insert into shop.v_entitlements (user_id, course_id, lesson_id, source, follows_unlock_rules) values ('" +
             base::to_string(anna) + "', " + std::to_string(course_id) + ", " + lesson + ", '" + source +
-            "', " + (by_rule ? "true" : "false") + ")");
+            "', " + (follows_unlock_rules ? "true" : "false") + ")");
         co_await publish_change();
     }
     // For buyers only, who joined so many days ago or later; 0: for everybody.

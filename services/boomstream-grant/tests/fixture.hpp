@@ -235,7 +235,7 @@ public:
         sql(R"(
     insert into learning.enrollments (course_id, stepik_user_id, date_joined, last_read_at, first_seen_at,
         in_first_sweep,
-        found_by) values ()" +
+        discovery_source) values ()" +
             std::to_string(course_id) + ", " + std::to_string(stepik_id) + ", " + joined +
             ", now(), now(), false, gen_random_uuid()) on conflict do nothing");
     }
@@ -247,7 +247,7 @@ public:
         sql(R"(
     insert into learning.lesson_progress (course_id, stepik_user_id, lesson_id, passed, steps_passed,
         steps_total,
-        missing_steps, passed_after, passed_before, seen_at, backfill, found_by) values ()" +
+        missing_steps, passed_after, passed_before, seen_at, backfill, discovery_source) values ()" +
             std::to_string(course_id) + ", " + std::to_string(stepik_id) + ", " + std::to_string(lesson) +
             ", true, 2, 2, '{}', now() - interval '5 minutes', now(), now(), " +
             (backfill ? "true" : "false") + ", gen_random_uuid()) on conflict do nothing");
@@ -270,7 +270,7 @@ public:
         sql(R"(
     create schema shop;
     create table shop.v_entitlements (user_id uuid, course_id bigint, lesson_id bigint,
-      since timestamptz default now(), until timestamptz, source text, cause text, by_rule boolean))");
+      since timestamptz default now(), until timestamptz, source text, cause text, follows_unlock_rules boolean))");
         slices::rebuild_extension_view(owner(), "access.v_entitlements", {{"shop", "shop.v_entitlements"}});
     }
 
@@ -381,13 +381,13 @@ public:
         co_await deliver(e, "boomstream-grant.requests");
     }
 
-    async::task<base::uuid> request_audit(bool dry_run, int budget)
+    async::task<base::uuid> request_audit(bool dry_run, int max_repairs)
     {
         events::audit_requested e;
         e.request_id = base::new_uuid();
         e.course_id = course_id;
         e.dry_run = dry_run;
-        e.budget = budget;
+        e.max_repairs = max_repairs;
         e.actor = "anna";
         co_await deliver(e, "boomstream-grant.requests");
         co_return e.request_id;
@@ -452,7 +452,7 @@ public:
         co_await until("an unknown outcome", [this] {
             return query_number(
                        "select count(*) from access.buyers"
-                       " where request_deadline is not null and reason is not null and read_from is null") ==
+                       " where request_deadline is not null and reason is not null and verify_after is null") ==
                    1;
         });
     }

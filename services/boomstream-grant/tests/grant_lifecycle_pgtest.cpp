@@ -331,7 +331,7 @@ TEST_CASE("fresh passes go before a backlog")
             [&] { return w.query_number("select count(*) from access.grants") == backlog + 1; });
         // In one statement, since the backlog drains meanwhile.
         CHECK(w.query_number(
-                  "select waiting_backfill + (select count(*) from access.grants where state = "
+                  "select pending_backfill_grants + (select count(*) from access.grants where state = "
                   "'confirmed' and priority = 'backfill') from access.v_provider_health") == backlog);
         co_await w.until("all", [&] { return w.stub.count_buyers("SUB11") == backlog + 1; }, 60s);
     });

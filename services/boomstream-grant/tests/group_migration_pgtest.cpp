@@ -31,7 +31,7 @@ struct grouped_course : world
     update catalog.courses set default_subscription = 'SINGLE';
     insert into catalog.subscriptions (course_id, subscription_code, kind) values (247644, 'SINGLE', 'single');
     insert into access.media_first_seen select course_id, lesson_id, 'SINGLE', since from access.media_first_seen;
-    insert into access.duplicate_email_probes (course_id, subscription_code, videos, shares_address, due_at)
+    insert into access.duplicate_email_probes (course_id, subscription_code, videos, allows_duplicate_email, due_at)
     values (247644, 'SINGLE', '{MEDIA019}', true, null))");
         co_await deliver_media_changed();
         const std::function<bool()> looked_at = [this] {
@@ -76,8 +76,10 @@ TEST_CASE(
         co_await c.wait_until_granted_in(c.ann, "SINGLE");
         CHECK(c.count_events("grant_issued") == 2);
         co_await c.daemons.at(0)->grants.migrate_from_groups();
-        CHECK(c.query_value("select due_at > now() + interval '29 days' from access.buyers where may_move") ==
-              "t");
+        CHECK(
+            c.query_value(
+                "select due_at > now() + interval '29 days' from access.buyers where is_selected_for_migration") ==
+            "t");
         CHECK(c.stub.count_buyers("SBXGROUP") == 1);
 
         if (closes)

@@ -266,7 +266,7 @@ private:
             if (random_below(3) == 0)
                 bought.until = now_ + std::chrono::minutes(1 + random_below(20));
             bought.slice = random_below(2) == 0 ? "shop" : "guest-list";
-            bought.by_rule = course_.reserved.has_value();
+            bought.follows_unlock_rules = course_.reserved.has_value();
             all.push_back(bought);
             return publish(e);
         }

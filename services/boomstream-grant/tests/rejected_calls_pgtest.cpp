@@ -202,7 +202,7 @@ TEST_CASE("a course without a key waits, with an explanation")
               "No Boomstream API key is set for this course.");
         co_await w.record_and_deliver_pass(101, 11);
         co_await w.wait_for_grant_state(anna, 11, "pending");
-        CHECK(w.query_value("select waiting_fresh from access.v_provider_health") == "1");
+        CHECK(w.query_value("select pending_new_grants from access.v_provider_health") == "1");
         w.set_api_key("stub-key");
         events::course_connected e;
         e.course_id = course_id;

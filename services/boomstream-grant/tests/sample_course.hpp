@@ -113,7 +113,7 @@ inline courses::entitlement purchase_entitlement(std::int64_t lesson_id)
 {
     auto e = gift_entitlement(lesson_id);
     e.slice = "shop";
-    e.by_rule = true;
+    e.follows_unlock_rules = true;
     return e;
 }
 

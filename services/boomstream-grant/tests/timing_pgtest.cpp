@@ -16,7 +16,7 @@ TEST_CASE("a purchase that is committed after a worker's transaction has begun u
     w.sql(R"(
     create schema shop;
     create table shop.v_entitlements (user_id uuid, course_id bigint, lesson_id bigint,
-      since timestamptz default now(), until timestamptz, source text, cause text, by_rule boolean))");
+      since timestamptz default now(), until timestamptz, source text, cause text, follows_unlock_rules boolean))");
     slices::rebuild_extension_view(w.owner(), "access.v_entitlements", {{"shop", "shop.v_entitlements"}});
 
     db::session worker(instance::pool_settings(w));
@@ -24,7 +24,7 @@ TEST_CASE("a purchase that is committed after a worker's transaction has begun u
     const auto calls = worker.transact([&](db::transaction& tx) {
         tx.exec_script("select"); // from here on now() stands still
         w.sql(R"(
-    insert into shop.v_entitlements (user_id, course_id, lesson_id, source, by_rule)
+    insert into shop.v_entitlements (user_id, course_id, lesson_id, source, follows_unlock_rules)
       select id, 247644, 11, 'order 7', false from accounts.users;
     insert into access.reconcile_queue (user_id, priority) select id, 'fresh' from accounts.users)");
         return reconcile_round(tx, known, w.keys, call_priority::fresh, 1, 1, due_calls::no, 1h).calls.size();

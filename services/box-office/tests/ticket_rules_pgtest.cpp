@@ -25,7 +25,7 @@ TEST_CASE("reconcile_order makes an order's tickets match what billing has sold"
         return "update tickets.tickets set " + columns + " where ordinal = " + std::to_string(ordinal) + ";";
     };
     const std::string second_checked_in =
-        "insert into tickets.entrances (entrance_id, show_id, title, secret_hash, shows_names)"
+        "insert into tickets.entrances (entrance_id, show_id, title, secret_hash, shows_attendee_names)"
         " select gen_random_uuid(), show_id, 'A', 'a', false from tickets.shows;"
         "insert into tickets.scans (scan_id, entrance_id, ticket_id, is_admitted, scanned_at)"
         " select gen_random_uuid(), entrance_id, ticket_id, true, now() from tickets.entrances, tickets.tickets where ordinal = 2;";
@@ -40,7 +40,7 @@ TEST_CASE("reconcile_order makes an order's tickets match what billing has sold"
             {"a missing ticket", issued + "delete from tickets.tickets where ordinal = 1", reconcile,
                 "(made)", both_valid},
             {"a season has no tickets",
-                "update tickets.ticket_types set show_id = null, season = 'year', season_of = 'course'",
+                "update tickets.ticket_types set show_id = null, season = 'year', season_scope = 'course'",
                 reconcile, "", ""},
             {"a partial refund takes the last ticket", one_refunded, reconcile, "(returned)",
                 "(valid,) (returned,billing)"},
@@ -86,7 +86,7 @@ TEST_CASE("record_scan stores a scan once and reports any objection", "[entrance
     s.sql(
         "insert into tickets.tickets (ticket_id, show_id, ticket_type_id, order_id, ordinal)"
         " select gen_random_uuid(), show_id, ticket_type_id, gen_random_uuid(), 1 from tickets.ticket_types;"
-        "insert into tickets.entrances (entrance_id, show_id, title, secret_hash, shows_names)"
+        "insert into tickets.entrances (entrance_id, show_id, title, secret_hash, shows_attendee_names)"
         " select md5(name)::uuid, show_id, name, name::bytea, false from tickets.shows, unnest('{A,B}'::text[]) name");
     const auto other_show = school::quoted(s.add_show().show_id);
     s.sql("update tickets.shows set starts_at = now(), ends_at = now() + interval '2 hours'");
@@ -147,7 +147,7 @@ TEST_CASE("a ticket admits once on each of the venue's days", "[entrance]")
     s.sql(
         "insert into tickets.tickets (ticket_id, show_id, ticket_type_id, order_id, ordinal)"
         " select gen_random_uuid(), show_id, ticket_type_id, gen_random_uuid(), 1 from tickets.ticket_types;"
-        "insert into tickets.entrances (entrance_id, show_id, title, secret_hash, shows_names)"
+        "insert into tickets.entrances (entrance_id, show_id, title, secret_hash, shows_attendee_names)"
         " select md5('A')::uuid, show_id, 'A', 'a', false from tickets.shows");
     // In Sydney, midnight in UTC is late in the morning, and 6 April 2025 had 25 hours.
     const auto local = [](const std::string& time) { return "'2025-04-" + time + " Australia/Sydney'"; };
@@ -207,7 +207,7 @@ TEST_CASE("what was used to watch cannot be returned", "[tickets][with-stage]")
         "update tickets.tickets set ticket_type_id = md5('live')::uuid where ordinal = 1;"
         "insert into stage.replays (show_id, user_id) select show_id, md5('anna')::uuid from tickets.shows";
     const std::string season =
-        "insert into tickets.ticket_types (ticket_type_id, course_id, number, title, currency, amount, season, season_of)"
+        "insert into tickets.ticket_types (ticket_type_id, course_id, number, title, currency, amount, season, season_scope)"
         " values (md5('season')::uuid, 5, 1, 'Year', 'RUB', 100, 'year', 'course');"
         "insert into billing.test_v_bought_goods (order_id, item_id, user_id, since, until)"
         " values (gen_random_uuid(), md5('season')::uuid, md5('anna')::uuid, now(), now() + interval '1 year');";

@@ -71,7 +71,7 @@ TEST_CASE("attendees are reminded a day and an hour before, once for each start 
         "update accounts.users set stepik_user_id = 7 where id = " +
         s.quoted(s.add_person("Student").user_id) +
         ";"
-        "insert into learning.enrollments (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep, found_by)"
+        "insert into learning.enrollments (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep, discovery_source)"
         " values (5, 7, now(), now(), false, gen_random_uuid())");
 
     s.set_start_in("25 hours");

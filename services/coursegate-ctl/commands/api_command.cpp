@@ -50,7 +50,7 @@ const std::vector<api_command> table{
         "courses: course_id title state health.students health.last_good_sweep_at health.problems provider.problem"},
     {"courses sync COURSE [--reason TEXT]", "sync the progress of all students now",
         "POST /v1/courses/{course}/sweeps"},
-    {"courses reconcile COURSE [--budget N] [--reason TEXT] [--yes]",
+    {"courses reconcile COURSE [--max-repairs N] [--reason TEXT] [--yes]",
         "compare grants with Boomstream buyers; --yes fixes mismatches, with at most N changes",
         "POST /v1/courses/{course}/audits"},
     {"courses pause COURSE", "pause syncing and unlocking for a course",

@@ -36,8 +36,8 @@ nlohmann::json to_json(const system_state& s)
         nlohmann::json course{{"course_id", c.course_id}, {"stepik_ok", c.stepik_ok},
             {"problems", c.stepik_problems}, {"pages_done", c.pages_done},
             {"pages_expected", c.pages_expected}, {"provider_ok", c.provider_ok},
-            {"provider_problem", c.provider_problem}, {"waiting_fresh", c.waiting_fresh},
-            {"waiting_backfill", c.waiting_backfill}};
+            {"provider_problem", c.provider_problem}, {"pending_new_grants", c.pending_new_grants},
+            {"pending_backfill_grants", c.pending_backfill_grants}};
         if (c.last_good_sweep)
             course["last_good_sweep_at"] = base::to_iso8601(*c.last_good_sweep);
         out["courses"].push_back(std::move(course));
@@ -68,8 +68,8 @@ void print_status(const nlohmann::json& s)
                                        : nlohmann::json::array()) // otherwise they are printed as problems
             fmt::print("              {}\n", problem.get<std::string>());
         fmt::print("  boomstream  {}, waiting: {} fresh, {} backfill\n",
-            c["provider_ok"].get<bool>() ? "ok" : "not verified yet", c["waiting_fresh"].get<int>(),
-            c["waiting_backfill"].get<int>());
+            c["provider_ok"].get<bool>() ? "ok" : "not verified yet", c["pending_new_grants"].get<int>(),
+            c["pending_backfill_grants"].get<int>());
         for (const auto& g : s["grants"])
             if (g["course_id"] == c["course_id"])
                 fmt::print("  grants      {:<10} {}\n", g["state"].get<std::string>(),

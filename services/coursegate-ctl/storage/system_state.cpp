@@ -7,7 +7,8 @@
 namespace coursegate::ctl {
 
 BOOST_DESCRIBE_STRUCT(course_state, (),
-    (course_id, stepik_ok, pages_done, pages_expected, provider_ok, waiting_fresh, waiting_backfill))
+    (course_id, stepik_ok, pages_done, pages_expected, provider_ok, pending_new_grants,
+        pending_backfill_grants))
 BOOST_DESCRIBE_STRUCT(grant_count, (), (course_id, state, count))
 
 namespace {
@@ -20,7 +21,7 @@ constexpr db::statement read_courses{"ctl.read_courses", R"(
       h.last_good_sweep_at, coalesce(h.pages_done, 0) as pages_done,
       coalesce(h.pages_expected, 0) as pages_expected,
       coalesce(p.ok, false) as provider_ok, coalesce(p.problem, '') as problem,
-      coalesce(p.waiting_fresh, 0) as waiting_fresh, coalesce(p.waiting_backfill, 0) as waiting_backfill
+      coalesce(p.pending_new_grants, 0) as pending_new_grants, coalesce(p.pending_backfill_grants, 0) as pending_backfill_grants
     from catalog.v_courses c left join learning.v_course_health h using (course_id)
     left join access.v_provider_health p using (course_id) order by 1)"};
 

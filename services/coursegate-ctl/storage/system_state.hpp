@@ -36,8 +36,8 @@ struct course_state
     int pages_expected = 0;
     bool provider_ok = false;
     std::string provider_problem;
-    int waiting_fresh = 0;
-    int waiting_backfill = 0;
+    int pending_new_grants = 0;
+    int pending_backfill_grants = 0;
 };
 
 struct system_state

@@ -25,7 +25,7 @@ constexpr db::statement select_scores{"fulfilment.scoreboard", R"(
         percentile_disc(0.95) within group (order by l.ended_at - l.leased_at) filter (where outcome = 'done') as p95
       from fulfilment.lease_results l join fulfilment.tasks t using (task_id) join fulfilment.packages p using (package_id)
       where l.worker_id is not null and l.ended_at >= $2 and ($1::bigint[] is null or p.course_id = any ($1)) group by 1)
-    select w.worker_id, w.name, w.last_seen_at, w.silent_since, coalesce(active_leases.n, 0) as active_leases,
+    select w.worker_id, w.name, w.last_seen_at, w.unresponsive_since, coalesce(active_leases.n, 0) as active_leases,
       coalesce(active_leases.n, 0) + coalesce(had.n, 0) as leased, coalesce(done, 0) as done, coalesce(failed, 0) as failed,
       trunc(extract(epoch from p95) * 1000)::bigint as p95
     from fulfilment.workers w left join active_leases using (worker_id) left join had using (worker_id)
@@ -34,17 +34,17 @@ constexpr db::statement select_scores{"fulfilment.scoreboard", R"(
 // A row that another transaction writes just now is skipped: that transaction has seen the worker, too.
 constexpr db::statement upsert_worker{"fulfilment.upsert_worker", R"(
     with met as (
-      update fulfilment.workers set last_seen_at = now(), silent_since = null, user_id = coalesce($2, user_id),
+      update fulfilment.workers set last_seen_at = now(), unresponsive_since = null, user_id = coalesce($2, user_id),
         name = coalesce(nullif($3, ''), name)
       where worker_id = (select worker_id from fulfilment.workers where worker_id = $1
-        and (last_seen_at < now() - interval '1 second' or silent_since is not null or $3 not in ('', name))
+        and (last_seen_at < now() - interval '1 second' or unresponsive_since is not null or $3 not in ('', name))
         for no key update skip locked))
     insert into fulfilment.workers (worker_id, user_id, name) select $1, $2, $3
     where not exists (select from fulfilment.workers where worker_id = $1) on conflict do nothing)"};
 
 constexpr db::statement mark_silent{"fulfilment.mark_silent", R"(
-    update fulfilment.workers w set silent_since = last_seen_at
-    where silent_since is null and exists (
+    update fulfilment.workers w set unresponsive_since = last_seen_at
+    where unresponsive_since is null and exists (
       select from fulfilment.lease_results l join fulfilment.tasks t using (task_id) join fulfilment.packages p using (package_id)
       where l.worker_id = w.worker_id and l.ended_at > w.last_seen_at and l.outcome = 'expired'
         and w.last_seen_at < now() - 2 * make_interval(secs => p.lease_seconds))
@@ -73,7 +73,7 @@ constexpr db::statement claim_review_reminders{"fulfilment.claim_review_reminder
     cross join fulfilment.reviewers_of(course_id) c)"};
 
 constexpr db::statement count_silent{"fulfilment.count_silent",
-    "select count(*)::int as n from fulfilment.workers where silent_since is not null"};
+    "select count(*)::int as n from fulfilment.workers where unresponsive_since is not null"};
 
 } // namespace
 

@@ -28,11 +28,12 @@ struct worker_stats
     int failed = 0;                                 // leases that failed or expired
     std::optional<std::chrono::milliseconds> p95{}; // from lease to result; nothing: none is done
     base::time_point last_seen_at{};
-    std::optional<base::time_point> silent_since{}; // a lease expired, and no call came for two lease periods
+    std::optional<base::time_point>
+        unresponsive_since{}; // a lease expired, and no call came for two lease periods
 };
 // Its columns, and members of the API's response.
-BOOST_DESCRIBE_STRUCT(
-    worker_stats, (), (worker_id, name, active_leases, leased, done, failed, last_seen_at, silent_since))
+BOOST_DESCRIBE_STRUCT(worker_stats, (),
+    (worker_id, name, active_leases, leased, done, failed, last_seen_at, unresponsive_since))
 
 // Covers work since `since` in the courses that the staff member sees; the busiest first.
 std::vector<worker_stats> list_worker_stats(

@@ -64,7 +64,7 @@ public:
         const auto id = add_user(email);
         sql("update accounts.users set stepik_user_id = 900 where id = '" + id +
             "';"
-            "insert into learning.enrollments (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep, found_by)"
+            "insert into learning.enrollments (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep, discovery_source)"
             " values (5, 900, now(), now(), true, gen_random_uuid())");
         return id;
     }

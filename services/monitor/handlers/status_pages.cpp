@@ -174,7 +174,7 @@ std::vector<site::inner_route> monitor_pages(const context& ctx)
     const auto by = site::with_context(ctx);
     return {
         {"GET", "/status", by(status_page)},
-        {"GET", "/status/light", by(uptime_check_route)},
+        {"GET", "/status/indicator", by(uptime_check_route)},
         {"GET", "/admin/health", by(health_page)},
     };
 }

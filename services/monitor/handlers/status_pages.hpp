@@ -1,4 +1,4 @@
-// /status for everybody, /status/light for programs that watch the site from outside, and /admin/health, a section of
+// /status for everybody, /status/indicator for programs that watch the site from outside, and /admin/health, a section of
 // the staff's Health page.
 #pragma once
 

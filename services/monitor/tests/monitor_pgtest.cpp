@@ -203,7 +203,7 @@ TEST_CASE("staff see unlock latency; the public sees component status and outage
     CHECK(health.find("Loops") != health.npos);
 
     CHECK(s.gateway.get(s.anonymous, "/status").text.find("All systems operational") != std::string::npos);
-    CHECK(s.gateway.get(s.anonymous, "/status/light").status == 200);
+    CHECK(s.gateway.get(s.anonymous, "/status/indicator").status == 200);
     const auto load = [](db::transaction& tx) {
         return find_failing_components(tx, std::chrono::seconds(60));
     };
@@ -218,7 +218,7 @@ TEST_CASE("staff see unlock latency; the public sees component status and outage
     s.in_transaction([&](db::transaction& tx) { record_outages(tx, broken); });
     CHECK(
         s.gateway.get(s.anonymous, "/status").text.find("New videos will unlock later") != std::string::npos);
-    CHECK(s.gateway.get(s.anonymous, "/status/light").status == 503);
+    CHECK(s.gateway.get(s.anonymous, "/status/indicator").status == 503);
     s.in_transaction([](db::transaction& tx) { record_outages(tx, {}); });
     CHECK(s.gateway.get(s.anonymous, "/status").text.find("Incidents in the last 30 days") !=
           std::string::npos);
@@ -236,7 +236,7 @@ TEST_CASE("a canary run syncs from Stepik, unlocks a lesson by entitlement, and 
     s.sql("insert into learning.courses (course_id, good_sweep_ended_at) values (5, now())");
     CHECK(s.in_transaction(is_lost));
     s.sql(
-        "insert into learning.enrollments (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep, found_by)"
+        "insert into learning.enrollments (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep, discovery_source)"
         " values (5, 900, now(), now(), false, gen_random_uuid());"
         "insert into catalog.lesson_media (course_id, lesson_id, part, boom_media) values (5, 51, 1, 'HOP3CJoH')");
     CHECK(!s.in_transaction(is_lost));

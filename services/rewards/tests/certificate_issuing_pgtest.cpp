@@ -91,8 +91,7 @@ public:
 } // namespace
 
 // Moodle's customcert issued to everybody who was enrolled, teachers included (its issue 672).
-TEST_CASE("enabling a template issues certificates to past graduates, as forecast",
-    "[issuing][with-monitor]")
+TEST_CASE("enabling a template issues certificates to past graduates, as forecast", "[issuing][with-monitor]")
 {
     issuing_fixture s;
     const auto id = s.add_template("is_enabled = false, since = null");
@@ -154,7 +153,7 @@ TEST_CASE("enabling a template issues certificates to past graduates, as forecas
     s.sql(
         "insert into accounts.users (id, email, first_name, stepik_user_id) select gen_random_uuid(), n || '@example.org', 'Old', n"
         " from generate_series(1, 150) n;"
-        "insert into learning.enrollments (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep, found_by)"
+        "insert into learning.enrollments (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep, discovery_source)"
         " select 6, n, now(), now(), true, gen_random_uuid() from generate_series(1, 150) n;"
         "insert into learning.lesson_progress (course_id, stepik_user_id, lesson_id, passed, steps_passed, steps_total,"
         " missing_steps, passed_before, backfill) select 6, n, l, true, 1, 1, '{}', now(), true"

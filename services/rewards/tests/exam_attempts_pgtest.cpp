@@ -227,7 +227,7 @@ TEST_CASE("an outage extends an attempt once, and the timer submits it after the
         h.tick_clock();
         CHECK(given_back() == 10);
     }
-    CHECK(h.call_api(anna, "GET", attempt)["ms_left"] > 590'000);
+    CHECK(h.call_api(anna, "GET", attempt)["remaining_ms"] > 590'000);
     CHECK(h.page_contains(anna, "data-note=\"back\">"));
 
     h.sql("select pg_terminate_backend(pid, 30000) from pg_stat_activity"

@@ -91,7 +91,7 @@ public:
             sql_quoted(out.user_id) + ", '" + out.email + "', $n$" + first_name + "$n$, $n$" + last_name +
             "$n$, " + id +
             ");insert into learning.enrollments (course_id, stepik_user_id, last_read_at, first_seen_at," +
-            " in_first_sweep, found_by) select n, " + id +
+            " in_first_sweep, discovery_source) select n, " + id +
             ", now(), now(), true, gen_random_uuid() from unnest('{5,6}'::int[]) n");
         return out;
     }

@@ -32,9 +32,9 @@ struct planner_fixture
     ledger spent;
 
     // An earlier gift of 15 Stars to the same person; nullopt: its outcome is unknown.
-    void add_past_gift(std::optional<base::time_point> at, int by_rule = 1)
+    void add_past_gift(std::optional<base::time_point> at, int follows_unlock_rules = 1)
     {
-        spent.add_expense({make_test_id(by_rule), base::to_string(make_test_id(7)),
+        spent.add_expense({make_test_id(follows_unlock_rules), base::to_string(make_test_id(7)),
             base::to_string(make_test_id(7)), "heart", 15, at});
     }
 };
@@ -55,10 +55,10 @@ TEST_CASE("the planner names each reason with the values that it compared, at th
         {[](planner_fixture& g) { g.r.requires_approval = false; g.o.failed_at = noon - 24h + 1us; }, {"tried_recently"}},
         {[](planner_fixture& g) { g.w.catalog.clear(); }, {"catalog_unknown"}},
         {[](planner_fixture& g) { g.r.gift_id = "bear"; }, {"gone"}},
-        {[](planner_fixture& g) { g.r.stars_from = g.r.stars_to = 15; }, {}},
-        {[](planner_fixture& g) { g.r.stars_to = 14; }, {"no_gift_fits"}},
-        {[](planner_fixture& g) { g.r.total_to = 1000; }, {"no_gift_fits"}},
-        {[](planner_fixture& g) { g.r.gift_id = "heart"; g.r.stars_to = 20; }, {"price_changed", 15, 20}},
+        {[](planner_fixture& g) { g.r.min_price_stars = g.r.max_price_stars = 15; }, {}},
+        {[](planner_fixture& g) { g.r.max_price_stars = 14; }, {"no_gift_fits"}},
+        {[](planner_fixture& g) { g.r.max_supply = 1000; }, {"no_gift_fits"}},
+        {[](planner_fixture& g) { g.r.gift_id = "heart"; g.r.max_price_stars = 20; }, {"price_changed", 15, 20}},
         {[](planner_fixture& g) { g.o.approved_gift = gift{"heart", "", 10}; }, {"price_changed", 15, 10}},
         {[](planner_fixture& g) { g.r.channel = "@school"; g.w.catalog[0].total = 9; }, {"limited_for_channel"}},
         {[](planner_fixture& g) { g.w.catalog[0].remaining = 1; g.add_past_gift({}); }, {"sold_out"}},
@@ -118,7 +118,7 @@ TEST_CASE("in 10,000 random scenarios no plan exceeds a limit, and the same inpu
         std::vector<rule> rules;
         for (int n = 0; n < 2; ++n)
             rules.push_back({.rule_id = make_test_id(n),
-                .stars_to = maybe(60),
+                .max_price_stars = maybe(60),
                 .max_stars_per_day = maybe(150),
                 .max_gifts_per_person = maybe(3),
                 .max_total_stars = maybe(200),
@@ -162,7 +162,7 @@ TEST_CASE("in 10,000 random scenarios no plan exceeds a limit, and the same inpu
                       rule_all > r.max_total_stars.value_or(999) ||
                       of_person > r.max_gifts_per_person.value_or(999) ||
                       of_gift > d.chosen_gift->remaining.value_or(999) ||
-                      d.chosen_gift->stars > r.stars_to.value_or(999);
+                      d.chosen_gift->stars > r.max_price_stars.value_or(999);
         }
         std::reverse(w.catalog.begin(), w.catalog.end());
         std::reverse(occasions.begin(), occasions.end());

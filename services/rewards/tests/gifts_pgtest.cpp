@@ -262,7 +262,7 @@ TEST_CASE("a gift counts as new only once: not in the first catalog, after a fai
 {
     gift_fixture s;
     const auto saved = s.gateway.call(s.clara, "PUT", "/v1/gifts/rules/" + base::to_string(base::new_uuid()),
-        R"({"occasion": "new_gift", "channel": "t.me/School", "stars_to": 30})");
+        R"({"occasion": "new_gift", "channel": "t.me/School", "max_price_stars": 30})");
     CHECK_THAT(saved.text, Contains(R"("requires_approval":true)") && Contains("@school"));
     s.set_catalog({{"1", 15}, {"3", 99}});
     CHECK(s.count_notifications("New Telegram gift") == 0);

@@ -173,8 +173,8 @@ void add_content_problems(const connection_facts& f, std::vector<problem>& out)
                     "tell whether they have tasks."),
                 f.unreadable_lessons},
             false});
-    if (!f.absent_steps.empty())
-        out.push_back({"steps_without_grades", missing_steps_message(f.absent_steps), false});
+    if (!f.ungraded_step_ids.empty())
+        out.push_back({"steps_without_grades", missing_steps_message(f.ungraded_step_ids), false});
     if (f.skipped_rows > 0)
         out.push_back({"rows_skipped",
             {say("{n} row of the Stepik gradebook could not be read during the last sync. All other "

@@ -51,9 +51,9 @@ struct connection_facts
     std::chrono::seconds sweep_every{300};
     int lessons = 0; // in the course, as last read
     int unreadable_lessons = 0;
-    int skipped_rows = 0;                  // of the last successful sweep
-    std::vector<absent_step> absent_steps; // in the structure, in no student's grades
-    int unconfirmed_absences = 0;          // students who vanished from the gradebook together
+    int skipped_rows = 0;                       // of the last successful sweep
+    std::vector<absent_step> ungraded_step_ids; // in the structure, in no student's grades
+    int unconfirmed_absences = 0;               // students who vanished from the gradebook together
 };
 
 struct problem

@@ -15,7 +15,7 @@ namespace {
 // $1: a course, or null for the recently changed accounts in all courses. A changed account may have another email, so
 // its lookup starts over.
 constexpr db::statement enqueue_accounts{"learning.list_accounts", R"(
-    insert into email_lookups as l (user_id, course_id, account_as_of)
+    insert into email_lookups as l (user_id, course_id, account_updated_at)
     select a.user_id, v.course_id, a.updated_at
     from accounts.v_without_stepik a join catalog.v_courses v
       on a.in_any_course or v.course_id = any (a.courses)
@@ -23,11 +23,11 @@ constexpr db::statement enqueue_accounts{"learning.list_accounts", R"(
       and case when $1::bigint is null then a.updated_at > now() - interval '5 minutes'
         else v.course_id = $1::bigint end
       and not exists (select from email_lookups k where k.user_id = a.user_id and k.course_id = v.course_id
-        and k.account_as_of >= a.updated_at)
+        and k.account_updated_at >= a.updated_at)
     order by a.user_id, v.course_id
-    on conflict (user_id, course_id) do update set account_as_of = excluded.account_as_of, due_at = now(),
+    on conflict (user_id, course_id) do update set account_updated_at = excluded.account_updated_at, due_at = now(),
       absences = 0
-    where l.account_as_of < excluded.account_as_of)"};
+    where l.account_updated_at < excluded.account_updated_at)"};
 
 // Newest first, so that a student who has just registered does not wait behind a large import.
 constexpr db::statement claim_email{"learning.claim_email", R"(
@@ -39,17 +39,17 @@ constexpr db::statement claim_email{"learning.claim_email", R"(
         and coalesce(l.claimed_until < now(), true)
       order by l.absences, l.due_at desc limit 1 for update of l skip locked),
       claimed as (
-      update email_lookups l set claimed_until = now() + interval '2 minutes', account_as_of = n.updated_at
+      update email_lookups l set claimed_until = now() + interval '2 minutes', account_updated_at = n.updated_at
       from next n where l.user_id = n.user_id and l.course_id = n.course_id returning l.absences)
-    select n.course_id, n.user_id, n.email, n.updated_at as account_as_of, n.learners_group, c.absences,
+    select n.course_id, n.user_id, n.email, n.updated_at as account_updated_at, n.learners_group, c.absences,
       v.state, v.stepik_client_id, v.stepik_client_secret_ciphertext, v.sweep_seconds, v.updated_at
     from next n cross join claimed c join catalog.v_courses v using (course_id))"};
 
 // If the account has changed since its email was read ($6), the lookup is already due and stays due.
 constexpr db::statement settle_email{"learning.settle_email", R"(
     update email_lookups set looked_up_at = now(), outcome = $3::text, stepik_user_id = $7::bigint, claimed_until = null,
-      absences = case when account_as_of > $6::timestamptz then absences else $4::int end,
-      due_at = case when account_as_of > $6::timestamptz then due_at
+      absences = case when account_updated_at > $6::timestamptz then absences else $4::int end,
+      due_at = case when account_updated_at > $6::timestamptz then due_at
         else now() + $5::bigint * interval '1 second' end
     where user_id = $1::uuid and course_id = $2::bigint)"};
 constexpr db::statement back_off_rejected_email{"learning.back_off_rejected_email", R"(
@@ -95,7 +95,7 @@ async::task<std::optional<email_claim>> email_store::claim_next_lookup()
             return std::nullopt;
         auto out = db::read<email_claim>(rows[0]);
         out.course = read_course(rows[0], db::get<std::int64_t>(rows[0], "course_id"));
-        out.account_as_of = db::get<base::time_point>(rows[0], "account_as_of");
+        out.account_updated_at = db::get<base::time_point>(rows[0], "account_updated_at");
         return out;
     };
     co_return co_await pool_.autocommit(body); // if the commit is in doubt, the claim expires
@@ -107,7 +107,7 @@ async::task<void> email_store::save_search_result(const email_claim& claim, cons
     const auto body = [&](db::transaction& tx) {
         const int absences = claim.absences + 1;
         tx.exec(settle_email, claim.user_id, course_id, search.outcome(), absences,
-            backoff_seconds(claim, absences), claim.account_as_of,
+            backoff_seconds(claim, absences), claim.account_updated_at,
             search.is_exact ? std::optional(search.learners.front()) : std::nullopt);
         if (!search.is_exact)
             return;
@@ -115,7 +115,7 @@ async::task<void> email_store::save_search_result(const email_claim& claim, cons
         e.user_id = claim.user_id;
         e.course_id = course_id;
         e.stepik_user_id = search.learners.front();
-        e.account_as_of = claim.account_as_of;
+        e.account_updated_at = claim.account_updated_at;
         outbox::add(tx, "stepik-sync", e);
     };
     co_await pool_.transact(body);

@@ -21,7 +21,7 @@ struct email_claim
     std::int64_t learners_group = 0;
     base::uuid user_id{};
     std::string email;
-    base::time_point account_as_of{}; // the account's last change before the email was read
+    base::time_point account_updated_at{}; // the account's last change before the email was read
     int absences = 0;
 };
 

@@ -41,14 +41,14 @@ constexpr db::statement read_lesson_states{"learning.read_lesson_states", R"(
       seen_at, backfill
     from lesson_progress where course_id = (select $1::bigint)
       and stepik_user_id = any (array(select unnest($2::bigint[]))))"};
-// An empty digest stands for null: decide again next time. found_by keeps the inserting transaction's mark, so if two
-// transactions find the same new student, only one publishes student_enrolled. Never replaces a newer sync. days_from:
+// An empty digest stands for null: decide again next time. discovery_source keeps the inserting transaction's mark, so if two
+// transactions find the same new student, only one publishes student_enrolled. Never replaces a newer sync. effective_joined_at:
 // a returning student keeps the days spent in the course, without the time away. A student who left and came back
 // between two syncs has a new date_joined and counts as never away.
 constexpr db::statement upsert_rows{"learning.upsert_rows", R"(
     with written as (
       insert into enrollments as e (course_id, stepik_user_id, date_joined, last_viewed, results_digest,
-          layout, is_teacher, last_read_at, first_seen_at, in_first_sweep, found_by)
+          layout, is_teacher, last_read_at, first_seen_at, in_first_sweep, discovery_source)
       select $1::bigint, t.student, t.joined, t.viewed, nullif(t.digest, ''), nullif(t.layout, ''),
         t.is_teacher, $7::timestamptz, $7::timestamptz, $8::boolean, $9::uuid
       from unnest($2::bigint[], $3::timestamptz[], $4::timestamptz[], $5::bytea[], $6::bytea[], $10::boolean[])
@@ -57,22 +57,22 @@ constexpr db::statement upsert_rows{"learning.upsert_rows", R"(
         last_viewed = excluded.last_viewed, results_digest = excluded.results_digest,
         layout = excluded.layout, is_teacher = excluded.is_teacher, left_at = null,
         last_read_at = excluded.last_read_at,
-        days_from = case when e.left_at is not null
-          then coalesce(e.days_from, e.date_joined, e.first_seen_at) - e.left_at
+        effective_joined_at = case when e.left_at is not null
+          then coalesce(e.effective_joined_at, e.date_joined, e.first_seen_at) - e.left_at
             + case when excluded.date_joined > e.left_at then excluded.date_joined else excluded.last_read_at end
-          when excluded.date_joined > coalesce(e.days_from, e.date_joined)
-          then coalesce(e.days_from, e.date_joined) else e.days_from end
+          when excluded.date_joined > coalesce(e.effective_joined_at, e.date_joined)
+          then coalesce(e.effective_joined_at, e.date_joined) else e.effective_joined_at end
       where e.last_read_at <= excluded.last_read_at
-      returning stepik_user_id, found_by)
-    select stepik_user_id, found_by = $9::uuid as is_new from written order by stepik_user_id)"};
+      returning stepik_user_id, discovery_source)
+    select stepik_user_id, discovery_source = $9::uuid as is_new from written order by stepik_user_id)"};
 
-// `passed` never goes back to false, and the transaction that sets it stores its mark in found_by. So exactly
+// `passed` never goes back to false, and the transaction that sets it stores its mark in discovery_source. So exactly
 // one transaction gets the row back.
 constexpr db::statement upsert_lesson_rows{"learning.upsert_lesson_rows", R"(
     with written as (
       insert into lesson_progress as p (course_id, stepik_user_id, lesson_id, passed, steps_passed,
           steps_total,
-          missing_steps, passed_after, passed_before, seen_at, backfill, found_by)
+          missing_steps, passed_after, passed_before, seen_at, backfill, discovery_source)
       select $1::bigint, t.student, t.lesson, t.passed, t.steps_passed, t.steps_total, t.missing::bigint[],
         t.passed_after, t.passed_before, t.seen_at, t.backfill, case when t.passed then $12::uuid end
       from unnest($2::bigint[], $3::bigint[], $4::boolean[], $5::int[], $6::int[], $7::text[],
@@ -86,10 +86,10 @@ constexpr db::statement upsert_lesson_rows{"learning.upsert_lesson_rows", R"(
         passed_before = case when p.passed then p.passed_before else excluded.passed_before end,
         seen_at = case when p.passed then p.seen_at else excluded.seen_at end,
         backfill = case when p.passed then p.backfill else excluded.backfill end,
-        found_by = case when p.passed then p.found_by else excluded.found_by end
-      returning stepik_user_id, lesson_id, passed_after, passed_before, seen_at, backfill, found_by)
+        discovery_source = case when p.passed then p.discovery_source else excluded.discovery_source end
+      returning stepik_user_id, lesson_id, passed_after, passed_before, seen_at, backfill, discovery_source)
     select stepik_user_id, lesson_id, passed_after, passed_before, seen_at, backfill from written
-    where found_by = $12::uuid order by stepik_user_id, lesson_id)"};
+    where discovery_source = $12::uuid order by stepik_user_id, lesson_id)"};
 
 constexpr db::statement insert_layout{"learning.insert_layout",
     "insert into row_layouts (course_id, layout, step_ids) values ($1::bigint, $2::bytea, $3::bigint[]) "

@@ -56,7 +56,7 @@ constexpr db::statement read_facts{"learning.health_facts", R"(
     cross join lateral (select array_agg(l.title order by l.title, s.position) as lessons,
         array_agg(s.position::bigint order by l.title, s.position) as positions
       from stepik_steps s join stepik_lessons l using (course_id, lesson_id)
-      where c.absent_steps <> '{}' and s.course_id = c.course_id and s.step_id = any (c.absent_steps)
+      where c.ungraded_step_ids <> '{}' and s.course_id = c.course_id and s.step_id = any (c.ungraded_step_ids)
         and s.removed_at is null) absent
     where $1::bigint is null or c.course_id = $1)"};
 
@@ -77,7 +77,7 @@ connection_facts read_connection_facts(const pqxx::row& row, std::chrono::second
     f.last_structure_at = db::get_optional<base::time_point>(row, "structure_read_at");
     const auto positions = db::get<std::vector<std::int64_t>>(row, "absent_positions");
     for (const auto& lesson : db::get<std::vector<std::string>>(row, "absent_lessons"))
-        f.absent_steps.push_back({lesson, static_cast<int>(positions.at(f.absent_steps.size()))});
+        f.ungraded_step_ids.push_back({lesson, static_cast<int>(positions.at(f.ungraded_step_ids.size()))});
     return f;
 }
 

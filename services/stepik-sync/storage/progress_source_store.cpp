@@ -20,7 +20,7 @@ constexpr db::statement store_refusal{"learning.store_refusal", R"(
 constexpr db::statement use_tokens{"learning.use_student_tokens", R"(
     update courses set progress_source = 'student_tokens', first_sweep_done_at = null,
       good_sweep_started_at = now(), good_sweep_ended_at = now(), last_page = 1, last_sweep_good = true,
-      skipped_rows = 0, absent_steps = '{}', unconfirmed_absences = 0,
+      skipped_rows = 0, ungraded_step_ids = '{}', unconfirmed_absences = 0,
       students = (select count(*) from enrollments where course_id = $1 and left_at is null and not is_teacher),
       token_failures = case when exists (select from student_tokens where lost_at is null) then token_failures else 0 end
     where course_id = $1)"};

@@ -113,7 +113,7 @@ constexpr db::statement lessons_read{"learning.lessons_read",
 constexpr db::statement structure_done{"learning.structure_done", R"(
     update courses set structure_read_at = $2::timestamptz, structure_failures = 0, structure_fingerprint = $3::text,
       learners_count = coalesce($4::int, learners_count), unreadable_lessons = $5::int,
-      announce_structure = false, learners_group = $7::bigint, steps_gone = steps_gone || $8::bigint[],
+      announce_structure = false, learners_group = $7::bigint, deleted_step_ids = deleted_step_ids || $8::bigint[],
       sweep_due_at = case when $8::bigint[] = '{}' then sweep_due_at else least(sweep_due_at, now()) end,
       structure_due_at = case when structure_due_at > $2::timestamptz then structure_due_at
       else now() + $6::bigint * interval '1 second' end,

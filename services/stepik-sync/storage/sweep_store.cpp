@@ -51,17 +51,17 @@ constexpr db::statement mark_structure_requested{"learning.mark_structure_reques
 constexpr db::statement begin_sweep{"learning.begin_sweep", R"(
     update courses c set sweep_due_at = 'infinity' where c.course_id = $1::bigint
     returning c.last_page, c.learners_count, c.page_rows, c.last_sweep_good,
-      c.first_sweep_done_at is null as is_first, c.steps_gone <> '{}' as lacks_steps)"};
+      c.first_sweep_done_at is null as is_first, c.deleted_step_ids <> '{}' as lacks_steps)"};
 // When an author deletes a task, the rows of students who had not solved it don't change, although it may
 // have been their last open task. Clear their digests, so that this sweep decides them again.
 constexpr db::statement invalidate_row_digests{"learning.invalidate_row_digests", R"(
-    with gone as (select steps_gone from courses where course_id = $1::bigint),
+    with gone as (select deleted_step_ids from courses where course_id = $1::bigint),
       concerned as (
       select e.stepik_user_id from enrollments e, gone where e.course_id = $1::bigint and exists (
         select from lesson_progress p where p.course_id = e.course_id and p.stepik_user_id = e.stepik_user_id
-          and not p.passed and p.steps_passed > 0 and p.missing_steps && gone.steps_gone)
+          and not p.passed and p.steps_passed > 0 and p.missing_steps && gone.deleted_step_ids)
       order by e.stepik_user_id for update of e),
-      done as (update courses set steps_gone = '{}' where course_id = $1::bigint)
+      done as (update courses set deleted_step_ids = '{}' where course_id = $1::bigint)
     update enrollments e set results_digest = null from concerned c
     where e.course_id = $1::bigint and e.stepik_user_id = c.stepik_user_id)"};
 // Pages of ended sweeps are deleted here, not when the sweep ends: other transactions may still hold a page,
@@ -157,7 +157,7 @@ constexpr db::statement end_sweep{"learning.end_sweep", R"(
       and finished_at is null
     returning course_id, started_at, last_page, rows_read, rows_skipped,
       extract(epoch from now() - started_at)::double precision as seconds)"};
-// absent_steps: gradable steps that were known before the sweep and that no row of it lists. Rows without any
+// ungraded_step_ids: gradable steps that were known before the sweep and that no row of it lists. Rows without any
 // result (students who never opened the course) say nothing about them.
 constexpr db::statement mark_sweep_succeeded{"learning.mark_sweep_succeeded", R"(
     with layouts as (
@@ -172,7 +172,7 @@ constexpr db::statement mark_sweep_succeeded{"learning.mark_sweep_succeeded", R"
       last_sweep_good = true, students = $4::int, skipped_rows = $5::int,
       structure_due_at = case when structure_failures > 0 then least(structure_due_at, now())
       else structure_due_at end,
-      absent_steps = case when not exists (select from seen) then '{}' else array(
+      ungraded_step_ids = case when not exists (select from seen) then '{}' else array(
       select s.step_id from stepik_steps s join stepik_lessons l using (course_id, lesson_id)
       where s.course_id = $1::bigint and s.gradable and s.removed_at is null and l.removed_at is null
         and s.first_seen_at < $2::timestamptz and not exists (select from seen where seen.step_id = s.step_id)

@@ -73,7 +73,7 @@ TEST_CASE("each problem has its message")
         {"steps_without_grades",
             "1 task is missing from the gradebook, so it is not required to pass its lesson: "
             "lesson “Loops”, step 3.",
-            false, [](auto& f) { f.absent_steps = {{"Loops", 3}}; }},
+            false, [](auto& f) { f.ungraded_step_ids = {{"Loops", 3}}; }},
         {"rows_skipped", "3 rows", false, [](auto& f) { f.skipped_rows = 3; }},
         {"students_missing", "30 students are missing", true, [](auto& f) { f.unconfirmed_absences = 30; }},
     };
@@ -131,7 +131,7 @@ TEST_CASE("many absent steps are counted, not all listed")
 {
     auto f = healthy_facts();
     for (int i = 1; i <= 8; ++i)
-        f.absent_steps.push_back({"Loops", i});
+        f.ungraded_step_ids.push_back({"Loops", i});
     const auto found = diagnose_connection(f, noon);
     REQUIRE(found.size() == 1);
     CHECK_THAT(

@@ -130,7 +130,7 @@ TEST_CASE_METHOD(absence_world, "a student of another course is soon looked up o
     add_linked_account(800000001);
     add_linked_account(800000002);
     initial_sync();
-    sql("insert into enrollments (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep, found_by) "
+    sql("insert into enrollments (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep, discovery_source) "
         "values (1, 800000002, now(), now(), true, gen_random_uuid())");
     for (int i = 0; i < 3; ++i) {
         sql("update lookups set due_at = now()");

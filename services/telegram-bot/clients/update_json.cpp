@@ -89,8 +89,8 @@ void read_message(update& out, const dom::element& m)
     if (has_field(m, "chat"))
         read_chat(out, get_object(m, "chat"));
     out.message_id = get_integer(m, "message_id");
-    out.moved_to = get_integer(m, "migrate_to_chat_id");
-    if (out.moved_to != 0) {
+    out.migrated_to_chat_id = get_integer(m, "migrate_to_chat_id");
+    if (out.migrated_to_chat_id != 0) {
         out.kind = update_kind::chat_migrated;
         return;
     }

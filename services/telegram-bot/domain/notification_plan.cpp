@@ -15,7 +15,7 @@ void set_if_earlier(std::optional<base::time_point>& at, base::time_point t)
 // Each grant triggers a check at once; this poll catches changes that come without a grant.
 base::time_point next_poll_time(const lesson_unlock& o, base::time_point now)
 {
-    const base::duration waited = now - o.known_at;
+    const base::duration waited = now - o.enqueued_at;
     return now + std::clamp<base::duration>(waited, std::chrono::seconds(10), std::chrono::hours(1));
 }
 
@@ -32,7 +32,7 @@ notification_plan plan_notifications(const std::vector<lesson_unlock>& waiting,
             out.drops.push_back({o, "locked before notification"});
         else if (o.is_backfill && o.is_summed_up)
             out.drops.push_back({o, "covered by course summary"});
-        else if (o.status == lesson_unlock::lesson_status::pending && now - o.known_at > max_unlock_wait)
+        else if (o.status == lesson_unlock::lesson_status::pending && now - o.enqueued_at > max_unlock_wait)
             out.drops.push_back({o, "unlock timed out"});
         else if (o.status == lesson_unlock::lesson_status::pending) {
             set_if_earlier(out.next_check, next_poll_time(o, now));
@@ -44,8 +44,8 @@ notification_plan plan_notifications(const std::vector<lesson_unlock>& waiting,
 
     if (!fresh.empty()) {
         const auto first = std::min_element(fresh.begin(), fresh.end(),
-            [](const lesson_unlock& a, const lesson_unlock& b) { return a.known_at < b.known_at; });
-        base::time_point due = first->known_at + batch_delay;
+            [](const lesson_unlock& a, const lesson_unlock& b) { return a.enqueued_at < b.enqueued_at; });
+        base::time_point due = first->enqueued_at + batch_delay;
         if (notified_at)
             due = std::max(due, *notified_at + notification_cooldown);
         if (due <= now)
@@ -64,9 +64,9 @@ notification_plan plan_notifications(const std::vector<lesson_unlock>& waiting,
         std::copy_if(backfill.begin(), backfill.end(), std::back_inserter(of_course),
             [&](const lesson_unlock& o) { return o.course_id == course; });
         const auto [first, last] = std::minmax_element(of_course.begin(), of_course.end(),
-            [](const lesson_unlock& a, const lesson_unlock& b) { return a.known_at < b.known_at; });
-        const base::time_point calm = last->known_at + summary_delay;
-        const bool is_due = now - first->known_at >= max_summary_delay ||
+            [](const lesson_unlock& a, const lesson_unlock& b) { return a.enqueued_at < b.enqueued_at; });
+        const base::time_point calm = last->enqueued_at + summary_delay;
+        const bool is_due = now - first->enqueued_at >= max_summary_delay ||
                             (calm <= now && !of_course.front().course_has_pending);
         if (is_due)
             out.to_notify.insert(out.to_notify.end(), of_course.begin(), of_course.end());

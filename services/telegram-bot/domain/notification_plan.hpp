@@ -28,7 +28,7 @@ struct lesson_unlock
     // The lesson was passed before the account or the video existed. It gets no notification of its own, only an entry
     // in one summary of its course.
     bool is_backfill = false;
-    base::time_point known_at{};
+    base::time_point enqueued_at{};
     bool tried_telegram = false;
     bool is_summed_up = false; // the course's summary was sent: later backfill unlocks without a notification
     lesson_status status = lesson_status::unlocked;

@@ -57,7 +57,7 @@ enum class update_kind
     chat_updated,   // a channel has a new post, or a group a new title: `chat`
     join_requested, // `from` asks to join a channel or group
     member_changed, // `from` has changed what `member.who` is in a channel or group
-    chat_migrated,  // a group became a supergroup: `moved_to`
+    chat_migrated,  // a group became a supergroup: `migrated_to_chat_id`
     checkout,       // a person wants to pay, and we must answer at once
     paid,
     refunded,
@@ -78,7 +78,7 @@ struct update
     std::string query_id;             // the query to answer, for a pressed button or a checkout
     std::string data;                 // of a pressed button; can be forged, so it grants no rights
     std::int64_t message_id = 0;      // the message, or the one with the button
-    std::int64_t moved_to = 0;
+    std::int64_t migrated_to_chat_id = 0;
     telegram_bot::payment payment{}; // of a checkout, payment or refund
     chat_info chat{};                // if is_group, which holds for channels, too
     membership member{};             // blocked, unblocked: the bot's own; member_changed: a person's

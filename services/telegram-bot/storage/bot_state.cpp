@@ -13,7 +13,7 @@ constexpr db::statement upsert_bot{"telegram.upsert_bot", R"(
       profile = excluded.profile, last_configured_at = now(),
       -- Another bot under the same name counts its updates and its payments by itself.
       next_offset = case when bots.bot_id = excluded.bot_id then bots.next_offset else 0 end,
-      stars_read = case when bots.bot_id = excluded.bot_id then bots.stars_read when bots.stars_read is not null then 0 end)"};
+      star_transactions_offset = case when bots.bot_id = excluded.bot_id then bots.star_transactions_offset when bots.star_transactions_offset is not null then 0 end)"};
 
 constexpr db::statement mark_bots_configured{"telegram.name_bots", R"(
     insert into bots (name, bot_id, username, profile) select name, id, username, ''

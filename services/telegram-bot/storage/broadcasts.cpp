@@ -95,7 +95,7 @@ constexpr db::statement select_open{"telegram.open_messages_of_broadcast", R"(
     cross join lateral unnest(o.places, o.chats, o.bots, o.letters) as r (ordinal, chat_id, bot, email_id)
     left join lateral (select state, not_before <= now() as due from telegram.messages
       where bot = r.bot and key = 'broadcast/' || $1::uuid || '/' || r.chat_id limit 1) m on true
-    left join lateral (select unreachable_at is not null as gone, closed_until <= now() as takes
+    left join lateral (select unreachable_at is not null as gone, blocked_until <= now() as takes
       from telegram.chats where bot = r.bot and chat_id = r.chat_id limit 1) c on true
     left join lateral (select case when problem = 'withdrawn' then 'dropped' else state end as state,
         due_at <= now() or attempt_count > 0 as due

@@ -18,8 +18,8 @@ constexpr db::statement upsert_back{"telegram.chat_is_back",
     " on conflict (bot, chat_id) do update set unreachable_at = null"};
 
 constexpr db::statement upsert_moved{"telegram.chat_has_moved",
-    "insert into chats (bot, chat_id, is_group, moved_to) values ($1, $2, true, $3)"
-    " on conflict (bot, chat_id) do update set moved_to = excluded.moved_to"};
+    "insert into chats (bot, chat_id, is_group, migrated_to_chat_id) values ($1, $2, true, $3)"
+    " on conflict (bot, chat_id) do update set migrated_to_chat_id = excluded.migrated_to_chat_id"};
 
 constexpr db::statement forward_waiting{"telegram.forward_messages",
     "update messages set chat_id = $3"

@@ -12,7 +12,7 @@ constexpr db::statement select_free_lessons{
 constexpr db::statement select_with_purchase{"telegram.select_with_purchase", R"(
     select from access.v_entitlements where cause = 'bought' and user_id = $1 and course_id = $2
       and coalesce(lesson_id = $3, true) and $4::timestamptz between since and since + interval '10 minutes'
-      and (not by_rule or coalesce($5::timestamptz <= since, true)) limit 1)"};
+      and (not follows_unlock_rules or coalesce($5::timestamptz <= since, true)) limit 1)"};
 
 } // namespace
 

@@ -15,13 +15,13 @@ namespace {
 // Here and below: a held channel may have a new owner, so the course's staff learn of no new person in it.
 constexpr db::statement upsert_join_request{"telegram.upsert_join_request", R"(
     insert into channel_members as m (channel_id, telegram_id, name, username, language_code, status, requested_at,
-        by_our_link, due_at)
+        joined_by_invite_link, due_at)
     select c.channel_id, $3, btrim($4), $5, $6, 'left', clock_timestamp(), coalesce(d.invite_link = $7, false), now()
     from channels c left join channel_invite_links d using (channel_id)
     where c.bot = $1 and c.chat_id = $2 and c.course_id is not null and (c.admin_rights is null
       or exists (select from channel_members where channel_id = c.channel_id and telegram_id = $3))
     on conflict (channel_id, telegram_id) do update set name = excluded.name, username = excluded.username,
-      language_code = excluded.language_code, requested_at = excluded.requested_at, by_our_link = excluded.by_our_link,
+      language_code = excluded.language_code, requested_at = excluded.requested_at, joined_by_invite_link = excluded.joined_by_invite_link,
       seen_at = now(), attempt_count = 0, loss = case when m.is_managed or m.is_leaving then m.loss end,
       stale_since = case when m.status = 'left' then m.stale_since else clock_timestamp() end,
       due_at = case when m.claimed_at is null then now() else m.due_at end)"};

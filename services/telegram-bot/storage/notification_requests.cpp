@@ -27,7 +27,7 @@ constexpr db::statement delete_queued_notification{"telegram.delete_queued_notif
 
 constexpr db::statement select_waiting_requests{"telegram.select_waiting_requests", R"(
     select payload, tried_telegram from telegram.notification_requests
-    where user_id = $1 and notification_id is null and dropped is null order by known_at, deduplication_key)"};
+    where user_id = $1 and notification_id is null and dropped is null order by enqueued_at, deduplication_key)"};
 
 constexpr db::statement update_dropped_request{"telegram.update_dropped_request",
     "update telegram.notification_requests set dropped = $3, payload = null where user_id = $1 and deduplication_key = $2"};

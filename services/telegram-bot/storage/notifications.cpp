@@ -11,7 +11,7 @@
 namespace coursegate::telegram_bot {
 
 BOOST_DESCRIBE_STRUCT(
-    lesson_unlock, (), (course_id, lesson_id, is_backfill, known_at, tried_telegram, is_summed_up))
+    lesson_unlock, (), (course_id, lesson_id, is_backfill, enqueued_at, tried_telegram, is_summed_up))
 
 namespace {
 
@@ -48,7 +48,7 @@ constexpr db::statement select_next_due{"telegram.next_listener",
     " from telegram.notification_recipients where due_at is not null order by due_at limit 1"};
 
 constexpr db::statement select_waiting{"telegram.select_waiting", R"(
-    select course_id, lesson_id, is_backfill, known_at, tried_telegram,
+    select course_id, lesson_id, is_backfill, enqueued_at, tried_telegram,
       is_backfill and exists (select from telegram.unlocked_lessons told where told.user_id = o.user_id
         and told.course_id = o.course_id and told.is_backfill and told.notification_id is not null) as is_summed_up
     from telegram.unlocked_lessons o where user_id = $1 and notification_id is null and dropped is null

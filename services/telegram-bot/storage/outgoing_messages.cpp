@@ -14,31 +14,31 @@ namespace {
 // A message to a gone chat is dropped at once, and a message to a moved group goes to the new chat. An edit of a
 // message that is still waiting queues behind it, in its priority.
 constexpr db::statement insert_messages{"telegram.insert_messages", R"(
-    insert into messages (bot, key, chat_id, priority, body, edits_message, edits_key, resend_if_unconfirmed,
+    insert into messages (bot, key, chat_id, priority, body, edited_message_id, edited_message_key, resend_if_unconfirmed,
         not_before, secret_ciphertext, state, done_at)
-    select g.bot, g.key, coalesce(c.moved_to, g.chat_id), greatest(g.priority, t.priority), g.body,
-      nullif(g.edits_message, 0), nullif(g.edits_key, ''), g.twice, greatest(g.not_before, now()), nullif(g.secret_ciphertext, ''::bytea),
+    select g.bot, g.key, coalesce(c.migrated_to_chat_id, g.chat_id), greatest(g.priority, t.priority), g.body,
+      nullif(g.edited_message_id, 0), nullif(g.edited_message_key, ''), g.twice, greatest(g.not_before, now()), nullif(g.secret_ciphertext, ''::bytea),
       case when c.unreachable_at is null then 'waiting' else 'dropped' end,
       case when c.unreachable_at is not null then now() end
     from unnest($1::text[], $2::text[], $3::bigint[], $4::bigint[], $5::text[], $6::bigint[], $7::text[],
         $8::boolean[], $9::timestamptz[], $10::bytea[]) with ordinality
-      as g (bot, key, chat_id, priority, body, edits_message, edits_key, twice, not_before, secret_ciphertext, place)
-    left join lateral (select moved_to, unreachable_at from chats
+      as g (bot, key, chat_id, priority, body, edited_message_id, edited_message_key, twice, not_before, secret_ciphertext, place)
+    left join lateral (select migrated_to_chat_id, unreachable_at from chats
       where bot = g.bot and chat_id = g.chat_id limit 1) c on true
-    left join lateral (select priority from messages where g.edits_key <> '' and bot = g.bot
-        and key = g.edits_key and state in ('waiting', 'sending') limit 1) t on true
+    left join lateral (select priority from messages where g.edited_message_key <> '' and bot = g.bot
+        and key = g.edited_message_key and state in ('waiting', 'sending') limit 1) t on true
     order by g.place
     on conflict (bot, key) do nothing)",
     db::plan_each_call};
 
 constexpr db::statement drop_earlier_changes{"telegram.drop_earlier_changes", R"(
     update messages m set state = 'dropped', done_at = now(),
-      message_id = coalesce(m.message_id, m.edits_message)
+      message_id = coalesce(m.message_id, m.edited_message_id)
     -- by which later changes may find it
     from unnest($1::text[], $2::text[]) as g (bot, key)
     join messages n on n.bot = g.bot and n.key = g.key and n.state in ('waiting', 'sending')
     where m.bot = n.bot and m.chat_id = n.chat_id and m.done_at is null and m.state = 'waiting'
-      and m.id < n.id and (m.edits_message = n.edits_message or m.edits_key = n.edits_key))",
+      and m.id < n.id and (m.edited_message_id = n.edited_message_id or m.edited_message_key = n.edited_message_key))",
     db::plan_each_call};
 
 constexpr db::statement update_quiet{"telegram.update_quiet",
@@ -183,9 +183,10 @@ void enqueue_messages(db::transaction& tx, const std::vector<new_message>& all)
         priorities.push_back(static_cast<std::int64_t>(m.priority));
         bodies.push_back(to_json(m.content));
         // An edit can't add the contact button, so such a message is sent as a new one.
-        const bool is_change = (m.edits != 0 || !m.edits_key.empty()) && !has_contact_button(m.content);
+        const bool is_change =
+            (m.edits != 0 || !m.edited_message_key.empty()) && !has_contact_button(m.content);
         edits.push_back(is_change ? m.edits : 0);
-        edits_keys.push_back(is_change ? m.edits_key : "");
+        edits_keys.push_back(is_change ? m.edited_message_key : "");
         twice.push_back(m.resend_if_unconfirmed);
         not_before.push_back(m.not_before);
         boxes.push_back(m.secret_ciphertext);

@@ -34,7 +34,7 @@ struct new_message
     std::int64_t edits = 0; // Telegram's id of our message to edit
     // Or the key of that message, which may be unsent; if it never arrives, this one is sent as a new
     // message.
-    std::string edits_key;
+    std::string edited_message_key;
     // Telegram can't be asked whether a message arrived. For a notification, a duplicate is better than a loss; for a
     // broadcast, a loss is better.
     bool resend_if_unconfirmed = true;

@@ -51,7 +51,7 @@ constexpr db::statement select_missed{"checks.select_missed", R"(
 constexpr db::statement select_navigated_away{"checks.gone_on", R"(
     select exists (select from messages own join messages later on later.bot = own.bot
         and later.chat_id = own.chat_id and later.id > own.id and later.created_at >= own.created_at
-        and later.edits_message = coalesce(own.message_id, own.edits_message)
+        and later.edited_message_id = coalesce(own.message_id, own.edited_message_id)
       where own.bot = $1 and own.key = $2) as gone_on)"};
 
 void read_sync_result(const pqxx::row& r, sync_request& into)

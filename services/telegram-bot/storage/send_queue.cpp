@@ -21,7 +21,7 @@ constexpr db::statement add_bot{
 constexpr db::statement lock_bot{"telegram.lock_pace", R"(
     select (extract(epoch from greatest(throttled_until - clock_timestamp(), interval '0')) * 1000000)::bigint
       as ahead,
-      (extract(epoch from greatest(closed_until - clock_timestamp(), interval '0')) * 1000000)::bigint
+      (extract(epoch from greatest(blocked_until - clock_timestamp(), interval '0')) * 1000000)::bigint
       as closed
     from bot_rate_limits where bot = $1 for update)"};
 
@@ -32,23 +32,23 @@ constexpr db::statement claim_messages{"telegram.claim_messages", R"(
     where m.state = 'waiting' and m.ctid = any (array(select d.place from (
           select m.ctid as place, m.priority, row_number() over (order by m.priority, m.id) as number from (
             select m.ctid, m.priority, m.id from messages m
-            left join lateral (select closed_until, throttled_until from chats
+            left join lateral (select blocked_until, throttled_until from chats
               where bot = m.bot and chat_id = m.chat_id limit 1) c on true
             where m.bot = $1 and m.done_at is null and m.priority >= 0 and m.state = 'waiting'
               and m.not_before <= now()
-              and (c.closed_until is null or (c.closed_until <= clock_timestamp() and c.throttled_until
+              and (c.blocked_until is null or (c.blocked_until <= clock_timestamp() and c.throttled_until
                   <= clock_timestamp() + case when m.chat_id < 0 then $6::bigint else $5::bigint end
                   * interval '1 microsecond'))
               and (select true from messages o where o.bot = m.bot and o.chat_id = m.chat_id
                 and o.done_at is null and (o.state = 'sending'
                   or ((o.priority, o.id) < (m.priority, m.id) and o.not_before <= now())) limit 1) is null
-              and (m.edits_key is null or (select true from messages t
-                where t.bot = m.bot and t.key = m.edits_key and t.state in ('waiting', 'sending')) is null)
+              and (m.edited_message_key is null or (select true from messages t
+                where t.bot = m.bot and t.key = m.edited_message_key and t.state in ('waiting', 'sending')) is null)
             order by m.priority, m.id limit $3) m) d where d.priority = 0 or d.number <= $4))
-    returning m.id, m.chat_id, m.priority, m.body, m.resend_if_unconfirmed, m.attempt_count, m.edits_key is not null as by_key,
+    returning m.id, m.chat_id, m.priority, m.body, m.resend_if_unconfirmed, m.attempt_count, m.edited_message_key is not null as by_key,
       m.unconfirmed_at is not null as was_unsure, m.key, coalesce(m.secret_ciphertext, ''::bytea) as secret_ciphertext,
-      coalesce(m.edits_message,
-        (select t.message_id from messages t where t.bot = m.bot and t.key = m.edits_key), 0) as edits)",
+      coalesce(m.edited_message_id,
+        (select t.message_id from messages t where t.bot = m.bot and t.key = m.edited_message_key), 0) as edits)",
     db::plan_each_call};
 
 constexpr db::statement pace_chats{"telegram.pace_chats", R"(
@@ -65,13 +65,13 @@ constexpr db::statement pace_bot{"telegram.pace_bot",
 
 // When the next message may go out. The first 200 waiting messages are enough to tell.
 constexpr db::statement select_next{"telegram.next_message", R"(
-    select (extract(epoch from min(greatest(m.not_before, c.closed_until, c.throttled_until
+    select (extract(epoch from min(greatest(m.not_before, c.blocked_until, c.throttled_until
               - case when m.chat_id < 0 then $3::bigint else $2::bigint end * interval '1 microsecond')) -
           clock_timestamp())
         * 1000000)::bigint as pause
     from (select bot, chat_id, not_before from messages
       where bot = $1 and done_at is null and priority >= 0 and state = 'waiting' order by priority, id limit 200) m
-    left join lateral (select closed_until, throttled_until from chats
+    left join lateral (select blocked_until, throttled_until from chats
       where bot = m.bot and chat_id = m.chat_id limit 1) c on true
     where (select true from messages o where o.bot = m.bot and o.chat_id = m.chat_id
         and o.done_at is null and o.state = 'sending' limit 1) is null)", // the end of that call wakes us
@@ -81,7 +81,7 @@ constexpr db::statement update_outcomes{"telegram.update_outcomes", R"(
     update messages m set state = g.state, message_id = coalesce(nullif(g.message_id, 0), m.message_id),
       failure = nullif(g.failure, ''), attempt_count = m.attempt_count + g.has_failed::int, claimed_by = null,
       claimed_until = null, unconfirmed_at = case when g.is_unsure then now() else m.unconfirmed_at end,
-      edits_message = case when g.is_new then 0 else m.edits_message end,
+      edited_message_id = case when g.is_new then 0 else m.edited_message_id end,
       chat_id = coalesce(nullif(g.chat_id, 0), m.chat_id),
       done_at = case when g.state = 'waiting' then null else now() end
     from unnest($2::bigint[], $3::text[], $4::bigint[], $5::text[], $6::boolean[], $7::boolean[],
@@ -93,17 +93,17 @@ constexpr db::statement update_outcomes{"telegram.update_outcomes", R"(
 // If an edit was sent as a new message, later edits apply to the new message.
 constexpr db::statement adopt{"telegram.adopt_message", R"(
     update messages t set message_id = m.message_id from messages m
-    where m.id = any ($1::bigint[]) and t.bot = m.bot and t.key = m.edits_key
+    where m.id = any ($1::bigint[]) and t.bot = m.bot and t.key = m.edited_message_key
       and t.message_id is distinct from m.message_id)"};
 
 constexpr db::statement pause_chat_until{"telegram.close_chat", R"(
-    insert into chats as c (bot, chat_id, is_group, closed_until)
+    insert into chats as c (bot, chat_id, is_group, blocked_until)
     values ($1, $2::bigint, $2::bigint < 0, clock_timestamp() + $3::bigint * interval '1 millisecond')
-    on conflict (bot, chat_id) do update set closed_until = greatest(c.closed_until, excluded.closed_until))"};
+    on conflict (bot, chat_id) do update set blocked_until = greatest(c.blocked_until, excluded.blocked_until))"};
 
 constexpr db::statement pause_bot_until{"telegram.close_bot",
-    "update bot_rate_limits set closed_until ="
-    "  greatest(closed_until, clock_timestamp() + $2::bigint * interval '1 millisecond') where bot = $1"};
+    "update bot_rate_limits set blocked_until ="
+    "  greatest(blocked_until, clock_timestamp() + $2::bigint * interval '1 millisecond') where bot = $1"};
 
 constexpr db::statement release_claimed{"telegram.release_claimed", R"(
     update messages set state = 'waiting', claimed_by = null, claimed_until = null
@@ -117,8 +117,8 @@ constexpr db::statement update_orphaned{"telegram.settle_lost_messages", R"(
       state = case when l.is_change or l.is_repeated then 'waiting' else 'unconfirmed' end,
       done_at = case when l.is_change or l.is_repeated then null else now() end
     from (select o.id, o.resend_if_unconfirmed and o.unconfirmed_at is null as is_repeated,
-        coalesce(o.edits_message, (select t.message_id from messages t
-          where t.bot = o.bot and t.key = o.edits_key), 0) <> 0 as is_change
+        coalesce(o.edited_message_id, (select t.message_id from messages t
+          where t.bot = o.bot and t.key = o.edited_message_key), 0) <> 0 as is_change
       from messages o where o.done_at is null and o.state = 'sending' and o.claimed_until < now()) l
     where m.id = l.id and m.state = 'sending' and m.claimed_until < now())",
     db::plan_each_call};

@@ -50,7 +50,7 @@ struct webinar_fixture : staff_fixture
       values (pg_temp.id('b0'), pg_temp.id('e1'), 5, 1, 'Free', 'RUB', 0);
     insert into tickets.tickets (ticket_id, show_id, ticket_type_id, order_id, ordinal, buyer_id, holder_id)
       select user_id, pg_temp.id('e1'), product_id, order_id, 1, user_id, user_id from billing.orders where total = 0;
-    insert into tickets.entrances (entrance_id, show_id, title, secret_hash, shows_names)
+    insert into tickets.entrances (entrance_id, show_id, title, secret_hash, shows_attendee_names)
       values (pg_temp.id('d1'), pg_temp.id('e1'), 'Door', 'x', true);
     insert into tickets.scans (scan_id, entrance_id, ticket_id, is_admitted, scanned_at)
       select ticket_id, pg_temp.id('d1'), ticket_id, ticket_id <> pg_temp.id('2005'), now() from tickets.tickets)");

@@ -60,7 +60,7 @@ TEST_CASE("without modules a channel admits students, and offers help to unlinke
     s.ctx->bots = {s.main};
     add_course_channel(s);
     s.sql(R"(
-    insert into telegram.channel_members (channel_id, telegram_id, requested_at, by_our_link, due_at)
+    insert into telegram.channel_members (channel_id, telegram_id, requested_at, joined_by_invite_link, due_at)
     select channel_id, unnest(array[700, 701]), now(), true, now() from telegram.channels)");
     CHECK(entitled_members(s) == "700");
     db::session(s.settings_as("telegram-bot")).transact([&](db::transaction& tx) {

@@ -162,9 +162,9 @@ TEST_CASE("a gift is paid for once, and an unknown outcome is settled by the lis
                         " where state = 'done'") == "80 5");
 
     // Billing's reader passes over gifts.
-    s.sql("update telegram.bots set stars_read = 0");
+    s.sql("update telegram.bots set star_transactions_offset = 0");
     testkit::run(s.loop, [&] { return reconcile_star_payments(s.first.ctx, s.first.telegram); });
-    CHECK(s.query_number("select stars_read from telegram.bots") == 5);
+    CHECK(s.query_number("select star_transactions_offset from telegram.bots") == 5);
     CHECK(s.count_events("stars_paid") + s.count_events("stars_request_completed") == 0);
 
     CHECK(s.query_number("select count(*) from telegram.v_personal_data") == 7);

@@ -75,9 +75,10 @@ TEST_CASE("course staff are notified once of a problem and once of its resolutio
         advance_time(w, "61 seconds");
         co_await watch_incidents(*w.ctx);
         CHECK(count_messages(w) == 4);
-        CHECK(count_messages(w, "chat_id = 11 and edits_key = 'incident/' || (select min(incident_id) from "
-                                "telegram.incidents) ||"
-                                " '/11'") == 1);
+        CHECK(count_messages(w,
+                  "chat_id = 11 and edited_message_key = 'incident/' || (select min(incident_id) from "
+                  "telegram.incidents) ||"
+                  " '/11'") == 1);
 
         // It comes and goes: still the same incident.
         w.sql("update access.provider_health set ok = true");
@@ -111,7 +112,7 @@ TEST_CASE("authors are notified once of students without devices and of external
     w.add_staff(11, "author", 5);
     w.sql(R"(
     insert into access.buyers (buyer_id, user_id, course_id, subscription_code, boom_media, state, priority,
-        hash_ciphertext, ends_at, used_up_at) values ('00000000-0000-7000-8000-000000000001',
+        hash_ciphertext, ends_at, activations_exhausted_at) values ('00000000-0000-7000-8000-000000000001',
       '00000000-0000-7000-8000-000000000002', 5, 's', 'm', 'live', 'fresh', 'x', now(), now());
     insert into access.grants (grant_id, user_id, course_id, lesson_id, subscription_code, boom_media, state,
         cause, priority) values (gen_random_uuid(), '00000000-0000-7000-8000-000000000002', 5, 501, 's', 'm',
@@ -131,7 +132,7 @@ TEST_CASE("authors are notified once of students without devices and of external
         CHECK(count_messages(w,
                   "body like '%12 buyers created outside Coursegate%' and body like '%import them%'") == 1);
         w.sql(
-            "update access.buyers set used_up_at = null; update access.external_buyers set is_ignored = true");
+            "update access.buyers set activations_exhausted_at = null; update access.external_buyers set is_ignored = true");
         co_await watch_incidents(*w.ctx);
         advance_time(w, "121 seconds");
         co_await watch_incidents(*w.ctx);

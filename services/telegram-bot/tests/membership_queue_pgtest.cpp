@@ -46,8 +46,8 @@ TEST_CASE("claim_member_steps chooses a member's next step and stores the intent
     const std::string claim = "select step from telegram.claim_member_steps('{main}', 10)";
     const std::string entitled =
         "insert into accounts.user_roles (user_id, role) select id, 'admin' from accounts.users;";
-    const auto asks =
-        update_member_sql("status = 'left', is_managed = false, requested_at = now(), by_our_link = true");
+    const auto asks = update_member_sql(
+        "status = 'left', is_managed = false, requested_at = now(), joined_by_invite_link = true");
     const auto refunded =
         update_member_sql("loss = 'refunded', is_confirmed_loss = true, checked_at = now()");
     const auto unexplained =
@@ -70,8 +70,8 @@ TEST_CASE("claim_member_steps chooses a member's next step and stores the intent
             {"a stale right", asks + update_member_sql("has_access = true"), claim, "(tell_wait)",
                 "(unmanaged)"},
             {"one notification for a request", asks + claim, claim, "", "(unmanaged)"},
-            {"a request by the author's own link", asks + update_member_sql("by_our_link = false"), claim, "",
-                "(unmanaged)"},
+            {"a request by the author's own link", asks + update_member_sql("joined_by_invite_link = false"),
+                claim, "", "(unmanaged)"},
             {"a refund", refunded, claim, "(banChatMember)", "(managed+doubted+leaving)"},
             {"a step is claimed once", refunded + claim, claim, "", "(managed+doubted+leaving)"},
             {"an expired claim is checked first",

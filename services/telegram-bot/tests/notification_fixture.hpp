@@ -111,7 +111,7 @@ public:
     void advance_time(std::chrono::seconds s)
     {
         const auto i = " - interval '" + std::to_string(s.count()) + " s'";
-        sql("update telegram.unlocked_lessons set known_at = known_at" + i +
+        sql("update telegram.unlocked_lessons set enqueued_at = enqueued_at" + i +
             ";update telegram.notification_recipients set due_at = due_at" + i +
             ", notified_at = notified_at" + i + ";update telegram.mail_queue set due_at = due_at" + i +
             ", created_at = created_at" + i);

@@ -15,7 +15,7 @@ lesson_unlock make_unlock(std::int64_t lesson, base::duration since_noon = 0s)
     lesson_unlock out;
     out.course_id = 5;
     out.lesson_id = lesson;
-    out.known_at = noon + since_noon;
+    out.enqueued_at = noon + since_noon;
     return out;
 }
 

@@ -210,7 +210,7 @@ TEST_CASE("the confirmation email for a channel has the amount, and says how to 
     const mail_server server;
     d.sql("update accounts.users set telegram_id = null;"
           "insert into learning.enrollments (course_id, stepik_user_id, last_read_at, first_seen_at,"
-          " in_first_sweep, found_by) values (5, 900, now(), now(), false, gen_random_uuid());"
+          " in_first_sweep, discovery_source) values (5, 900, now(), now(), false, gen_random_uuid());"
           "insert into telegram.channels (bot, chat_id, kind, title, course_id, with_course)"
           " values ('main', -1, 'channel', 'Club', 5, true)");
     auto n = d.make_event();
@@ -640,7 +640,7 @@ TEST_CASE("an author's students are notified of gifts beyond the daily limit", "
     };
     CHECK(offer("gift/1") == 0);
     d.sql(
-        "insert into learning.enrollments (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep, found_by)"
+        "insert into learning.enrollments (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep, discovery_source)"
         " select 5, stepik_user_id, now(), now(), true, gen_random_uuid() from accounts.v_students where user_id = '" +
         base::to_string(d.anna) + "'");
     CHECK(offer("gift/2") == 1);

@@ -21,7 +21,7 @@ TEST_CASE("an unlocked video is announced once, however often its grants and eve
     notification_fixture s;
     s.sql(R"(
     insert into learning.enrollments (course_id, stepik_user_id, date_joined, last_read_at, first_seen_at,
-        in_first_sweep, found_by) values (5, 900, now(), now(), now(), false, gen_random_uuid());insert into
+        in_first_sweep, discovery_source) values (5, 900, now(), now(), now(), false, gen_random_uuid());insert into
       learning.lesson_progress (course_id, stepik_user_id, lesson_id, passed, steps_passed,
         steps_total, missing_steps, passed_after, passed_before, seen_at, backfill)
     values (5, 900, 501, true, 2, 2, '{}', now() - interval '8.5 s', now(), now(), false))");
@@ -92,7 +92,7 @@ TEST_CASE("course completion is announced once to a student whose videos were al
     };
     s.sql(R"(
     insert into learning.enrollments (course_id, stepik_user_id, date_joined, last_read_at, first_seen_at,
-        in_first_sweep, found_by) values (5, 900, now(), now(), now(), false, gen_random_uuid()))");
+        in_first_sweep, discovery_source) values (5, 900, now(), now(), now(), false, gen_random_uuid()))");
     for (int lesson = 501; lesson <= 509; ++lesson)
         s.add_grant(s.anna, lesson);
 
@@ -153,7 +153,7 @@ TEST_CASE("no notification is sent after the student has left the course or acce
     notification_fixture s;
     const std::string change = GENERATE(as<std::string>{},
         "insert into learning.enrollments (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep, "
-        "found_by, left_at) values (5, 900, now(), now(), false, gen_random_uuid(), now())",
+        "discovery_source, left_at) values (5, 900, now(), now(), false, gen_random_uuid(), now())",
         "update catalog.courses set access_until = now()");
     s.unlock_lesson(501);
     s.sql(change);

@@ -46,7 +46,7 @@ TEST_CASE("a progress refresh shows its result in the same message", "[telegram]
 
     s.pass_lesson(504);
     s.deliver_sync_completed(sync_completed_event(id, {504}));
-    CHECK(s.query_value("select edits_key from telegram.messages order by id desc limit 1") ==
+    CHECK(s.query_value("select edited_message_key from telegram.messages order by id desc limit 1") ==
           a.replies.front().key);
     CHECK_THAT(last_message(s), Contains("🎉 Newly passed:\\n⏳ Tasks &amp; more"));
     s.deliver_sync_completed(sync_completed_event(id, {504}));
@@ -65,7 +65,7 @@ TEST_CASE("a refresh that finds nothing says so, and what is still missing", "[t
     const auto a = s.run_handler(refresh_progress, t);
     s.commit_response(t, a);
     s.deliver_sync_completed(sync_completed_event(id));
-    CHECK(s.query_value("select edits_message from telegram.messages order by id desc limit 1") == "42");
+    CHECK(s.query_value("select edited_message_id from telegram.messages order by id desc limit 1") == "42");
     CHECK_THAT(last_message(s),
         Contains("No new progress on Stepik since the last sync.\\n"
                  "\\n"
@@ -82,8 +82,10 @@ TEST_CASE("a student who navigated away keeps the menu and gets the result below
         s.commit_response(t, s.press_button(data, t));
     }
     s.deliver_sync_completed(sync_completed_event(id));
-    CHECK(s.query_value("select coalesce(edits_message, 0) || coalesce(edits_key, '') from telegram.messages"
-                        " order by id desc limit 1") == "0");
+    CHECK(
+        s.query_value(
+            "select coalesce(edited_message_id, 0) || coalesce(edited_message_key, '') from telegram.messages"
+            " order by id desc limit 1") == "0");
     CHECK_THAT(last_message(s), Contains("No new progress"));
 }
 
@@ -118,7 +120,7 @@ TEST_CASE("a missed sync result is shown with the next refresh", "[telegram]")
     s.responses.push_back(accepted_response(base::new_uuid()));
     auto second = s.make_update(anna);
     s.commit_response(second, s.run_command(refresh_progress, second));
-    CHECK(s.query_value("select edits_key from telegram.messages order by id desc limit 1") ==
+    CHECK(s.query_value("select edited_message_key from telegram.messages order by id desc limit 1") ==
           a.replies.front().key);
     CHECK_THAT(last_message(s), Contains("🎉 Newly passed:\\n⏳ Tasks &amp; more"));
 }

@@ -224,7 +224,7 @@ TEST_CASE("only the last of several edits is applied, and a deleted message is s
     start_chats(p, {ann});
     const auto change = [](const std::string& key, const std::string& text) {
         auto m = make_notification_message(ann, key, text);
-        m.edits_key = "check";
+        m.edited_message_key = "check";
         return m;
     };
     add_to_send_queue(p, {make_notification_message(ann, "check", "reading …")});

@@ -73,7 +73,7 @@ TEST_CASE("/paysupport names the order and its seller, to the buyer and the paye
         expires_at)
       select product_id, seller_id, product_id, id, '', title, term, '[]', 'XTR', 250, 250, now() + interval '30 min'
       from billing.products, accounts.users;
-    insert into billing.payments (payment_id, order_id, account_id, currency, amount, state, request_key)
+    insert into billing.payments (payment_id, order_id, account_id, currency, amount, state, provider_idempotency_key)
       select order_id, order_id, account_id, 'XTR', 250, 'open', order_id from billing.orders, billing.provider_accounts)");
     CHECK_THAT(render_as_text(s.run_command(show_payment_support)),
         Contains("(https://site.example/app/purchases/" + product_on_sale));

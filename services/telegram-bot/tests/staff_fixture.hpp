@@ -116,7 +116,7 @@ public:
             ";"
             "insert into learning.enrollments (course_id, stepik_user_id, last_viewed, last_read_at, "
             "first_seen_at,"
-            " in_first_sweep, found_by) select " +
+            " in_first_sweep, discovery_source) select " +
             std::to_string(course_id) + ", n, now(), now(), now(), false, gen_random_uuid() from " + range);
     }
 

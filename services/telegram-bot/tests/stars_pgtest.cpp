@@ -33,7 +33,7 @@ struct payment_fixture : sandbox_fixture
         ('0197a1b2-7088-7008-8033-00000000000' || case n when 1 then 1 else 3 end)::uuid, '', title, term, '[]', 'XTR', 250, 250,
         now() + interval '30 min'
       from billing.products, generate_series(1, 2) n;
-    insert into billing.payments (payment_id, order_id, account_id, currency, amount, state, request_key)
+    insert into billing.payments (payment_id, order_id, account_id, currency, amount, state, provider_idempotency_key)
       select ('0197a1b2-7088-7008-8033-5a000000000' || right(order_id::text, 1))::uuid, order_id,
         '0197a1b2-7088-7008-8033-300000000000', 'XTR', 250, 'open', order_id
       from billing.orders)");
@@ -126,7 +126,7 @@ TEST_CASE("a missed payment is found in Telegram's transactions and refunded onc
         t.sql("delete from telegram.star_payments");
         co_await reconcile_star_payments(bot.ctx, bot.telegram);
         CHECK(t.query_value("select charge_id from telegram.star_payments") == charge);
-        CHECK(t.query_number("select stars_read from telegram.bots") == 1);
+        CHECK(t.query_number("select star_transactions_offset from telegram.bots") == 1);
 
         const events::stars_refund_requested event{charge, base::new_uuid()};
         for (int i = 0; i < 2; ++i) {

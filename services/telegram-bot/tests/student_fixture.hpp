@@ -121,7 +121,7 @@ public:
     void enrol(std::int64_t course)
     {
         sql("insert into learning.enrollments (course_id, stepik_user_id, date_joined, last_read_at, "
-            "first_seen_at, in_first_sweep, found_by) values (" +
+            "first_seen_at, in_first_sweep, discovery_source) values (" +
             std::to_string(course) +
             ", 900, now() - interval '3 days', now(), now(), false, gen_random_uuid())");
     }

@@ -33,7 +33,7 @@ TEST_CASE("a message, a pressed button, a blocked bot and a moved group are unde
     const auto moved = parse_update(R"({"update_id":8,"message":{"message_id":1,"migrate_to_chat_id":-1005,
         "chat":{"id":-5,"type":"group"},"from":{"id":5,"first_name":"B"}}})");
     CHECK(moved.kind == update_kind::chat_migrated);
-    CHECK(moved.moved_to == -1005);
+    CHECK(moved.migrated_to_chat_id == -1005);
 }
 
 TEST_CASE("only one's own phone number counts")

@@ -25,9 +25,9 @@ struct course : courses::course
     std::optional<int> sweep_seconds{}; // empty: stepik-sync's configured interval
     base::time_point connected_at{};
     base::time_point updated_at{};
-    std::optional<base::time_point> stepik_keys_at{};    // when entered; empty: before this was stored
-    std::optional<base::time_point> boomstream_key_at{}; // the same
-    std::optional<std::string> free_subscription{};      // in which visitors watch free lessons
+    std::optional<base::time_point> stepik_keys_updated_at{}; // when entered; empty: before this was stored
+    std::optional<base::time_point> boomstream_key_updated_at{}; // the same
+    std::optional<std::string> free_subscription{};              // in which visitors watch free lessons
 };
 
 // Settings from a PUT or from the environment. An empty optional keeps the current value (the default for a

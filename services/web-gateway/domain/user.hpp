@@ -30,12 +30,12 @@ struct user
     int code_version = 1;
     base::time_point created_at{};
     std::optional<std::int64_t>
-        waiting_stepik_id{}; // in place of stepik_user_id (storage/accounts/unverified_stepik_ids)
+        pending_stepik_user_id{}; // in place of stepik_user_id (storage/accounts/unverified_stepik_ids)
 
     // The ID that staff entered or the owner verified, whether or not it is in effect yet.
     std::optional<std::int64_t> entered_stepik_id() const
     {
-        return stepik_user_id ? stepik_user_id : waiting_stepik_id;
+        return stepik_user_id ? stepik_user_id : pending_stepik_user_id;
     }
 };
 

@@ -45,7 +45,7 @@ constexpr db::statement select_manual_decisions{"access.select_manual_decisions"
 
 constexpr db::statement select_provider_health{"access.provider_health", R"(
     select course_id, ok, coalesce(reasons, to_jsonb(array_remove(array[problem], null))) as problems, last_ok_at,
-      circuit, rate_per_second, waiting_fresh, waiting_backfill, coalesce(e.waiting, 0) as pending_expiry_updates
+      circuit, rate_per_second, pending_new_grants, pending_backfill_grants, coalesce(e.waiting, 0) as pending_expiry_updates
     from access.v_provider_health left join access.v_pending_expiry_updates e using (course_id)
     where $1::bigint is null or course_id = $1)"};
 
@@ -56,15 +56,15 @@ constexpr db::statement select_buyer_request{
     "access.buyer_request", "select state, detail, at from access.v_buyer_requests where request_id = $1"};
 
 constexpr db::statement select_audit{"access.audit",
-    "select dry_run, state, missing, extra, wrong_expiry, repaired, started_at, finished_at, findings, detail"
+    "select dry_run, state, missing, extra, wrong_expiry_count, repaired, started_at, finished_at, findings, detail"
     " from access.v_audits where request_id = $1"};
 
 constexpr db::statement select_audits{"access.audits_of", R"(
-    select course_id, dry_run, state, missing, extra, wrong_expiry, repaired, started_at, finished_at, null as findings, detail
+    select course_id, dry_run, state, missing, extra, wrong_expiry_count, repaired, started_at, finished_at, null as findings, detail
     from access.v_audits where course_id = $1 order by started_at desc nulls first, finished_at desc offset $2 limit $3)"};
 
 constexpr db::statement select_last_audits{"access.last_audits", R"(
-    select course_id, dry_run, state, missing, extra, wrong_expiry, repaired, started_at, finished_at, null as findings, detail
+    select course_id, dry_run, state, missing, extra, wrong_expiry_count, repaired, started_at, finished_at, null as findings, detail
     from (select *, row_number() over (partition by course_id order by started_at desc nulls first) as ordinal
       from access.v_audits where $1::bigint[] is null or course_id = any ($1)) a
     where ordinal <= 3 order by course_id, ordinal)"};
@@ -102,8 +102,8 @@ provider_health read_provider_health(const pqxx::row& r)
     out.last_ok_at = db::get_optional<base::time_point>(r, "last_ok_at");
     out.circuit = db::get_optional<std::string>(r, "circuit").value_or("");
     out.rate_per_second = db::get_optional<double>(r, "rate_per_second").value_or(0);
-    out.waiting_fresh = db::get_optional<int>(r, "waiting_fresh").value_or(0);
-    out.waiting_backfill = db::get_optional<int>(r, "waiting_backfill").value_or(0);
+    out.pending_new_grants = db::get_optional<int>(r, "pending_new_grants").value_or(0);
+    out.pending_backfill_grants = db::get_optional<int>(r, "pending_backfill_grants").value_or(0);
     out.pending_expiry_updates = db::get<int>(r, "pending_expiry_updates");
     return out;
 }
@@ -113,7 +113,7 @@ audit_state read_audit(const pqxx::row& r)
     auto out = db::read<audit_state>(r);
     out.missing = db::get_optional<int>(r, "missing").value_or(0);
     out.extra = db::get_optional<int>(r, "extra").value_or(0);
-    out.wrong_expiry = db::get_optional<int>(r, "wrong_expiry").value_or(0);
+    out.wrong_expiry_count = db::get_optional<int>(r, "wrong_expiry_count").value_or(0);
     out.repaired = db::get_optional<int>(r, "repaired").value_or(0);
     out.findings = db::get_optional<std::string>(r, "findings").value_or("null");
     return out;

@@ -76,8 +76,8 @@ struct provider_health
     std::optional<base::time_point> last_ok_at{};
     std::string circuit;
     double rate_per_second = 0;
-    int waiting_fresh = 0;
-    int waiting_backfill = 0;
+    int pending_new_grants = 0;
+    int pending_backfill_grants = 0;
     int pending_expiry_updates = 0; // buyers whose new access expiry is not yet sent to Boomstream
 };
 std::map<std::int64_t, provider_health> provider_health_of_courses(db::transaction& tx);
@@ -100,7 +100,7 @@ struct audit_state
     std::string state;
     int missing = 0;
     int extra = 0;
-    int wrong_expiry = 0;
+    int wrong_expiry_count = 0;
     int repaired = 0;
     std::optional<base::time_point> started_at{};
     std::optional<base::time_point> finished_at{};

@@ -128,18 +128,18 @@ base::uuid request_student_sync(db::transaction& tx, const actor& by, std::int64
 }
 
 base::uuid request_boomstream_audit(
-    db::transaction& tx, const actor& by, std::int64_t course_id, bool dry_run, int budget)
+    db::transaction& tx, const actor& by, std::int64_t course_id, bool dry_run, int max_repairs)
 {
     const auto o = new_request(by, "audit", course_id);
     write_request(tx, o);
     write_audit(tx, by, "audit.request", course_audit_target(course_id), nullptr,
-        nlohmann::json{
-            {"request_id", base::to_string(o.request_id)}, {"dry_run", dry_run}, {"budget", budget}});
+        nlohmann::json{{"request_id", base::to_string(o.request_id)}, {"dry_run", dry_run},
+            {"max_repairs", max_repairs}});
     events::audit_requested e;
     e.request_id = o.request_id;
     e.course_id = course_id;
     e.dry_run = dry_run;
-    e.budget = budget;
+    e.max_repairs = max_repairs;
     e.actor = o.actor;
     outbox::add(tx, service_name, e, cause_of(by));
     return o.request_id;

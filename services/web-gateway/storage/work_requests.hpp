@@ -41,7 +41,7 @@ base::uuid request_revoke(db::transaction& tx, const actor& by, const base::uuid
 base::uuid request_student_sync(db::transaction& tx, const actor& by, std::int64_t course_id,
     std::int64_t stepik_user_id, const std::optional<base::uuid>& user_id);
 base::uuid request_boomstream_audit(
-    db::transaction& tx, const actor& by, std::int64_t course_id, bool dry_run, int budget);
+    db::transaction& tx, const actor& by, std::int64_t course_id, bool dry_run, int max_repairs);
 
 // Asks for new devices wherever the student has used them up in the course. With a lesson (its player did not
 // start) it only asks how many are left: then a request from the last ten minutes is reused, and nothing is

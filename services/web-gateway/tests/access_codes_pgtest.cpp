@@ -69,8 +69,8 @@ void set_access_code(
     running_gateway& g, const std::string& id, const std::string& code, const std::string& columns)
 {
     const auto hmac = access_code_hmac(g.keys(), base::parse_uuid(id).value(), base::secret(code));
-    g.sql("update accounts.users set first_code_hmac = '\\x" + base::to_hex(hmac) +
-          "', first_code_until = now() + interval '180 days'" + columns + " where id = '" + id + "'");
+    g.sql("update accounts.users set initial_code_hmac = '\\x" + base::to_hex(hmac) +
+          "', initial_code_expires_at = now() + interval '180 days'" + columns + " where id = '" + id + "'");
 }
 
 // Bypasses the helper, which falls back to a link when the code alone is not enough.
@@ -125,7 +125,7 @@ TEST_CASE("two users can have the same access code, and a code known to others e
     CHECK(s.new_browser().sign_in("nina@example.org", made).status == 303);
     CHECK(s.new_browser().sign_in("anna@example.org", "123456789").status == 303);
     CHECK(s.new_browser().sign_in("boris@example.org", "123456789").status == 303);
-    s.g.sql("update accounts.users set first_code_until = now() where email = 'anna@example.org'");
+    s.g.sql("update accounts.users set initial_code_expires_at = now() where email = 'anna@example.org'");
     CHECK(s.new_browser()
             .sign_in("anna@example.org", "123456789")
             .contains(wrong_access_code_text)); // known to others, and expired
@@ -242,7 +242,8 @@ TEST_CASE("an access code works only for accounts without another verified sign-
     // Where Google is disabled, its people need the code still.
     s.providers.google.reset();
     CHECK(s.new_browser().sign_in("google@example.org", "223456781").status == 303);
-    s.g.sql("update accounts.users set first_code_until = first_code_until - interval '181 days'");
+    s.g.sql(
+        "update accounts.users set initial_code_expires_at = initial_code_expires_at - interval '181 days'");
     CHECK(s.new_browser().sign_in("only-code@example.org", "223456782").status == 422);
 }
 
@@ -264,7 +265,7 @@ TEST_CASE(
     REQUIRE(thief.sign_in("vera@example.org", code).status == 303);
     CHECK_FALSE(thief.get("/dashboard").contains("Hello"));
     CHECK(thief.get("/lessons/501?course=5").status == 404);
-    CHECK_FALSE(thief.get("/profile/data").contains("\"lesson_id\": 501"));
+    CHECK_FALSE(thief.get("/profile/export").contains("\"lesson_id\": 501"));
     auto clara = s.new_browser();
     REQUIRE(clara.sign_in_by_link("clara@example.net").status == 303);
     CHECK(clara.get("/admin/students/" + id).status == 404); // so Clara opens nothing for it manually

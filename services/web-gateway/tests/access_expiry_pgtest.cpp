@@ -131,7 +131,7 @@ TEST_CASE("an individual expiry locks unpurchased lessons on every page until it
     c.g.sql("update accounts.users set time_zone = 'UTC'");
     CHECK(clara.get(page).contains("Access expiry date set: ends 5 January 2026"));
     CHECK(clara.get(page).contains("spring group"));
-    const auto data = c.b.get("/profile/data");
+    const auto data = c.b.get("/profile/export");
     CHECK((data.contains("2026-01-05T23:59:59") && !data.contains("spring group")));
 
     c.g.sql("insert into fixture.v_entitlements (slice, user_id, course_id, lesson_id, since, until, cause)"

@@ -129,7 +129,7 @@ TEST_CASE("an expired or malformed key, or one of a deleted user, is rejected")
     CHECK(o.call_with_key(key, "GET", "/v1/me/dashboard").error_summary() == "401 unauthorized ");
     o.sign_in();
     CHECK(o.b.get("/profile/api-keys").contains("expired on"));
-    CHECK(o.b.get("/profile/data").contains("\"hint\": \"cgk_\""));
+    CHECK(o.b.get("/profile/export").contains("\"hint\": \"cgk_\""));
     const auto gone = o.b.post("/profile/delete", {{"csrf", o.b.csrf()}, {"email", "anna@example.org"}});
     CHECK(gone.status == 200);
     CHECK(o.g.count_rows("accounts.api_keys") == 0);

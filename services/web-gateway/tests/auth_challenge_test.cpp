@@ -40,11 +40,11 @@ TEST_CASE("a second factor is required at each sign-in, and every twelve hours i
     CHECK(challenge_for_page(p) == auth_challenge::second_factor_code);
     CHECK(challenge_for_security_change(p, true) == auth_challenge::second_factor_code);
     CHECK(challenge_for_admin_area(p, true) == auth_challenge::second_factor_code);
-    p.second_factor_at = p.now - 11h;
+    p.second_factor_verified_at = p.now - 11h;
     CHECK(challenge_for_page(p) == auth_challenge::none);
     CHECK(challenge_for_security_change(p, true) == auth_challenge::none);
     CHECK(challenge_for_admin_area(p, true) == auth_challenge::none);
-    p.second_factor_at = p.now - 12h;
+    p.second_factor_verified_at = p.now - 12h;
     CHECK(challenge_for_page(p) == auth_challenge::none);
     CHECK(challenge_for_admin_area(p, false) == auth_challenge::second_factor_code);
 }

@@ -10,7 +10,7 @@ TEST_CASE("a person sees the blocked senders, also in their data, and unblocks o
                 "}'::text[])");
     REQUIRE(c.b.sign_in("anna@example.org", "123456789").status == 303);
     CHECK(c.b.get("/profile/senders").contains("Unblock"));
-    CHECK(c.b.get("/profile/data").contains("blocked_at"));
+    CHECK(c.b.get("/profile/export").contains("blocked_at"));
     CHECK(c.b.post("/profile/senders", {{"csrf", c.b.csrf()}, {"sender", "course/5"}}).status == 303);
     CHECK(c.g.query_value("select string_agg(sender, ' ' order by sender) from accounts.blocked_senders") ==
           "course/6 user/eve");

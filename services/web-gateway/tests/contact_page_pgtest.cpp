@@ -40,7 +40,7 @@ struct contact_fixture : classroom
       select id, course, title, now() - interval '3 h', now() - interval '1 h', 'UTC', false, 'announced' from fixture.shops;
     insert into tickets.ticket_types (ticket_type_id, show_id, course_id, number, title, currency, amount)
       select id, id, course, 1, 'Stalls', 'RUB', 0 from fixture.shops;
-    insert into tickets.entrances (entrance_id, show_id, title, secret_hash, shows_names) select id, id, '', uuid_send(id), true from fixture.shops;
+    insert into tickets.entrances (entrance_id, show_id, title, secret_hash, shows_attendee_names) select id, id, '', uuid_send(id), true from fixture.shops;
     insert into fulfilment.packages (package_id, course_id, title, submissions_per_day, lease_seconds, max_attempts, retry_seconds)
       select id, course, title, 1, 60, 1, 0 from fixture.shops;
     insert into telegram.channels (channel_id, bot, chat_id, kind, title, course_id) select id, 'main', -course, 'channel', title, course from fixture.shops;
@@ -60,17 +60,17 @@ struct contact_fixture : classroom
         g.sql(std::regex_replace(statement, std::regex(":shop"),
             "(select * from fixture.shops where course = " + std::to_string(course) + ") s"));
     }
-    // `values`: currency, total, state and given_by.
+    // `values`: currency, total, state and granted_free_by.
     void add_order(const std::string& person, int course, const std::string& values)
     {
         add(person, course,
             R"(
     insert into billing.orders (order_id, seller_id, product_id, user_id, email, title, term, contents, currency, full_price, total,
-        state, given_by, expires_at, paid_at)
+        state, granted_free_by, expires_at, paid_at)
       select gen_random_uuid(), id, id, :person, '', title, 'forever', jsonb_build_array(jsonb_build_object('course_id', course)),
-        currency, total, total, state, given_by, now(), case when state <> 'open' then now() end
+        currency, total, total, state, granted_free_by, now(), case when state <> 'open' then now() end
       from :shop, (values )" +
-                values + ") o (currency, total, state, given_by)");
+                values + ") o (currency, total, state, granted_free_by)");
     }
     void add_ticket(const std::string& holder, int course, const std::string& buyer)
     {
@@ -242,9 +242,9 @@ TEST_CASE("the total paid is net of refunds, for each currency", "[contacts][wit
         "('RUB', 500000, 'paid', null), ('RUB', 90000, 'refunded', null), ('RUB', 700, 'open', null), ('XTR', 250, 'paid', null),"
         " ('EUR', 0, 'paid', null), ('RUB', 0, 'paid', 'user/x')");
     c.g.sql(R"(
-    insert into billing.payments (payment_id, order_id, account_id, currency, amount, state, request_key)
+    insert into billing.payments (payment_id, order_id, account_id, currency, amount, state, provider_idempotency_key)
       select order_id, order_id, seller_id, currency, total, 'succeeded', order_id from billing.orders where total > 1000;
-    insert into billing.refunds (refund_id, payment_id, amount, decided_by, reason, request_key)
+    insert into billing.refunds (refund_id, payment_id, amount, decided_by, reason, provider_idempotency_key)
       select payment_id, payment_id, least(amount, 100000), 'user/x', '', payment_id from billing.payments)");
     const auto page = c.clara.get(c.page_of(c.nina));
     CHECK(page.contains("<strong>4,000\u00a0₽ + 250\u00a0★</strong>"));
@@ -287,10 +287,10 @@ TEST_CASE("notes are audited, exported, merged and erased", "[contacts][with-all
     CHECK(c.felix.post(path + "/notes", c.note_form(c.felix, "6", "Pays late")).status == 303);
 
     c.sign_in();
-    CHECK(c.b.get("/profile/data").contains("Pays late"));
+    CHECK(c.b.get("/profile/export").contains("Pays late"));
     c.g.sql("update accounts.sessions set delegated_by = 'user/" + c.clara_id + "' where user_id = '" +
             c.anna + "'");
-    const auto by_clara = c.b.get("/profile/data");
+    const auto by_clara = c.b.get("/profile/export");
     CHECK((by_clara.contains("staff_notes") && !by_clara.contains("Pays late")));
 
     REQUIRE(c.g.call("POST", "/v1/users/" + c.nina + "/merge",

@@ -454,17 +454,17 @@ TEST_CASE("videos are selected from the project, and title matches are preselect
 {
     course_pages_fixture o;
     o.sign_in_as(R"({"role": "admin"})");
-    CHECK(o.at.get("/admin/courses/5/media/choice").contains("Boomstream rejected this API key."));
+    CHECK(o.at.get("/admin/courses/5/media/select").contains("Boomstream rejected this API key."));
     REQUIRE(o.submit_connect_form("5", "right-id", "right-secret", "right-key", "GROUP1").status == 303);
     o.g.sql("delete from catalog.lesson_media where lesson_id in (502, 503, 504)");
     o.stubs.videos = {"LLLLLLLL", "TTTTTTTT", "ZZZZZZZZ"};
     o.stubs.titles = {{"LLLLLLLL", "1.2 loops.mp4"}, {"TTTTTTTT", "Theory"}};
 
-    const auto page = o.at.get("/admin/courses/5/media/choice");
+    const auto page = o.at.get("/admin/courses/5/media/select");
     CHECK(page.contains("Matched by title: 2 of 3."));
     CHECK(page.contains("<option value=\"LLLLLLLL GROUP1\" selected>1.2 loops.mp4 · LLLLLLLL</option>"));
     CHECK(page.contains("<option value=\"AAAAAAAA\" selected>")); // what a lesson has stays chosen
-    const auto shown = o.at.post("/admin/courses/5/media/choice",
+    const auto shown = o.at.post("/admin/courses/5/media/select",
         {{"csrf", o.csrf}, {"lesson-501", "AAAAAAAA"}, {"lesson-502", "LLLLLLLL GROUP1"},
             {"lesson-503", "TTTTTTTT GROUP1"}, {"lesson-504", ""}});
     CHECK(shown.contains("LLLLLLLL · GROUP1"));
@@ -589,7 +589,7 @@ TEST_CASE("the course page shows lessons, sync status and request rates, and sav
     o.sign_in_as(R"({"role": "support"})");
     o.g.sql(R"(
     update fixture.v_course_health set ok = false, problems = '{The token is refused.}', students = 1200;
-    update fixture.v_provider_health set circuit = 'open', waiting_fresh = 3, waiting_backfill = 40)");
+    update fixture.v_provider_health set circuit = 'open', pending_new_grants = 3, pending_backfill_grants = 40)");
     CHECK(o.at.get("/admin/courses").contains("needs attention"));
     const auto page = o.at.get("/admin/courses/5");
     CHECK(page.status == 200);

@@ -243,7 +243,7 @@ TEST_CASE("course details include structure, missing videos, exposed lessons and
     CHECK(c.at("/health/problems/0") == "The Stepik secret is wrong.");
     CHECK(c.at("/provider/ok") == "false");
     CHECK(c.at("/provider/problem") == "The Boomstream key is not accepted.");
-    CHECK(c.at("/provider/waiting_backfill") == "40");
+    CHECK(c.at("/provider/pending_backfill_grants") == "40");
 
     const auto all = g.call("GET", "/v1/courses");
     REQUIRE(all.size("/courses") == 1);

@@ -159,7 +159,7 @@ TEST_CASE("a question reaches support staff once, and the student gets the answe
     const auto purge = [](db::transaction& tx) { return web_gateway::purge_questions(tx, 100); };
     d.g.run([&]() -> async::task<void> { co_await d.g.db().transact(purge); });
     CHECK(d.g.count_rows("accounts.questions") == 1);
-    CHECK(d.b.get("/profile/data").contains("Because."));
+    CHECK(d.b.get("/profile/export").contains("Because."));
     CHECK(d.g.call("DELETE", "/v1/users/" + d.anna, R"({"reason": "requested"})").status < 300);
     CHECK(d.g.count_rows("accounts.question_messages") == 0);
 }

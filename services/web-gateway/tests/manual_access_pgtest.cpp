@@ -62,7 +62,7 @@ TEST_CASE("an internal note never appears in the student's pages, API responses 
     const auto key = c.create_api_key(c.anna, {"me"});
     const auto reported = [&](const std::string& text) {
         std::vector<std::string> out;
-        for (const auto* path : {"/dashboard", "/lessons/501?course=5", "/profile/data"})
+        for (const auto* path : {"/dashboard", "/lessons/501?course=5", "/profile/export"})
             if (c.b.get(path).contains(text))
                 out.emplace_back(path);
         for (const auto* path : {"/v1/me/dashboard", "/v1/me/lessons/501?course=5", "/v1/me/data"})

@@ -135,9 +135,9 @@ TEST_CASE("two accounts are merged after a preview, and no unlocked lesson is lo
     CHECK(page.contains("<dd>2</dd>"));        // 501 and 502 open here, too
     const auto looked = s.g.call("POST", "/v1/users/" + id + "/merge",
         R"({"from": "anna@example.org", "dry_run": true, "reason": "x"})");
-    CHECK(looked.at("/lessons_opened") == "2");
-    CHECK(looked.at("/lessons_closed") == "1");
-    CHECK(looked.at("/moved_fields") == R"(["email","phone"])");
+    CHECK(looked.at("/lessons_unlocked") == "2");
+    CHECK(looked.at("/lessons_locked") == "1");
+    CHECK(looked.at("/merged_fields") == R"(["email","phone"])");
     CHECK(s.g.query_value("select email from accounts.users where id = '" + s.anna + "'") ==
           "anna@example.org");
 

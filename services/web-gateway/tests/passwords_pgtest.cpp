@@ -388,7 +388,7 @@ TEST_CASE("deleting an account deletes its password")
     REQUIRE(
         passwords_fixture::sign_in_by_password(b, "anna@example.org", "correct horse battery").status == 303);
     passwords_fixture::request_reset(b, "anna@example.org");
-    CHECK(b.get("/profile/data").contains("\"has_password\": true"));
+    CHECK(b.get("/profile/export").contains("\"has_password\": true"));
     REQUIRE(b.post("/profile/delete", {{"csrf", b.csrf()}, {"email", "anna@example.org"}}).status == 200);
     for (const auto* table : {"accounts.password_hashes", "accounts.password_links", "accounts.mail_queue"})
         CHECK(m.g.count_rows(table) == 0);

@@ -114,7 +114,7 @@ TEST_CASE("the data export has all personal data and no secrets")
     REQUIRE(c.g.call("POST", "/v1/grants",
                    R"({"user": ")" + c.anna + R"(", "course": 5, "lesson": 504, "reason": "ill"})")
                 .status == 202);
-    const auto file = c.b.get("/profile/data");
+    const auto file = c.b.get("/profile/export");
     CHECK(file.status == 200);
     CHECK(file.header("Content-Disposition") == "attachment; filename=\"coursegate-about-me.json\"");
     CHECK(file.header("Cache-Control") == "no-store");
@@ -137,7 +137,7 @@ TEST_CASE("the data export has all personal data and no secrets")
     CHECK_FALSE(file.contains("_ciphertext"));
     CHECK_FALSE(file.contains("token"));
     browser outsider(c.g);
-    CHECK(outsider.get("/profile/data").status == 302);
+    CHECK(outsider.get("/profile/export").status == 302);
 }
 
 TEST_CASE("the profile API offers the same actions as the profile pages", "[with-all]")
@@ -231,8 +231,8 @@ TEST_CASE("deleting an account erases all personal data", "[with-webhook-sender]
     c.g.sql(
         "insert into webhooks.webhooks (webhook_id, user_id, url, types, secret_ciphertext) values (gen_random_uuid(), '" +
         c.anna + "', 'https://anna.example.net/', '{lesson_passed}', '')");
-    CHECK(c.b.get("/profile/data").contains("anna@example.net"));
-    CHECK(c.b.get("/profile/data").contains("https://anna.example.net/"));
+    CHECK(c.b.get("/profile/export").contains("anna@example.net"));
+    CHECK(c.b.get("/profile/export").contains("https://anna.example.net/"));
     const auto csrf = c.b.csrf();
     const auto before = c.g.database_snapshot();
     const auto refused = c.b.post("/profile/delete", {{"csrf", csrf}, {"email", "anna@example.com"}});
@@ -286,7 +286,7 @@ TEST_CASE("deleting an account erases all personal data", "[with-webhook-sender]
     CHECK(row.at("/action") == "user.delete");
     CHECK(row.at("/actor") == "user/" + c.anna);
     CHECK(row.at("/reason") == "The account was deleted by its owner.");
-    CHECK(row.at("/after/lessons_closed") == "2");
+    CHECK(row.at("/after/lessons_locked") == "2");
 
     // Revocation is requested for unlocked lessons, and the Stepik account is unlinked.
     CHECK(c.g.count_events("grant_revoke_requested") == 2);

@@ -57,7 +57,7 @@ TEST_CASE("every route has a body limit, enforced before authentication", "[with
         "POST /v1/courses/{course_id}/media", "POST /v1/courses/{course_id}/former-students",
         "POST /admin/students/import", "POST /admin/students/{id}/lessons",
         "POST /admin/courses/{course_id}/former-students", "POST /admin/courses/{course_id}/media",
-        "POST /admin/courses/{course_id}/media/choice", "POST /admin/courses/{course_id}/media/lesson"};
+        "POST /admin/courses/{course_id}/media/select", "POST /admin/courses/{course_id}/media/lesson"};
     const std::set<std::string> with_image{"PUT /v1/school", "POST /admin/school"};
     // These texts may have 2,000 characters. An escaped character takes up to 12 bytes, so a valid
     // text can need 24,000 bytes, and 16 KB would refuse it.

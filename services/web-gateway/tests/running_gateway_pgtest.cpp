@@ -52,15 +52,15 @@ create table fixture.v_grants (grant_id uuid, user_id uuid, course_id bigint, le
     revoke_reason text, end_date timestamptz, buyer_ref text, updated_at timestamptz, entitled_by text,
     has_lapsed boolean not null default false, videos text[] not null default '{}', has_group_code boolean not null default true);
 create table fixture.v_entitlements (slice text, user_id uuid, course_id bigint, lesson_id bigint, since timestamptz,
-    until timestamptz, source text, cause text, by_rule boolean not null default false);
+    until timestamptz, source text, cause text, follows_unlock_rules boolean not null default false);
 create table fixture.v_reserved_courses (slice text, course_id bigint, since timestamptz, path text, free_lessons bigint[]);
 create table fixture.v_lesson_decision (user_id uuid, course_id bigint, lesson_id bigint, open boolean, reason text,
     detail text, decided_at timestamptz, closed_by text, close_reason text, granted_by text, grant_reason text);
 create table fixture.v_provider_health (course_id bigint, ok boolean, problem text, last_ok_at timestamptz, circuit text,
-    rate_per_second double precision, waiting_fresh int, waiting_backfill int, reasons jsonb);
+    rate_per_second double precision, pending_new_grants int, pending_backfill_grants int, reasons jsonb);
 create table fixture.v_pending_expiry_updates (course_id bigint, waiting int);
 create table fixture.v_audits (request_id uuid, course_id bigint, dry_run boolean, state text, missing int, extra int,
-    wrong_expiry int, repaired int, started_at timestamptz, finished_at timestamptz, findings jsonb,
+    wrong_expiry_count int, repaired int, started_at timestamptz, finished_at timestamptz, findings jsonb,
     detail text);
 create table fixture.v_requests (request_id uuid, kind text, user_id uuid, course_id bigint, lesson_id bigint, state text,
     detail text, at timestamptz, requested_at timestamptz, message_to_student text);
@@ -68,7 +68,7 @@ create table fixture.v_buyer_requests (request_id uuid, user_id uuid, course_id 
     at timestamptz);
 create table fixture.v_external_buyers (external_buyer_id uuid, course_id bigint, subscription_code text, email text,
     ends_at timestamptz, is_ignored boolean, found_at timestamptz);
-create table fixture.v_exhausted_activations (user_id uuid, course_id bigint, subscription_code text, used_up_at timestamptz,
+create table fixture.v_exhausted_activations (user_id uuid, course_id bigint, subscription_code text, activations_exhausted_at timestamptz,
     renew boolean, boom_media text);
 create table fixture.v_audit_findings (course_id bigint, kind text, subscription_code text, buyers int, detail text,
     since timestamptz);
@@ -110,7 +110,7 @@ end $$;
 // but in the tests that are about it (disable_auto_second_factor).
 constexpr const char* pass_second_factors_sql = R"(
     create function public.show_factor() returns trigger language plpgsql as
-        $$ begin new.second_factor_at = now(); return new; end $$;
+        $$ begin new.second_factor_verified_at = now(); return new; end $$;
     create function public.open_bot() returns trigger language plpgsql as $$ begin
         insert into accounts.second_factors (user_id, secret_ciphertext, confirmed_at, bot_unlocked_until)
             values (new.user_id, '', now(), 'infinity') on conflict do nothing;

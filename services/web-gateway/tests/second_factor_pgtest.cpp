@@ -100,7 +100,7 @@ TEST_CASE("an admin sets up a second factor, and is asked for it at each sign-in
     CHECK(two_factor_fixture::submit_code(fourth, spare).status == 422);
 
     o.g.sql(
-        "update accounts.sessions set second_factor_at = now() - interval '12 hours' where second_factor_at is not null");
+        "update accounts.sessions set second_factor_verified_at = now() - interval '12 hours' where second_factor_verified_at is not null");
     CHECK(third.get("/dashboard").status == 200);
     CHECK(third.get("/admin/students").header("Location") == "/login/second-factor");
 }

@@ -192,7 +192,7 @@ TEST_CASE("a sign-in concurrent with a code rotation does not outlive it")
     // The change is written, and committed once the sign-in waits for it.
     std::thread change([&] {
         g.sql(R"(
-    update accounts.users set first_code_hmac = sha256('another');
+    update accounts.users set initial_code_hmac = sha256('another');
       do $$ begin for i in 1..1000 LOOP
       EXIT when exists (select from pg_locks where not granted and pid <> pg_backend_pid()
         and transactionid = pg_current_xact_id()::xid);

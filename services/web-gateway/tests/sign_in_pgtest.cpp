@@ -73,7 +73,7 @@ TEST_CASE("a wrong code and an unknown, codeless or invalid email get the same r
     g.add_user_with_code("anna@example.org", "123456789");
     g.add_user_with_code("boris@example.org", "223456789");
     g.add_user_with_code("vera@example.org", "323456789");
-    g.sql("update accounts.users set first_code_hmac = null where email like 'vera%'");
+    g.sql("update accounts.users set initial_code_hmac = null where email like 'vera%'");
     browser b(g);
     const auto wrong = b.sign_in("anna@example.org", "987654321");
     CHECK(wrong.status == 422);

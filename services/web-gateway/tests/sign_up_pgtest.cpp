@@ -97,8 +97,8 @@ TEST_CASE("an address alone makes an account, claims one or signs in, and the pa
     CHECK(pages[1] == pages[0]);
     CHECK(pages[2] == pages[0]);
     CHECK(owners == std::vector<std::string>{owners[0], noted, owners[0]});
-    CHECK(s.g.count_rows("accounts.users where email_verified_at is not null and first_code_hmac is null") ==
-          2);
+    CHECK(s.g.count_rows(
+              "accounts.users where email_verified_at is not null and initial_code_hmac is null") == 2);
 
     auto b = s.new_browser();
     const auto ended = s.receive_email(b, "fresh@example.org");
@@ -126,7 +126,7 @@ TEST_CASE("a code allows five attempts in ten minutes in one browser, and nobody
                 .contains(i < 5 ? "Incorrect verification code" : "This code has expired"));
     CHECK(s.enter_code(b, l, l.digits).status == 422);
     const auto late = s.receive_email(other, "vera@example.org");
-    s.g.sql("update accounts.email_sign_ins set code_until = now()");
+    s.g.sql("update accounts.email_sign_ins set code_expires_at = now()");
     CHECK(s.enter_code(other, late, late.digits).status == 422);
     for (int i = 2; i < max_failures_per_account; ++i)
         CHECK(s.request_code(other, "vera@example.org").status == 303);

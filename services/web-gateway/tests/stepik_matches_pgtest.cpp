@@ -24,7 +24,7 @@ struct roster : testkit::database
     std::string simulate_email_match(
         std::int64_t stepik_user_id, base::time_point as_of = base::now() + std::chrono::seconds(1))
     {
-        sql("insert into learning.email_lookups (user_id, course_id, account_as_of, looked_up_at, outcome,"
+        sql("insert into learning.email_lookups (user_id, course_id, account_updated_at, looked_up_at, outcome,"
             " stepik_user_id) values ('" +
             std::string(ann) + "', 5, now(), now(), 'found', " + std::to_string(stepik_user_id) +
             ") on conflict (user_id, course_id) do update set stepik_user_id = excluded.stepik_user_id");
@@ -36,7 +36,7 @@ struct roster : testkit::database
         e.user_id = base::parse_uuid(ann).value();
         e.course_id = 5;
         e.stepik_user_id = stepik_user_id;
-        e.account_as_of = as_of;
+        e.account_updated_at = as_of;
         return owner().transact([&](db::transaction& tx) {
             tx.exec_script("set local search_path = accounts, catalog");
             return apply_stepik_match(tx, e);
@@ -102,7 +102,7 @@ TEST_CASE_METHOD(roster, "linked, changed or ineligible accounts stay unchanged,
             author +
             "' where email = 'ann@example.org';"
             "insert into learning.enrollments (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep,"
-            " found_by) values (6, 900, now(), now(), true, gen_random_uuid())");
+            " discovery_source) values (6, 900, now(), now(), true, gen_random_uuid())");
         CHECK(simulate_email_match(900) ==
               "linked"); // the outcome does not reveal the other course, and the ID opens nothing there
         CHECK(query_value("select courses from accounts.v_unverified_stepik_ids") == "{5}");

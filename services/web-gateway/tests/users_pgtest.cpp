@@ -29,7 +29,7 @@ TEST_CASE("a user is created with a generated code that is returned once and nev
     CHECK(found.at("/stepik_user_id") == "900");
 
     // At rest it is an HMAC for this row.
-    CHECK(g.query_value("select encode(first_code_hmac, 'hex') from accounts.users") ==
+    CHECK(g.query_value("select encode(initial_code_hmac, 'hex') from accounts.users") ==
           base::to_hex(g.keys().hmac("first_code", id + "/" + code)));
     CHECK(g.database_snapshot().find(code) == std::string::npos);
     CHECK_FALSE(log.has(code));

@@ -165,8 +165,8 @@ TEST_CASE("a requested reconciliation is a dry run by default")
     REQUIRE(placed.status == 202);
     const auto id = placed.at("/request_id");
     CHECK(g.last_event("audit_requested").at("/data") ==
-          R"({"actor":"admin-token","budget":100,"course_id":5,"dry_run":true,"request_id":)" + quoted(id) +
-              "}");
+          R"({"actor":"admin-token","course_id":5,"dry_run":true,"max_repairs":100,"request_id":)" +
+              quoted(id) + "}");
     CHECK(g.call("GET", "/v1/requests/" + id).at("/state") == "pending");
     g.sql("insert into fixture.v_audits values ('" + id +
           "', 5, true, 'reading', 2, 1, 0, 0, now(), null,"
@@ -194,15 +194,15 @@ TEST_CASE("a requested reconciliation is a dry run by default")
     CHECK(daily.pluck("/audits", "dry_run") == std::vector<std::string>{"false"});
     CHECK(daily.at("/next_cursor") == "null");
 
-    const auto repair =
-        g.call("POST", "/v1/courses/5/audits", R"({"dry_run": false, "budget": 5, "reason": "monthly"})");
+    const auto repair = g.call(
+        "POST", "/v1/courses/5/audits", R"({"dry_run": false, "max_repairs": 5, "reason": "monthly"})");
     CHECK(repair.status == 202);
-    CHECK(g.last_event("audit_requested").at("/data/budget") == "5");
+    CHECK(g.last_event("audit_requested").at("/data/max_repairs") == "5");
     CHECK(g.last_audit().at("/reason") == "monthly");
 
     const auto before = g.database_snapshot();
-    CHECK(g.call("POST", "/v1/courses/5/audits", R"({"budget": -1})").error_summary() ==
-          "400 invalid_value budget");
+    CHECK(g.call("POST", "/v1/courses/5/audits", R"({"max_repairs": -1})").error_summary() ==
+          "400 invalid_value max_repairs");
     CHECK(g.call("POST", "/v1/courses/5/audits", R"({"dry_run": 1})").error_summary() ==
           "400 wrong_type dry_run");
     CHECK(g.call("POST", "/v1/courses/6/audits").error_summary() == "404 course_not_found course_id");

@@ -44,7 +44,7 @@ struct webhook_settings
     std::string url;
     std::set<std::string> types;
     std::optional<std::int64_t> course_id{}; // nothing: every course that its owner may change
-    bool with_contacts = false;              // events about a person carry the email and the name
+    bool includes_contact_details = false;   // events about a person carry the email and the name
 
     bool operator==(const webhook_settings&) const = default;
 };

@@ -70,7 +70,7 @@ delivery_attempt outcome_of(const due_delivery& d, base::result<http::client_res
     delivery_attempt out;
     std::chrono::milliseconds asked_for{0};
     if (answered.has_value()) {
-        out.status = answered->status;
+        out.response_status = answered->status;
         if (!d.has_contacts) // a response may repeat them
             out.response_body = truncate_response(std::move(answered->body));
         out.is_delivered = answered->status / 100 == 2;

@@ -67,7 +67,7 @@ webhook_settings parse_webhook_form(form& f)
     for (const auto& p : presets)
         if (f.text_or(p.field, "") == "on")
             out.types.merge(p.types());
-    out.with_contacts = f.text_or("with_contacts", "") == "on";
+    out.includes_contact_details = f.text_or("includes_contact_details", "") == "on";
     if (!f.text("course").empty())
         out.course_id = f.id("course");
     return out;
@@ -94,7 +94,7 @@ nlohmann::json form_data(const page_translator& tr, const visitor& who,
 {
     nlohmann::json out;
     out["url"] = now.url;
-    out["with_contacts"] = now.with_contacts;
+    out["includes_contact_details"] = now.includes_contact_details;
     const auto may = rights_as_owner(who);
     for (const auto& c : courses)
         if (may.has_permission(right::exports, c.course_id))
@@ -198,9 +198,9 @@ nlohmann::json delivery_row_json(const page_translator& tr, const webhook& w, co
     out["type"] = d.type;
     out["follows"] = delivery_status_text(tr, w, d);
     out["attempt_count"] = d.attempt_count;
-    out["result"] = d.status ? std::to_string(*d.status) : d.problem;
+    out["result"] = d.response_status ? std::to_string(*d.response_status) : d.problem;
     out["event"] = nlohmann::json::parse(d.body).dump(2);
-    out["answer"] = d.answer;
+    out["answer"] = d.response_body;
     if (d.duration_ms)
         out["took"] = tr.text(say("{n} ms"), {{"n", tr.number(*d.duration_ms)}});
     return out;
@@ -347,7 +347,7 @@ async::task<http::response> change_webhook_form(
             {.url = params.url,
                 .types = params.types,
                 .course_id = params.course_id,
-                .with_contacts = params.with_contacts});
+                .includes_contact_details = params.includes_contact_details});
     };
     const auto error = co_await catch_form_error_text(ctx.pages, who, ctx.db.transact(body));
     if (!error.empty())

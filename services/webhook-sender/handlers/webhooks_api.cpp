@@ -17,9 +17,9 @@ using site::json_of;
 nlohmann::json json_of(const webhook& w)
 {
     auto out = site::json_of(w);
-    out.update(
-        {{"url", w.settings.url}, {"types", w.settings.types}, {"with_contacts", w.settings.with_contacts},
-            {"course_id", json_of(w.settings.course_id)}, {"owner", json_or_null(w.owner)}});
+    out.update({{"url", w.settings.url}, {"types", w.settings.types},
+        {"includes_contact_details", w.settings.includes_contact_details},
+        {"course_id", json_of(w.settings.course_id)}, {"owner", json_or_null(w.owner)}});
     return out;
 }
 
@@ -28,8 +28,8 @@ nlohmann::json json_of(const webhook_delivery& d)
     return {{"event_id", json_of(d.event_id)}, {"type", d.type}, {"event", nlohmann::json::parse(d.body)},
         {"state", d.state}, {"attempt_count", d.attempt_count}, {"created_at", json_of(d.created_at)},
         {"last_attempt_at", json_of(d.last_attempt_at)}, {"next_attempt_at", json_of(d.next_attempt_at)},
-        {"status", json_of(d.status)}, {"answer", d.answer}, {"problem", d.problem},
-        {"duration_ms", json_of(d.duration_ms)}};
+        {"response_status", json_of(d.response_status)}, {"response_body", d.response_body},
+        {"problem", d.problem}, {"duration_ms", json_of(d.duration_ms)}};
 }
 
 namespace {
@@ -70,7 +70,7 @@ async::task<http::response> create_webhook_route(
         parse_event_types(body.optional_texts("types").value_or(std::vector<std::string>()));
     if (const auto id = body.optional_integer("course_id"))
         params.settings.course_id = validate_id(*id, "course_id");
-    params.settings.with_contacts = body.optional_flag("with_contacts").value_or(false);
+    params.settings.includes_contact_details = body.optional_flag("includes_contact_details").value_or(false);
     params.is_paused = validate_state(body.optional_text("state").value_or("active")) == "paused";
     body.reject_unread_fields();
     params.secret = generate_webhook_secret();
@@ -116,7 +116,7 @@ async::task<http::response> change_webhook_route(
     changes.course_id = body.nullable_integer("course_id");
     if (changes.course_id && *changes.course_id)
         validate_id(**changes.course_id, "course_id");
-    changes.with_contacts = body.optional_flag("with_contacts");
+    changes.includes_contact_details = body.optional_flag("includes_contact_details");
     if (auto state = body.optional_text("state"))
         changes.state = validate_state(std::move(*state));
     body.reject_unread_fields();

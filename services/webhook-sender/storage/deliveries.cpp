@@ -19,7 +19,7 @@ BOOST_DESCRIBE_STRUCT(due_delivery, (),
     (delivery_id, event_id, type, course_id, ordering_key, body, attempt_count, first_attempt_at))
 BOOST_DESCRIBE_STRUCT(webhook_delivery, (),
     (delivery_id, event_id, type, body, state, attempt_count, created_at, last_attempt_at, next_attempt_at,
-        status, answer, problem, duration_ms))
+        response_status, response_body, problem, duration_ms))
 
 namespace {
 
@@ -64,7 +64,7 @@ constexpr db::statement schedule_first_waiting{"webhooks.arrange_deliveries", R"
 
 // Picks at random among the webhooks with due deliveries, so that each gets its turn.
 constexpr db::statement lock_ready{"webhooks.lock_with_something_due", R"(
-    select w.webhook_id, w.user_id, w.url, w.with_contacts, w.failing_since is not null as fails, w.secret_ciphertext,
+    select w.webhook_id, w.user_id, w.url, w.includes_contact_details, w.failing_since is not null as fails, w.secret_ciphertext,
       case when w.old_secret_until > now() then w.old_secret_ciphertext end as old_secret_ciphertext
     from webhooks.webhooks w where w.state = 'active'
       and exists (select 1 from webhooks.deliveries d where d.webhook_id = w.webhook_id
@@ -93,8 +93,8 @@ constexpr db::statement lock_webhook{"webhooks.lock_of_delivery", R"(
     from webhooks.webhooks where webhook_id = $1 for update)"};
 
 constexpr db::statement update_tried{"webhooks.settle_delivery", R"(
-    update webhooks.deliveries set state = $3, due_at = $4, claimed_until = null, status = $5,
-      answer = $6, problem = $7, duration_ms = $8
+    update webhooks.deliveries set state = $3, due_at = $4, claimed_until = null, response_status = $5,
+      response_body = $6, problem = $7, duration_ms = $8
     where delivery_id = $1 and attempt_count = $2 and state = 'waiting' returning last_attempt_at)"};
 
 constexpr db::statement update_failing{
@@ -110,7 +110,7 @@ constexpr db::statement select_longest_wait{"webhooks.longest_wait", R"(
 
 constexpr db::statement select_deliveries{"webhooks.deliveries_of", R"(
     select delivery_id, event_id, type, body, state, attempt_count, created_at, last_attempt_at,
-      case when state = 'waiting' then due_at end as next_attempt_at, status, answer, problem, duration_ms
+      case when state = 'waiting' then due_at end as next_attempt_at, response_status, response_body, problem, duration_ms
     from webhooks.deliveries where webhook_id = $1 and ($2::text is null or state = $2)
       and ($3::bigint is null or delivery_id < $3) order by delivery_id desc limit $4)"};
 
@@ -149,17 +149,18 @@ owner_rights read_owner_rights(const pqxx::row& r)
 }
 
 // Changes only the copy that is sent, so that no row keeps contacts and each attempt asks again.
-void prepare_body(db::transaction& tx, const owner_rights& owner, bool with_contacts, due_delivery& d)
+void prepare_body(
+    db::transaction& tx, const owner_rights& owner, bool includes_contact_details, due_delivery& d)
 {
     const bool hides_code =
         d.type == "order_paid" && (!owner.has_permission(right::large_codes, d.course_id) ||
                                       !owner.has_permission(right::free_access, d.course_id));
-    if (!hides_code && !with_contacts)
+    if (!hides_code && !includes_contact_details)
         return;
     auto event = nlohmann::json::parse(d.body);
     if (hides_code) // it may be a code that the owner may not hand out
         event.erase("code");
-    d.has_contacts = with_contacts && add_email_and_name(tx, event);
+    d.has_contacts = includes_contact_details && add_email_and_name(tx, event);
     d.body = event.dump();
 }
 
@@ -280,7 +281,7 @@ std::optional<due_webhook> lease_due_deliveries(db::transaction& tx, const base:
     out.owner = read_owner_rights(tx.exec(select_owner, db::get_optional<base::uuid>(r, "user_id"))[0]);
     const int limit = db::get<bool>(r, "fails") ? 1 : max_in_flight;
     for (const auto& row : tx.exec(take_due, out.webhook_id, limit))
-        prepare_body(tx, out.owner, db::get<bool>(r, "with_contacts"),
+        prepare_body(tx, out.owner, db::get<bool>(r, "includes_contact_details"),
             out.deliveries.emplace_back(db::read<due_delivery>(row)));
     return out;
 }
@@ -293,7 +294,7 @@ void record_attempt(
         return; // deleted meanwhile
     const auto state = t.is_delivered ? "delivered" : t.next_attempt_at ? "waiting" : "abandoned";
     const auto tried = tx.exec(update_tried, d.delivery_id, d.attempt_count, state, t.next_attempt_at,
-        t.status, t.response_body, t.problem, t.took.count());
+        t.response_status, t.response_body, t.problem, t.took.count());
     if (tried.empty())
         return;
     schedule_next_deliveries(tx, {w.webhook_id}, {d.ordering_key});

@@ -80,7 +80,7 @@ struct delivery_attempt
     bool is_delivered = false;
     bool is_gone = false;                              // 410: disables the webhook
     std::optional<base::time_point> next_attempt_at{}; // nothing, and not delivered: given up
-    std::optional<int> status{};
+    std::optional<int> response_status{};
     std::string response_body;
     std::string problem; // set if there was no response
     std::chrono::milliseconds took{0};
@@ -108,8 +108,8 @@ struct webhook_delivery
     base::time_point created_at{};
     std::optional<base::time_point> last_attempt_at{};
     std::optional<base::time_point> next_attempt_at{}; // nothing while an earlier event of the student waits
-    std::optional<int> status{};
-    std::string answer;
+    std::optional<int> response_status{};
+    std::string response_body;
     std::string problem;
     std::optional<int> duration_ms{};
 };

@@ -26,30 +26,30 @@ constexpr db::statement count_others{"webhooks.count_webhooks", R"(
     where webhook_id <> $3)"};
 
 constexpr db::statement insert_webhook{"webhooks.create_webhook",
-    "insert into webhooks.webhooks (webhook_id, user_id, url, types, course_id, state, secret_ciphertext, with_contacts,"
+    "insert into webhooks.webhooks (webhook_id, user_id, url, types, course_id, state, secret_ciphertext, includes_contact_details,"
     " is_owned_by_member) values ($1, $2, $3, $4, $5, $6, $7, $8, webhooks.is_member($2, $5))"};
 
 constexpr db::statement select_seen{"webhooks.webhooks_of", R"(
-    select w.webhook_id, w.url, w.types, w.course_id, w.with_contacts, w.state, w.disabled_reason, w.failing_since, w.created_at,
+    select w.webhook_id, w.url, w.types, w.course_id, w.includes_contact_details, w.state, w.disabled_reason, w.failing_since, w.created_at,
       case when w.old_secret_until > now() then w.old_secret_until end as old_secret_until,
       coalesce((select email from accounts.v_notification_settings o where o.user_id = w.user_id), '') as owner
     from webhooks.webhooks w where ($1::boolean or w.user_id = $2) and ($3::uuid is null or w.webhook_id > $3)
     order by w.webhook_id limit $4)"};
 
 constexpr db::statement select_webhook{"webhooks.find_webhook", R"(
-    select w.webhook_id, w.url, w.types, w.course_id, w.with_contacts, w.state, w.disabled_reason, w.failing_since, w.created_at,
+    select w.webhook_id, w.url, w.types, w.course_id, w.includes_contact_details, w.state, w.disabled_reason, w.failing_since, w.created_at,
       case when w.old_secret_until > now() then w.old_secret_until end as old_secret_until,
       coalesce((select email from accounts.v_notification_settings o where o.user_id = w.user_id), '') as owner
     from webhooks.webhooks w where ($1::boolean or w.user_id = $2) and w.webhook_id = $3)"};
 
 constexpr db::statement lock_one{"webhooks.lock_webhook", R"(
-    select w.webhook_id, w.url, w.types, w.course_id, w.with_contacts, w.state, w.disabled_reason, w.failing_since, w.created_at,
+    select w.webhook_id, w.url, w.types, w.course_id, w.includes_contact_details, w.state, w.disabled_reason, w.failing_since, w.created_at,
       case when w.old_secret_until > now() then w.old_secret_until end as old_secret_until,
       coalesce((select email from accounts.v_notification_settings o where o.user_id = w.user_id), '') as owner
     from webhooks.webhooks w where ($1::boolean or w.user_id = $2) and w.webhook_id = $3 for update of w)"};
 
 constexpr db::statement update_settings{"webhooks.change_webhook",
-    "update webhooks.webhooks set url = $2, types = $3, course_id = $4, with_contacts = $5,"
+    "update webhooks.webhooks set url = $2, types = $3, course_id = $4, includes_contact_details = $5,"
     " is_owned_by_member = webhooks.is_member(user_id, $4) where webhook_id = $1"};
 
 constexpr db::statement update_state{"webhooks.change_webhook_state",
@@ -112,7 +112,7 @@ webhook read_webhook(const pqxx::row& r)
     const auto types = db::get<std::vector<std::string>>(r, "types");
     out.settings.types = {types.begin(), types.end()};
     out.settings.course_id = db::get_optional<std::int64_t>(r, "course_id");
-    out.settings.with_contacts = db::get<bool>(r, "with_contacts");
+    out.settings.includes_contact_details = db::get<bool>(r, "includes_contact_details");
     return out;
 }
 
@@ -184,7 +184,7 @@ void require_course_quota(const webhook_counts& o)
 nlohmann::json audit_snapshot(const webhook_settings& s, const std::string& state)
 {
     return {{"host", webhook_host(s.url)}, {"types", s.types}, {"state", state},
-        {"with_contacts", s.with_contacts},
+        {"includes_contact_details", s.includes_contact_details},
         {"course_id", s.course_id ? nlohmann::json(*s.course_id) : nlohmann::json()}};
 }
 
@@ -227,7 +227,7 @@ webhook create_webhook(
     const std::string state = w.is_paused ? "paused" : "active";
     tx.exec(insert_webhook, w.webhook_id, owner_user_id(who), w.settings.url, to_vector(w.settings.types),
         w.settings.course_id, state, encrypted_param(keys, w.webhook_id, "secret_ciphertext", w.secret),
-        w.settings.with_contacts);
+        w.settings.includes_contact_details);
     write_audit(tx, service, by, "webhook.create", webhook_audit_target(w.webhook_id, w.settings.course_id),
         nullptr, audit_snapshot(w.settings, state));
     return require_webhook(tx, who, w.webhook_id);
@@ -260,13 +260,14 @@ webhook change_webhook(db::transaction& tx, const actor& by, const visitor& who,
     now.url = changes.url.value_or(now.url);
     now.types = changes.types.value_or(now.types);
     now.course_id = changes.course_id.value_or(now.course_id);
-    now.with_contacts = changes.with_contacts.value_or(now.with_contacts);
+    now.includes_contact_details = changes.includes_contact_details.value_or(now.includes_contact_details);
     if (changes.types || changes.course_id)
         require_event_permissions(who, now);
     const auto state = changes.state.value_or(before.state);
     if (now == before.settings && state == before.state)
         return before;
-    tx.exec(update_settings, webhook_id, now.url, to_vector(now.types), now.course_id, now.with_contacts);
+    tx.exec(update_settings, webhook_id, now.url, to_vector(now.types), now.course_id,
+        now.includes_contact_details);
     if (state != before.state)
         tx.exec(update_state, webhook_id, state);
     write_audit(tx, service, by, "webhook.change", webhook_audit_target(webhook_id, now.course_id),

@@ -68,7 +68,7 @@ struct webhook_changes // a field that is not set stays unchanged
     std::optional<std::string> url{};
     std::optional<std::set<std::string>> types{};
     std::optional<std::optional<std::int64_t>> course_id{};
-    std::optional<bool> with_contacts{};
+    std::optional<bool> includes_contact_details{};
     std::optional<std::string> state{}; // active, paused
 };
 // Deliveries that wait while the webhook is paused or off are sent when it is active again. A call that

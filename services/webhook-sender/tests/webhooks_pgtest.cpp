@@ -73,8 +73,8 @@ TEST_CASE("an event arrives signed, and a student's next one waits until it has 
     CHECK(rows[0]["next_attempt_at"].is_null());
     CHECK(rows[1]["event_id"] == first);
     CHECK(rows[1]["next_attempt_at"].is_string());
-    CHECK(rows[1]["status"] == 503);
-    CHECK(rows[1]["answer"] == "said 503");
+    CHECK(rows[1]["response_status"] == 503);
+    CHECK(rows[1]["response_body"] == "said 503");
 
     o.make_retries_due();
     now.run_until([&] { return o.endpoint.requests.size() == 3; });
@@ -398,7 +398,7 @@ TEST_CASE("a member's webhook has a preset and contacts of students only, and go
     const auto make = [&](const std::string& preset) {
         return o.gateway.post(member, "/admin/webhooks",
             {{"once", webhook_fixture::new_idempotency_key()}, {"url", o.endpoint.url()}, {"course", "5"},
-                {preset, "on"}, {"with_contacts", "on"}});
+                {preset, "on"}, {"includes_contact_details", "on"}});
     };
     CHECK_FALSE(page_contains(o.gateway.get(member, "/admin/webhooks"), "order_paid"));
     CHECK(make("sales").status == 422);
@@ -408,7 +408,7 @@ TEST_CASE("a member's webhook has a preset and contacts of students only, and go
     const auto page =
         o.gateway.get(member, "/admin/webhooks/" + o.query_value("select webhook_id from webhooks.webhooks"));
     CHECK(page_contains(page, "name=\"learning\" checked"));
-    CHECK(page_contains(page, "name=\"with_contacts\" checked"));
+    CHECK(page_contains(page, "name=\"includes_contact_details\" checked"));
     CHECK_FALSE(page_contains(page, "name=\"type-lesson_passed\" checked"));
 
     // 900 is a student. 901 is only a guest, 902 has an unverified ID from another author, and 903 has left the site.
@@ -416,7 +416,7 @@ TEST_CASE("a member's webhook has a preset and contacts of students only, and go
     insert into accounts.users (id, email, first_name, stepik_user_id, stepik_courses, deleted_at)
     select gen_random_uuid(), n || '@example.net', 'Anna', n, case n when 902 then '{6}'::bigint[] end,
       case n when 903 then now() end from generate_series(900, 903) n;
-    insert into learning.enrollments (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep, found_by)
+    insert into learning.enrollments (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep, discovery_source)
     select 5, n, now(), now(), false, gen_random_uuid() from unnest('{900,902,903}'::int[]) n)");
     for (int student = 900; student <= 903; ++student)
         o.log_event(student, 5, "grant_issued");
@@ -429,7 +429,7 @@ TEST_CASE("a member's webhook has a preset and contacts of students only, and go
               (r.stepik_user_id() == 900 ? "900@example.netAnna" : ""));
     }
     CHECK(o.count_deliveries("body like '%example.net%'") == 0);
-    CHECK(o.count_deliveries("answer = ''") == 1);
+    CHECK(o.count_deliveries("response_body = ''") == 1);
 
     o.create_on_page(); // Clara's, without contacts
     o.sql("delete from accounts.team_members");

@@ -33,7 +33,7 @@ insert into billing.orders (order_id, seller_id, product_id, user_id, email, tit
                             expires_at)
 values (%(order)s, %(seller_id)s, %(product)s, %(buyer)s, %(email)s, %(title)s, %(term)s, %(contents)s, 'RUB', %(amount)s, %(amount)s, true,
         now() + interval '10 minutes');
-insert into billing.payments (payment_id, order_id, account_id, currency, amount, state, request_key, requested_at)
+insert into billing.payments (payment_id, order_id, account_id, currency, amount, state, provider_idempotency_key, requested_at)
 values (%(payment)s, %(order)s, %(account_id)s, 'RUB', %(amount)s, 'requested', %(payment)s, now())"""
 
 

@@ -23,15 +23,15 @@ CODE = """
 select code_id, percent, max_redemptions, max_per_person, taken from billing.promo_codes
  where seller_id = %s and code = %s and is_enabled and coalesce(until > now(), true) for update"""
 
-USES = "select count(*) as uses from billing.orders where code_id = %s and user_id = %s and holds_redemption"
+USES = "select count(*) as uses from billing.orders where code_id = %s and user_id = %s and reserves_promo_code"
 
 ORDER = """
 insert into billing.orders (order_id, seller_id, product_id, user_id, email, title, term, contents, currency, full_price, total, code_id,
-                            holds_redemption, expires_at)
+                            reserves_promo_code, expires_at)
 values (%s, %s, %s, %s, %s, %s, %s, %s, 'RUB', %s, %s, %s, true, now() + interval '30 minutes') returning number"""
 
 PAYMENT = """
-insert into billing.payments (payment_id, order_id, account_id, currency, amount, state, request_key, requested_at)
+insert into billing.payments (payment_id, order_id, account_id, currency, amount, state, provider_idempotency_key, requested_at)
 values (%s, %s, %s, 'RUB', %s, 'requested', %s, now())"""
 
 PAID = "update billing.payments set state = 'succeeded', object_id = %s, succeeded_at = now() where payment_id = %s and state <> 'succeeded'"

@@ -266,7 +266,7 @@ def check_author_reports(school, show, people):
         "watched_recording": 1,
         "live_seconds": 55 * 60,
         "recording_seconds": 18,
-        "saw_offer": 2,
+        "offer_viewer_count": 2,
         "bought": 1,
         "viewers_now": 0,
     }, numbers["audience"]

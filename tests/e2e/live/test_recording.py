@@ -114,7 +114,7 @@ def assemble_recording(school, show, then):
     eventually(120, "the rehearsal's piece is deleted", lambda: len(segment_files(school, show)) == 4)
     set_stream_state(school, show, "ended", then + 40)
     created = await_recording(school, show, state="ready")
-    assert (created["seconds"], created["skipped"], created["encoded"]) == (7, 1, 1), created
+    assert (created["seconds"], created["skipped_segments"], created["reencoded_segments"]) == (7, 1, 1), created
     video = download(seller(school), show)
     scenes = scenes_of(video)
     assert (
@@ -292,10 +292,10 @@ FORMAT_CHANGES = {  # the segments; how many are encoded; the width, height and 
     [pytest.param(name, marks=() if name == "turned phone" else pytest.mark.long("live")) for name in FORMAT_CHANGES],
 )
 def test_whole_recording_plays_in_one_format(school, change):
-    segments, encoded, numbers = FORMAT_CHANGES[change]
+    segments, reencoded_segments, numbers = FORMAT_CHANGES[change]
     show = record(school, segments())
     created = await_recording(school, show, state="ready")
-    assert (created["seconds"], created["encoded"]) == (4, encoded)
+    assert (created["seconds"], created["reencoded_segments"]) == (4, reencoded_segments)
     video = download(seller(school), show)
     assert [colour for colour, _ in scenes_of(video)] == ["red", "blue"]
     assert frame_formats(video) == {"yuv420p", *numbers.split()}

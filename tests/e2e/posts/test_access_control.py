@@ -108,7 +108,7 @@ def requests_of(owner, post, channel, draft):
         "locale": "en",
         "time_zone": "UTC",
         "ad_label": "",
-        "if_late": "ask",
+        "late_policy": "ask",
         "send_at": in_hours(30),
         "channel_ids": [channel],
     }
@@ -205,7 +205,7 @@ def test_staff_without_the_right_read_and_change_nothing(school, requests, post,
             channel,
         )
 
-    world.sql("update posts.posts set ask_approval_at = null where post_id = %s", post["post_id"])
+    world.sql("update posts.posts set approval_reminder_at = null where post_id = %s", post["post_id"])
     before = stored()
     removed, elsewhere = staff(school, permissions="{sales}"), staff(school, permissions="{students,exports,course}")
     world.sql(
@@ -288,9 +288,9 @@ def test_images_are_bounded_in_size_and_number(school, owner, show):
         "begin; insert into posts.posts (post_id, course_id, subject_kind, subject_id, locale, time_zone, texts, send_at)"
         " select gen_random_uuid(), 1, 'course', '1', 'en', 'UTC', '{x}', now() from generate_series(1, 1001);"
         "set local session_replication_role = replica;"  # without triggers
-        "insert into posts.pictures (post_id, jpeg, is_by_model) select post_id, '', false from posts.posts where course_id = 1 limit 1000;"
+        "insert into posts.pictures (post_id, jpeg, is_ai_generated) select post_id, '', false from posts.posts where course_id = 1 limit 1000;"
         "set local session_replication_role = default;"
-        "insert into posts.pictures (post_id, jpeg, is_by_model) select post_id, '', false from posts.posts where course_id = 1 on conflict do nothing"
+        "insert into posts.pictures (post_id, jpeg, is_ai_generated) select post_id, '', false from posts.posts where course_id = 1 on conflict do nothing"
     )
     kept = world.sql("select count(*) from posts.pictures join posts.posts using (post_id) where course_id = 1")
     world.sql("rollback")

@@ -160,13 +160,15 @@ def test_draft_is_requested_corrected_and_taken_without_javascript(school, post,
     )
     assert (
         not trusted.get("is_trusted")
-        and world.sql("select model_texts[1] = texts[1] from posts.posts where post_id = %s", post["post_id"])[0][0]
+        and world.sql("select ai_generated_texts[1] = texts[1] from posts.posts where post_id = %s", post["post_id"])[
+            0
+        ][0]
     ), "a model's text is not marked, or may go out by itself"
 
     image, _ = generate_draft(world, post, kind="picture")
     author.get(f"{page}/{image['draft_id']}/picture")
     author.send(page, f"{page}/{image['draft_id']}/apply")
-    assert world.sql("select is_by_model from posts.pictures where post_id = %s", post["post_id"]) == [
+    assert world.sql("select is_ai_generated from posts.pictures where post_id = %s", post["post_id"]) == [
         (True,)
     ], "the poster lacks the image"
 

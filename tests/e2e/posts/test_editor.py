@@ -82,7 +82,7 @@ def test_approval_validates_the_post_and_an_edit_revokes_it(school, show, channe
     author.send(url, url, do="save")
     assert world.gateway("GET", api)["state"] == "draft"
 
-    world.sql("update posts.posts set model_texts = texts where post_id = %s", post["post_id"])
+    world.sql("update posts.posts set ai_generated_texts = texts where post_id = %s", post["post_id"])
     assert (
         world.gateway("POST", f"{api}/approve", {"revision": 3, "confirms_warnings": True}, expect=(400,))["field"]
         == "texts[0]"

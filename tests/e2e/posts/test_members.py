@@ -229,7 +229,7 @@ def test_members_are_removed_when_their_access_ends(club):
     tg.set_status(club.school, club.chat, banned.phone, "kicked")
     tg.set_status(club.school, club.chat, manager.phone, "administrator", permissions=("post_messages",))
     club.until("the page shows the ban", lambda: "has banned you" in banned.get("/channels"))
-    assert any(row for row in re.findall(r'"telegram_channel": ?"Club"', erased.get("/profile/data")))
+    assert any(row for row in re.findall(r'"telegram_channel": ?"Club"', erased.get("/profile/export")))
     club.expire_orders([ended.order])
     for person in (revoked, banned, manager):
         club.revoke_order(person.order)

@@ -231,7 +231,7 @@ def edit_skips_disconnected_channel(c, leave, reason):
 
     def settled():
         found = c.world.gateway("GET", f"/v1/posts/{c.post}/placements")["placements"]
-        return all(one["state"] == "sent" and not one["is_changing"] for one in found) and {
+        return all(one["state"] == "sent" and not one["has_pending_edit"] for one in found) and {
             one["channel_id"]: one["reason"] for one in found
         }
 
@@ -344,7 +344,7 @@ def product_is_gone(c):
 
 
 def scheduled_time_is_missed(c):
-    sent, skipped, asked = (c.plan(in_seconds=-3600, if_late=rule) for rule in ("send", "skip", "ask"))
+    sent, skipped, asked = (c.plan(in_seconds=-3600, late_policy=rule) for rule in ("send", "skip", "ask"))
     yield
     wait_for_outcome(c.school, sent, state="sent")
     wait_for_outcome(c.school, skipped, state="missed", reason="late_skipped")
@@ -354,10 +354,10 @@ def scheduled_time_is_missed(c):
 
 def bot_was_offline(c):
     c.world.sql(
-        "insert into telegram.post_rate_limits (channel_id, closed_until) values (%s, now() + interval '1 day')",
+        "insert into telegram.post_rate_limits (channel_id, blocked_until) values (%s, now() + interval '1 day')",
         c.channel,
     )
-    c.plan(if_late="ask")
+    c.plan(late_policy="ask")
     yield
     eventually(
         240,
@@ -569,7 +569,7 @@ def endings(request, school):
         240,
         "the first posts are out",
         lambda: not world.sql(
-            "select 1 from posts.placements l join posts.posts p using (post_id) where p.subject_id = %s and p.if_late = 'send'"
+            "select 1 from posts.placements l join posts.posts p using (post_id) where p.subject_id = %s and p.late_policy = 'send'"
             " and l.state in ('waiting', 'requested')",
             school.steady_product[1],
         ),

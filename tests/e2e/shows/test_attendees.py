@@ -139,7 +139,7 @@ def test_scanner_link_finds_names_and_undoes_only_its_own_check_ins(school):
     scanned = scan(code)
     upload_scans(world, front, scanned, {**manual, "scan_id": scanned["scan_id"], "is_undone": True})
     assert check_in_report(world, show)["checked_in"] == 1
-    world.sql("update tickets.entrances set shows_names = false where show_id = %s", show["show_id"])
+    world.sql("update tickets.entrances set shows_attendee_names = false where show_id = %s", show["show_id"])
     assert 'name="number" value="%d">' % number not in helper.send(front, front, code="sokolova")
     assert call(world.gateway_url, "GET", f"{front}/list")[1]["tickets"] == [[number, 1, ""]]
 

@@ -54,7 +54,7 @@ def decode_ticket_code(world, code):
     return raw[1], int.from_bytes(raw[2:6], "big"), int.from_bytes(raw[6:10], "big"), raw[10], raw[11]
 
 
-SCAN = """with d as (insert into tickets.entrances (entrance_id, show_id, title, secret_hash, shows_names)
+SCAN = """with d as (insert into tickets.entrances (entrance_id, show_id, title, secret_hash, shows_attendee_names)
             select gen_random_uuid(), show_id, '', uuid_send(gen_random_uuid()), false from tickets.tickets where ticket_id = %s returning entrance_id)
           insert into tickets.scans (scan_id, entrance_id, ticket_id, is_admitted, scanned_at) select gen_random_uuid(), entrance_id, %s, true, now() from d"""
 

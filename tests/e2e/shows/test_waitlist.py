@@ -183,13 +183,13 @@ def test_free_seats_are_offered_and_no_shows_are_counted(school):
     )
     check_in(world, show, ticket)
     world.sql("update tickets.shows set ends_at = now() - interval '1 minute' where show_id = %s", show["show_id"])
-    assert world.gateway("GET", f"/v1/shows/{show['show_id']}/attendees")["absent_free"] == 1
+    assert world.gateway("GET", f"/v1/shows/{show['show_id']}/attendees")["free_no_show_count"] == 1
 
     next_show = add_show(school, ticket_types=(("Вход", "0", None),), capacity=2)
     for person in (guest, robot):
         buy(school, person, next_show)
     assert [
-        one["free_seats_missed"]
+        one["missed_free_event_count"]
         for one in world.gateway("GET", f"/v1/shows/{next_show['show_id']}/attendees")["attendees"]
     ] == [0, 1]
     late.send(waitlist_path(next_show), waitlist_path(next_show))

@@ -64,7 +64,7 @@ std::string source_tag_query(const checkout_fields& entered)
 
 std::string listing_page_path(const product& p, const checkout_fields& entered)
 {
-    return p.listed_path + source_tag_query(entered);
+    return p.listing_path + source_tag_query(entered);
 }
 
 // Of the products that one page sells, such as an event's ticket types, keeps the cheapest that has a seat left.
@@ -76,15 +76,15 @@ void keep_cheapest_per_page(product_list_view& shelf, const visitor& who)
     };
     std::vector<product> kept;
     for (auto& p : shelf.products) {
-        const auto other = p.listed_title.empty()
+        const auto other = p.listing_title.empty()
                                ? kept.end()
-                               : std::ranges::find(kept, p.listed_path, &product::listed_path);
+                               : std::ranges::find(kept, p.listing_path, &product::listing_path);
         if (other == kept.end()) {
             kept.push_back(std::move(p));
             continue;
         }
         if (other->prices != p.prices)
-            shelf.with_other_prices.insert(p.listed_path);
+            shelf.with_other_prices.insert(p.listing_path);
         if (rank(p) < rank(*other))
             *other = std::move(p);
     }
@@ -129,12 +129,12 @@ nlohmann::json product_list_json(const site::page_translator& tr, const product_
         card["path"] = checkout_path(p.product_id, entered);
         card["is_bought"] = shelf.owned.contains(p.product_id);
         card["is_owned"] = shelf.owned.contains(p.product_id) || shelf.redundant.contains(p.product_id);
-        if (!p.listed_title.empty())
-            card.update({{"path", listing_page_path(p, entered)}, {"title", p.listed_title},
-                {"is_least", shelf.with_other_prices.contains(p.listed_path)}});
+        if (!p.listing_title.empty())
+            card.update({{"path", listing_page_path(p, entered)}, {"title", p.listing_title},
+                {"is_least", shelf.with_other_prices.contains(p.listing_path)}});
         const auto first = std::ranges::find(shelf.parts, p.product_id, &content_view::product_id);
         card["goods_path"] =
-            p.listed_path.empty() && first != shelf.parts.end() ? first->path : p.listed_path;
+            p.listing_path.empty() && first != shelf.parts.end() ? first->path : p.listing_path;
         data["products"].push_back(std::move(card));
     }
     data.update(catalog_sections_json(tr, data["products"]));
@@ -298,7 +298,7 @@ product_view load_product_view(
     db::transaction& tx, const base::uuid& product_id, const checkout_fields& entered, const visitor& who)
 {
     auto found = find_product(tx, product_id);
-    if (!found || (!found->is_purchasable() && found->listed_path.empty() && !can_view_drafts(who, *found)))
+    if (!found || (!found->is_purchasable() && found->listing_path.empty() && !can_view_drafts(who, *found)))
         throw site::not_found("Product not found.");
     product_view out;
     out.what = std::move(*found);
@@ -318,7 +318,7 @@ product_view load_product_view(
     if (!who.user_id.is_nil())
         out.renews_until = term_end_after_renewal(tx, who.user_id, product_id);
     out.refusal = entered.refusal;
-    if (out.what.has_open_amount) {
+    if (out.what.allows_custom_amount) {
         load_custom_amount(tx, out, entered, who);
         return out;
     }
@@ -440,8 +440,8 @@ nlohmann::json payment_options_json(
                           (provider_needs_email(w.provider) ? "&needs_email=1" : "");
         out.push_back(
             {{"key", w.form_key()}, {"price", format_price(tr, w.price)}, {"is_free", w.price.parts == 0},
-                {"take", tr.text(v.limit.is_free_seat || v.what.happens_at ? say("Reserve a seat")
-                                                                           : say("Get it for free"))},
+                {"take", tr.text(v.limit.is_free_seat || v.what.event_starts_at ? say("Reserve a seat")
+                                                                                : say("Get it for free"))},
                 {"button", pay_button_label(tr, w)}, {"renewal_terms", renewal_terms_text(tr, v, w)},
                 {"sign_in", "/login?next=" + base::percent_encode(next)},
                 {"how", w.provider.empty() ? std::string()
@@ -475,7 +475,7 @@ void add_quantity_links(nlohmann::json& data, const product_view& v, checkout_fi
         auto path = checkout_path(v.what.product_id, entered);
         if (entered.is_box_only) { // the buyer stays on the page that includes the box
             std::ranges::replace(path, '?', '&');
-            path = v.what.listed_path + "?ticket_type=" + path.substr(path.find('/', 1) + 1) + "#buy";
+            path = v.what.listing_path + "?ticket_type=" + path.substr(path.find('/', 1) + 1) + "#buy";
         }
         data["quantities"].push_back(
             {{"n", entered.quantity}, {"chosen", entered.quantity == v.quantity}, {"path", path}});
@@ -504,8 +504,8 @@ nlohmann::json product_page_data(const context& ctx, const site::page_translator
         data["unit_count"].push_back(
             {{"gives", tr.text(p.description)}, {"note", p.note.empty() ? std::string() : tr.text(p.note)}});
     add_seat_availability(data, tr, v);
-    data["listed_path"] = v.what.listed_path;
-    data["listed_title"] = v.what.listed_title;
+    data["listing_path"] = v.what.listing_path;
+    data["listing_title"] = v.what.listing_title;
     if (v.waitlist && v.what.is_purchasable())
         data["line"] = waitlist_form_json(tr,
             {.product_id = v.what.product_id,
@@ -559,7 +559,7 @@ nlohmann::json product_page_data(const context& ctx, const site::page_translator
     data["code"] = v.has_code ? normalize_promo_code(entered.code) : entered.code;
     data["error"] = entered.error;
     // The organizer finds attendees by name, and an account that signed in by email has none.
-    data["asks_name"] = v.what.happens_at && who.first_name.empty() && who.last_name.empty();
+    data["asks_name"] = v.what.event_starts_at && who.first_name.empty() && who.last_name.empty();
     data["full_name"] = entered.full_name.value_or("");
     data["wants_offers"] = entered.wants_offers;
     const auto can_renew_by = [&](const payment_option& w) { return !renewal_terms_text(tr, v, w).empty(); };
@@ -576,7 +576,7 @@ nlohmann::json product_page_data(const context& ctx, const site::page_translator
     data["lesson"] = entered.lesson_id == 0 ? std::string() : std::to_string(entered.lesson_id);
     // Checkout does not resume automatically if the visitor already owns the product, or has something to read or
     // enter.
-    const bool may_have_it = v.reservation || ((!v.what.listed_path.empty() || !v.what.is_sold_per_unit) &&
+    const bool may_have_it = v.reservation || ((!v.what.listing_path.empty() || !v.what.is_sold_per_unit) &&
                                                   !v.items.empty() && !v.items.front().note.empty());
     data["may_go_on"] = !may_have_it && !v.payment_options.empty() &&
                         is_option_selected(v.payment_options.front(), entered) && !v.refusal &&
@@ -673,18 +673,18 @@ async::task<http::response> render_product_page(
         [&](const payment_option& w) { return is_option_selected(w, entered); });
     if (may_try)
         co_await end_promo_attempt(ctx, who, entered.code, view.refusal);
-    if (view.is_off_sale && !view.what.listed_path.empty()) // that page says why
+    if (view.is_off_sale && !view.what.listing_path.empty()) // that page says why
         co_return http::response::redirect(listing_page_path(view.what, entered));
     entered.quantity = view.quantity;
     const site::page_translator tr(ctx.pages, who);
     auto data = product_page_data(ctx, tr, view, entered, who);
-    data.update({{"has_open_amount", view.what.has_open_amount}, {"amount", entered.amount},
+    data.update({{"allows_custom_amount", view.what.allows_custom_amount}, {"amount", entered.amount},
         {"currency", entered.currency}});
     if (view.amount_error)
         data["amount_error"] = site::record_form_error(ctx.pages, who, *view.amount_error).sentence;
-    auto part = ctx.pages.render_content(view.what.has_open_amount ? "custom_amount"
-                                         : entered.is_box_only     ? "purchase_box.part"
-                                                                   : "product",
+    auto part = ctx.pages.render_content(view.what.allows_custom_amount ? "custom_amount"
+                                         : entered.is_box_only          ? "purchase_box.part"
+                                                                        : "product",
         data, reader_of(who));
     const auto description = input::shorten(site::markdown_to_text(view.what.description), 200);
     part.summary = description.empty() ? view.what.title : description;

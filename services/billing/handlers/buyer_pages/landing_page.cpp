@@ -73,7 +73,7 @@ nlohmann::json landing_page_json(
     const bool has_trailer = !s.texts.trailer.empty();
     nlohmann::json out{{"trailer", s.texts.trailer}, {"free_lesson", s.free_lesson},
         {"free_title", s.free_title}, {"plays", has_trailer ? s.texts.trailer : s.free_lesson},
-        {"teacher", s.texts.teacher}, {"teacher_about", markdown_to_html(s.texts.teacher_about, 3)},
+        {"teacher", s.texts.teacher}, {"teacher_bio", markdown_to_html(s.texts.teacher_bio, 3)},
         {"face", s.face}, {"own_cover", s.cover}};
     out["picture"] = !s.cover.empty() ? s.cover : s.has_poster ? s.free_lesson + "/poster" : course_cover;
     if (s.students >= min_students_to_show)

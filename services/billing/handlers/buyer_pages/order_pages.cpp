@@ -74,7 +74,7 @@ struct purchase_view
         return subscribed ? subscribed->grace_ends_at.value_or(order.expires_at) : order.expires_at;
     }
 
-    bool has_open_amount() const { return what && what->has_open_amount; }
+    bool allows_custom_amount() const { return what && what->allows_custom_amount; }
     purchase_status current_status() const
     {
         purchase_state f;
@@ -176,8 +176,9 @@ bool shows_refund_message(const purchase_view& v)
 
 status_message refund_message(const site::page_translator& tr, const purchase_view& v)
 {
-    const auto closed = v.has_open_amount() ? tr.text(say("The seller has refunded your payment."))
-                                            : tr.text(say("You no longer have access to this purchase."));
+    const auto closed = v.allows_custom_amount()
+                            ? tr.text(say("The seller has refunded your payment."))
+                            : tr.text(say("You no longer have access to this purchase."));
     if (v.order.is_free())
         return {tr.text(say("The order was cancelled")), tr.text(say("No payment is due."))};
     if (!shows_refund_message(v))
@@ -218,7 +219,7 @@ std::string access_instructions(const site::page_translator& tr, const purchase_
         return {};
     if (v.items.empty())
         return tr.text(say("Your purchase is ready to use."));
-    if (v.after.refund.is_used && !v.has_open_amount())
+    if (v.after.refund.is_used && !v.allows_custom_amount())
         return tr.text(say("You have used this purchase."));
     const auto& first = v.items.front();
     return tr.text(first.note.empty() ? first.description : first.note);
@@ -247,10 +248,10 @@ status_message purchase_status_message(
                           "appear here.")
                     : say("Opening the payment page."))};
     case purchase_status::awaiting_payment:
-        if (!v.payments.front().pay_text.empty())
+        if (!v.payments.front().payment_instructions.empty())
             return {tr.text(say("Waiting for your transfer")),
                 tr.text(
-                    v.has_open_amount()
+                    v.allows_custom_amount()
                         ? say("The seller usually receives a transfer within one business day.")
                         : say("You get access as soon as the seller receives the transfer, usually within one business "
                               "day."))};
@@ -262,7 +263,7 @@ status_message purchase_status_message(
                 until(say("You can pay for this order until {by}.")) + " " +
                     tr.text(say("If you have just paid, this page will update in a few seconds."))};
         return {tr.text(say("Waiting for your payment")),
-            tr.text(v.has_open_amount()
+            tr.text(v.allows_custom_amount()
                         ? say("If you have just paid, this page will update in a few seconds.")
                         : say("Already paid? Your purchase will appear here in a few seconds."))};
     case purchase_status::payment_failed:
@@ -278,10 +279,10 @@ status_message purchase_status_message(
         if (v.order.begins_at && *v.order.begins_at > tr.now())
             return {tr.text(say("Paid")),
                 tr.text(say("Your renewal starts on {day}."), {{"day", tr.format_day(*v.order.begins_at)}})};
-        return {tr.text(v.order.is_complimentary ? say("A gift for you")
-                        : v.order.is_free()      ? say("Order confirmed")
-                        : v.has_open_amount()    ? say("Payment received. Thank you!")
-                                                 : say("Payment successful")),
+        return {tr.text(v.order.is_complimentary   ? say("A gift for you")
+                        : v.order.is_free()        ? say("Order confirmed")
+                        : v.allows_custom_amount() ? say("Payment received. Thank you!")
+                                                   : say("Payment successful")),
             access_instructions(tr, v)};
     case purchase_status::access_expired:
         if (v.subscribed && !v.subscribed->is_cancelled())
@@ -295,7 +296,7 @@ status_message purchase_status_message(
                 ? refund_status_text(tr, v.refunds.front(), v)
                 : tr.text(say("No payment is due. If you paid again, that payment will be refunded."))};
     case purchase_status::order_expired:
-        if (v.what && !v.what->listed_path.empty() && !v.what->is_purchasable())
+        if (v.what && !v.what->listing_path.empty() && !v.what->is_purchasable())
             return {tr.text(say("This product is no longer on sale.")),
                 tr.text(say("No payment is due. If you already paid, you will be refunded automatically."))};
         return {tr.text(say("This order has expired")),
@@ -388,8 +389,8 @@ nlohmann::json purchase_page_data(const site::page_translator& tr, const purchas
     if (stage == purchase_status::awaiting_payment) {
         const auto& p = v.payments.front();
         data["pay_url"] = p.pay_url;
-        data["has_pay_lines"] = !p.pay_text.empty();
-        data["pay_lines"] = non_empty_lines(p.pay_text);
+        data["has_pay_lines"] = !p.payment_instructions.empty();
+        data["pay_lines"] = non_empty_lines(p.payment_instructions);
         data["by"] = tr.format_event_time(v.due_by());
         data["holds_seats"] = v.order.holds_seats;
         data["leads_on"] = leads_on && !p.pay_url.empty();
@@ -416,8 +417,8 @@ nlohmann::json purchase_page_data(const site::page_translator& tr, const purchas
     data["no_payment_method"] = can_pay && data["first"].empty();
     data["has_others"] = !options.empty();
     data["others"] = std::move(options);
-    if (v.has_open_amount())
-        data["back"] = {{"action_path", v.what->listed_path}, {"what", v.what->listed_title}};
+    if (v.allows_custom_amount())
+        data["back"] = {{"action_path", v.what->listing_path}, {"what", v.what->listing_title}};
     else if (stage == purchase_status::active || stage == purchase_status::already_owned) {
         if (!v.what || v.what->unlocks_lessons())
             data["to_videos"] = v.what ? path_to_videos(*v.what) : "/dashboard";
@@ -432,7 +433,7 @@ nlohmann::json purchase_page_data(const site::page_translator& tr, const purchas
                          stage == purchase_status::refunded;
     const bool is_renewing = v.subscribed && !v.subscribed->is_cancelled();
     if (is_past && !is_renewing && !v.is_owned && v.what && v.what->is_purchasable() &&
-        !v.what->is_restricted && !v.has_open_amount())
+        !v.what->is_restricted && !v.allows_custom_amount())
         data["again"] = reorder_path(v.order);
     data["wants_again"] = stage == purchase_status::access_expired || stage == purchase_status::order_expired;
     if (v.order.ends_at && stage == purchase_status::active)

@@ -39,8 +39,8 @@ std::string format_access_term(const site::page_translator& tr, const product& p
 {
     switch (p.term) {
     case term::forever:
-        if (p.happens_at)
-            return tr.format_event_time(*p.happens_at, p.zone);
+        if (p.event_starts_at)
+            return tr.format_event_time(*p.event_starts_at, p.zone);
         if (p.is_sold_per_unit && p.is_free())
             return {};
         return tr.text(p.is_sold_per_unit ? say("One-time payment") : say("Lifetime access"));

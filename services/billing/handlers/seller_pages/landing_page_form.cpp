@@ -78,9 +78,9 @@ async::task<http::response> render_landing_editor(const context& ctx, const visi
     const auto t = sent.value_or(story.texts);
     nlohmann::json data{{"title", p.title}, {"product_path", path_of_product_editor(id)},
         {"public_path", path_of_product(id)}, {"story", landing_page_json(tr, story, "")}};
-    data["typed"] = {{"trailer", t.trailer}, {"teacher", t.teacher}, {"teacher_about", t.teacher_about},
+    data["typed"] = {{"trailer", t.trailer}, {"teacher", t.teacher}, {"teacher_bio", t.teacher_bio},
         {"questions", t.questions}};
-    add_form_error(data, error, {"cover", "face", "trailer", "teacher", "teacher_about", "questions"});
+    add_form_error(data, error, {"cover", "face", "trailer", "teacher", "teacher_bio", "questions"});
     co_return render_sales_page(ctx, who, "sales_landing_page", data);
 }
 
@@ -101,7 +101,7 @@ async::task<http::response> save_landing_form(const context& ctx, http::request&
     const auto id = site::path_uuid(request, "id");
     const auto f = site::multipart::parse(request.headers.get("Content-Type").value_or(""), request.body);
     const landing_texts entered{
-        f.text("trailer"), f.text("teacher"), f.text("teacher_about"), f.text("questions")};
+        f.text("trailer"), f.text("teacher"), f.text("teacher_bio"), f.text("questions")};
     const auto by = who.as_actor(request);
     const auto error =
         co_await site::catch_form_error(ctx.pages, who, save_landing_page(ctx, who, by, id, entered, f));

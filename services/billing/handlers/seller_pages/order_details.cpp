@@ -188,13 +188,13 @@ struct order_presenter : shop_translator
 
     std::string prepayment_text(const final_receipt& r) const
     {
-        const texts::values values{
-            {"total", money_text(r.amount)}, {"day", r.happens_at ? format_day(*r.happens_at) : ""}};
+        const texts::values values{{"total", money_text(r.amount)},
+            {"day", r.event_starts_at ? format_day(*r.event_starts_at) : ""}};
         if (r.state == "issued")
             return text(say("YooKassa issued the final receipt for {total}."), values);
         if (r.state == "manual")
             return text(say("Issue the final receipt for the prepayment of {total}."), values);
-        if (!r.happens_at)
+        if (!r.event_starts_at)
             return text(
                 say("{total} was prepaid for an event that was cancelled. Refund the payment."), values);
         return text(

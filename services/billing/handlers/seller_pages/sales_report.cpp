@@ -151,7 +151,7 @@ nlohmann::json order_source_json(const shop_translator& tr, const order_source& 
 {
     return {{"source_title", source.title}, {"source_path", source.path},
         {"source_note", source.note.empty() ? "" : tr.text(source.note)},
-        {"source_day", source.happens_at ? tr.format_day(*source.happens_at) : ""}};
+        {"source_day", source.event_starts_at ? tr.format_day(*source.event_starts_at) : ""}};
 }
 
 } // namespace coursegate::billing

@@ -59,7 +59,7 @@ async::task<http::response> seller_waitlist_page(
         auto row = site::json_of(person);
         line.links.add_to(row, person.user_id, person.email);
         row["joined"] = tr.format_time(person.joined_at);
-        row["has_lapsed"] = person.expired_offers > 0;
+        row["has_lapsed"] = person.expired_offer_count > 0;
         if (person.offered_until)
             row["until"] = tr.format_time(*person.offered_until);
         else

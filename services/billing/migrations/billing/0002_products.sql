@@ -21,18 +21,18 @@ create table products (
     shares_capacity_with uuid references products on delete set null, -- also takes that product's seats
     -- stock_id is random: sellers choose product ids, and could choose the id of somebody else's stock.
     stock_id uuid not null unique default gen_random_uuid(),
-    listed_by text, -- the slice; null: the seller keeps this product
-    listed_path text,
-    listed_title text, -- of the page at listed_path
+    listing_module text, -- the slice; null: the seller keeps this product
+    listing_path text,
+    listing_title text, -- of the page at listing_path
     staff_path text, -- where the listing is edited
-    happens_at timestamptz,
+    event_starts_at timestamptz,
     is_in_person boolean not null default false,
-    time_zone text, -- of happens_at
+    time_zone text, -- of event_starts_at
     is_restricted boolean not null default false,
-    has_open_amount boolean not null default false, -- the buyer chooses the amount, as for a tip
+    allows_custom_amount boolean not null default false, -- the buyer chooses the amount, as for a tip
     check ((term = 'days') = (days is not null)),
     check ((term = 'until') = (until is not null)),
-    constraint open_amounts_are_listed check (not has_open_amount or listed_by is not null)
+    constraint open_amounts_are_listed check (not allows_custom_amount or listing_module is not null)
 );
 create index products_by_seller on products (seller_id);
 create index products_that_share on products (shares_capacity_with) where shares_capacity_with is not null;
@@ -89,7 +89,7 @@ create table product_views (
 -- Limits the guessing of promo codes, across all instances.
 create table promo_code_attempts (
     user_id uuid primary key,
-    wrong int not null, -- invalid codes within the hour; a code being checked counts until it proves valid
+    failed_count int not null, -- invalid codes within the hour; a code being checked counts until it proves valid
     since timestamptz not null default now()
 );
 
@@ -97,7 +97,7 @@ create table product_pages (
     product_id uuid primary key references products on delete cascade,
     trailer text not null, -- an https URL; empty: none
     teacher text not null,
-    teacher_about text not null, -- Markdown
+    teacher_bio text not null, -- Markdown
     questions text not null -- a line that ends with "?" is a question; Markdown below it answers
 );
 

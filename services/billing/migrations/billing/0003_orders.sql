@@ -20,8 +20,8 @@ create table orders (
     full_price bigint not null check (full_price >= 0),
     total bigint not null check (total between 0 and full_price),
     code_id uuid references promo_codes,
-    holds_redemption boolean not null default false, -- counted in codes.taken
-    given_by text, -- who granted it for free; null: it was sold
+    reserves_promo_code boolean not null default false, -- counted in codes.taken
+    granted_free_by text, -- who granted it for free; null: it was sold
     state text not null default 'open' check (state in ('open', 'paid', 'expired', 'cancelled', 'refunded')),
     created_at timestamptz not null default now(),
     expires_at timestamptz not null,
@@ -29,11 +29,11 @@ create table orders (
     begins_at timestamptz, -- the start of access
     ends_at timestamptz, -- null: never
     reminded boolean not null default false, -- the expiry reminder was sent
-    -- with on_progress_courses: what product_unlock_mode() said when the order was placed
+    -- with progress_gated_course_ids: what product_unlock_mode() said when the order was placed
     unlock_mode text not null default 'no_videos' check (unlock_mode in ('no_videos', 'immediate', 'on_progress', 'mixed')),
-    on_progress_courses bigint[] not null default '{}',
+    progress_gated_course_ids bigint[] not null default '{}',
     ordinal bigint generated always as identity unique, -- across all sellers: the ledger check iterates by it
-    counted_from timestamptz, -- when the first of these months began; null: at begins_at
+    billing_cycle_anchor timestamptz, -- when the first of these months began; null: at begins_at
     months int, -- from then to ends_at; null: those of its own term
     source_lesson_id bigint,
     offers_consent text, -- the label of the consent checkbox; null: no consent
@@ -53,7 +53,7 @@ create table orders (
     subscription_id uuid,
     period int,
     grace_until timestamptz, -- access lasts beyond ends_at, while the next period's payment is awaited
-    check (holds_redemption <= (code_id is not null)),
+    check (reserves_promo_code <= (code_id is not null)),
     constraint orders_returned_check check (returned between 0 and quantity)
 );
 create index orders_by_user on orders (user_id, created_at desc);
@@ -62,11 +62,11 @@ create index orders_with_network on orders (seller_id) where network is not null
 create index orders_to_expire on orders (expires_at) where state = 'open';
 create index orders_to_remind_of on orders (ends_at)
     where state = 'paid' and term in ('month', 'year') and not reminded;
-create index orders_with_code on orders (code_id, user_id) where holds_redemption;
+create index orders_with_code on orders (code_id, user_id) where reserves_promo_code;
 create index orders_with_modules on orders using gin (contents jsonb_path_ops) where contents @? '$[*].module_id';
 create index orders_of_nobody on orders (created_at) where email = '';
 -- For counting a seller's gifts of a day.
-create index orders_given on orders (seller_id, created_at) where given_by is not null;
+create index orders_given on orders (seller_id, created_at) where granted_free_by is not null;
 create unique index orders_by_seller on orders (seller_id, number desc);
 create index orders_with_consent on orders (user_id) where offers_consent is not null;
 create index orders_by_payment on orders (paid_at) where paid_at is not null;
@@ -86,7 +86,7 @@ create table entitlements (
     since timestamptz not null,
     until timestamptz,
     -- Null: by passing if it began after the course was paywalled.
-    by_rule boolean,
+    follows_unlock_rules boolean,
     unique nulls not distinct (order_id, course_id, lesson_id)
 );
 create index entitlements_by_user on entitlements (user_id);

@@ -32,9 +32,9 @@ create table provider_accounts (
     webhook_token text not null unique, -- part of the webhook URL
     checked_at timestamptz not null default now(), -- when the keys were verified
     last_error text not null default '', -- the provider's error
-    compared_until timestamptz, -- reconciled up to this time
+    reconciled_until timestamptz, -- reconciled up to this time
     -- A refund whose webhook is lost is recorded at the next reconciliation, so that runs hourly.
-    compare_at timestamptz not null default now() + interval '1 hour',
+    next_reconciliation_at timestamptz not null default now() + interval '1 hour',
     created_at timestamptz not null default now(),
     webhook_secret_ciphertext bytea, -- Stripe signs its webhooks with a second secret
     -- These two are what the provider reports when the keys are saved, and at each reconciliation.
@@ -54,11 +54,11 @@ create table payments (
     amount bigint not null check (amount > 0),
     state text not null default 'pending'
         check (state in ('pending', 'requested', 'open', 'succeeded', 'cancelled', 'failed')),
-    request_key uuid not null, -- the idempotency key
+    provider_idempotency_key uuid not null, -- the idempotency key
     requested_at timestamptz, -- the first call with this key
     object_id text, -- the provider's
     pay_url text not null default '',
-    pay_text text not null default '', -- payment instructions, instead of a URL
+    payment_instructions text not null default '', -- payment instructions, instead of a URL
     detail text not null default '', -- the provider's reason for a cancellation or failure
     next_check_at timestamptz, -- the next poll; null: wait for a webhook
     poll_count int not null default 0, -- polls since the last webhook
@@ -72,7 +72,7 @@ create table payments (
     is_prepayment boolean not null default false, -- as stated on the payment's receipt
     is_test boolean not null default false, -- stays when the account gets other keys
     saves_method boolean not null default false, -- asks the provider for a token that pays the renewals
-    charged_method text, -- the token that this payment charges; empty: forgotten since; null: the buyer pays
+    charged_method_token text, -- the token that this payment charges; empty: forgotten since; null: the buyer pays
     unique (account_id, object_id) -- credited once
 );
 create index payments_by_order on payments (order_id);
@@ -86,7 +86,7 @@ create table refunds (
     state text not null default 'decided' check (state in ('decided', 'sent', 'returned', 'stuck')),
     decided_by text not null, -- a person, or "billing" for an automatic refund of surplus money
     reason text not null, -- an internal note
-    request_key uuid not null,
+    provider_idempotency_key uuid not null,
     requested_at timestamptz,
     object_id text,
     detail text not null default '', -- the provider's reason for the delay, or the proof of a manual refund
@@ -125,8 +125,8 @@ create table discrepancies (
     order_id uuid references orders,
     our_amount bigint,
     our_currency text,
-    their_amount bigint,
-    their_currency text,
+    provider_amount bigint,
+    provider_currency text,
     found_at timestamptz not null default now(),
     settled_at timestamptz,
     settled_by text,
@@ -166,7 +166,7 @@ create table final_receipts (
     product_id uuid not null references products,
     state text not null default 'waiting' check (state in ('waiting', 'due', 'issued', 'manual', 'not_needed')),
     amount bigint, -- what was left of the payment on the day; null while it waits
-    earlier_refunds uuid[] not null default '{}', -- which `amount` leaves out: these refunds return a prepayment
+    earlier_refund_ids uuid[] not null default '{}', -- which `amount` leaves out: these refunds return a prepayment
     due_at timestamptz,
     next_check_at timestamptz, -- when the provider is asked next
     poll_count int not null default 0,
@@ -196,10 +196,10 @@ create index missing_receipts_canceled on missing_receipts (since) where status 
 create table saved_methods (
     payment_id uuid primary key references payments, -- the payment that saved it
     token text not null,
-    release_at timestamptz, -- the next attempt to revoke it at the provider; null: a subscription uses it
-    release_attempts int not null default 0
+    detach_at timestamptz, -- the next attempt to revoke it at the provider; null: a subscription uses it
+    detach_attempt_count int not null default 0
 );
-create index saved_methods_to_release on saved_methods (release_at) where release_at is not null;
+create index saved_methods_to_release on saved_methods (detach_at) where detach_at is not null;
 
 -- Automatic renewal. The first order has the buyer, the product, the price and the wording of the agreement.
 create table subscriptions (

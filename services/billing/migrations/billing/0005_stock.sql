@@ -5,7 +5,7 @@
 -- recounted.
 create table stocks (
     stock_id uuid primary key,
-    of_product boolean not null, -- the sources are products; false: items
+    has_product_sources boolean not null, -- the sources are products; false: items
     sources uuid[] not null, -- sorted; `taken` counts their orders
     taken int not null
 );
@@ -19,7 +19,7 @@ create table waitlist_entries (
     tracking_tag text not null default '', -- goes into the order
     joined_at timestamptz not null default now(),
     since timestamptz not null default clock_timestamp(), -- sorts the waitlist; a lapsed offer renews it
-    expired_offers integer not null default 0,
+    expired_offer_count integer not null default 0,
     order_id uuid unique references orders on delete cascade, -- the offer
     offered_until timestamptz,
     mailbox_id uuid, -- like the next column, as in orders

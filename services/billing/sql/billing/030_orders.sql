@@ -3,7 +3,7 @@
 -- A purchase made before the course was paywalled unlocks immediately, as it was sold.
 create or replace view v_entitlements as
     select e.user_id, e.course_id, e.lesson_id, e.since, e.until, e.order_id::text as source, 'bought' as cause,
-           coalesce(e.by_rule, e.since >= c.purchase_required_since, false) as by_rule
+           coalesce(e.follows_unlock_rules, e.since >= c.purchase_required_since, false) as follows_unlock_rules
     from entitlements e left join seller_courses c using (course_id);
 
 -- Purchased goods by buyer. A refund removes the row.
@@ -25,7 +25,7 @@ end $$;
 
 -- The contents that the buyer does not already own until `wanted_until` (null: forever). Access that unlocks by
 -- passing does not count as immediate access.
-create or replace function unowned_contents(buyer uuid, contents jsonb, wanted_until timestamptz, on_progress_courses bigint[])
+create or replace function unowned_contents(buyer uuid, contents jsonb, wanted_until timestamptz, progress_gated_course_ids bigint[])
 returns table (course_id bigint) language sql stable as $$
     select c.course_id
     from jsonb_to_recordset(contents) as c(course_id bigint, module_id bigint, lesson_id bigint, item_id uuid)
@@ -33,7 +33,7 @@ returns table (course_id bigint) language sql stable as $$
         else not exists (select from billing.entitlements e where e.user_id = buyer
             and e.course_id = c.course_id and coalesce(e.until, 'infinity') >= coalesce(wanted_until, 'infinity')
             and (e.lesson_id is null or e.lesson_id = c.lesson_id or e.module_id = c.module_id)
-            and (e.by_rule is not true or c.course_id = any (on_progress_courses))) end $$;
+            and (e.follows_unlock_rules is not true or c.course_id = any (progress_gated_course_ids))) end $$;
 
 -- Whether the newer order is for the same as the older. A seller may have added lessons to the product meanwhile.
 create or replace function is_repeat_purchase(newer orders, older orders) returns boolean language sql immutable as $$
@@ -43,7 +43,7 @@ create or replace function is_repeat_purchase(newer orders, older orders) return
 -- An order keeps the unlock mode that its product had when the order was placed. A renewal brings its own.
 create or replace function copy_unlock_mode() returns trigger language plpgsql as $$
 begin
-    select unlock_mode, on_progress_courses into new.unlock_mode, new.on_progress_courses from billing.product_unlock_mode(new.product_id);
+    select unlock_mode, progress_gated_course_ids into new.unlock_mode, new.progress_gated_course_ids from billing.product_unlock_mode(new.product_id);
     return new;
 end $$;
 create or replace trigger copy_unlock_mode before insert on orders for each row when (new.period is null)
@@ -86,7 +86,7 @@ begin
         delete from billing.order_courses where order_id = new.order_id;
     end if;
     insert into billing.order_courses select distinct new.order_id, c.course_id, new.user_id
-    from jsonb_to_recordset(new.contents) as c(course_id bigint) where new.given_by is null;
+    from jsonb_to_recordset(new.contents) as c(course_id bigint) where new.granted_free_by is null;
     return null;
 end $$;
 create or replace trigger store_order_courses after insert or update of user_id on orders for each row

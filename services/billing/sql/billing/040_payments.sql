@@ -46,7 +46,7 @@ create or replace view stale_code_holds as
     from orders o, lateral (
         select count(*) as unpaid_orders, min(e.created_at) as since from orders_of_person(o.user_id) e
         where e.code_id = o.code_id and e.paid_at is null) tried
-    where o.holds_redemption and o.state = 'open' and tried.since < now() - interval '10 minutes'
+    where o.reserves_promo_code and o.state = 'open' and tried.since < now() - interval '10 minutes'
         and not exists (select from ledger l where l.order_id = o.order_id);
 
 -- Paid orders with items that a slice reports as returned and billing has not refunded. `unit_count` is cumulative for the
@@ -74,7 +74,7 @@ create or replace view due_returns as
 create or replace function mark_prepayment() returns trigger language plpgsql set enable_seqscan = off as $$
 begin
     if exists (select from billing.orders o join billing.products p using (product_id)
-        where o.order_id = new.order_id and p.happens_at > now()) then
+        where o.order_id = new.order_id and p.event_starts_at > now()) then
         select coalesce(case when provider = 'yookassa' then settings ->> 'tax_system' <> 'self_employed'
             else settings ->> 'receipts' = 'seller' end, false)
         into new.is_prepayment from billing.provider_accounts where account_id = new.account_id;

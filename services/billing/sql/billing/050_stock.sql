@@ -6,11 +6,11 @@ create or replace function seats_taken_by(o orders) returns int language sql imm
 -- Counts seats from the orders; `held` is the unpaid part of `taken`. A student has one seat among the products that
 -- unlock lessons, so a renewal or a second pricing plan takes no further seat. Security definer, like
 -- available_seats(): other slices call both through views.
-create or replace function count_seats(of_product boolean, sources uuid[], out taken int, out held int)
+create or replace function count_seats(has_product_sources boolean, sources uuid[], out taken int, out held int)
 language plpgsql stable security definer set search_path = pg_catalog, pg_temp set enable_seqscan = off
 set plan_cache_mode = force_generic_plan as $$
 begin
-    if of_product then
+    if has_product_sources then
         select coalesce(sum(n), 0), coalesce(sum(n - paid), 0) into taken, held from (
             select case when unlock_mode = 'no_videos' then sum(quantity - returned) else 1 end as n,
                 case when unlock_mode = 'no_videos' then coalesce(sum(quantity - returned) filter (where state = 'paid'), 0)
@@ -27,7 +27,7 @@ end $$;
 
 -- Every stock as sellers and slices define it now.
 create or replace view stock_rules as
-    select p.stock_id, true as of_product, p.capacity as max_count, array(select q.product_id from products q
+    select p.stock_id, true as has_product_sources, p.capacity as max_count, array(select q.product_id from products q
         where p.product_id in (q.product_id, q.shares_capacity_with) order by 1) as sources
     from products p where p.capacity is not null
     union all
@@ -35,17 +35,17 @@ create or replace view stock_rules as
     from v_goods_stocks where max_count is not null group by stock_id;
 
 create or replace view stock_levels as
-    select r.*, coalesce(s.taken, (count_seats(r.of_product, r.sources)).taken) as taken
+    select r.*, coalesce(s.taken, (count_seats(r.has_product_sources, r.sources)).taken) as taken
     from stock_rules r left join stocks s on s.stock_id = r.stock_id and s.sources = r.sources;
 
 -- `taken` exceeds `max_count` after a limit was lowered.
-create or replace view v_stocks as select stock_id, max_count, taken, (count_seats(of_product, sources)).held from stock_levels;
+create or replace view v_stocks as select stock_id, max_count, taken, (count_seats(has_product_sources, sources)).held from stock_levels;
 
 -- The stocks that a product draws from, and how many seats one item takes from each. With `of_order`, the goods are
 -- those of that order, not those that the product holds today. The fixed search_path keeps the cached plans:
 -- PostgreSQL replans whenever the callers' paths alternate.
 create or replace function product_stocks(product uuid, of_order uuid default null)
-returns table (stock_id uuid, of_product boolean, max_count int, sources uuid[], taken int, per_piece int)
+returns table (stock_id uuid, has_product_sources boolean, max_count int, sources uuid[], taken int, per_piece int)
 language plpgsql stable rows 1 set search_path = pg_catalog, pg_temp
 set plan_cache_mode = force_generic_plan set enable_seqscan = off set jit = off as $$
 declare
@@ -55,7 +55,7 @@ begin
     for stock_id in select o.stock_id from billing.products p join billing.products o
         on o.product_id in (p.product_id, p.shares_capacity_with) where p.product_id = product and o.capacity is not null
     loop
-        return query select l.*, 1 from billing.stock_levels l where l.of_product and l.stock_id = product_stocks.stock_id;
+        return query select l.*, 1 from billing.stock_levels l where l.has_product_sources and l.stock_id = product_stocks.stock_id;
     end loop;
     for item in select c.item_id from billing.product_contents c
             where c.product_id = product and c.item_id is not null and of_order is null
@@ -66,7 +66,7 @@ begin
     end loop;
     for stock_id, per_piece in select d, count(*) from unnest(drawn) d group by d order by d loop
         return query select l.*, per_piece from billing.stock_levels l
-            where not l.of_product and l.stock_id = product_stocks.stock_id;
+            where not l.has_product_sources and l.stock_id = product_stocks.stock_id;
     end loop;
 end $$;
 
@@ -78,7 +78,7 @@ declare
     own int := 0;
 begin
     if exists (select from billing.orders o where o.user_id = buyer and o.state in ('open', 'paid')) then
-        if s.of_product and (select unlock_mode from billing.product_unlock_mode(product)) <> 'no_videos' then
+        if s.has_product_sources and (select unlock_mode from billing.product_unlock_mode(product)) <> 'no_videos' then
             own := exists (select from billing.orders o where o.user_id = buyer and o.product_id = any (s.sources)
                 and o.unlock_mode <> 'no_videos' and billing.seats_taken_by(o) > 0)::int;
         else
@@ -122,8 +122,8 @@ begin
     set constraints billing.free_seats immediate; -- what this transaction has freed so far
     set constraints billing.free_seats deferred;
     for s in select * from billing.product_stocks(product, of_order) loop
-        insert into billing.stocks as old values (s.stock_id, s.of_product, s.sources, s.taken) on conflict (stock_id)
-        do update set of_product = s.of_product, sources = s.sources, taken = s.taken where old.sources <> s.sources;
+        insert into billing.stocks as old values (s.stock_id, s.has_product_sources, s.sources, s.taken) on conflict (stock_id)
+        do update set has_product_sources = s.has_product_sources, sources = s.sources, taken = s.taken where old.sources <> s.sources;
         capacity := least(capacity, billing.seats_in_stock(s, product, buyer));
     end loop;
     return capacity;
@@ -136,9 +136,9 @@ declare
     items uuid[] := array(select item_id from jsonb_to_recordset(new.contents) as c(item_id uuid) where item_id is not null);
 begin
     perform billing.lock_seller(new.seller_id);
-    update billing.stocks s set taken = case when s.of_product then (billing.count_seats(true, s.sources)).taken
+    update billing.stocks s set taken = case when s.has_product_sources then (billing.count_seats(true, s.sources)).taken
         else s.taken + change * (select count(*) from unnest(items) i where i = any (s.sources)) end
-    where s.sources && (items || new.product_id) and (not s.of_product or new.product_id = any (s.sources));
+    where s.sources && (items || new.product_id) and (not s.has_product_sources or new.product_id = any (s.sources));
     return null;
 end $$;
 create or replace trigger take_seats after insert on orders for each row execute function update_stock_counts();
@@ -212,7 +212,7 @@ begin
     where o.order_id = new.order_id and o.quantity <= m.quantity;
     return null;
 end $$;
-create or replace trigger inherit_waitlist_offer after insert on orders for each row when (new.holds_seats and new.given_by is null)
+create or replace trigger inherit_waitlist_offer after insert on orders for each row when (new.holds_seats and new.granted_free_by is null)
     execute function inherit_waitlist_offer();
 
 -- A waitlist entry ends when its offer is paid or cancelled, or when the person gets as many items in another way.

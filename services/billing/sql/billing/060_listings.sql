@@ -8,9 +8,9 @@ create or replace function placeholder_seller_id() returns uuid language sql imm
 -- Any currency of the seller pays a listing without a price.
 create or replace view judged_listings as
     select l.slice, l.item_id, l.course_id, l.title, l.description, l.currency, l.amount, l.term, l.is_on_sale, l.sells_until,
-        l.happens_at, l.is_in_person, l.max_per_order, l.max_per_person, l.path, l.page_title, l.is_restricted,
+        l.event_starts_at, l.is_in_person, l.max_per_order, l.max_per_person, l.path, l.page_title, l.is_restricted,
         l.staff_path, l.time_zone, coalesce(c.seller_id, placeholder_seller_id()) as seller_id, s.name as seller,
-        case when exists (select from products p where p.product_id = l.item_id and (p.listed_by is distinct from l.slice
+        case when exists (select from products p where p.product_id = l.item_id and (p.listing_module is distinct from l.slice
                     or p.seller_id <> placeholder_seller_id() and p.seller_id is distinct from c.seller_id))
                 or exists (select from v_goods g where g.item_id = l.item_id and g.slice <> l.slice) then 'id'
             when l.amount = 0 then ''
@@ -34,11 +34,11 @@ create or replace view v_listed_products as
     from judged_listings l;
 
 -- Always one row. The texts are empty for a product that its seller keeps.
-create or replace function product_listing(of_product uuid) returns table (listed_path text, listed_title text, staff_path text,
-    happens_at timestamptz, is_restricted boolean, time_zone text, is_in_person boolean) language sql stable as $$
-    select coalesce(listed_path, ''), coalesce(listed_title, ''), coalesce(staff_path, ''), happens_at, is_restricted,
+create or replace function product_listing(has_product_sources uuid) returns table (listing_path text, listing_title text, staff_path text,
+    event_starts_at timestamptz, is_restricted boolean, time_zone text, is_in_person boolean) language sql stable as $$
+    select coalesce(listing_path, ''), coalesce(listing_title, ''), coalesce(staff_path, ''), event_starts_at, is_restricted,
         coalesce(time_zone, 'UTC'), is_in_person
-    from billing.products where product_id = of_product $$;
+    from billing.products where product_id = has_product_sources $$;
 
 -- Whether the product is listed, and this person can't buy it in this currency now. It reads the listing itself, which
 -- may be a moment ahead of the product. In plpgsql, so that orders of other products plan none of this.
@@ -46,19 +46,19 @@ create or replace function is_off_sale(product uuid, buyer uuid, in_currency tex
 declare
     p record;
 begin
-    select listed_by, state into p from billing.products where product_id = product;
-    if p.listed_by is null then
+    select listing_module, state into p from billing.products where product_id = product;
+    if p.listing_module is null then
         return false;
     end if;
     return p.state <> 'on_sale' or not exists (select from billing.v_listings l
-        where l.item_id = product and l.slice = p.listed_by and l.is_on_sale and coalesce(l.sells_until > now(), true)
+        where l.item_id = product and l.slice = p.listing_module and l.is_on_sale and coalesce(l.sells_until > now(), true)
             and not (in_currency = 'XTR' and l.is_in_person and l.amount > 0)
             and case when l.is_restricted then exists (select from billing.v_listing_guests g
-                where g.item_id = product and g.slice = p.listed_by and g.user_id = buyer) else true end);
+                where g.item_id = product and g.slice = p.listing_module and g.user_id = buyer) else true end);
 end $$;
 
 -- The currencies in which a buyer can name an amount now.
 create or replace view v_open_amounts as
     select distinct p.product_id as item_id, currency
     from products p join public_accounts a using (seller_id), unnest(a.currencies) currency
-    where p.has_open_amount and p.state = 'on_sale';
+    where p.allows_custom_amount and p.state = 'on_sale';

@@ -9,11 +9,11 @@ create or replace view v_personal_data as
             'refund_reason', r.reason, 'refund_answer', r.answer, 'quantity', nullif(quantity, 1),
             'returned', nullif(returned, 0), 'tracking_tag', nullif(tracking_tag, ''), 'renewal_terms', renewal_consent,
             'subscription', s.state, 'subscription_cancelled_at', s.cancelled_at)) as data,
-        case when given_by is null then array(select distinct (c->>'course_id')::bigint from jsonb_array_elements(contents) c) end as courses
+        case when granted_free_by is null then array(select distinct (c->>'course_id')::bigint from jsonb_array_elements(contents) c) end as courses
     from orders o left join refund_requests r using (order_id) left join subscriptions s on s.subscription_id = o.order_id
     union all
     select user_id, jsonb_build_object('waits_for', p.title, 'quantity', quantity, 'joined_at', joined_at,
-        'tracking_tag', tracking_tag, 'lapsed_offers', expired_offers), null
+        'tracking_tag', tracking_tag, 'lapsed_offers', expired_offer_count), null
     from waitlist_entries join products p using (product_id);
 
 -- What the bot offers in a chat, and for how many Stars. A free product costs 0. The largest amount is that of
@@ -35,12 +35,12 @@ create or replace view v_problems as
 create or replace view v_buyers as
     select o.user_id, c.course_id
     from orders o cross join jsonb_to_recordset(o.contents) as c(course_id bigint)
-    where o.state = 'paid' and o.given_by is null and o.total > 0;
+    where o.state = 'paid' and o.granted_free_by is null and o.total > 0;
 
 create or replace view v_acceptances as
     select o.user_id, c.course_id, o.paid_at as accepted_at
     from orders o cross join jsonb_to_recordset(o.contents) as c(course_id bigint)
-    where o.state = 'paid' and o.given_by is null and o.total = 0;
+    where o.state = 'paid' and o.granted_free_by is null and o.total = 0;
 
 -- What is on sale, with each price that can be paid now; a product without such a price has one row of nulls. The
 -- sign-in page says what a person is about to buy, and must not take that from its URL.
@@ -63,12 +63,12 @@ create or replace view v_support_orders as
     select o.order_id, o.number, o.user_id, o.title, o.state, o.created_at,
         case when o.currency = 'XTR' then o.total end as stars, s.name as seller, s.contact
     from orders o join sellers s using (seller_id)
-    where o.given_by is null and o.full_price > 0 and (o.currency = 'XTR' or o.paid_at is not null);
+    where o.granted_free_by is null and o.full_price > 0 and (o.currency = 'XTR' or o.paid_at is not null);
 
 create or replace view v_star_payment_orders as select payment_id, order_id from payments where currency = 'XTR';
 
 -- Gifts are left out: staff entered their addresses.
-create or replace view v_order_emails as select order_id, email from orders where given_by is null;
+create or replace view v_order_emails as select order_id, email from orders where granted_free_by is null;
 
 -- Consent counts in the courses of the seller who received it. Courses without a seller share placeholder_seller_id(),
 -- so there it counts in the order's own.
@@ -89,7 +89,7 @@ create or replace view v_paid_orders as
         o.total = 0 and o.state = 'paid' as is_free
     from orders o cross join lateral (select coalesce(sum(r.amount), 0)::bigint as refunded
         from payments p join refunds r using (payment_id) where p.order_id = o.order_id and r.decided_by <> 'billing') r
-    where o.paid_at is not null and o.given_by is null;
+    where o.paid_at is not null and o.granted_free_by is null;
 
 -- A seller's staff are those who hold a permission in all of the seller's courses. Nobody reports the receipts that a
 -- seller issues manually as done, so they stay for three days.
@@ -104,7 +104,7 @@ create or replace view v_today as
           from refund_requests r join orders o using (order_id) where r.state = 'requested' and o.state = 'paid'
           union all
           select 'transfers', o.seller_id, p.created_at, '/admin/sales/orders/' || order_id, p.currency, p.amount
-          from payments p join orders o using (order_id) where p.state = 'open' and p.pay_text <> '' and o.state = 'open'
+          from payments p join orders o using (order_id) where p.state = 'open' and p.payment_instructions <> '' and o.state = 'open'
           union all
           select 'stuck_refunds', o.seller_id, r.decided_at, '/admin/sales/orders/' || order_id, p.currency, r.amount
           from refunds r join payments p using (payment_id) join orders o using (order_id) where r.state = 'stuck'
@@ -153,7 +153,7 @@ create or replace view v_goods_sales as
     select o.order_id, g.item_id, o.number, o.user_id, o.state, o.quantity,
         case when o.state = 'refunded' then o.quantity else o.returned end as returned,
         o.currency, o.total, r.refunded, r.refund_state, o.tracking_tag, o.created_at, o.paid_at,
-        o.given_by is not null as is_complimentary, jsonb_array_length(o.contents) = 1 as is_alone, o.given_by
+        o.granted_free_by is not null as is_complimentary, jsonb_array_length(o.contents) = 1 as is_alone, o.granted_free_by
     from orders o join order_goods g using (order_id) cross join lateral (
         select coalesce(sum(r.amount), 0)::bigint as refunded,
             case when bool_or(r.state = 'stuck') then 'stuck' when bool_or(r.state <> 'returned') then 'in_progress'
@@ -200,9 +200,9 @@ create or replace view v_discounted_prices as
 -- the seller, too.
 create or replace view v_sales_by_source as select * from v_paid_orders where tracking_tag <> '';
 
--- `happens_at` is set for a ticket. `has_open_amount`: the buyer chooses the amount.
+-- `event_starts_at` is set for a ticket. `allows_custom_amount`: the buyer chooses the amount.
 create or replace view v_product_terms as
-    select product_id, term, days, until, happens_at, has_open_amount from products;
+    select product_id, term, days, until, event_starts_at, allows_custom_amount from products;
 
 -- For the model that drafts a post about a product.
 create or replace view v_product_descriptions as
@@ -249,17 +249,17 @@ begin
         select g.course_id, g.lesson_id, g.entitled_by from access.v_grants g
         where g.user_id = buyer and g.state = 'confirmed' and g.revoked_by is null),
     held as materialized (
-        select u.course_id, u.lesson_id, coalesce(x.access_until, 'infinity') as until, false as by_rule
+        select u.course_id, u.lesson_id, coalesce(x.access_until, 'infinity') as until, false as follows_unlock_rules
         from unlocked u left join accounts.v_student_expiries x on x.user_id = buyer and x.course_id = u.course_id
         where u.entitled_by is null
-        union all select e.course_id, e.lesson_id, coalesce(e.until, 'infinity'), e.by_rule
+        union all select e.course_id, e.lesson_id, coalesce(e.until, 'infinity'), e.follows_unlock_rules
         from access.v_entitlements e where e.user_id = buyer and e.since <= now()),
     lessons as materialized (
         select distinct p.product_id, s.course_id, s.lesson_id,
             (select count(*) from catalog.v_lesson_media m where m.course_id = s.course_id and m.lesson_id = s.lesson_id) as n,
             (select max(h.until) from held h
              where h.course_id = s.course_id and coalesce(h.lesson_id, s.lesson_id) = s.lesson_id and h.until > now()
-                and (not h.by_rule or p.on_progress and b.purchase_required_since is not null
+                and (not h.follows_unlock_rules or p.on_progress and b.purchase_required_since is not null
                     or (s.course_id, s.lesson_id) in (select u.course_id, u.lesson_id from unlocked u))) as held_until,
             b.purchase_required_since is not null and s.course_id not in (
                 select a.course_id from accounts.v_course_students a where a.user_id = buyer and a.has_access) as is_paywalled
@@ -284,5 +284,5 @@ end $$;
 -- The products that nothing should promote to a person. Read it by user_id. Tickets can always be bought for a friend.
 create or replace view v_redundant_products as
     select s.user_id, g.product_id from accounts.v_students s,
-        product_gains(s.user_id, array(select product_id from products where state = 'on_sale' and listed_by is null)) g
+        product_gains(s.user_id, array(select product_id from products where state = 'on_sale' and listing_module is null)) g
     where g.adds_nothing;

@@ -21,7 +21,7 @@ begin
             where o.created_at > now() - interval '1 day' and o.holds_seats and o.paid_at is null
                 and billing.draws_from(o, s.sources))
         then
-            if (billing.count_seats(s.of_product, s.sources)).held + 2 * unit_count * s.per_piece > s.max_count - s.taken then
+            if (billing.count_seats(s.has_product_sources, s.sources)).held + 2 * unit_count * s.per_piece > s.max_count - s.taken then
                 return true;
             end if;
         end if;

@@ -24,10 +24,10 @@ create or replace view v_renewing_orders as
     join orders e on e.user_id = o.user_id and e.product_id = o.product_id where s.state = 'active';
 
 -- The product's contents as an order stores them.
-create or replace function current_contents(of_product uuid) returns jsonb language sql stable as $$
+create or replace function current_contents(has_product_sources uuid) returns jsonb language sql stable as $$
     select coalesce(jsonb_agg(jsonb_strip_nulls(jsonb_build_object('course_id', course_id, 'module_id', module_id,
         'lesson_id', lesson_id, 'item_id', item_id)) order by course_id, module_id, lesson_id, item_id), '[]')
-    from billing.product_contents where product_id = of_product $$;
+    from billing.product_contents where product_id = has_product_sources $$;
 
 -- Whether `newer` holds all of `older`, and more. A whole course holds its modules and lessons, but none of its goods.
 create or replace function have_contents_grown(newer jsonb, older jsonb) returns boolean language sql immutable as $$
@@ -38,7 +38,7 @@ create or replace function have_contents_grown(newer jsonb, older jsonb) returns
 -- billing.pay_order. A period that would be over before its grace has passed begins now instead, so nobody pays for
 -- time that is gone. `last` is the subscription's latest paid order.
 create or replace function next_period(last orders, out paid_until timestamptz, out begins_at timestamptz, out ends_at timestamptz,
-    out counted_from timestamptz, out months int) language plpgsql stable as $$
+    out billing_cycle_anchor timestamptz, out months int) language plpgsql stable as $$
 declare
     length int := case last.term when 'month' then 1 when 'year' then 12 end;
     zone text := (select time_zone from accounts.v_notification_settings where user_id = last.user_id);
@@ -51,12 +51,12 @@ begin
     end if;
     paid_until := latest.ends_at;
     begins_at := latest.ends_at;
-    counted_from := case when latest.months is not null then latest.counted_from else begins_at end;
+    billing_cycle_anchor := case when latest.months is not null then latest.billing_cycle_anchor else begins_at end;
     months := coalesce(latest.months, 0) + length;
-    ends_at := coalesce(billing.months_later(counted_from, months, zone), begins_at + last.days * interval '24 hours');
+    ends_at := coalesce(billing.months_later(billing_cycle_anchor, months, zone), begins_at + last.days * interval '24 hours');
     if ends_at < now() + interval '4 days' then
         begins_at := now();
-        counted_from := now();
+        billing_cycle_anchor := now();
         months := length;
         ends_at := coalesce(billing.months_later(now(), months, zone), now() + last.days * interval '24 hours');
     end if;

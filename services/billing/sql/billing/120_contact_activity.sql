@@ -5,10 +5,10 @@ create or replace view v_contact_activity as
         null::text as detail,
         case when o.state = 'open' then 'awaiting payment' when o.state = 'expired' then 'expired unpaid'
             when o.state = 'cancelled' then 'cancelled' when o.state = 'refunded' then 'refunded'
-            when o.given_by is not null then 'gifted' when o.total = 0 then 'free order'
+            when o.granted_free_by is not null then 'gifted' when o.total = 0 then 'free order'
             when o.is_test then 'test payment' when p.refunded > 0 then 'partially refunded' else 'paid' end as note,
         '/admin/sales/orders/' || o.order_id as path, o.created_at as at, null::text as time_zone, false as is_at_venue,
-        o.currency, case when o.given_by is null and o.full_price > 0 then o.total end as amount, case when o.total > 0 then p.revenue end as paid
+        o.currency, case when o.granted_free_by is null and o.full_price > 0 then o.total end as amount, case when o.total > 0 then p.revenue end as paid
     from orders o left join lateral (select * from v_paid_orders where order_id = o.order_id offset 0) p on true
     where o.seller_id <> placeholder_seller_id()
     union all select w.user_id, 'waitlist', array(select course_id from seller_courses where seller_id = p.seller_id), true,

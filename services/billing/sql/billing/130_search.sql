@@ -7,7 +7,7 @@ create or replace view searchable_orders as
         '/admin/sales/orders/' || o.order_id as path,
         case when o.is_test then 'test order' when o.state = 'open' then 'awaiting payment'
             when o.state = 'expired' then 'expired unpaid' when o.state = 'cancelled' then 'cancelled'
-            when o.state = 'refunded' then 'refunded' when o.given_by is not null then 'gifted'
+            when o.state = 'refunded' then 'refunded' when o.granted_free_by is not null then 'gifted'
             when o.total = 0 then 'free order' else 'paid' end as note,
         o.user_id, o.email, o.created_at, o.currency, o.total
     from orders o join seller_course_lists s using (seller_id);
@@ -39,7 +39,7 @@ create or replace view v_search_results (kind, courses, title, path, note, user_
         union all
         select 'product', courses, title, '/admin/sales/products/' || product_id, null, null, null, null, null, null,
             null, product_id, null, accounts.search_key(title)
-        from products join seller_course_lists using (seller_id) where listed_by is null) r;
+        from products join seller_course_lists using (seller_id) where listing_module is null) r;
 
 create or replace view v_staff_pages as
     select '/admin/sales/orders' as path, 'Orders' as page_name

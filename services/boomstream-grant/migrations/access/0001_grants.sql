@@ -63,7 +63,7 @@ create table grants (
     is_migration boolean not null default false, -- the lesson was unlocked before, so no event is published for this grant
     videos text[] not null default '{}', -- the lesson's videos in this subscription
     scopes text[] not null default '{*}', -- of the buyers that it needs
-    open_scopes text[] not null default '{*}', -- those with a live buyer; empty unless confirmed and not closing
+    playable_scopes text[] not null default '{*}', -- those with a live buyer; empty unless confirmed and not closing
     constraint grants_once unique (user_id, course_id, lesson_id, subscription_code),
     constraint grants_closing check (not closing or state = 'confirmed'),
     constraint grants_revoked_by check ((revoked_by is not null) = (closing or state = 'revoked'))
@@ -101,17 +101,17 @@ create table buyers (
     reason text,
     created_at timestamptz not null default now(),
     settled_at timestamptz not null default now(), -- reached this state, or its last call ended
-    read_from timestamptz, -- a move that Boomstream has accepted: its list may be read from then on
+    verify_after timestamptz, -- a move that Boomstream has accepted: its list may be read from then on
     activations_left int, -- the last seen `Recovery` value; null: Boomstream did not report it
     max_activations int, -- the highest ever seen: 0 means "used up" only below a higher one
-    used_up_at timestamptz, -- when the activations ran out
+    activations_exhausted_at timestamptz, -- when the activations ran out
     renew boolean not null default false, -- live, and updatebuyer must add activations
     alias boolean not null default false, -- has a generated address, because the student's cannot hold this code
     hash_hmac bytea, -- identifies the code in hash_ciphertext without revealing it
-    move_at timestamptz, -- several projects share its code; migration is due from this time
-    moved_from uuid, -- the buyer with a shared code that this one replaces
-    must_move boolean not null default false, -- in a group, and unlocks videos that have gone to a single subscription
-    may_move boolean not null default false, -- selected for migration
+    migration_due_at timestamptz, -- several projects share its code; migration is due from this time
+    replaced_buyer_id uuid, -- the buyer with a shared code that this one replaces
+    needs_migration_from_group boolean not null default false, -- in a group, and unlocks videos that have gone to a single subscription
+    is_selected_for_migration boolean not null default false, -- selected for migration
     follows boolean not null default false, -- a later call of one purchase: it yields to all other calls of its queue
     scope text not null default '*', -- the one video that its code unlocks; '*' in a group
     -- Wanted or closing after a call of unknown outcome, so Boomstream may or may not have it.
@@ -127,20 +127,20 @@ create unique index one_coming_buyer on buyers (user_id, subscription_code, scop
 create unique index one_call_in_flight on buyers (user_id, subscription_code, scope) where request_deadline is not null;
 create index buyers_in_flight on buyers (request_deadline) where request_deadline is not null;
 create index buyers_of_subscription on buyers (subscription_code);
-create index buyers_to_read on buyers (read_from) where read_from is not null;
+create index buyers_to_read on buyers (verify_after) where verify_after is not null;
 create index buyers_to_extend on buyers (course_id) where extend;
-create index buyers_used_up on buyers (user_id) where used_up_at is not null;
+create index buyers_used_up on buyers (user_id) where activations_exhausted_at is not null;
 -- New buyers that did not get the subscription's device limit.
 create index buyers_without_activations on buyers (subscription_code) where max_activations = 0 and state = 'live';
 create index buyers_to_move on buyers (subscription_code, user_id)
-    where move_at is not null and state in ('live', 'closing');
-create index buyers_moved on buyers (moved_from) where moved_from is not null;
+    where migration_due_at is not null and state in ('live', 'closing');
+create index buyers_moved on buyers (replaced_buyer_id) where replaced_buyer_id is not null;
 -- Not unique: a student has the same code in all groups of a project.
 create index buyers_by_code on buyers (hash_hmac) where hash_hmac is not null;
 create index buyers_failing on buyers (course_id) where failures + misses > 0;
 create index buyers_due on buyers (course_id, priority, follows, due_at) where due_at is not null;
-create index buyers_leaving_groups on buyers (course_id) where must_move and state <> 'gone';
-create index buyers_that_stay on buyers (user_id) where may_move and state = 'closing';
+create index buyers_leaving_groups on buyers (course_id) where needs_migration_from_group and state <> 'gone';
+create index buyers_that_stay on buyers (user_id) where is_selected_for_migration and state = 'closing';
 
 -- The latest rule verdict per lesson, which explains why it is locked.
 create table lesson_decisions (

@@ -8,13 +8,13 @@ create table audits (
     request_id uuid primary key,
     course_id bigint not null,
     dry_run boolean not null,
-    budget int not null check (budget >= 0),
+    max_repairs int not null check (max_repairs >= 0),
     actor text not null,
-    daily_on date, -- the daily audit of that day; repairs follow its dry run
+    scheduled_date date, -- the daily audit of that day; repairs follow its dry run
     state text not null default 'waiting' check (state in ('waiting', 'running', 'done', 'failed')),
     missing int not null default 0,
     extra int not null default 0,
-    wrong_expiry int not null default 0,
+    wrong_expiry_count int not null default 0,
     repaired int not null default 0,
     findings jsonb not null default '[]',
     detail text, -- why it failed
@@ -25,8 +25,8 @@ create table audits (
     claims int not null default 0 -- numbers the claims, so that an instance notices when its own has expired
 );
 create index audits_open on audits (requested_at) where state in ('waiting', 'running');
-create unique index audits_daily on audits (course_id, daily_on, dry_run)
-    where daily_on is not null and state <> 'failed';
+create unique index audits_daily on audits (course_id, scheduled_date, dry_run)
+    where scheduled_date is not null and state <> 'failed';
 
 -- Whether each course's API key works. While it does not, the only calls are probes after 1, 2, 4, … and then every 30
 -- s, so a transient rejection costs a second.
@@ -113,12 +113,12 @@ create table duplicate_email_probes (
     course_id bigint not null,
     subscription_code text not null,
     videos text[] not null, -- the course's videos in the subscription
-    shares_address boolean, -- null: not known
+    allows_duplicate_email boolean, -- null: not known
     due_at timestamptz default now(), -- also the end of a claim; null: nothing is left to do
     claims int not null default 0,
     failures int not null default 0,
     -- Made-up addresses work in every case, so students do not wait for a probe that keeps failing.
-    admits_buyers boolean generated always as (shares_address is not null or failures >= 3) stored,
+    admits_buyers boolean generated always as (allows_duplicate_email is not null or failures >= 3) stored,
     primary key (course_id, subscription_code)
 );
 

@@ -6,7 +6,7 @@ create or replace view v_grants as
            provider_reason, next_attempt_at, passed_after, passed_before, seen_at, queued_at, requested_at, request_deadline,
            confirmed_at, revoked_at, revoked_by, revoke_reason, end_date, buyer_id::text as buyer_ref, updated_at,
            entitled_by, coalesce(revoked_by = entitled_by, false) as has_lapsed,
-           case when open_scopes = '{*}' then videos else open_scopes end as videos, open_scopes = '{*}' as has_group_code
+           case when playable_scopes = '{*}' then videos else playable_scopes end as videos, playable_scopes = '{*}' as has_group_code
     from grants where entitled_by is distinct from 'canary';
 
 create or replace view v_lesson_decision as

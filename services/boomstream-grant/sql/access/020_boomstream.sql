@@ -12,11 +12,11 @@ create or replace view moving_buyers as
 create or replace view v_group_migrations as
     select course_id, count(distinct user_id)::int as students, (count(distinct user_id) filter (where state = 'live'))::int as waiting,
            exists (select from group_migrations m where m.course_id = b.course_id and m.is_stopped) as is_stopped
-    from buyers b where must_move and state <> 'gone' group by course_id;
+    from buyers b where needs_migration_from_group and state <> 'gone' group by course_id;
 
 create or replace view v_provider_health as
     select h.course_id, h.ok, h.problem, h.last_ok_at, b.circuit, b.per_second as rate_per_second,
-           coalesce(w.fresh, 0)::int as waiting_fresh, coalesce(w.backfill, 0)::int as waiting_backfill,
+           coalesce(w.fresh, 0)::int as pending_new_grants, coalesce(w.backfill, 0)::int as pending_backfill_grants,
            case when not h.ok then h.reasons end as reasons
     from provider_health h
     cross join (select circuit, per_second from call_budgets where provider = 'boomstream') b
@@ -26,7 +26,7 @@ create or replace view v_provider_health as
         where g.course_id = h.course_id and g.state in ('pending', 'requested', 'failed')) w on true;
 
 create or replace view v_audits as
-    select request_id, course_id, dry_run, state, missing, extra, wrong_expiry, repaired, started_at, finished_at, findings, detail
+    select request_id, course_id, dry_run, state, missing, extra, wrong_expiry_count, repaired, started_at, finished_at, findings, detail
     from audits;
 
 -- How many buyers at Boomstream have yet to get a course's new access expiry.
@@ -40,10 +40,10 @@ create or replace view v_external_buyers as
 
 -- Students whose videos play on no further device, by course.
 create or replace view v_exhausted_activations as
-    select b.user_id, o.course_id, b.subscription_code, b.used_up_at, b.renew, nullif(b.scope, '*') as boom_media
+    select b.user_id, o.course_id, b.subscription_code, b.activations_exhausted_at, b.renew, nullif(b.scope, '*') as boom_media
     from buyers b cross join lateral (select distinct g.course_id from grants g where g.user_id = b.user_id
         and g.subscription_code = b.subscription_code and b.scope = any (g.scopes) and g.state = 'confirmed') o
-    where b.used_up_at is not null and b.state = 'live';
+    where b.activations_exhausted_at is not null and b.state = 'live';
 
 create or replace view v_audit_findings as
     select course_id, kind, subscription_code, buyers, detail, since from audit_findings
@@ -51,7 +51,7 @@ create or replace view v_audit_findings as
     select course_id, 'external_buyers', '', count(*)::int, '', min(found_at) from external_buyers where not is_ignored
     group by course_id
     union all
-    select course_id, 'codes_shared', '', (select count(*)::int from buyers where move_at is not null and state = 'live'), detail, since
+    select course_id, 'codes_shared', '', (select count(*)::int from buyers where migration_due_at is not null and state = 'live'), detail, since
     from code_migrations where state = 'stopped';
 
 -- Pending writes to Boomstream. Excludes old buyers that are kept temporarily beside their replacements.

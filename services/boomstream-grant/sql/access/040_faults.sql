@@ -27,7 +27,7 @@ create or replace view late_calls as
 
 -- The rows of `refused` name their student, so that readers count each student once.
 create or replace view v_problems as
-    select 'boomstream' as kind, course_id, null::uuid as user_id, null::timestamptz as since, waiting_fresh + waiting_backfill as n,
+    select 'boomstream' as kind, course_id, null::uuid as user_id, null::timestamptz as since, pending_new_grants + pending_backfill_grants as n,
            null::bigint as people, case when reasons is null then problem end as detail, reasons
     from v_provider_health where not ok
     union all
@@ -38,7 +38,7 @@ create or replace view v_problems as
     select 'refused', course_id, user_id, min(updated_at), count(*), count(distinct user_id), coalesce(provider_reason, ''), null
     from v_grants where state = 'failed' and next_attempt_at is null group by course_id, user_id, coalesce(provider_reason, '')
     union all
-    select 'devices', course_id, user_id, min(used_up_at), null, 1, null, null
+    select 'devices', course_id, user_id, min(activations_exhausted_at), null, 1, null, null
     from v_exhausted_activations group by course_id, user_id having not bool_and(renew) -- otherwise staff have already acted
     union all
     select kind, course_id, null, since, buyers, case when kind in ('buyers_missing', 'codes_shared') then buyers end,

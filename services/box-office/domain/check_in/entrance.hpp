@@ -17,7 +17,7 @@ struct entrance
     base::uuid entrance_id{};
     base::uuid show_id{};
     std::string title;
-    bool shows_names = false;
+    bool shows_attendee_names = false;
     base::time_point opens_at{};
     base::time_point closes_at{};
     std::string state; // early, open, over, ended

@@ -35,7 +35,7 @@ nlohmann::json entrance_json(
     auto out = site::json_of(one);
     const bool has_link = (one.state == "early" || one.state == "open") &&
                           rights_of(who).can_edit(s.course_id) &&
-                          (!one.shows_names || can_view_attendees(who, s));
+                          (!one.shows_attendee_names || can_view_attendees(who, s));
     out["url"] = has_link ? nlohmann::json(ctx.site_url + scanner_link_path(ctx.keys, one.entrance_id))
                           : nlohmann::json();
     if (has_link)

@@ -75,8 +75,8 @@ async::task<http::response> scanner_page(const context& ctx, http::request& requ
         const auto at = load_entrance_by_link(tx, request);
         const auto s = find_show(tx, at.show_id).value();
         const texts::localizer tr(ctx.pages.translations(), {who.language, s.time_zone});
-        nlohmann::json data{{"entrance", at.title}, {"shows_names", at.shows_names}, {"event", s.title},
-            {"link", request.path}, {"state", {{at.state, true}}}, {"in", 0}, {"all", 0},
+        nlohmann::json data{{"entrance", at.title}, {"shows_attendee_names", at.shows_attendee_names},
+            {"event", s.title}, {"link", request.path}, {"state", {{at.state, true}}}, {"in", 0}, {"all", 0},
             {"opens", tr.format_event_time(at.opens_at)}, {"once", base::to_string(base::new_uuid())}};
         if (at.state != "open")
             return data;

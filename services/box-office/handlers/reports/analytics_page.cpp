@@ -37,9 +37,10 @@ nlohmann::json revenue_json(const std::vector<revenue_row>& rows, const std::str
 nlohmann::json analytics_json(const show_analytics& n)
 {
     return {{"sold", n.sold}, {"held", n.held}, {"free", site::json_of(n.free)}, {"waiting", n.waiting},
-        {"by_season", n.by_season}, {"checked_in", n.came}, {"without_ticket", n.without_ticket},
-        {"ticket_types", site::json_of(n.ticket_types)}, {"totals", revenue_json(n.totals, "")},
-        {"days", revenue_json(n.days, "day")}, {"sources", revenue_json(n.sources, "tracking_tag")}};
+        {"season_pass_tickets", n.season_pass_tickets}, {"checked_in", n.came},
+        {"orders_without_ticket", n.orders_without_ticket}, {"ticket_types", site::json_of(n.ticket_types)},
+        {"totals", revenue_json(n.totals, "")}, {"days", revenue_json(n.days, "day")},
+        {"sources", revenue_json(n.sources, "tracking_tag")}};
 }
 
 nlohmann::json overview_data(const show& s, const show_analytics& n)
@@ -51,8 +52,8 @@ nlohmann::json overview_data(const show& s, const show_analytics& n)
     }
     data.update({{"show_id", base::to_string(s.show_id)}, {"title", s.title},
         {"sells", !s.is_draft() && !n.ticket_types.empty()}, {"has_limit", n.free.has_value()},
-        {"has_line", n.waiting > 0}, {"has_held", n.held > 0}, {"has_seasons", n.by_season > 0},
-        {"lacks_tickets", n.without_ticket > 0}});
+        {"has_line", n.waiting > 0}, {"has_held", n.held > 0}, {"has_seasons", n.season_pass_tickets > 0},
+        {"lacks_tickets", n.orders_without_ticket > 0}});
     return data;
 }
 

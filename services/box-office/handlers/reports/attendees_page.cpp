@@ -94,9 +94,9 @@ nlohmann::json attendee_data(const texts::localizer& tr, const attendee_row& a)
         {"live", format_watched_minutes(a.live_seconds)},
         {"replayed", format_watched_minutes(a.recording_seconds)},
         {"stars", a.stars ? std::to_string(*a.stars) : ""}, {"feedback", a.feedback}};
-    if (a.free_seats_missed > 0)
+    if (a.missed_free_event_count > 0)
         out["missed"] = tr.plural(say("Registered for {n} other free event and never attended"),
-            say("Registered for {n} other free events and never attended"), a.free_seats_missed);
+            say("Registered for {n} other free events and never attended"), a.missed_free_event_count);
     return out;
 }
 
@@ -157,9 +157,9 @@ nlohmann::json attendees_page_data(
     data["has_no_arrivals"] =
         asked.segment.status == "no_show" && std::ranges::none_of(people, &participant::has_attended);
     for (const auto& o : list_orders_without_ticket(tx, s.show_id))
-        data["without_ticket"].push_back({{"order_id", base::to_string(o.order_id)}, {"email", o.email},
-            {"paid", tr.time_ago(o.paid_at)}});
-    data["any_without_ticket"] = data.contains("without_ticket");
+        data["orders_without_ticket"].push_back({{"order_id", base::to_string(o.order_id)},
+            {"email", o.email}, {"paid", tr.time_ago(o.paid_at)}});
+    data["any_without_ticket"] = data.contains("orders_without_ticket");
     return data;
 }
 
@@ -229,7 +229,7 @@ async::task<http::response> list_attendees_route(
         auto out = site::list_response(
             "attendees", std::vector<attendee>(rows.begin(), rows.end()), limit, &attendee::number);
         out.update(site::json_of(load_attendance(tx, show_id)));
-        out["without_ticket"] = site::json_of(list_orders_without_ticket(tx, show_id));
+        out["orders_without_ticket"] = site::json_of(list_orders_without_ticket(tx, show_id));
         return out;
     };
     const auto out = co_await ctx.db.snapshot(read);

@@ -127,7 +127,7 @@ nlohmann::json event_funnel_data(const site::page_translator& tr, const site::vi
     for (const auto& source : funnel.sources)
         out["sources"].push_back({{"source_title", source.title}, {"source_path", source.path},
             {"source_note", source.note.empty() ? "" : tr.text(source.note)},
-            {"source_day", source.happens_at ? tr.format_day(*source.happens_at) : ""},
+            {"source_day", source.event_starts_at ? tr.format_day(*source.event_starts_at) : ""},
             {"clicks", tr.number(source.clicks)}, {"capacity", tr.number(source.seats)},
             {"revenue", format_sums(tr, source.revenue)}});
     out["daily_chart"] = daily_seats_chart(tr, sales);

@@ -68,7 +68,7 @@ create table ticket_types (
     -- course order it.
     is_pass boolean not null default false,
     season text check (season in ('month', 'year')),
-    season_of text check (season_of in ('course', 'seller')),
+    season_scope text check (season_scope in ('course', 'seller')),
     description text not null default '', -- of a season pass: what it admits to
     -- Only a show with a venue and a stream has ticket types for one of them; elsewhere `both` is all that the show
     -- has.
@@ -76,6 +76,6 @@ create table ticket_types (
     recording_days integer check (recording_days between 0 and 3650), -- null: the show's default
     unique (show_id, number),
     check ((show_id is null) = (season is not null)),
-    check ((season is null) = (season_of is null))
+    check ((season is null) = (season_scope is null))
 );
 create index seasons_by_course on ticket_types (course_id) where season is not null;

@@ -26,7 +26,7 @@ create table tickets (
     request text not null default '' check (request in ('', 'requested', 'declined')), -- refund request
     requested_at timestamptz,
     held_since timestamptz not null default now(),
-    name_key text not null generated always as (accounts.search_key(holder_name)) stored,
+    name_search_key text not null generated always as (accounts.search_key(holder_name)) stored,
     unique (order_id, ticket_type_id, ordinal)
 );
 create index tickets_by_holder on tickets (holder_id);
@@ -58,7 +58,7 @@ create table entrances (
     title text not null,
     -- SHA-256 of the secret in the link, which is an HMAC of entrance_id. Null: the check-ins made on the attendee list.
     secret_hash bytea unique,
-    shows_names boolean not null, -- the link's creator had permission to view attendee names
+    shows_attendee_names boolean not null, -- the link's creator had permission to view attendee names
     created_at timestamptz not null default now(),
     ended_at timestamptz
 );

@@ -75,7 +75,7 @@ create or replace view v_stocks as
 -- Latecomers may buy until the show ends. Free seats invite bots, so an account gets one.
 create or replace view v_listings as
     select ticket_type_id as item_id, course_id, title, description, currency, amount, 'forever' as term, is_on_sale,
-        ends_at as sells_until, case when not is_cancelled then starts_at end as happens_at, not is_online as is_in_person,
+        ends_at as sells_until, case when not is_cancelled then starts_at end as event_starts_at, not is_online as is_in_person,
         case when amount = 0 then 1 else 10 end as max_per_order, case when amount = 0 then 1 end as max_per_person,
         '/events/' || show_id as path, page_title, is_pass as is_restricted,
         '/admin/events/' || show_id || '/edit' as staff_path, time_zone

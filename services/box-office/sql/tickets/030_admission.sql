@@ -5,7 +5,7 @@
 -- The season passes that cover this show, regardless of its date.
 create or replace function seasons_for(s shows) returns table (ticket_type_id uuid) language sql stable as $$
     select k.ticket_type_id from tickets.ticket_types k where k.season is not null and s.audience = 'tickets' and (k.course_id = s.course_id
-        or k.season_of = 'seller' and exists (select from billing.v_seller_courses a
+        or k.season_scope = 'seller' and exists (select from billing.v_seller_courses a
             join billing.v_seller_courses b using (seller_id) where a.course_id = k.course_id and b.course_id = s.course_id))
 $$;
 

@@ -15,7 +15,7 @@ create or replace view check_in_hours as
 -- An entrance that is `over` still takes the queues of devices that were offline, for a week.
 create or replace view entrance_facts as
     select d.entrance_id, d.show_id, d.title, d.secret_hash,
-        d.shows_names and link_viewers_have('students', d.entrance_id, s.course_id) as shows_names,
+        d.shows_attendee_names and link_viewers_have('students', d.entrance_id, s.course_id) as shows_attendee_names,
         s.day_starts, d.created_at, w.opens_at, w.closes_at,
         case when d.ended_at is not null or s.state = 'cancelled' or now() > w.closes_at + interval '7 days' then 'ended'
             when not link_viewers_have('sales', d.entrance_id, s.course_id) then 'ended'
@@ -96,7 +96,7 @@ create or replace view attendances as
 create or replace function is_known_guest(t tickets) returns boolean
 language plpgsql stable security definer set search_path = tickets, pg_temp as $$
 declare
-    giver text := (select given_by from billing.v_goods_sales where order_id = t.order_id limit 1);
+    giver text := (select granted_free_by from billing.v_goods_sales where order_id = t.order_id limit 1);
     creator text := (select made_by from accounts.v_emails where user_id = t.holder_id);
     courses bigint[] := array(select course_id from shows where show_id = t.show_id
         union select course_id from accounts.v_roles where role = 'author' and 'user/' || user_id = giver);
@@ -116,7 +116,7 @@ create or replace view ticket_names as
     select t.ticket_id, t.show_id, t.number, t.ticket_type_id, t.state, t.issue, t.holder_id,
         case when t.holder_name <> '' or t.is_gift and not is_known_guest(t) then t.holder_name
             else trim(concat_ws(' ', n.first_name, n.last_name)) end as name,
-        t.name_key || coalesce(case when t.is_gift and not is_known_guest(t)
+        t.name_search_key || coalesce(case when t.is_gift and not is_known_guest(t)
             then (select accounts.search_key(email) from accounts.v_emails where user_id = t.holder_id)
             else (select search_key from accounts.v_search_keys where user_id = t.holder_id) end, '') as search_key
     from tickets t left join accounts.v_names n on n.user_id = t.holder_id;

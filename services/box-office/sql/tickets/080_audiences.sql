@@ -26,7 +26,7 @@ create or replace view v_event_orders as
     left join v_registered r on r.show_id = s.show_id and r.user_id = o.user_id
     where o.revenue > 0 and (o.tracking_tag = 'live-' || s.number or o.paid_at >= r.since)
         and not exists (select from ticket_types k where k.show_id = s.show_id and k.ticket_type_id = o.product_id)
-        and not exists (select from billing.v_product_terms t where t.product_id = o.product_id and t.has_open_amount);
+        and not exists (select from billing.v_product_terms t where t.product_id = o.product_id and t.allows_custom_amount);
 
 -- Orders are the seller's, so their right is needed in all of the seller's courses.
 create or replace view v_audiences as

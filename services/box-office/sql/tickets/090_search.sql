@@ -11,7 +11,7 @@ create or replace view v_search_results as
     select 'ticket', array[s.course_id], false, '№ ' || t.number || ' · ' || s.title,
         '/admin/events/' || s.show_id || '/people?q=' || t.number, null,
         t.holder_id, t.holder_name, s.starts_at, s.time_zone, not s.is_online, null, null,
-        t.holder_id, t.ticket_id, t.number::text, t.name_key
+        t.holder_id, t.ticket_id, t.number::text, t.name_search_key
     from tickets t join shows s using (show_id) where t.state = 'valid';
 
 create or replace view v_staff_pages as select '/admin/events/season-passes' as path, 'Season passes' as page_name;

@@ -17,14 +17,14 @@ namespace coursegate::box_office {
 namespace {
 
 constexpr db::statement select_entrance_by_secret{"entrances.by_secret", R"(
-    select entrance_id, show_id, title, shows_names, opens_at, closes_at, state from tickets.entrance_facts where secret_hash = $1)"};
+    select entrance_id, show_id, title, shows_attendee_names, opens_at, closes_at, state from tickets.entrance_facts where secret_hash = $1)"};
 
 constexpr db::statement select_entrances_of_show{"entrances.of_show", R"(
-    select entrance_id, show_id, title, shows_names, opens_at, closes_at, state from tickets.entrance_facts
+    select entrance_id, show_id, title, shows_attendee_names, opens_at, closes_at, state from tickets.entrance_facts
     where show_id = $1 and secret_hash is not null order by created_at, entrance_id)"};
 
 constexpr db::statement insert_entrance{"entrances.add", R"(
-    insert into tickets.entrances (entrance_id, show_id, title, secret_hash, shows_names) values ($1, $2, $3, $4, $5))"};
+    insert into tickets.entrances (entrance_id, show_id, title, secret_hash, shows_attendee_names) values ($1, $2, $3, $4, $5))"};
 
 constexpr db::statement update_entrance_ended{"entrances.end", R"(
     update tickets.entrances set ended_at = now() where entrance_id = $1 and ended_at is null returning title)"};
@@ -86,15 +86,15 @@ std::vector<entrance> list_entrances(db::transaction& tx, const base::uuid& show
 }
 
 entrance add_entrance(db::transaction& tx, const base::keyring& keys, const site::actor& by, const show& s,
-    std::string_view title, bool shows_names)
+    std::string_view title, bool shows_attendee_names)
 {
     const auto name = validate_new_entrance(title, list_entrances(tx, s.show_id));
     const auto entrance_id = base::new_uuid();
     const auto secret = derive_scanner_secret(keys, entrance_id);
-    tx.exec(
-        insert_entrance, entrance_id, s.show_id, name, db::bytea_param(link_lookup_key(secret)), shows_names);
+    tx.exec(insert_entrance, entrance_id, s.show_id, name, db::bytea_param(link_lookup_key(secret)),
+        shows_attendee_names);
     site::write_audit(tx, "box-office", by, "entrance.create", entrance_audit_target(s, entrance_id), nullptr,
-        {{"event", s.title}, {"title", name}, {"shows_names", shows_names}});
+        {{"event", s.title}, {"title", name}, {"shows_attendee_names", shows_attendee_names}});
     return find_entrance(tx, secret).value();
 }
 

@@ -18,7 +18,8 @@
 
 namespace coursegate::box_office {
 
-BOOST_DESCRIBE_STRUCT(entrance, (), (entrance_id, show_id, title, shows_names, opens_at, closes_at, state))
+BOOST_DESCRIBE_STRUCT(
+    entrance, (), (entrance_id, show_id, title, shows_attendee_names, opens_at, closes_at, state))
 
 // In any state; nullopt for a secret that no entrance has.
 std::optional<entrance> find_entrance(db::transaction& tx, std::string_view secret);
@@ -27,7 +28,7 @@ std::vector<entrance> list_entrances(db::transaction& tx, const base::uuid& show
 // The caller of these two has the show from lock_editable_show(). Both write the audit log. Throws request_error: a
 // bad title, the title of another entrance that is not revoked, or more than max_entrances.
 entrance add_entrance(db::transaction& tx, const base::keyring& keys, const site::actor& by, const show& s,
-    std::string_view title, bool shows_names);
+    std::string_view title, bool shows_attendee_names);
 // Idempotent. Throws request_error (not_found).
 void revoke_scanner_link(
     db::transaction& tx, const site::actor& by, const show& s, const base::uuid& entrance_id);

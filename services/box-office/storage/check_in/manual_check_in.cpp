@@ -13,7 +13,7 @@ constexpr db::statement lock_listed_ticket{"manual.lock_ticket",
     "select from tickets.tickets where ticket_id = $1 and show_id = $2 for no key update"};
 
 constexpr db::statement insert_list_entrance{"manual.add_entrance", R"(
-    insert into tickets.entrances (entrance_id, show_id, title, shows_names) values (gen_random_uuid(), $1, $2, false)
+    insert into tickets.entrances (entrance_id, show_id, title, shows_attendee_names) values (gen_random_uuid(), $1, $2, false)
     on conflict do nothing)"};
 
 constexpr db::statement select_entry_of_today{"manual.entry_of_today",

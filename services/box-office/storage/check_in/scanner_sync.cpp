@@ -76,7 +76,7 @@ scan_result record_scan(db::transaction& tx, const entrance& d, const scan& one)
     const auto rows = tx.exec(insert_scan, d.entrance_id, one.scan_id,
         one.number ? *one.number : std::int64_t{code->ticket},
         one.number ? std::nullopt : std::optional<int>(code->issue), one.is_admitted, one.scanned_at,
-        d.shows_names);
+        d.shows_attendee_names);
     if (rows.empty())
         return {one.scan_id, "unknown"};
     if (one.number && db::get<bool>(rows[0], "is_new_entry"))
@@ -89,7 +89,8 @@ scan_result record_scan(db::transaction& tx, const entrance& d, const scan& one)
 std::vector<ticket_match> search_tickets_at_door(
     db::transaction& tx, const entrance& d, const std::string& text)
 {
-    return db::read_all<ticket_match>(tx.exec(select_matching_tickets, d.show_id, text, d.shows_names));
+    return db::read_all<ticket_match>(
+        tx.exec(select_matching_tickets, d.show_id, text, d.shows_attendee_names));
 }
 
 std::string offline_ticket_list_json(db::transaction& tx, const entrance& d)
@@ -101,7 +102,7 @@ std::string offline_ticket_list_json(db::transaction& tx, const entrance& d)
         keys.push_back(base::to_base64(k.key));
     }
     return db::get<std::string>(
-        tx.exec(select_offline_ticket_list, d.entrance_id, numbers, keys, d.shows_names)[0], "list");
+        tx.exec(select_offline_ticket_list, d.entrance_id, numbers, keys, d.shows_attendee_names)[0], "list");
 }
 
 std::vector<scan_result> record_scans(db::transaction& tx, const entrance& d, const std::vector<scan>& scans)

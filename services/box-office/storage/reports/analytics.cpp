@@ -36,7 +36,7 @@ constexpr db::statement select_revenue{"tickets.select_revenue", R"(
     order by day desc, capacity desc, key, currency)"};
 
 constexpr db::statement count_show_tickets{"tickets.count_show_tickets", R"(
-    select count(*) filter (where t.state = 'valid' and k.is_pass)::int as by_season,
+    select count(*) filter (where t.state = 'valid' and k.is_pass)::int as season_pass_tickets,
       count(*) filter (where exists (select from tickets.scans where ticket_id = t.ticket_id and is_admitted)
         or s.is_live and tickets.watched_at(t) is not null)::int as checked_in
     from tickets.tickets t join tickets.ticket_types k using (ticket_type_id) join tickets.shows s on s.show_id = t.show_id where t.show_id = $1)"};
@@ -60,10 +60,10 @@ show_analytics load_show_analytics(db::transaction& tx, const show& s)
         out.free = is_limited ? std::optional(out.free.value_or(0) + *k.free) : std::nullopt;
     }
     const auto counts = tx.exec(count_show_tickets, s.show_id);
-    out.by_season = s.is_for_course() ? 0 : db::get<int>(counts[0], "by_season");
+    out.season_pass_tickets = s.is_for_course() ? 0 : db::get<int>(counts[0], "season_pass_tickets");
     out.came = db::get<int>(counts[0], "checked_in");
     if (out.free && s.capacity) // the ticket types and the pass share the show's seats
-        out.free = std::clamp(*s.capacity - taken - out.by_season, 0, *out.free);
+        out.free = std::clamp(*s.capacity - taken - out.season_pass_tickets, 0, *out.free);
     for (const auto& r : tx.exec(select_revenue, s.show_id, s.time_zone)) {
         const auto list = db::get<std::string>(r, "list");
         (list == "days"         ? out.days
@@ -72,7 +72,7 @@ show_analytics load_show_analytics(db::transaction& tx, const show& s)
             .push_back(db::read<revenue_row>(r));
     }
     out.sources.resize(std::min(out.sources.size(), max_sources_shown));
-    out.without_ticket = static_cast<int>(list_orders_without_ticket(tx, s.show_id).size());
+    out.orders_without_ticket = static_cast<int>(list_orders_without_ticket(tx, s.show_id).size());
     return out;
 }
 

@@ -7,8 +7,8 @@ namespace coursegate::box_office {
 
 BOOST_DESCRIBE_STRUCT(participant, (), (user_id, is_registered, has_attended, is_waiting, has_bought))
 BOOST_DESCRIBE_STRUCT(attendee_row, (),
-    (ticket_id, number, name, email, kind, is_free, arrived_at, free_seats_missed, user_id, has_entrance,
-        checked_in_at, is_in_today, live_seconds, recording_seconds, stars, feedback))
+    (ticket_id, number, name, email, kind, is_free, arrived_at, missed_free_event_count, user_id,
+        has_entrance, checked_in_at, is_in_today, live_seconds, recording_seconds, stars, feedback))
 
 namespace {
 
@@ -45,7 +45,7 @@ constexpr db::statement select_attendees{"tickets.select_listed_holders", R"(
             and h.show_id <> $1 and exists (select from tickets.attendances a
               where a.show_id = h.show_id and a.arrived_at is not null)) end::int
         from tickets.attendances h join tickets.shows s using (show_id)
-        where h.holder_id = p.user_id and s.course_id = this.course_id) as free_seats_missed
+        where h.holder_id = p.user_id and s.course_id = this.course_id) as missed_free_event_count
     from page p join tickets.shows this on this.show_id = $1 left join tickets.ticket_types k using (ticket_type_id)
     cross join lateral (select max(scanned_at) as checked_in_at, coalesce(width_bucket(max(scanned_at), this.day_starts)
         = width_bucket(now(), this.day_starts), false) as is_in_today
@@ -60,7 +60,7 @@ constexpr db::statement select_attendees{"tickets.select_listed_holders", R"(
 // OFFSET has the costly arrived_at computed once for both counts.
 constexpr db::statement count_attendance{"tickets.count_attendance", R"(
     select count(*)::int as tickets, count(*) filter (where arrived_at is null)::int as absent,
-      count(*) filter (where arrived_at is null and is_free)::int as absent_free
+      count(*) filter (where arrived_at is null and is_free)::int as free_no_show_count
     from (select arrived_at, is_free from tickets.attendances where show_id = $1 offset 0) a)"};
 
 // A ticket that its holder has just returned still counts: billing learns of that a moment later.

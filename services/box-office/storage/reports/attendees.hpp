@@ -28,10 +28,10 @@ struct attendee
     std::optional<base::time_point> arrived_at{}; // to an entrance or to the stream
     // The course's past shows with an entrance or a stream for which the holder took a free seat. 0 if the holder came
     // to any show.
-    int free_seats_missed = 0;
+    int missed_free_event_count = 0;
 };
 BOOST_DESCRIBE_STRUCT(
-    attendee, (), (ticket_id, number, name, email, kind, is_free, arrived_at, free_seats_missed))
+    attendee, (), (ticket_id, number, name, email, kind, is_free, arrived_at, missed_free_event_count))
 
 // A row of the page: a ticket, or a person without one, whose `number` is 0.
 struct attendee_row : attendee
@@ -70,9 +70,9 @@ struct attendance
 {
     int tickets = 0;
     int absent = 0;
-    int absent_free = 0;
+    int free_no_show_count = 0;
 };
-BOOST_DESCRIBE_STRUCT(attendance, (), (tickets, absent, absent_free))
+BOOST_DESCRIBE_STRUCT(attendance, (), (tickets, absent, free_no_show_count))
 attendance load_attendance(db::transaction& tx, const base::uuid& show_id);
 
 struct order_without_ticket

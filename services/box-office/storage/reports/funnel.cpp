@@ -7,7 +7,7 @@
 namespace coursegate::box_office {
 
 BOOST_DESCRIBE_STRUCT(funnel_counts, (), (clicked, registered, attended, bought, bought_without_attending))
-BOOST_DESCRIBE_STRUCT(event_source, (), (title, note, path, happens_at, clicks, seats))
+BOOST_DESCRIBE_STRUCT(event_source, (), (title, note, path, event_starts_at, clicks, seats))
 
 namespace {
 
@@ -54,11 +54,11 @@ constexpr db::statement select_event_sources{"tickets.funnel_sources", R"(
       from tickets.ticket_types k join billing.v_goods_sales s on s.item_id = k.ticket_type_id
       where k.show_id = $1 and s.paid_at is not null and not s.is_complimentary),
     sums as (select coalesce(n.title, tracking_tag) as title, coalesce(n.note, '') as note, coalesce(n.path, '') as path,
-        n.happens_at, currency, sum(revenue)::bigint as revenue, sum(sum(clicks)) over source as clicks,
+        n.event_starts_at, currency, sum(revenue)::bigint as revenue, sum(sum(clicks)) over source as clicks,
         sum(sum(seats)) over source as seats
       from counts left join named n using (tracking_tag) group by 1, 2, 3, 4, 5
       window source as (partition by coalesce(n.title, tracking_tag), coalesce(n.path, '')))
-    select title, note, path, happens_at, currency, revenue, clicks::int, seats::int
+    select title, note, path, event_starts_at, currency, revenue, clicks::int, seats::int
     from (select *, dense_rank() over (order by seats desc, clicks desc, title, path) as ordinal from sums) ranked
     where ordinal <= 50 order by ordinal, currency)",
     db::keep_custom_plan};

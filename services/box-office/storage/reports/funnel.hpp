@@ -47,7 +47,7 @@ struct event_source
     std::string title; // from billing.v_sources, or else the ?from= tag; empty: the link had none
     std::string note;
     std::string path;
-    std::optional<base::time_point> happens_at{};
+    std::optional<base::time_point> event_starts_at{};
     int clicks = 0;
     int seats = 0;
     std::vector<base::money> revenue{}; // of tickets

@@ -18,7 +18,7 @@ namespace {
 constexpr std::int64_t max_seasons_per_course = 20; // docs/reference/storage.md
 
 constexpr db::statement select_seasons{"tickets.seasons_of", R"(
-    select ticket_type_id as season_id, course_id, title, season as term, season_of as covers, currency, amount, is_enabled,
+    select ticket_type_id as season_id, course_id, title, season as term, season_scope as covers, currency, amount, is_enabled,
         (select count(distinct user_id) from billing.v_bought_goods where item_id = k.ticket_type_id and until > now()) as holders,
         coalesce((select missing from billing.v_listed_products where item_id = k.ticket_type_id), '') as missing
     from tickets.ticket_types k
@@ -36,7 +36,7 @@ constexpr db::statement select_courses_of_seller{"tickets.courses_of_same_seller
     where c.course_id = $1)"};
 
 constexpr db::statement upsert_season{"tickets.save_season", R"(
-    insert into tickets.ticket_types as k (ticket_type_id, course_id, number, title, season, season_of, currency, amount, is_enabled, description)
+    insert into tickets.ticket_types as k (ticket_type_id, course_id, number, title, season, season_scope, currency, amount, is_enabled, description)
     values ($1, $2, 0, $3, $4, $5, $6, $7, $8, $9)
     on conflict (ticket_type_id) do update set title = $3, currency = $6, amount = $7, is_enabled = $8
     where k.course_id = $2 and k.season is not null)"};

@@ -34,7 +34,7 @@ page_response worker_statistics_page(const context& ctx, http::request& request,
             {"active_leases", tr.number(w.active_leases)}, {"leased", tr.number(w.leased)},
             {"done", tr.number(w.done)}, {"failed", tr.number(w.failed)},
             {"p95", w.p95 ? site::format_duration(*w.p95, ctx.pages, tr.seen_by) : "–"},
-            {"seen", tr.time_ago(w.last_seen_at)}, {"is_silent", w.silent_since.has_value()}});
+            {"seen", tr.time_ago(w.last_seen_at)}, {"is_silent", w.unresponsive_since.has_value()}});
     co_return render_staff_page(ctx, who, "worker_stats", "/workers", std::move(data));
 }
 

@@ -90,7 +90,7 @@ create table workers (
     user_id uuid, -- the worker's owner
     name text not null default '',
     last_seen_at timestamptz not null default now(),
-    silent_since timestamptz -- a lease expired and the worker has not called since; its author was notified
+    unresponsive_since timestamptz -- a lease expired and the worker has not called since; its author was notified
 );
 
 -- Storage is limited. Files are summed on upload; texts are too many for that, so a timer measures them.

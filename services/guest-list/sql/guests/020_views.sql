@@ -3,7 +3,7 @@
 -- A guest sees everything at once, whatever the lesson's rule says.
 create or replace view v_entitlements as
     select user_id, course_id, null::bigint as lesson_id, invited_at as since, until, guest_id::text as source,
-           'guest list' as cause, false as by_rule
+           'guest list' as cause, false as follows_unlock_rules
     from guests where user_id is not null
     union all
     select g.user_id, l.course_id, null::bigint, g.arrived_at, l.until, g.guest_id::text, 'guest list', false

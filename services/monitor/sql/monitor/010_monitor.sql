@@ -13,7 +13,7 @@ insert into grant_timings (grant_id, course_id, lesson_id, passed_after, passed_
 -- The entitlement expires even if no instance ends it.
 create or replace view v_entitlements as
     select user_id, course_id, lesson_id, opened_at as since, opened_at + interval '10 minutes' as until, 'canary' as source,
-           false as by_rule, null::text as cause
+           false as follows_unlock_rules, null::text as cause
     from canary_runs where opened_at is not null and closed_at is null;
 
 -- An outage concerns every author, so Today shows it.

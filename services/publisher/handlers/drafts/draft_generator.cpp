@@ -35,10 +35,10 @@ void validate_generated_text(
         parse_model_text(api_response.content, api_response.outcome == model_response::truncated, f);
     if (read.error.empty())
         out.text = read.text;
-    else if (draft.rejected_for)
+    else if (draft.rejection_reasons)
         out.failure = "rules";
     else {
-        out.rejected_for = read.error;
+        out.rejection_reasons = read.error;
         out.rejected_answer = api_response.content.empty() ? "{}" : api_response.content;
         std::erase(*out.rejected_answer, '\0');
     }
@@ -123,9 +123,10 @@ async::task<void> draft_generator::generate_draft(claimed_draft draft)
     if (brief && !draft.was_lost && draft.kind == "text") {
         const auto instructions = system_prompt(brief->locale);
         std::vector<std::string> conversation{build_text_prompt(*brief)};
-        if (draft.rejected_for)
+        if (draft.rejection_reasons)
             conversation.insert(conversation.end(),
-                {*draft.rejected_answer, "Rewrite the post and fix these errors:\n" + *draft.rejected_for});
+                {*draft.rejected_answer,
+                    "Rewrite the post and fix these errors:\n" + *draft.rejection_reasons});
         api_response = co_await generate_text(web_, models.text, instructions, conversation);
     }
     else if (brief && !draft.was_lost) {

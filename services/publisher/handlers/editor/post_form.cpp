@@ -13,8 +13,9 @@ namespace coursegate::publisher {
 
 post_form to_post_form(site::form& f)
 {
-    auto out = site::read_fields<post_form>(f, {"text2", "has_poster", "when", "send_at", "time_zone",
-                                                   "repeat", "if_late", "is_trusted", "confirms_warnings"});
+    auto out =
+        site::read_fields<post_form>(f, {"text2", "has_poster", "when", "send_at", "time_zone", "repeat",
+                                            "late_policy", "is_trusted", "confirms_warnings"});
     std::erase(out.text1, '\r');
     std::erase(out.text2, '\r');
     for (const auto& id : f.checked_boxes("channel."))
@@ -31,8 +32,8 @@ post_form to_post_form(const post_input& stored)
         p.time_zone);
     return {std::to_string(p.revision), std::to_string(p.course_id), p.subject_kind, p.subject_id, p.locale,
         p.texts.at(0), p.texts.size() > 1 ? p.texts[1] : "", p.ad_label, p.has_poster ? "on" : "",
-        is_timed ? "at" : "now", time.local, p.time_zone, time.repeat, p.if_late, p.is_trusted ? "on" : "",
-        {}, {}, stored.channel_ids};
+        is_timed ? "at" : "now", time.local, p.time_zone, time.repeat, p.late_policy,
+        p.is_trusted ? "on" : "", {}, {}, stored.channel_ids};
 }
 
 post_input apply_form_values(post_input onto, const post_form& submitted)
@@ -52,7 +53,8 @@ post_input apply_form_values(post_input onto, const post_form& submitted)
     p.has_poster = !submitted.has_poster.empty();
     if (!submitted.when.empty()) {
         p.time_zone = submitted.time_zone;
-        p.if_late = submitted.when == "at" ? submitted.if_late : "send"; // the form hides both for "now"
+        p.late_policy =
+            submitted.when == "at" ? submitted.late_policy : "send"; // the form hides both for "now"
         p.is_trusted = submitted.when == "at" && !submitted.is_trusted.empty();
         onto.channel_ids = submitted.channel_ids;
     }

@@ -97,7 +97,7 @@ nlohmann::json form_options_data(db::transaction& tx, const context& ctx, const 
     // approval.
     out["shows_ad_mark"] = !p.ad_label.empty() || (p.state.empty() && p.locale == "ru");
     out["is_timed"] = submitted.when == "at";
-    out["if_late"] = {{submitted.if_late, true}};
+    out["late_policy"] = {{submitted.late_policy, true}};
     return out;
 }
 

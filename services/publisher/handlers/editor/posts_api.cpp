@@ -33,7 +33,7 @@ nlohmann::json post_details_json(db::transaction& tx, const context& ctx, const 
 {
     const auto review = check_post_facts_and_texts(tx, p);
     auto out = site::json_of(p);
-    out.erase("model_texts");
+    out.erase("ai_generated_texts");
     out.update({{"status", load_post_entry(tx, p.post_id).status}, {"path", p.path()},
         {"placements", site::json_of(list_placements(tx, p.post_id))},
         {"similar_posts",
@@ -69,7 +69,7 @@ post save_post_from_body(db::transaction& tx, const visitor& who, const site::ac
     p.locale = body.optional_text("locale").value_or(p.locale);
     p.time_zone = body.optional_text("time_zone").value_or(p.time_zone);
     p.ad_label = body.optional_text("ad_label").value_or(p.ad_label);
-    p.if_late = body.optional_text("if_late").value_or(p.if_late);
+    p.late_policy = body.optional_text("late_policy").value_or(p.late_policy);
     p.has_poster = body.optional_flag("has_poster").value_or(p.has_poster);
     p.is_trusted = body.optional_flag("is_trusted").value_or(p.is_trusted);
     if (const auto at = body.nullable_text("send_at"))

@@ -11,13 +11,13 @@ create table posts (
     -- Markdown with placeholders such as {{price}}. A second text is compared with the first.
     texts text[] not null check (cardinality(texts) between 1 and 2),
     -- What a model has last written for this post. Errors that stem from these texts can't be confirmed.
-    model_texts text[] not null default '{}',
+    ai_generated_texts text[] not null default '{}',
     ad_label text not null default '', -- the ad disclosure that a law may require
     has_poster boolean not null default true,
     -- The texts are unchanged templates, and the author allows publishing when its facts change after approval.
     is_trusted boolean not null default false,
     send_at timestamptz not null,
-    if_late text not null default 'send' check (if_late in ('send', 'skip', 'ask')),
+    late_policy text not null default 'send' check (late_policy in ('send', 'skip', 'ask')),
     -- held: approved, but needs reapproval. done: no placement waits. cancelled: what is published is unpublished. A
     -- post that is published never becomes a draft again: a correction is saved and approved in one transaction.
     state text not null default 'draft' check (state in ('draft', 'approved', 'held', 'done', 'cancelled')),
@@ -29,14 +29,14 @@ create table posts (
     approved_by uuid,
     approved_at timestamptz,
     -- Null: the approvers have been notified.
-    ask_approval_at timestamptz default now() + interval '5 minutes',
+    approval_reminder_at timestamptz default now() + interval '5 minutes',
     check ((state = 'held') = (hold_reason is not null))
 );
 create index posts_by_time on posts (course_id, send_at);
 create index posts_by_subject on posts (subject_kind, subject_id);
 create index posts_to_approve on posts (course_id, send_at) where state in ('draft', 'held');
 create index posts_due on posts (send_at) where state = 'approved';
-create index posts_to_ask_about on posts (ask_approval_at) where state = 'draft' and ask_approval_at is not null;
+create index posts_to_ask_about on posts (approval_reminder_at) where state = 'draft' and approval_reminder_at is not null;
 
 -- A post in one channel.
 create table placements (
@@ -55,21 +55,21 @@ create table placements (
     requested_revision integer not null default 0, -- of the last post_requested
     attempt integer not null default 0,
     requested_at timestamptz, -- of the last post_requested
-    quick_edits integer not null default 0, -- in a row, each within 15 minutes of the last
+    recent_edit_count integer not null default 0, -- in a row, each within 15 minutes of the last
     not_after timestamptz, -- as in post_requested
     requested_content text not null default '', -- text and image of the last post_requested
     is_pending boolean not null default false, -- the last post_requested has no outcome yet
     first_facts jsonb, -- with which the post was published
     last_facts jsonb, -- the last that were known
     is_gone boolean not null default false, -- the post says that its subject is gone
-    follows_until timestamptz, -- later changes of the facts cause no edit
+    auto_update_until timestamptz, -- later changes of the facts cause no edit
     is_stale boolean not null default false, -- the post was corrected or cancelled since
     problem_since timestamptz, -- needs attention: state is refused or unsure, or an edit has failed
     retried_at timestamptz,
     unique (post_id, channel_id)
 );
 create index placements_awaited on placements (requested_at) where is_pending;
-create index placements_followed on placements (follows_until) where follows_until is not null;
+create index placements_followed on placements (auto_update_until) where auto_update_until is not null;
 create index placements_stale on placements (post_id) where is_stale;
 create index placements_in_trouble on placements (problem_since) where problem_since is not null;
 
@@ -78,5 +78,5 @@ create table pictures (
     post_id uuid primary key references posts on delete cascade,
     picture_id uuid not null default gen_random_uuid(), -- new with each image
     jpeg bytea not null, -- encoded by us
-    is_by_model boolean not null
+    is_ai_generated boolean not null
 );

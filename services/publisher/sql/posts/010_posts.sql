@@ -39,7 +39,7 @@ create or replace trigger limit_stored_images after insert on pictures for each 
 -- Nobody is notified while the author still writes. A draft that has changed, or has lost its approval, waits again.
 create or replace function delay_approval_request() returns trigger language plpgsql as $$
 begin
-    new.ask_approval_at := now() + interval '5 minutes';
+    new.approval_reminder_at := now() + interval '5 minutes';
     return new;
 end $$;
 create or replace trigger delay_approval_request before update on posts for each row

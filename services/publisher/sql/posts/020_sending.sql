@@ -40,7 +40,7 @@ return facts - array['title', 'description', 'course', 'path', 'seats_left', 'le
 create or replace function needs_edit(l placements, f jsonb) returns boolean language sql stable as $$
     select case when f is null then not l.is_gone
         when l.is_gone then true
-        when material_facts(f) <> material_facts(l.last_facts) and not (l.quick_edits >= 5
+        when material_facts(f) <> material_facts(l.last_facts) and not (l.recent_edit_count >= 5
             and f -> 'seats_left' <> l.last_facts -> 'seats_left'
             and material_facts(f) - '{prices,is_lowest_price}'::text[] = material_facts(l.last_facts) - '{prices,is_lowest_price}'::text[])
             then true
@@ -82,7 +82,7 @@ language sql stable as $$
     from billing.v_seller_courses c
     join billing.v_storefront w on w.seller_id = c.seller_id and c.course_id = any (w.courses)
     join billing.v_product_terms t using (product_id) join billing.v_product_descriptions d using (product_id)
-    where t.happens_at is null and not t.has_open_amount
+    where t.event_starts_at is null and not t.allows_custom_amount
 $$;
 
 -- The price is the lowest of the ticket types that have seats left, or of all ticket types once the show is sold out.

@@ -32,11 +32,11 @@ using texts::say;
 constexpr db::statement lock_post_id{
     "posts.lock_post_id", "select pg_advisory_xact_lock(hashtextextended('post/' || $1::text, 0))"};
 constexpr db::statement upsert_post{"posts.upsert_post", R"(
-    insert into posts (post_id, course_id, subject_kind, subject_id, subject_title, locale, time_zone, texts, model_texts,
-      ad_label, has_poster, is_trusted, send_at, if_late, created_by)
+    insert into posts (post_id, course_id, subject_kind, subject_id, subject_title, locale, time_zone, texts, ai_generated_texts,
+      ad_label, has_poster, is_trusted, send_at, late_policy, created_by)
     values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15)
-    on conflict (post_id) do update set subject_title = $5, locale = $6, time_zone = $7, texts = $8, model_texts = $9,
-      ad_label = $10, has_poster = $11, is_trusted = $12, send_at = $13, if_late = $14, revision = posts.revision + 1,
+    on conflict (post_id) do update set subject_title = $5, locale = $6, time_zone = $7, texts = $8, ai_generated_texts = $9,
+      ad_label = $10, has_poster = $11, is_trusted = $12, send_at = $13, late_policy = $14, revision = posts.revision + 1,
       state = 'draft', hold_reason = null, approved_facts = null, approved_by = null, approved_at = null
     returning *)"};
 // A placement that was rejected or missed gets a new id: telegram-bot sends each id once.
@@ -68,8 +68,8 @@ constexpr db::statement update_post_approved{"posts.update_post_approved", R"(
 constexpr db::statement update_post_cancelled{"posts.update_post_cancelled", R"(
     update posts set state = 'cancelled', hold_reason = null, revision = revision + 1 where post_id = $1 returning *)"};
 constexpr db::statement copy_post_image{"posts.copy_post_image", R"(
-    insert into pictures (post_id, picture_id, jpeg, is_by_model)
-    select $2, picture_id, jpeg, is_by_model from pictures where post_id = $1 on conflict do nothing)"};
+    insert into pictures (post_id, picture_id, jpeg, is_ai_generated)
+    select $2, picture_id, jpeg, is_ai_generated from pictures where post_id = $1 on conflict do nothing)"};
 constexpr db::statement select_edited_courses{"posts.select_edited_courses", R"(
     select c.course_id from placements l join posts p using (post_id) join telegram.v_channels c using (channel_id)
     where post_id = $1 and l.state <> 'withdrawn' and may_post_in(p, channel_id))"};
@@ -150,8 +150,8 @@ void validate_post_input(post_input& params)
     p.locale = site::validate_locale(p.locale, "locale");
     if (!site::is_time_zone(p.time_zone))
         throw site::invalid("time_zone", "Must be an IANA time zone, such as Europe/Moscow.");
-    if (p.if_late != "send" && p.if_late != "skip" && p.if_late != "ask")
-        throw site::invalid("if_late", "The missed schedule policy must be send, skip or ask.");
+    if (p.late_policy != "send" && p.late_policy != "skip" && p.late_policy != "ask")
+        throw site::invalid("late_policy", "The missed schedule policy must be send, skip or ask.");
     if (params.send_at > base::now() + std::chrono::days(366))
         throw site::validation_error("send_at", say("Select a time within the next year."));
     std::ranges::sort(params.channel_ids);
@@ -173,14 +173,14 @@ bool has_same_schedule(const post_input& params, const post_input& stored)
     const bool is_same_time = params.send_at ? params.send_at == stored.send_at && a.time_zone == b.time_zone
                                              : b.send_at <= base::now();
     return is_same_time && params.channel_ids == stored.channel_ids &&
-           std::tie(a.locale, a.if_late, a.is_trusted) == std::tie(b.locale, b.if_late, b.is_trusted);
+           std::tie(a.locale, a.late_policy, a.is_trusted) == std::tie(b.locale, b.late_policy, b.is_trusted);
 }
 
 post store_post(db::transaction& tx, const post& p, const std::optional<base::uuid>& author = {})
 {
     return db::read<post>(tx.exec(upsert_post, p.post_id, p.course_id, p.subject_kind, p.subject_id,
-        p.subject_title, p.locale, p.time_zone, p.texts, p.model_texts, p.ad_label, p.has_poster,
-        p.is_trusted, p.send_at, p.if_late, author)[0]);
+        p.subject_title, p.locale, p.time_zone, p.texts, p.ai_generated_texts, p.ad_label, p.has_poster,
+        p.is_trusted, p.send_at, p.late_policy, author)[0]);
 }
 
 void set_post_channels(
@@ -262,8 +262,8 @@ post save_post(db::transaction& tx, const site::visitor& who, const site::actor&
     const bool is_new = p.revision == 0 && !find_post(tx, p.post_id);
     const auto before = is_new ? std::nullopt : std::optional(lock_editable_post(tx, who, p.post_id));
     if (before)
-        std::tie(p.course_id, p.subject_kind, p.subject_id, p.model_texts) =
-            std::tie(before->course_id, before->subject_kind, before->subject_id, before->model_texts);
+        std::tie(p.course_id, p.subject_kind, p.subject_id, p.ai_generated_texts) =
+            std::tie(before->course_id, before->subject_kind, before->subject_id, before->ai_generated_texts);
     site::require_can_edit(site::rights_of(who), p.course_id, "course_id");
     validate_post_input(params);
     if (before) {
@@ -314,8 +314,8 @@ post apply_generated_text(
     auto& next = params.fields;
     const auto index = static_cast<std::size_t>(std::clamp(variant, 1, 2) - 1);
     next.texts.resize(std::max(next.texts.size(), index + 1));
-    next.model_texts.resize(2);
-    next.texts[index] = next.model_texts[index] = text;
+    next.ai_generated_texts.resize(2);
+    next.texts[index] = next.ai_generated_texts[index] = text;
     next.is_trusted = false;
     validate_post_input(params);
     if (next.texts == p.texts)

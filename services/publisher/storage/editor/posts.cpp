@@ -59,7 +59,7 @@ void audit_post(db::transaction& tx, const site::actor& by, std::string_view act
 {
     const auto notified = [](const post& p) {
         auto out = site::json_of(p);
-        out.erase("model_texts");
+        out.erase("ai_generated_texts");
         return out;
     };
     site::write_audit(tx, "publisher", by, "post." + std::string(action),

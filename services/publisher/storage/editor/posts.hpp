@@ -28,12 +28,12 @@ struct post
     std::string locale{};
     std::string time_zone{};
     std::vector<std::string> texts{};
-    std::vector<std::string> model_texts{};
+    std::vector<std::string> ai_generated_texts{};
     std::string ad_label{};
     bool has_poster = true;
     bool is_trusted = false;
     base::time_point send_at{};
-    std::string if_late = "send";
+    std::string late_policy = "send";
     std::string state = "draft";
     std::optional<std::string> hold_reason{};
     int revision = 0;
@@ -42,8 +42,9 @@ struct post
     std::string path() const { return "/admin/posts/" + base::to_string(post_id); }
 };
 BOOST_DESCRIBE_STRUCT(post, (),
-    (post_id, course_id, subject_kind, subject_id, subject_title, locale, time_zone, texts, model_texts,
-        ad_label, has_poster, is_trusted, send_at, if_late, state, hold_reason, revision, approved_at))
+    (post_id, course_id, subject_kind, subject_id, subject_title, locale, time_zone, texts,
+        ai_generated_texts, ad_label, has_poster, is_trusted, send_at, late_policy, state, hold_reason,
+        revision, approved_at))
 
 std::optional<post> find_post(db::transaction& tx, const base::uuid& post_id);
 // Locks the row until the transaction ends.

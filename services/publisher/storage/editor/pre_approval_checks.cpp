@@ -37,7 +37,7 @@ post_review check_post_facts_and_texts(db::transaction& tx, const post& p)
     if (!out.current || (out.current->is_cancelled && !was_published))
         return {};
     std::set<std::string> of_model;
-    for (const auto& text : p.model_texts)
+    for (const auto& text : p.ai_generated_texts)
         for (const auto& error : validate_model_text(text, *out.current))
             if (error.rule != "missing_slot")
                 of_model.insert(error.found);

@@ -8,8 +8,8 @@ namespace coursegate::publisher {
 namespace {
 
 constexpr db::statement upsert_image{"posts.upsert_image", R"(
-    insert into pictures (post_id, jpeg, is_by_model) values ($1, $2, $3)
-    on conflict (post_id) do update set picture_id = excluded.picture_id, jpeg = $2, is_by_model = $3)"};
+    insert into pictures (post_id, jpeg, is_ai_generated) values ($1, $2, $3)
+    on conflict (post_id) do update set picture_id = excluded.picture_id, jpeg = $2, is_ai_generated = $3)"};
 constexpr db::statement delete_image{"posts.delete_image", "delete from pictures where post_id = $1"};
 constexpr db::statement update_post_for_image{"posts.update_post_for_image", R"(
     update posts set revision = revision + 1, has_poster = has_poster or $2, state = 'draft', hold_reason = null,
@@ -19,7 +19,7 @@ constexpr db::statement update_post_for_image{"posts.update_post_for_image", R"(
 constexpr db::statement select_image{"posts.select_image", R"(
     select picture_id, source, case when $2 then jpeg else '' end as jpeg
     from (
-        select picture_id, case when is_by_model then 'model' else 'author' end as source, jpeg
+        select picture_id, case when is_ai_generated then 'model' else 'author' end as source, jpeg
         from pictures where post_id = $1
         union all
         select poster_id, 'show', jpeg from tickets.v_show_posters
@@ -29,13 +29,14 @@ constexpr db::statement select_image{"posts.select_image", R"(
 } // namespace
 
 bool store_background_image(
-    db::transaction& tx, const base::uuid& post_id, std::string_view jpeg, bool is_by_model)
+    db::transaction& tx, const base::uuid& post_id, std::string_view jpeg, bool is_ai_generated)
 {
     const auto p = lock_post(tx, post_id);
     if (!p || p->state == "cancelled" || is_published(tx, post_id))
         return false;
-    const auto changed = jpeg.empty() ? tx.exec(delete_image, post_id)
-                                      : tx.exec(upsert_image, post_id, db::bytea_param(jpeg), is_by_model);
+    const auto changed = jpeg.empty()
+                             ? tx.exec(delete_image, post_id)
+                             : tx.exec(upsert_image, post_id, db::bytea_param(jpeg), is_ai_generated);
     if (changed.affected_rows() > 0)
         tx.exec(update_post_for_image, post_id, !jpeg.empty());
     return true;

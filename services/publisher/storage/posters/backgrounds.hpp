@@ -19,7 +19,7 @@ inline constexpr images::limits image_limits{1600, 1600, 250 * 1024};
 // event loop; an empty `jpeg` removes the image. The post gets its next revision and is a draft again. Returns false,
 // and changes nothing, if the post is unknown, published or cancelled. The caller checks permissions.
 bool store_background_image(
-    db::transaction& tx, const base::uuid& post_id, std::string_view jpeg, bool is_by_model);
+    db::transaction& tx, const base::uuid& post_id, std::string_view jpeg, bool is_ai_generated);
 
 // What a poster is drawn on: the post's own image, else its show's poster.
 struct poster_image

@@ -27,7 +27,7 @@ constexpr db::statement select_post_of_placement{
 constexpr db::statement update_placement_answered{"posts.update_placement_answered", R"(
     update placements l set is_pending = false, state = a.state, reason = a.reason,
       sent_at = coalesce(t.sent_at, l.sent_at), url = case when a.state = 'sent' then t.url end,
-      follows_until = case when a.state in ('sent', 'unconfirmed') then l.follows_until end,
+      auto_update_until = case when a.state in ('sent', 'unconfirmed') then l.auto_update_until end,
       problem_since = case when a.state in ('refused', 'unconfirmed') or a.state = 'sent' and a.reason <> ''
         then coalesce(l.problem_since, now()) end
     from telegram.v_posts t join placements was using (placement_id), lateral (
@@ -50,7 +50,7 @@ constexpr db::statement update_post_no_longer_held{"posts.update_post_no_longer_
 constexpr db::statement select_post_outcomes{"posts.select_post_outcomes", R"(
     select l.placement_id, l.channel_id, c.title as channel, l.reason, l.sent_at, l.url,
       case when l.state = 'waiting' and p.state = 'cancelled' then 'withdrawn' else l.state end as state,
-      l.state = 'sent' and (l.is_pending or l.is_stale) as is_changing,
+      l.state = 'sent' and (l.is_pending or l.is_stale) as has_pending_edit,
       array_remove(array[
         case when l.state = 'unconfirmed' then 'mark_published' end,
         case when l.reason = 'show_cancelled' or l.reason = 'channel_gone' and not may_post_in(p, l.channel_id) then null

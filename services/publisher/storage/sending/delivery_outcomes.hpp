@@ -34,11 +34,11 @@ struct post_outcome
     std::string reason;
     std::optional<base::time_point> sent_at{};
     std::optional<std::string> url{};
-    bool is_changing = false;
+    bool has_pending_edit = false;
     std::vector<std::string> decisions{};
 };
 BOOST_DESCRIBE_STRUCT(post_outcome, (),
-    (placement_id, channel_id, channel, state, reason, sent_at, url, is_changing, decisions))
+    (placement_id, channel_id, channel, state, reason, sent_at, url, has_pending_edit, decisions))
 
 std::vector<post_outcome> list_post_outcomes(db::transaction& tx, const base::uuid& post_id);
 

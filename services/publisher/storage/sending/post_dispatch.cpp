@@ -43,7 +43,7 @@ constexpr db::statement select_sending_work{"posts.select_sending_work", R"(
     select (select extract(epoch from min(send_at) - now())::float8 from posts where state = 'approved') as seconds_to_next,
       exists (select from placements where is_pending) as has_awaited,
       exists (select from placements where is_stale) as has_stale,
-      exists (select from placements where follows_until > now()) as has_followed)"};
+      exists (select from placements where auto_update_until > now()) as has_followed)"};
 
 constexpr db::statement select_due_posts{"posts.select_due_posts", R"(
     select post_id from posts where state = 'approved' and send_at <= now()
@@ -72,13 +72,13 @@ constexpr db::statement update_placements_asked{"posts.update_placements_asked",
 
 constexpr db::statement update_placement_request{"posts.update_placement_request", R"(
     update placements set requested_revision = requested_revision + 1, requested_content = $2, not_after = $3, is_pending = true,
-      quick_edits = case when requested_at > now() - interval '15 minutes' then quick_edits + 1 else 0 end, requested_at = now()
+      recent_edit_count = case when requested_at > now() - interval '15 minutes' then recent_edit_count + 1 else 0 end, requested_at = now()
     where placement_id = $1)"};
 
 // A post about a show follows it until a day after its start, for a year at most; any other post for 30 days.
 constexpr db::statement update_placement_facts{"posts.update_placement_facts", R"(
     update placements set last_facts = $2::jsonb, is_gone = $3, is_stale = false,
-      follows_until = case when $4::boolean then least(coalesce(sent_at, now()) + interval '365 days',
+      auto_update_until = case when $4::boolean then least(coalesce(sent_at, now()) + interval '365 days',
         coalesce($5::timestamptz + interval '24 hours', coalesce(sent_at, now()) + interval '30 days')) end
     where placement_id = $1)"};
 
@@ -86,7 +86,7 @@ constexpr db::statement select_outdated_posts{"posts.select_outdated_posts", R"(
     with followed as (
       select l as placement, p.post_id, p.subject_kind, p.subject_id, p.course_id
       from placements l join posts p using (post_id)
-      where $1::boolean and l.follows_until > now() and l.state in ('requested', 'sent', 'unconfirmed')),
+      where $1::boolean and l.auto_update_until > now() and l.state in ('requested', 'sent', 'unconfirmed')),
     subjects as materialized (
       select *, facts_of(subject_kind, subject_id, course_id) as facts
       from (select distinct subject_kind, subject_id, course_id from followed) s)
@@ -97,7 +97,7 @@ constexpr db::statement select_outdated_posts{"posts.select_outdated_posts", R"(
 constexpr db::statement select_outdated_placements{"posts.select_outdated_placements", R"(
     select l.*, now(), l.state = 'sent' and not may_post_in(p, l.channel_id) as is_channel_gone
     from placements l join posts p using (post_id) where post_id = $1 and l.state in ('requested', 'sent', 'unconfirmed')
-      and (is_stale or follows_until > now() and needs_edit(l, $2::jsonb)) for update of l)"};
+      and (is_stale or auto_update_until > now() and needs_edit(l, $2::jsonb)) for update of l)"};
 
 constexpr db::statement update_placement_edit_refused{"posts.update_placement_edit_refused", R"(
     update placements set reason = 'channel_gone', problem_since = coalesce(problem_since, now())
@@ -190,7 +190,7 @@ std::string_view find_blocking_reason(const post& p, const post_facts& approved,
         return "show_began";
     if (current && current->is_cancelled)
         return "show_cancelled";
-    if (is_late && p.if_late == "skip")
+    if (is_late && p.late_policy == "skip")
         return "late_skipped";
     if (!current)
         return "subject_gone";
@@ -199,7 +199,7 @@ std::string_view find_blocking_reason(const post& p, const post_facts& approved,
         std::erase(changes, "price");
     if (!p.is_trusted && !changes.empty())
         return "facts_changed";
-    return is_late && p.if_late == "ask" ? "late" : "";
+    return is_late && p.late_policy == "ask" ? "late" : "";
 }
 
 void hold_or_skip_post(db::transaction& tx, post p, std::string_view obstacle, base::time_point now)
@@ -267,7 +267,7 @@ void dispatch_due_post(db::transaction& tx, const publish_context& ctx, const ba
         db::column<base::uuid>(tx.exec(update_placements_forbidden, post_id), "channel_id"))
         notify_delivery_problem(tx, *p, "refused", channel_id, now);
     auto not_after = current->starts_at > now ? current->starts_at : std::nullopt;
-    if (p->if_late != "send")
+    if (p->late_policy != "send")
         not_after = std::min(late_at, not_after.value_or(late_at));
     const auto asked = tx.exec(update_placements_asked, post_id, facts_to_json(*current).dump(), not_after);
     for (const auto& l : db::read_all<requested_placement>(asked)) {

@@ -28,9 +28,9 @@ struct exam_attempt
     base::time_point started_at{};
     base::time_point ends_at{}; // including extensions for outages
     std::optional<base::time_point> submitted_at{};
-    bool is_open = false;       // not submitted, and the grace period after `ends_at` is not over
-    std::int64_t ms_left = 0;   // until `ends_at`, by the database's clock; 0 afterwards
-    int extra_time_seconds = 0; // for outages
+    bool is_open = false;          // not submitted, and the grace period after `ends_at` is not over
+    std::int64_t remaining_ms = 0; // until `ends_at`, by the database's clock; 0 afterwards
+    int extra_time_seconds = 0;    // for outages
     int question_count = 0;
     int pass_percent = 0;
     std::optional<int> correct_count{}; // once submitted

@@ -20,11 +20,11 @@ auto gift_sort_key(const gift& g)
 
 bool matches_filters(const rule& r, const gift& g)
 {
-    if (g.stars < r.stars_from.value_or(0) || g.stars > r.stars_to.value_or(unbounded))
+    if (g.stars < r.min_price_stars.value_or(0) || g.stars > r.max_price_stars.value_or(unbounded))
         return false;
-    if (!r.total_from && !r.total_to)
+    if (!r.min_supply && !r.max_supply)
         return true;
-    return g.total && *g.total >= r.total_from.value_or(0) && *g.total <= r.total_to.value_or(unbounded);
+    return g.total && *g.total >= r.min_supply.value_or(0) && *g.total <= r.max_supply.value_or(unbounded);
 }
 
 bool rule_applies_to(const rule& r, const occasion& o)
@@ -43,7 +43,7 @@ std::optional<reason> check_gift_available(
     const ledger& spent, const rule& r, const occasion& o, const gift& g)
 {
     const auto agreed = o.approved_gift ? std::optional(o.approved_gift->stars)
-                        : r.gift_id     ? r.stars_to
+                        : r.gift_id     ? r.max_price_stars
                                         : std::nullopt;
     if (agreed && *agreed != g.stars)
         return reason{"price_changed", g.stars, agreed};

@@ -38,9 +38,9 @@ struct rule
     std::string occasion{on_certificate};
     std::optional<std::int64_t> course_id{}; // certificates for this course only
     std::optional<std::string> gift_id{}; // this gift only; the bounds are then the price that the author saw
-    std::optional<std::int64_t> stars_from{}, stars_to{};
-    std::optional<std::int64_t> total_from{}, total_to{}; // with either, unlimited gifts are excluded
-    std::optional<std::string> channel{};                 // "@name" or "-100…"; nullopt: the student
+    std::optional<std::int64_t> min_price_stars{}, max_price_stars{};
+    std::optional<std::int64_t> min_supply{}, max_supply{}; // with either, unlimited gifts are excluded
+    std::optional<std::string> channel{};                   // "@name" or "-100…"; nullopt: the student
     std::string text{};
     std::optional<std::int64_t> max_stars_per_day{}; // within any 24 hours
     std::optional<std::int64_t> max_gifts_per_person{};

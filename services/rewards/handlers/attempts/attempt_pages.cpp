@@ -77,7 +77,8 @@ site::page_part render_exam_intro(const context& ctx, const visitor& who, const 
 // What exam.js needs after each request.
 nlohmann::json attempt_timer_json(const exam_attempt& s)
 {
-    return {{"is_open", s.is_open}, {"ms_left", s.ms_left}, {"has_time_back", s.extra_time_seconds > 0}};
+    return {{"is_open", s.is_open}, {"remaining_ms", s.remaining_ms},
+        {"has_time_back", s.extra_time_seconds > 0}};
 }
 
 nlohmann::json answer_status_data(const context& ctx, const visitor& who, const answered_question& q)
@@ -118,7 +119,7 @@ site::page_part render_attempt(const context& ctx, const visitor& who, const exa
     auto data = attempt_timer_json(s);
     data.update({{"exam_title", t.settings.title}, {"path", student_exam_path(t.settings.exam_id)},
         {"is_trial", s.is_trial}, {"attempt_path", "/attempts/" + base::to_string(s.attempt_id)},
-        {"now_ms", now_ms}, {"minutes", s.ms_left / 60'000}, {"moment", tr.format_event_time(s.ends_at)},
+        {"now_ms", now_ms}, {"minutes", s.remaining_ms / 60'000}, {"moment", tr.format_event_time(s.ends_at)},
         {"answered", answered}, {"of", s.question_count}, {"is_complete", answered == s.question_count},
         {"was_overtaken", was_overtaken}, {"longest", max_answer_length}});
     for (std::size_t ordinal = 0; ordinal < questions.size(); ++ordinal)

@@ -72,10 +72,10 @@ rule parse_rule_body(site::body_reader& body)
     r.occasion = body.text("occasion");
     r.course_id = body.optional_integer("course_id");
     r.gift_id = body.optional_text("gift_id");
-    r.stars_from = number("stars_from");
-    r.stars_to = number("stars_to");
-    r.total_from = number("total_from");
-    r.total_to = number("total_to");
+    r.min_price_stars = number("min_price_stars");
+    r.max_price_stars = number("max_price_stars");
+    r.min_supply = number("min_supply");
+    r.max_supply = number("max_supply");
     r.channel = body.optional_text("channel");
     r.text = body.optional_text("text").value_or("");
     r.max_stars_per_day = number("max_stars_per_day");

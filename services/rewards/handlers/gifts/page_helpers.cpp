@@ -40,7 +40,7 @@ std::string format_gift_label(const texts::localizer& tr, const rule& r, const s
     if (r.gift_id) {
         const auto listed = std::ranges::find(catalogue, *r.gift_id, &gift::gift_id);
         what = format_gift_label(
-            tr, gift{"", listed == catalogue.end() ? "🎁" : listed->emoji, r.stars_to.value_or(0)});
+            tr, gift{"", listed == catalogue.end() ? "🎁" : listed->emoji, r.max_price_stars.value_or(0)});
     }
     const texts::values arguments{{"gift", what}, {"channel", r.channel.value_or("")}};
     if (r.occasion == on_new_gift)

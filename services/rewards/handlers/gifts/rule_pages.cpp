@@ -20,12 +20,13 @@ using texts::say;
 // `gift_id` is "<id>_<price>", or empty for ranges.
 struct rule_form_values
 {
-    std::string bot, occasion, course_id, gift_id, stars_from, stars_to, total_from, total_to, channel, text;
+    std::string bot, occasion, course_id, gift_id, min_price_stars, max_price_stars, min_supply, max_supply,
+        channel, text;
     std::string max_stars_per_day, max_gifts_per_person, max_total_stars;
 };
 BOOST_DESCRIBE_STRUCT(rule_form_values, (),
-    (bot, occasion, course_id, gift_id, stars_from, stars_to, total_from, total_to, channel, text,
-        max_stars_per_day, max_gifts_per_person, max_total_stars))
+    (bot, occasion, course_id, gift_id, min_price_stars, max_price_stars, min_supply, max_supply, channel,
+        text, max_stars_per_day, max_gifts_per_person, max_total_stars))
 
 std::string format_optional_number(const std::optional<std::int64_t>& n)
 {
@@ -35,10 +36,10 @@ std::string format_optional_number(const std::optional<std::int64_t>& n)
 rule_form_values rule_to_form_values(const rule& r)
 {
     return {r.bot, r.occasion, format_optional_number(r.course_id),
-        r.gift_id ? *r.gift_id + "_" + format_optional_number(r.stars_to) : "",
-        r.gift_id ? "" : format_optional_number(r.stars_from),
-        r.gift_id ? "" : format_optional_number(r.stars_to), format_optional_number(r.total_from),
-        format_optional_number(r.total_to), r.channel.value_or(""), r.text,
+        r.gift_id ? *r.gift_id + "_" + format_optional_number(r.max_price_stars) : "",
+        r.gift_id ? "" : format_optional_number(r.min_price_stars),
+        r.gift_id ? "" : format_optional_number(r.max_price_stars), format_optional_number(r.min_supply),
+        format_optional_number(r.max_supply), r.channel.value_or(""), r.text,
         format_optional_number(r.max_stars_per_day), format_optional_number(r.max_gifts_per_person),
         format_optional_number(r.max_total_stars)};
 }
@@ -53,17 +54,17 @@ rule parse_rule_form(const rule_form_values& t, const bot& b)
     rule r{.occasion = t.occasion, .text = t.text};
     if (!t.course_id.empty())
         r.course_id = site::validate_stepik_id(t.course_id, "course_id");
-    r.stars_from = parse_optional_number(t.stars_from, "stars_from");
-    r.stars_to = parse_optional_number(t.stars_to, "stars_to");
-    r.total_from = parse_optional_number(t.total_from, "total_from");
-    r.total_to = parse_optional_number(t.total_to, "total_to");
+    r.min_price_stars = parse_optional_number(t.min_price_stars, "min_price_stars");
+    r.max_price_stars = parse_optional_number(t.max_price_stars, "max_price_stars");
+    r.min_supply = parse_optional_number(t.min_supply, "min_supply");
+    r.max_supply = parse_optional_number(t.max_supply, "max_supply");
     if (const auto cut = t.gift_id.rfind('_'); !t.gift_id.empty()) {
-        if (r.stars_from || r.stars_to || r.total_from || r.total_to)
+        if (r.min_price_stars || r.max_price_stars || r.min_supply || r.max_supply)
             throw site::invalid("gift_id",
                 input::error_message{
                     std::string(say("Select a specific gift or set price and supply filters, not both."))});
         r.gift_id = t.gift_id.substr(0, cut);
-        r.stars_from = r.stars_to = parse_optional_number(t.gift_id.substr(cut + 1), "gift_id");
+        r.min_price_stars = r.max_price_stars = parse_optional_number(t.gift_id.substr(cut + 1), "gift_id");
     }
     if (!t.channel.empty())
         r.channel = t.channel;
@@ -81,7 +82,7 @@ rule suggested_rule(const site::page_translator& tr, const bot& b, const bot_sna
         .max_gifts_per_person = 1};
     if (const auto g = cheapest_matching_gift({}, w.catalog)) {
         r.gift_id = g->gift_id;
-        r.stars_from = r.stars_to = g->stars;
+        r.min_price_stars = r.max_price_stars = g->stars;
         r.max_stars_per_day = 10 * g->stars;
         r.max_total_stars = 100 * g->stars;
     }
@@ -177,7 +178,7 @@ page_response render_rule_page(const context& ctx, const visitor& who, rule_requ
     auto choices = v.planning.snapshot.catalog;
     const auto value_of = [](const gift& g) { return g.gift_id + "_" + std::to_string(g.stars); };
     if (v.saved && v.saved->gift_id && !cheapest_matching_gift(*v.saved, choices))
-        choices.push_back({*v.saved->gift_id, "🎁", v.saved->stars_to.value_or(0)});
+        choices.push_back({*v.saved->gift_id, "🎁", v.saved->max_price_stars.value_or(0)});
     for (const auto& g : choices)
         data["choices"].push_back({{"value", value_of(g)}, {"label", format_gift_label(tr, g)},
             {"is_chosen", entered.gift_id == value_of(g)}});
@@ -211,8 +212,8 @@ page_response handle_save_rule(const context& ctx, http::request& request, const
 {
     auto f = site::submitted_form(request);
     const auto entered = site::read_fields<rule_form_values>(
-        f, {"course_id", "gift_id", "stars_from", "stars_to", "total_from", "total_to", "channel", "text",
-               "max_stars_per_day", "max_gifts_per_person", "max_total_stars"});
+        f, {"course_id", "gift_id", "min_price_stars", "max_price_stars", "min_supply", "max_supply",
+               "channel", "text", "max_stars_per_day", "max_gifts_per_person", "max_total_stars"});
     const bool only_tries = f.text_or("deed", "save") == "try";
     f.reject_unread_fields();
     rule_request again{site::path_uuid(request, "id"), entered.bot, entered};

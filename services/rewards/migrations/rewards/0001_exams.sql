@@ -89,9 +89,9 @@ create table retained_attempts (
 create table exam_clock (
     is_singleton boolean primary key default true check (is_singleton),
     heartbeat_at timestamptz not null,
-    sees_gateway boolean not null -- gateway_is_connected() was true when the last attempt began
+    is_gateway_reachable boolean not null -- gateway_is_connected() was true when the last attempt began
 );
-insert into exam_clock (heartbeat_at, sees_gateway) values (now(), false);
+insert into exam_clock (heartbeat_at, is_gateway_reachable) values (now(), false);
 
 -- The last request for each course. learning.v_step_readings names the last one that was answered.
 create table step_requests (

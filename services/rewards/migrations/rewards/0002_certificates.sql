@@ -37,7 +37,7 @@ create table certificates (
     issued_at timestamptz, -- of the first version
     version integer not null default 0, -- the newest row of `certificate_versions`; 0: none yet
     name text, -- as typed for this certificate; null: the account's
-    name_key text generated always as (accounts.search_key(name)) stored,
+    name_search_key text generated always as (accounts.search_key(name)) stored,
     is_corrected boolean not null default false, -- the holder has used the one correction
     order_id uuid, -- the purchase that it was issued for; null: it was free
     shared_at timestamptz, -- null: the page is private
@@ -65,7 +65,7 @@ create table certificate_versions (
     certificate_id uuid not null references certificates on delete cascade,
     version integer not null,
     document jsonb not null, -- domain/certificates/document_content.hpp
-    name_key text generated always as (accounts.search_key(document ->> 'name')) stored,
+    name_search_key text generated always as (accounts.search_key(document ->> 'name')) stored,
     credential_id uuid not null unique, -- the credential's id, which the revocation list names
     key_number integer not null references keys,
     jws text not null,

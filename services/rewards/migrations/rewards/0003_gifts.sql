@@ -4,8 +4,8 @@
 create table gift_bots (
     bot text primary key, -- its name in telegram.v_bots
     courses bigint[] not null default '{}', -- the Stars belong to the authors of all of these
-    for_finishers bigint[] not null default '{}', -- the prices of the gifts that wait for the author's approval
-    for_new_gifts bigint[] not null default '{}',
+    pending_certificate_gift_prices bigint[] not null default '{}', -- the prices of the gifts that wait for the author's approval
+    pending_new_gift_prices bigint[] not null default '{}',
     waiting_since timestamptz
 );
 
@@ -44,10 +44,10 @@ create table gift_rules (
     occasion text not null check (occasion in ('certificate', 'new_gift')),
     course_id bigint,
     gift_id text,
-    stars_from bigint,
-    stars_to bigint,
-    total_from bigint,
-    total_to bigint,
+    min_price_stars bigint,
+    max_price_stars bigint,
+    min_supply bigint,
+    max_supply bigint,
     channel text check (channel is not null or occasion = 'certificate'),
     text text not null,
     max_stars_per_day bigint,
@@ -59,7 +59,7 @@ create table gift_rules (
     stopped_by text,
     author_id uuid, -- who changed the rule last, and gets its notifications
     updated_at timestamptz not null default now(), -- rejections in a row are counted from here
-    low_since timestamptz, -- the author has been notified that the Stars run out
+    low_balance_since timestamptz, -- the author has been notified that the Stars run out
     check (requires_approval or (max_stars_per_day, max_total_stars, author_id) is not null)
 );
 

@@ -129,13 +129,13 @@ async function syncWithServer(s) {
   if (!first && !s.isHandingIn && !s.problems && msLeft(s) > 0 && Math.abs(Date.now() - s.heardAt) < clockSyncInterval) return;
   s.isBusy = true;
   let reply = await (first ? sendAnswer(s, ...first) : post(s, 'clock'));
-  if (reply?.is_open && s.unsent.size === 0 && (s.isHandingIn || reply.ms_left === 0)) reply = await post(s, 'submit');
+  if (reply?.is_open && s.unsent.size === 0 && (s.isHandingIn || reply.remaining_ms === 0)) reply = await post(s, 'submit');
   s.isBusy = false;
   if (!s.root.isConnected) return;
   if (!reply) s.notBefore = performance.now() + retryAfter * (0.5 + Math.random() / 2);
   else if (!reply.is_open) showResult(s);
   else {
-    Object.assign(s, { problems: '', heardAt: Date.now(), endsAt: performance.now() + reply.ms_left, hasTimeBack: reply.has_time_back });
+    Object.assign(s, { problems: '', heardAt: Date.now(), endsAt: performance.now() + reply.remaining_ms, hasTimeBack: reply.has_time_back });
     if (reply.unclear) askAboutAnswer(s, reply.unclear);
     if (s.unsent.size > 1) syncWithServer(s);
   }

@@ -41,7 +41,7 @@ create or replace view timed_attempts as
     select s.attempt_id, s.exam_id, s.user_id, s.is_trial, s.started_at, t.ends_at, s.submitted_at,
         s.submitted_at is null and statement_timestamp() <= t.ends_at + interval '5 seconds' as is_open,
         case when s.submitted_at is null
-            then greatest(0, extract(epoch from t.ends_at - statement_timestamp()) * 1000) else 0 end::bigint as ms_left,
+            then greatest(0, extract(epoch from t.ends_at - statement_timestamp()) * 1000) else 0 end::bigint as remaining_ms,
         extract(epoch from s.extra_time + o.outage)::integer as extra_time_seconds,
         jsonb_array_length(s.questions) as question_count, s.pass_percent, s.correct_count, s.is_passed
     from exam_attempts s

@@ -1,10 +1,10 @@
 -- Certificates, exam results and pages in the staff's search (libs/slices/README.md).
 
 create or replace view searchable_certificates as
-    select c.certificate_id, c.version, c.code, c.name_key, d.courses, coalesce(i.document ->> 'title', d.title) as title,
+    select c.certificate_id, c.version, c.code, c.name_search_key, d.courses, coalesce(i.document ->> 'title', d.title) as title,
         '/admin/rewards/certificates/' || c.certificate_id as path,
         case c.state when 'earned' then 'Awaiting certificate' when 'withdrawn' then 'Certificate revoked' end as note,
-        c.user_id, coalesce(i.document ->> 'name', c.name) as name, c.earned_at, i.name_key as issued_name_key
+        c.user_id, coalesce(i.document ->> 'name', c.name) as name, c.earned_at, i.name_search_key as issued_name_key
     from certificates c join certificate_templates d using (template_id) left join certificate_versions i using (certificate_id, version)
     where d.is_enabled or c.state <> 'earned';
 
@@ -13,7 +13,7 @@ create or replace view v_search_results (kind, courses, title, path, note, user_
         match_user, match_id, match_code, match_key, for_authors, time_zone, is_at_venue, currency, amount) as
     select *, false, null, false, null, null::bigint from (
         select 'certificate'::text, courses, title, path, note, user_id, name, earned_at,
-            user_id as match_user, certificate_id, upper(code), name_key
+            user_id as match_user, certificate_id, upper(code), name_search_key
         from searchable_certificates
         union all
         select 'certificate', courses, title, path, note, user_id, name, earned_at, null, null, null, issued_name_key

@@ -16,7 +16,7 @@ constexpr db::statement select_any_open_attempt{"rewards.select_any_open_attempt
 
 // No row: web-gateway is down, so the outage goes on.
 constexpr db::statement lock_exam_clock{"rewards.lock_exam_clock", R"(
-    select from rewards.exam_clock where not sees_gateway or rewards.gateway_is_connected() for update)"};
+    select from rewards.exam_clock where not is_gateway_reachable or rewards.gateway_is_connected() for update)"};
 
 constexpr db::statement update_exam_heartbeat{"rewards.update_exam_heartbeat", R"(
     with lost as (
@@ -34,7 +34,7 @@ constexpr db::statement lock_overdue_attempts{"rewards.lock_overdue_attempts", R
     limit $1 for no key update of s skip locked)"};
 
 constexpr db::statement update_sees_gateway{"rewards.update_sees_gateway", R"(
-    update rewards.exam_clock set sees_gateway = not sees_gateway where sees_gateway <> rewards.gateway_is_connected())"};
+    update rewards.exam_clock set is_gateway_reachable = not is_gateway_reachable where is_gateway_reachable <> rewards.gateway_is_connected())"};
 
 void write_exam_heartbeat(db::transaction& tx)
 {

@@ -280,7 +280,7 @@ std::optional<unclear_answer> submit_own_attempt(
     db::transaction& tx, const base::uuid& user_id, const base::uuid& attempt_id)
 {
     if (const auto attempt = find_own_attempt(tx, user_id, attempt_id);
-        attempt.is_open && attempt.ms_left > 0)
+        attempt.is_open && attempt.remaining_ms > 0)
     {
         const auto questions = list_attempt_questions(tx, attempt_id);
         for (std::size_t ordinal = 0; ordinal < questions.size(); ++ordinal)

@@ -15,7 +15,7 @@ constexpr db::statement select_holders{"rewards.holders", R"(
       c.shared_at is not null as is_shared, shown.name, coalesce((i.document ->> 'date')::timestamptz, c.earned_at) as completed_at,
       coalesce(i.document ->> 'time_zone', (select s.time_zone from accounts.v_students s where s.user_id = c.user_id), 'UTC') as time_zone
     from (select certificate_id, template_id, user_id, code, state, missing, version, shared_at, earned_at, issued_at,
-        revoked_at, revocation_reason, name as typed_name, name_key from rewards.certificates) c
+        revoked_at, revocation_reason, name as typed_name, name_search_key from rewards.certificates) c
     join rewards.certificate_templates d using (template_id)
     join accounts.v_emails e using (user_id)
     join accounts.v_names n using (user_id)
@@ -26,7 +26,7 @@ constexpr db::statement select_holders{"rewards.holders", R"(
       and ($2::uuid is null or c.certificate_id = $2) and ($3::uuid is null or c.template_id = $3)
       and ($4::uuid is null or c.user_id = $4) and ($5::text is null or c.state = $5)
       and ($6::text is null or upper(c.code) = upper($6)
-        or accounts.search_matches(coalesce(i.name_key, c.name_key), $6)
+        or accounts.search_matches(coalesce(i.name_search_key, c.name_search_key), $6)
         or c.user_id in (select user_id from accounts.v_search_keys where accounts.search_matches(search_key, $6)))
       and ($7::timestamptz is null or c.earned_at >= $7)
       and ($8::timestamptz is null or (c.earned_at, c.certificate_id) < ($8, $9::uuid))

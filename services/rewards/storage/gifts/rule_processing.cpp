@@ -36,16 +36,16 @@ constexpr db::statement select_busy_rules{"gifts.busy_rules", R"(
     select distinct rule_id from rewards.gift_purchases where bot = $1 and state = 'requested' and rule_id is not null)"};
 
 constexpr db::statement update_low_balance{"gifts.update_low_balance", R"(
-    update rewards.gift_rules set low_since = case when $2 then now() end
-    where rule_id = $1 and (low_since is not null) <> $2 returning low_since)"};
+    update rewards.gift_rules set low_balance_since = case when $2 then now() end
+    where rule_id = $1 and (low_balance_since is not null) <> $2 returning low_balance_since)"};
 
 constexpr db::statement insert_invited{"gifts.insert_invited", R"(
     insert into rewards.gift_invitations (bot, user_id) select $1, unnest($2::uuid[])
     on conflict do nothing returning user_id)"};
 
 constexpr db::statement update_waiting{"gifts.update_waiting", R"(
-    update rewards.gift_bots set courses = $2, for_finishers = $3, for_new_gifts = $4, waiting_since = $5
-    where bot = $1 and (courses, for_finishers, for_new_gifts, waiting_since) is distinct from ($2, $3, $4, $5))"};
+    update rewards.gift_bots set courses = $2, pending_certificate_gift_prices = $3, pending_new_gift_prices = $4, waiting_since = $5
+    where bot = $1 and (courses, pending_certificate_gift_prices, pending_new_gift_prices, waiting_since) is distinct from ($2, $3, $4, $5))"};
 
 void notify_bot_manager(db::transaction& tx, const bot& b, const base::uuid& user_id,
     const std::string& deduplication_key, std::string_view heading, texts::phrase text,
@@ -143,7 +143,7 @@ void execute_gift_plan(db::transaction& tx, const bot& b, const planner_input& s
     const auto in_progress = db::column<base::uuid>(tx.exec(select_busy_rules, b.name), "rule_id");
     std::set<base::uuid> busy(in_progress.begin(), in_progress.end());
     std::map<base::uuid, std::int64_t> strangers;
-    std::vector<std::int64_t> for_finishers, for_new_gifts;
+    std::vector<std::int64_t> pending_certificate_gift_prices, pending_new_gift_prices;
     std::optional<base::time_point> waiting_since;
     const dry_run run(s);
     for (const auto& d : run.decisions) {
@@ -154,14 +154,16 @@ void execute_gift_plan(db::transaction& tx, const bot& b, const planner_input& s
                 strangers.emplace(o.user_id.value(), o.courses.at(0));
         }
         else if (r.requires_approval) {
-            (o.user_id ? for_finishers : for_new_gifts).push_back(d.chosen_gift.value().stars);
+            (o.user_id ? pending_certificate_gift_prices : pending_new_gift_prices)
+                .push_back(d.chosen_gift.value().stars);
             waiting_since = std::min(o.at, waiting_since.value_or(o.at));
         }
         else if (busy.insert(r.rule_id).second)
             request_gift_purchase(tx, b, r, o, d.chosen_gift.value());
     }
     invite_students_to_bot(tx, b, strangers);
-    tx.exec(update_waiting, b.name, b.courses, for_finishers, for_new_gifts, waiting_since);
+    tx.exec(update_waiting, b.name, b.courses, pending_certificate_gift_prices, pending_new_gift_prices,
+        waiting_since);
 }
 
 } // namespace

@@ -25,11 +25,11 @@ constexpr db::statement select_rules{"gifts.rules",
 constexpr db::statement select_rule{"gifts.rule", "select * from rewards.gift_rules where rule_id = $1"};
 
 constexpr db::statement upsert_rule{"gifts.save_rule", R"(
-    insert into rewards.gift_rules as r (rule_id, bot, occasion, course_id, gift_id, stars_from, stars_to, total_from,
-        total_to, channel, text, max_stars_per_day, max_gifts_per_person, max_total_stars, author_id)
+    insert into rewards.gift_rules as r (rule_id, bot, occasion, course_id, gift_id, min_price_stars, max_price_stars, min_supply,
+        max_supply, channel, text, max_stars_per_day, max_gifts_per_person, max_total_stars, author_id)
     values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15)
-    on conflict (rule_id) do update set occasion = $3, course_id = $4, gift_id = $5, stars_from = $6, stars_to = $7,
-        total_from = $8, total_to = $9, channel = $10, text = $11, max_stars_per_day = $12, max_gifts_per_person = $13,
+    on conflict (rule_id) do update set occasion = $3, course_id = $4, gift_id = $5, min_price_stars = $6, max_price_stars = $7,
+        min_supply = $8, max_supply = $9, channel = $10, text = $11, max_stars_per_day = $12, max_gifts_per_person = $13,
         max_total_stars = $14, author_id = coalesce($15, r.author_id), requires_approval = true, stopped_by = null,
         version = r.version + 1, updated_at = now()
     where r.bot = $2
@@ -97,11 +97,11 @@ rule validate_rule(rule r, const bot& b)
         throw invalid_field_error("course_id", say("This bot is not connected to that course."));
     if (r.gift_id)
         r.gift_id = site::validate_key(*r.gift_id, "gift_id", 32);
-    if (r.gift_id && (!r.stars_to || r.stars_from != r.stars_to))
-        throw site::invalid(
-            "stars_to", "If gift_id is set, stars_from and stars_to must both equal the gift price.");
-    for (const auto& [from, to, field] :
-        {std::tuple(r.stars_from, r.stars_to, "stars_to"), std::tuple(r.total_from, r.total_to, "total_to")})
+    if (r.gift_id && (!r.max_price_stars || r.min_price_stars != r.max_price_stars))
+        throw site::invalid("max_price_stars",
+            "If gift_id is set, min_price_stars and max_price_stars must both equal the gift price.");
+    for (const auto& [from, to, field] : {std::tuple(r.min_price_stars, r.max_price_stars, "max_price_stars"),
+             std::tuple(r.min_supply, r.max_supply, "max_supply")})
         if (from && to && *to < *from)
             throw invalid_field_error(field, say("The maximum cannot be less than the minimum."));
     if (r.channel)
@@ -130,8 +130,8 @@ rule save_rule(db::transaction& tx, const site::actor& by, const bot& b, const r
             "bot", {std::string(say("A bot can have up to {max} rules. Delete one first.")),
                        {{"max", std::to_string(max_rules)}}});
     const auto saved = db::read_first<rule>(tx.exec(upsert_rule, r.rule_id, b.name, r.occasion, r.course_id,
-        r.gift_id, r.stars_from, r.stars_to, r.total_from, r.total_to, r.channel, r.text, r.max_stars_per_day,
-        r.max_gifts_per_person, r.max_total_stars, r.author_id));
+        r.gift_id, r.min_price_stars, r.max_price_stars, r.min_supply, r.max_supply, r.channel, r.text,
+        r.max_stars_per_day, r.max_gifts_per_person, r.max_total_stars, r.author_id));
     if (!saved)
         throw site::not_found("Rule not found.", "id");
     site::write_audit(tx, "rewards", by, "gift.rule_save", bot_audit_target(b), site::json_of(before),

@@ -162,9 +162,10 @@ async::task<http::response> stream_analytics_page(
         {"viewers_now", tr.number(a.viewers_now)}, {"live_minutes", minutes(a.live_seconds)},
         {"each", minutes(a.live_seconds / std::max<std::int64_t>(a.watched_live, 1))},
         {"replayers", a.watched_recording > 0 ? tr.number(a.watched_recording) : ""},
-        {"recording_minutes", minutes(a.recording_seconds)}, {"saw_offer", tr.number(a.saw_offer)},
-        {"bought", tr.number(a.bought)}, {"has_offers", !n.offers.empty()},
-        {"revenue_totals", revenue_data(n.revenue_totals, tr)}, {"rated", rating_summary_data(n, tr)}};
+        {"recording_minutes", minutes(a.recording_seconds)},
+        {"offer_viewer_count", tr.number(a.offer_viewer_count)}, {"bought", tr.number(a.bought)},
+        {"has_offers", !n.offers.empty()}, {"revenue_totals", revenue_data(n.revenue_totals, tr)},
+        {"rated", rating_summary_data(n, tr)}};
     data["has_begun"] = !n.minutes.empty();
     if (!n.minutes.empty()) {
         auto read = [&](db::transaction& tx) { return load_previous_stream(tx, found.first); };

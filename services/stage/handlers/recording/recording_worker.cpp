@@ -203,9 +203,10 @@ async::task<void> recorder::assemble_recording()
                 {"message", made.detail}});
     auto note = [&](db::transaction& tx) {
         if (made.problem.empty())
-            mark_recording_ready(tx, *taken, made.seconds, bytes, made.skipped, made.encoded);
+            mark_recording_ready(
+                tx, *taken, made.seconds, bytes, made.skipped_segments, made.reencoded_segments);
         else
-            mark_recording_failed(tx, *taken, made.problem, made.skipped);
+            mark_recording_failed(tx, *taken, made.problem, made.skipped_segments);
     };
     co_await ctx_.db.transact(note);
     co_await delete_stale_files();

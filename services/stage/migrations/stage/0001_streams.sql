@@ -28,7 +28,7 @@ create table stream_states (
 create table origin_health (
     is_single boolean primary key default true check (is_single),
     answered_at timestamptz,
-    silent_since timestamptz
+    unresponsive_since timestamptz
 );
 insert into origin_health default values;
 

@@ -14,12 +14,12 @@ create table recordings (
     joined_until timestamptz, -- segments of earlier times are in `version`, or the author has deleted them
     seconds integer not null default 0,
     bytes bigint not null default 0,
-    skipped integer not null default 0, -- broken or empty segments
-    encoded integer not null default 0, -- segments of another size or codec
+    skipped_segments integer not null default 0, -- broken or empty segments
+    reencoded_segments integer not null default 0, -- segments of another size or codec
     paused_seconds integer not null default 0, -- of the stream, while the disk was full
     is_cleaned_up boolean not null default true, -- the show's folder holds nothing but `version`
     is_notified boolean not null default false,
-    notified_up_to uuid, -- the cursor of the notifications, until is_notified
+    last_notified_user_id uuid, -- the cursor of the notifications, until is_notified
     delete_at timestamptz not null default now(), -- the earliest time; each access check can postpone it
     warned_at timestamptz,
     check ((state = 'failed') = (problem is not null))

@@ -59,11 +59,11 @@ $$;
 -- The origin has not responded. After five seconds of that, viewers have no video. The encoder stays allowed, in case
 -- only the network path from here to the origin is broken.
 create or replace function record_origin_outage() returns void language sql as $$
-    update stage.origin_health set silent_since = now() where silent_since is null;
+    update stage.origin_health set unresponsive_since = now() where unresponsive_since is null;
     update stage.streams set state = stage.state_without_encoder(state)
     from stage.origin_health
     where encoder_id is not null and state in ('live', 'rehearsal')
-        and greatest(silent_since, encoder_since) < now() - interval '5 seconds'
+        and greatest(unresponsive_since, encoder_since) < now() - interval '5 seconds'
 $$;
 
 -- Reconciles the streams with the origin's response, which was requested at `requested_at`. `seen` has an object for each
@@ -75,7 +75,7 @@ declare
     found_one jsonb;
     is_hanging boolean;
 begin
-    update stage.origin_health set answered_at = now(), silent_since = null;
+    update stage.origin_health set answered_at = now(), unresponsive_since = null;
     for t in select * from stage.streams where encoder_since is not null order by show_id for no key update loop
         select e into found_one from jsonb_array_elements(seen) e where e->>'name' = t.show_id::text;
         if (found_one->>'client_id')::bigint = t.encoder_id then

@@ -58,7 +58,7 @@ create or replace view v_goods_terms as
 
 create or replace view v_listings as
     select item_id, course_id, title, '' as description, null::text as currency, null::bigint as amount, 'forever' as term,
-        is_enabled and not is_cancelled as is_on_sale, sells_until, null::timestamptz as happens_at, false as is_in_person,
+        is_enabled and not is_cancelled as is_on_sale, sells_until, null::timestamptz as event_starts_at, false as is_in_person,
         1 as max_per_order, null::integer as max_per_person, '/live/' || show_id as path, show_title as page_title,
         false as is_restricted, '/admin/events/' || show_id || '/live' as staff_path, null::text as time_zone
     from tip_items;

@@ -4,7 +4,7 @@ create or replace function queue_recording() returns trigger language plpgsql as
 begin
     insert into stage.recordings (show_id) values (new.show_id) on conflict (show_id) do update
         set state = 'pending', stream_ended_at = excluded.stream_ended_at, problem = null, attempt_count = 0, retry_at = null, warned_at = null,
-            is_notified = false, notified_up_to = null;
+            is_notified = false, last_notified_user_id = null;
     return null;
 end $$;
 create or replace trigger queue_recording_on_end after update of state on streams

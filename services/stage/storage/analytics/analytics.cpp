@@ -11,7 +11,7 @@ namespace {
 constexpr db::statement select_audience_totals{"numbers.audience", R"(
     select count(*) as admitted, count(since) as watched, count(*) filter (where live_seconds > 0) as watched_live,
         count(*) filter (where has_replayed) as watched_recording, coalesce(sum(live_seconds), 0)::bigint as live_seconds,
-        coalesce(sum(recording_seconds), 0)::bigint as recording_seconds, count(*) filter (where has_seen_offer) as saw_offer,
+        coalesce(sum(recording_seconds), 0)::bigint as recording_seconds, count(*) filter (where has_seen_offer) as offer_viewer_count,
         count(*) filter (where has_bought) as bought, stage.viewer_count($1)::bigint as viewers_now
     from stage.viewer_stats($1))"};
 

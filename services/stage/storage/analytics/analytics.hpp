@@ -25,13 +25,13 @@ struct audience_totals
     std::int64_t watched_recording = 0;
     std::int64_t live_seconds = 0;
     std::int64_t recording_seconds = 0;
-    std::int64_t saw_offer = 0;
+    std::int64_t offer_viewer_count = 0;
     std::int64_t bought = 0; // a product that was offered
     std::int64_t viewers_now = 0;
 };
 BOOST_DESCRIBE_STRUCT(audience_totals, (),
-    (admitted, watched, watched_live, watched_recording, live_seconds, recording_seconds, saw_offer, bought,
-        viewers_now))
+    (admitted, watched, watched_live, watched_recording, live_seconds, recording_seconds, offer_viewer_count,
+        bought, viewers_now))
 
 // Paid orders, less refunds. Each list has a sum for each currency.
 struct stream_revenue

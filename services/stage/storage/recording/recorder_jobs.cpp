@@ -42,19 +42,19 @@ constexpr db::statement update_recording_joining{"stage.begin_joining", R"(
 
 constexpr db::statement update_recording_ready{"stage.update_recording_ready", R"(
     update stage.recordings set state = 'ready', version = next_version, joined_until = stream_ended_at, seconds = $3, bytes = $4,
-        skipped = $5 + case when version is null then 0 else skipped end, encoded = encoded + $6,
+        skipped_segments = $5 + case when version is null then 0 else skipped_segments end, reencoded_segments = reencoded_segments + $6,
         paused_seconds = (select coalesce(extract(epoch from sum(upper(t) - lower(t))), 0)
             from unnest(stage.aired_times($1) * stage.paused_times() * tstzmultirange(tstzrange(null, stream_ended_at))) t)
     where show_id = $1 and state = 'joining' and next_version = $2)"};
 
 // Retries back off to an hour. Waiting does not help if there are no segments.
 constexpr db::statement update_recording_failed{"stage.update_recording_failed", R"(
-    update stage.recordings set state = 'failed', problem = $3, skipped = case when version is null then $4 else skipped end,
+    update stage.recordings set state = 'failed', problem = $3, skipped_segments = case when version is null then $4 else skipped_segments end,
         retry_at = case when $3 <> 'nothing' then now() + make_interval(mins => least(attempt_count * attempt_count, 60)) end
     where show_id = $1 and state = 'joining' and next_version = $2)"};
 
 constexpr db::statement select_unannounced_recording{"stage.select_unannounced_recording",
-    "select show_id, version, notified_up_to from stage.recordings where state = 'ready' and not is_notified limit 1 for update"};
+    "select show_id, version, last_notified_user_id from stage.recordings where state = 'ready' and not is_notified limit 1 for update"};
 // Viewers are notified each time the stream ends. From the third end on, these notifications count against the
 // author's limit.
 constexpr db::statement select_recording_viewers{"stage.recording_holders", R"(
@@ -66,7 +66,7 @@ constexpr db::statement select_recording_viewers{"stage.recording_holders", R"(
         and stage.recording_until(false, r.recording_days, s.ended_at) > now()
     group by r.user_id, s.ended_at order by r.user_id limit 200)"};
 constexpr db::statement update_recording_announced{"stage.update_recording_announced",
-    "update stage.recordings set notified_up_to = $2, is_notified = $2::uuid is null where show_id = $1"};
+    "update stage.recordings set last_notified_user_id = $2, is_notified = $2::uuid is null where show_id = $1"};
 
 constexpr db::statement select_recording_staff{"stage.select_recording_staff", R"(
     select distinct user_id from accounts.v_staff_permissions where course_id = $1 and can_edit @> '{sales}')"};
@@ -149,16 +149,17 @@ std::optional<concat_job> claim_concat_job(db::transaction& tx)
     return job;
 }
 
-void mark_recording_ready(
-    db::transaction& tx, const concat_job& job, int seconds, std::int64_t bytes, int skipped, int encoded)
+void mark_recording_ready(db::transaction& tx, const concat_job& job, int seconds, std::int64_t bytes,
+    int skipped_segments, int reencoded_segments)
 {
-    tx.exec(update_recording_ready, job.show_id, job.next_version, seconds, bytes, skipped, encoded);
+    tx.exec(update_recording_ready, job.show_id, job.next_version, seconds, bytes, skipped_segments,
+        reencoded_segments);
 }
 
 void mark_recording_failed(
-    db::transaction& tx, const concat_job& job, const std::string& problem, int skipped)
+    db::transaction& tx, const concat_job& job, const std::string& problem, int skipped_segments)
 {
-    tx.exec(update_recording_failed, job.show_id, job.next_version, problem, skipped);
+    tx.exec(update_recording_failed, job.show_id, job.next_version, problem, skipped_segments);
 }
 
 bool notify_recording_ready(db::transaction& tx)
@@ -171,8 +172,8 @@ bool notify_recording_ready(db::transaction& tx)
     const auto s = find_stream(tx, show_id);
     const auto heading = say("The recording is ready: “{title}”");
     std::optional<base::uuid> last;
-    for (const auto& row :
-        tx.exec(select_recording_viewers, show_id, db::get_optional<base::uuid>(untold[0], "notified_up_to")))
+    for (const auto& row : tx.exec(select_recording_viewers, show_id,
+             db::get_optional<base::uuid>(untold[0], "last_notified_user_id")))
     {
         if (!s)
             break;

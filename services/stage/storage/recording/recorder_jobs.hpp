@@ -44,10 +44,10 @@ struct concat_job
 // Also reclaims a job interrupted by a crash.
 std::optional<concat_job> claim_concat_job(db::transaction& tx);
 // Both change nothing if the recording was deleted meanwhile, or the stream has ended once more.
-void mark_recording_ready(
-    db::transaction& tx, const concat_job& job, int seconds, std::int64_t bytes, int skipped, int encoded);
+void mark_recording_ready(db::transaction& tx, const concat_job& job, int seconds, std::int64_t bytes,
+    int skipped_segments, int reencoded_segments);
 void mark_recording_failed(
-    db::transaction& tx, const concat_job& job, const std::string& problem, int skipped);
+    db::transaction& tx, const concat_job& job, const std::string& problem, int skipped_segments);
 
 // Notifies the next few hundred people that a recording is ready. False: nobody is left to notify.
 bool notify_recording_ready(db::transaction& tx);

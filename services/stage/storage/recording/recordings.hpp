@@ -23,8 +23,8 @@ struct recording
     std::optional<base::uuid> version{};  // names the files
     int seconds = 0;
     std::int64_t bytes = 0;
-    int skipped = 0;
-    int encoded = 0;
+    int skipped_segments = 0;
+    int reencoded_segments = 0;
     int paused_seconds = 0;
     std::optional<base::time_point> watched_until{}; // when the last access expires
     std::optional<base::time_point> delete_at{};
@@ -40,8 +40,8 @@ struct recording
     bool is_processing() const { return state == "pending" || state == "joining"; }
 };
 BOOST_DESCRIBE_STRUCT(recording, (),
-    (state, problem, version, seconds, bytes, skipped, encoded, paused_seconds, watched_until, delete_at,
-        hours_left, is_paused, upload, lesson_id, boom_media))
+    (state, problem, version, seconds, bytes, skipped_segments, reencoded_segments, paused_seconds,
+        watched_until, delete_at, hours_left, is_paused, upload, lesson_id, boom_media))
 
 // `keep_days` is RECORDING_RETENTION_DAYS.
 recording load_recording(db::transaction& tx, const base::uuid& show_id, int keep_days);

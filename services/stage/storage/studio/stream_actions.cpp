@@ -23,7 +23,7 @@ constexpr db::statement update_stream_key{"stage.update_stream_key", R"(
     update stage.streams set key_salt = gen_random_uuid(), encoder_id = null, state = stage.state_without_encoder(state)
     where show_id = $1)"};
 constexpr db::statement select_stream_status{"stage.select_stream_status", R"(
-    select jsonb_build_object('is_origin_down', coalesce(silent_since < now() - interval '5 seconds', false)
+    select jsonb_build_object('is_origin_down', coalesce(unresponsive_since < now() - interval '5 seconds', false)
             and exists (select from stage.current_streams() where show_id = $1),
         'encoder_statistics', (select to_jsonb(a) - 'show_id' from stage.judged_arrivals a where show_id = $1)) as status
     from stage.origin_health)"};

@@ -31,8 +31,8 @@ create table courses (
     good_sweep_ended_at timestamptz,
     skipped_rows int not null default 0, -- rows of the last successful sweep that could not be read
     students int not null default 0, -- rows of the last successful sweep
-    absent_steps bigint[] not null default '{}', -- gradable steps that no row of it had
-    steps_gone bigint[] not null default '{}', -- since the last sweep began: students who lacked one are re-evaluated
+    ungraded_step_ids bigint[] not null default '{}', -- gradable steps that no row of it had
+    deleted_step_ids bigint[] not null default '{}', -- since the last sweep began: students who lacked one are re-evaluated
     learners_group bigint, -- where students are found by email; null: not shown to us
     unconfirmed_absences int not null default 0, -- students missing from the gradebook whose departure is implausible
     rating double precision not null default 0, -- the reviews' average, 1 to 5; 0: none

@@ -14,12 +14,12 @@ create table enrollments (
     last_read_at timestamptz not null, -- last byte of the response, by the database's clock
     first_seen_at timestamptz not null,
     in_first_sweep boolean not null, -- found by the course's first sweep
-    found_by uuid not null, -- the transaction that inserted it, which publishes student_enrolled
+    discovery_source uuid not null, -- the transaction that inserted it, which publishes student_enrolled
     left_at timestamptz, -- Stepik said that there is no row (any more)
     is_teacher boolean not null default false, -- staff of the course: no progress is kept
     -- The start for counting days in the course, if it differs from date_joined: a returning student continues where
     -- they stopped, so the time away is added.
-    days_from timestamptz,
+    effective_joined_at timestamptz,
     -- The input of the polling policy (domain/polling_policy.hpp).
     results_changed_at timestamptz, -- the last sync that showed the student at work
     tasks_left int, -- in the lesson that they were working on
@@ -55,7 +55,7 @@ create table lesson_progress (
     passed_before timestamptz,
     seen_at timestamptz,
     backfill boolean not null,
-    found_by uuid, -- the transaction that set `passed`, which publishes lesson_passed
+    discovery_source uuid, -- the transaction that set `passed`, which publishes lesson_passed
     primary key (course_id, stepik_user_id, lesson_id)
 ) with (fillfactor = 85);
 -- Statistics and broadcast audiences read a large course's passes from these two alone, without the table.
@@ -126,7 +126,7 @@ create index lookups_next on lookups (was_enrolled desc, absences, due_at);
 create table email_lookups (
     user_id uuid not null,
     course_id bigint not null,
-    account_as_of timestamptz not null, -- when the account was changed last: a new email restarts the lookup
+    account_updated_at timestamptz not null, -- when the account was changed last: a new email restarts the lookup
     due_at timestamptz not null default now(),
     absences int not null default 0,
     claimed_until timestamptz,

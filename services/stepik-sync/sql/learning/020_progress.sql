@@ -6,7 +6,7 @@ create or replace view v_lost_connections as select stepik_user_id, connection_i
 -- Stepik, asked for them alone, had no row either.
 -- date_joined: as Stepik has it, later by the time that a student was away.
 create or replace view v_enrollments as
-    select course_id, stepik_user_id, coalesce(days_from, date_joined) as date_joined, last_viewed, last_read_at,
+    select course_id, stepik_user_id, coalesce(effective_joined_at, date_joined) as date_joined, last_viewed, last_read_at,
            first_seen_at, in_first_sweep, left_at, is_teacher
     from enrollments;
 

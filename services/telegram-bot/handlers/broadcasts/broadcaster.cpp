@@ -159,7 +159,7 @@ struct broadcaster::impl
         if (*ordinal == 1)
             m.edits = b.message_id;
         else // by key: if the original message was deleted, the first report became a new message
-            m.edits_key = progress + "1";
+            m.edited_message_key = progress + "1";
         enqueue_messages(tx, {m});
         return true;
     }

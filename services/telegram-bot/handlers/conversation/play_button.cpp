@@ -16,7 +16,7 @@ bool is_included_in_order(
 {
     return std::ranges::any_of(c.entitlements, [&](const courses::entitlement& e) {
         return e.source == order_id && (e.lesson_id == 0 || e.lesson_id == l.t.lesson.id) &&
-               (!e.by_rule || l.seen != courses::display_state::locked);
+               (!e.follows_unlock_rules || l.seen != courses::display_state::locked);
     });
 }
 

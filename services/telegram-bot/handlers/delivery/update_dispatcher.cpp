@@ -237,7 +237,7 @@ async::task<update_result> dispatcher::run_handler(claimed_update& one)
         co_return co_await run_without_reply(*b, u, std::move(out));
     case update_kind::chat_migrated:
         out.writes.emplace_back(
-            [=, to = u.moved_to](db::transaction& tx) { migrate_chat(tx, name, chat, to); });
+            [=, to = u.migrated_to_chat_id](db::transaction& tx) { migrate_chat(tx, name, chat, to); });
         co_return out;
     case update_kind::message:
     case update_kind::button_pressed:

@@ -188,8 +188,8 @@ async::task<http::response> member_decision_route(
     what.channel_id = site::path_uuid(request, "id");
     site::body_reader body(request);
     what.telegram_id = body.optional_integer("telegram_id");
-    if (body.optional_flag("all_held").value_or(false) == what.telegram_id.has_value())
-        throw site::invalid("telegram_id", "Specify either telegram_id or all_held.");
+    if (body.optional_flag("all_pending_removals").value_or(false) == what.telegram_id.has_value())
+        throw site::invalid("telegram_id", "Specify either telegram_id or all_pending_removals.");
     what.is_managed = body.flag("is_managed");
     body.reject_unread_fields();
     const auto by = who.as_actor(request);

@@ -125,7 +125,7 @@ void sync_and_announce_incidents(db::transaction& tx, bot_context& ctx)
             auto change =
                 message_for_chat(c, incident_message_key(i, c) + "/" + std::to_string(i.report_count),
                     incident_message(ctx, v, i, find_incident_problem(i, now)));
-            change.edits_key = incident_message_key(i, c);
+            change.edited_message_key = incident_message_key(i, c);
             all.push_back(std::move(change));
         }
     std::vector<std::pair<staff_chat, incident>> ended;

@@ -139,7 +139,7 @@ void report_sync_result(db::transaction& tx, const texts::catalogue& all, const 
     // Don't replace a menu that the student is reading: if they have moved on, the response is a new message.
     if (!has_navigated_away(tx, m)) {
         out.edits = m.message_id;
-        out.edits_key = m.message_id == 0 ? m.key : "";
+        out.edited_message_key = m.message_id == 0 ? m.key : "";
     }
     // One key per response that arrives; the last message reports all responses.
     const auto answered = std::count_if(

@@ -12,8 +12,8 @@ create table bots (
     next_offset bigint not null default 0, -- of getUpdates: everything below it is in `updates`
     heard_at timestamptz, -- Telegram's last successful response to a poll
     courses bigint[] not null default '{}', -- that the bot serves; empty: all
-    stars_read integer, -- of Telegram's own list of payments; null: it has never made an invoice
-    stars_read_at timestamptz, -- when that list was last read to its end
+    star_transactions_offset integer, -- of Telegram's own list of payments; null: it has never made an invoice
+    star_transactions_read_at timestamptz, -- when that list was last read to its end
     last_configured_at timestamptz not null default now() -- when it was last seen in an instance's settings
 );
 
@@ -21,7 +21,7 @@ create table bots (
 create table bot_rate_limits (
     bot text primary key,
     throttled_until timestamptz not null default 'epoch', -- up to here
-    closed_until timestamptz not null default 'epoch' -- rate limited (429); only ever moves later
+    blocked_until timestamptz not null default 'epoch' -- rate limited (429); only ever moves later
 );
 
 -- The chats of each bot.
@@ -31,9 +31,9 @@ create table chats (
     is_group boolean not null default false,
     -- When the chat's allowance is full again; so many seconds before that it is spent.
     throttled_until timestamptz not null default 'epoch',
-    closed_until timestamptz not null default 'epoch', -- rate limited (429), or a try failed; only ever moves later
+    blocked_until timestamptz not null default 'epoch', -- rate limited (429), or a try failed; only ever moves later
     unreachable_at timestamptz, -- blocked, deactivated, removed: nothing is sent until the person writes
-    moved_to bigint, -- a group that became a supergroup
+    migrated_to_chat_id bigint, -- a group that became a supergroup
     primary key (bot, chat_id)
 ) with (fillfactor = 70);
 
@@ -62,8 +62,8 @@ create table messages (
     chat_id bigint not null,
     priority smallint not null, -- priority: 0 replies, 1 notifications, 2 broadcasts
     body text not null, -- JSON: parameters of sendMessage or editMessageText but for the ids; {} once it is done
-    edits_message bigint, -- Telegram's id of the message that is changed …
-    edits_key text, -- … or our key of it, when it may not be sent yet
+    edited_message_id bigint, -- Telegram's id of the message that is changed …
+    edited_message_key text, -- … or our key of it, when it may not be sent yet
     resend_if_unconfirmed boolean not null, -- sent again when nobody knows whether it arrived
     state text not null default 'waiting',
     not_before timestamptz not null default now(),

@@ -8,7 +8,7 @@ create table unlocked_lessons (
     lesson_id bigint not null,
     is_backfill boolean not null, -- passed long ago: reported in a summary, or not at all
     confirmed_at timestamptz not null, -- the last of its grants
-    known_at timestamptz not null default now(),
+    enqueued_at timestamptz not null default now(),
     notification_id uuid, -- its notification; null: none yet
     tried_telegram boolean not null default false, -- Telegram rejected such a notification: it goes by email
     dropped text, -- why no notification is sent
@@ -88,7 +88,7 @@ create table notification_requests (
     notification_id uuid, -- its notification; null: none yet
     tried_telegram boolean not null default false, -- Telegram rejected it: it goes by email
     dropped text, -- why no notification is sent
-    known_at timestamptz not null default now(),
+    enqueued_at timestamptz not null default now(),
     about_user_id uuid, -- another person whom it names or quotes
     primary key (user_id, deduplication_key)
 );

@@ -32,7 +32,7 @@ create table gift_lists (
     read_at timestamptz not null -- when the reading began
 );
 
--- How far gifts were looked for in a bot's list of transactions. Payments have their own cursor, bots.stars_read. The
+-- How far gifts were looked for in a bot's list of transactions. Payments have their own cursor, bots.star_transactions_offset. The
 -- row is locked while a call is begun or settled.
 create table gift_cursors (
     bot_id bigint primary key, -- Telegram's

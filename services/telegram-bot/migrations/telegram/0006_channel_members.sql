@@ -38,7 +38,7 @@ create table channel_members (
     checked_at timestamptz, -- the last response of getChatMember
     stale_since timestamptz, -- `status` may be wrong since then, so getChatMember comes first
     requested_at timestamptz, -- of a request to join that has no response
-    by_our_link boolean not null default false, -- that request
+    joined_by_invite_link boolean not null default false, -- that request
     notified_at timestamptz, -- when it was last notified why a request waits
     has_access boolean not null default false,
     user_id uuid,

@@ -41,5 +41,5 @@ create index channel_posts_by_message on channel_posts (chat_id, message_id);
 create table post_rate_limits (
     channel_id uuid primary key references channels on delete cascade,
     calls timestamptz[] not null default '{}', -- of the last minute, oldest first
-    closed_until timestamptz not null default 'epoch' -- after a 429
+    blocked_until timestamptz not null default 'epoch' -- after a 429
 );

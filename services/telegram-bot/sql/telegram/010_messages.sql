@@ -14,7 +14,7 @@ end $$;
 create or replace trigger messages_erase_content before insert or update on messages for each row
     when (new.done_at is not null) execute function erase_content();
 
-create or replace view v_bots as select name, username, courses, last_configured_at, stars_read_at from bots;
+create or replace view v_bots as select name, username, courses, last_configured_at, star_transactions_read_at from bots;
 
 -- What the bot shows to an account. Always one row; `roles` is null for non-staff.
 create or replace function rights_of(person uuid)

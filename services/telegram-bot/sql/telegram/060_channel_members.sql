@@ -227,7 +227,7 @@ create or replace function next_member_step(m channel_members, c channels) retur
             case when not telegram.is_banned_in_other_account(m) then 'approveChatJoinRequest' end
         -- A request by another link, to a channel that is not on sale, is the author's own business.
         when m.requested_at is not null and coalesce(m.notified_at < m.requested_at - interval '1 hour', true) and c.course_id is not null
-            and (m.by_our_link or telegram.product_of_channel(c.channel_id) is not null) then 'tell_wait'
+            and (m.joined_by_invite_link or telegram.product_of_channel(c.channel_id) is not null) then 'tell_wait'
         -- A ban would replace the author's own, or hit a new administrator, so a fresh check comes first.
         when telegram.is_due_for_removal(m) and c.can_restrict and c.username is null and c.course_id is not null then
             case when m.checked_at > now() - interval '5 seconds' then 'banChatMember' else 'getChatMember' end end

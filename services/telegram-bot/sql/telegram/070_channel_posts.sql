@@ -15,7 +15,7 @@ create or replace function pending_post_calls(per_second float8, per_minute inte
 returns table (placement_id uuid, bot text, channel_id uuid, is_search boolean, available_at timestamptz)
 language sql stable as $$
     select p.placement_id, p.bot, p.channel_id, p.state = 'sending',
-        greatest(p.due_at, case when p.state <> 'sending' then greatest(pace.closed_until,
+        greatest(p.due_at, case when p.state <> 'sending' then greatest(pace.blocked_until,
             pace.calls[cardinality(pace.calls)] + interval '1 second' / nullif(per_second, 0),
             pace.calls[cardinality(pace.calls) - per_minute + 1] + interval '60.5 seconds') end)
     from channel_posts p left join post_rate_limits pace using (channel_id) where p.due_at is not null
@@ -144,7 +144,7 @@ begin
             perform release_send_quota(p, delay);
         end if;
         if pause is not null and p.method <> 'forwardMessage' then
-            update post_rate_limits set closed_until = greatest(closed_until, now() + pause) where channel_id = p.channel_id;
+            update post_rate_limits set blocked_until = greatest(blocked_until, now() + pause) where channel_id = p.channel_id;
         end if;
     elsif p.method = 'forwardMessage' and result in ('other', 'absent') then
         update channel_posts set due_at = now(), searched_id = searched_id + 1, others = others + (result = 'other')::integer,

@@ -7,7 +7,7 @@ create or replace view v_problems as
     from mail_queue where state = 'waiting' and problem <> '' having count(*) > 0
     union all
     select 'email_budget', null, null, min(held_at), count(*), null, null, null from mail_queue
-    where state = 'waiting' and source is not null and charged_at is null and held_at is not null having count(*) > 0
+    where state = 'waiting' and source is not null and quota_charged_at is null and held_at is not null having count(*) > 0
     union all
     select 'gifts_unknown', null, null, min(requested_at), count(*), null, null, null
     from gift_calls where state = 'unknown' and requested_at < now() - interval '20 minutes' having count(*) > 0

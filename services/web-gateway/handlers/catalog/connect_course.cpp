@@ -125,10 +125,11 @@ http::response render_connect_page(gateway& g, const visitor& who, const credent
         data["course_title"] = existing.course->name();
         data["by_environment"] = existing.course->source == "environment";
         data["has_api_key"] = existing.course->has_boomstream_key;
-        if (const auto& at = existing.course->stepik_keys_at)
-            data["stepik_keys_at"] = tr.text(say("Added on {day}."), {{"day", tr.format_day(*at)}});
-        if (const auto& at = existing.course->boomstream_key_at)
-            data["boomstream_key_at"] = tr.text(say("Added on {day}."), {{"day", tr.format_day(*at)}});
+        if (const auto& at = existing.course->stepik_keys_updated_at)
+            data["stepik_keys_updated_at"] = tr.text(say("Added on {day}."), {{"day", tr.format_day(*at)}});
+        if (const auto& at = existing.course->boomstream_key_updated_at)
+            data["boomstream_key_updated_at"] =
+                tr.text(say("Added on {day}."), {{"day", tr.format_day(*at)}});
     }
     return render_admin_page(g, who, "/admin/courses", "connect_course", std::move(data), status);
 }

@@ -89,12 +89,12 @@ nlohmann::json sync_status_json(const page_translator& tr, const pages& site, co
         out["budget"] = tr.plural(say("up to {n} Boomstream request per second"),
             say("up to {n} Boomstream requests per second"),
             static_cast<std::int64_t>(v.provider->rate_per_second));
-        out["waiting"] = tr.text(
-            say("Queued: {fresh} new, {old} older"), {{"fresh", tr.number(v.provider->waiting_fresh)},
-                                                         {"old", tr.number(v.provider->waiting_backfill)}});
+        out["waiting"] = tr.text(say("Queued: {fresh} new, {old} older"),
+            {{"fresh", tr.number(v.provider->pending_new_grants)},
+                {"old", tr.number(v.provider->pending_backfill_grants)}});
         if (const auto n = v.provider->pending_expiry_updates; n > 0) {
             // The estimate puts this work behind the waiting backfill, so the promised time holds.
-            const auto calls = static_cast<double>(n + v.provider->waiting_backfill);
+            const auto calls = static_cast<double>(n + v.provider->pending_backfill_grants);
             const std::chrono::duration<double> left(calls / std::max(1.0, v.provider->rate_per_second));
             out["ends_in"] = format_duration(std::chrono::ceil<std::chrono::seconds>(left), site, tr.seen_by);
             out["ends"] =

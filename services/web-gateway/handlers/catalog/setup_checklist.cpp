@@ -51,7 +51,7 @@ checklist_step videos_checklist_step(
     const page_translator& tr, const std::string& path, const setup_checklist& s)
 {
     checklist_step out;
-    out.path = path + "/media/choice";
+    out.path = path + "/media/select";
     if (s.lessons == 0) {
         out.sentence = tr.text(say("Videos: syncing lessons from Stepik…"));
         return out;

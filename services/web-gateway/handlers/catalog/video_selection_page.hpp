@@ -1,4 +1,4 @@
-// /admin/courses/{course_id}/media/choice: lets the author choose a Boomstream video for each lesson. A video
+// /admin/courses/{course_id}/media/select: lets the author choose a Boomstream video for each lesson. A video
 // with the lesson's title is preselected.
 #pragma once
 

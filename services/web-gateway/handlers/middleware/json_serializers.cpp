@@ -114,7 +114,8 @@ nlohmann::json json_of(const sync_estimate& e)
 nlohmann::json json_of(const audit_state& a)
 {
     return {{"dry_run", a.dry_run}, {"missing", a.missing}, {"extra", a.extra},
-        {"wrong_expiry", a.wrong_expiry}, {"repaired", a.repaired}, {"started_at", json_of(a.started_at)}};
+        {"wrong_expiry_count", a.wrong_expiry_count}, {"repaired", a.repaired},
+        {"started_at", json_of(a.started_at)}};
 }
 
 nlohmann::json progress_json(const access_trail& t)

@@ -21,7 +21,8 @@ BOOST_DESCRIBE_STRUCT(course_health, (),
     (ok, token_state, can_view_grades, has_learners_group, last_good_sweep_at, last_structure_at, last_error,
         checked_at, students, pages_done, pages_expected))
 BOOST_DESCRIBE_STRUCT(provider_health, (),
-    (ok, last_ok_at, circuit, rate_per_second, waiting_fresh, waiting_backfill, pending_expiry_updates))
+    (ok, last_ok_at, circuit, rate_per_second, pending_new_grants, pending_backfill_grants,
+        pending_expiry_updates))
 
 using site::json_of;
 nlohmann::json json_of(const user& u);

@@ -38,7 +38,7 @@ request_session to_request_session(const gateway& g, active_session s, const std
     request_session out;
     out.token = token;
     out.needs_touch = should_touch_session(s.last_seen_at, s.now);
-    const auth_state shown{s.signed_in_by, s.created_at, s.second_factor_at, s.has_factor, s.now};
+    const auth_state shown{s.signed_in_by, s.created_at, s.second_factor_verified_at, s.has_factor, s.now};
     const auto session_id = s.session_id;
     out.who = visitor_of(std::move(s));
     out.who.session_id = session_id;

@@ -85,7 +85,7 @@ void require_fresh_second_factor(const visitor& who)
     const auto& p = who.auth;
     if (!p.has_factor)
         throw reauth_required(auth_challenge::second_factor_setup);
-    if (!p.second_factor_at || p.now - *p.second_factor_at >= fresh_sign_in_window)
+    if (!p.second_factor_verified_at || p.now - *p.second_factor_verified_at >= fresh_sign_in_window)
         throw reauth_required(auth_challenge::second_factor_code);
 }
 

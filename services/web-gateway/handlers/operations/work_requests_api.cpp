@@ -170,15 +170,15 @@ async::task<http::response> reconcile_route(gateway& g, api_call& c)
     body_reader body(c.request);
     // A dry run is the default: repairs need an explicit request.
     const auto dry_run = body.optional_flag("dry_run").value_or(true);
-    const auto budget =
-        static_cast<int>(validate_range(body.optional_integer("budget").value_or(100), "budget", 0, 100'000));
+    const auto max_repairs = static_cast<int>(
+        validate_range(body.optional_integer("max_repairs").value_or(100), "max_repairs", 0, 100'000));
     c.by.why = body.optional_reason();
     body.reject_unread_fields();
 
     auto work = [&](db::transaction& tx) {
         require_course(tx, course_id, "course_id");
         return json_response(
-            202, accepted_json(request_boomstream_audit(tx, c.by, course_id, dry_run, budget)));
+            202, accepted_json(request_boomstream_audit(tx, c.by, course_id, dry_run, max_repairs)));
     };
     co_return co_await write_idempotently(g, c, work);
 }

@@ -96,7 +96,7 @@ nlohmann::json merge_preview(const page_translator& tr, const merge_plan& plan)
     data["stays"] = full_name(plan.target);
     data["leaves"] = full_name(plan.source);
     data["leaves_email"] = display_email(plan.source.email);
-    data["moved_fields"] = format_field_list(tr, plan.moved_fields);
+    data["merged_fields"] = format_field_list(tr, plan.merged_fields);
     data["ends"] = format_field_list(tr, plan.dropped_fields);
     data["opens"] = format_nonzero_count(plan.to_unlock.size());
     data["closes"] = format_nonzero_count(plan.to_lock.size());
@@ -173,10 +173,10 @@ async::task<http::response> merge_route(gateway& g, api_call& c)
         out["user_id"] = base::to_string(id);
         out["from"] = base::to_string(source);
         out["dry_run"] = is_dry;
-        out["moved_fields"] = plan.moved_fields;
+        out["merged_fields"] = plan.merged_fields;
         out["ends"] = plan.dropped_fields;
-        out["lessons_opened"] = plan.to_unlock.size();
-        out["lessons_closed"] = plan.to_lock.size();
+        out["lessons_unlocked"] = plan.to_unlock.size();
+        out["lessons_locked"] = plan.to_lock.size();
         out["sessions_ended"] = plan.sessions;
         return json_response(200, out);
     };

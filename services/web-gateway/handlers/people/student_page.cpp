@@ -256,7 +256,7 @@ async::task<http::response> render_student_page(
     data["first_name"] = u.first_name;
     data["last_name"] = u.last_name;
     data["stepik_user_id"] = u.entered_stepik_id() ? std::to_string(*u.entered_stepik_id()) : std::string();
-    data["stepik_waits"] = u.waiting_stepik_id.has_value();
+    data["stepik_waits"] = u.pending_stepik_user_id.has_value();
     const auto telegram_id = u.telegram_id ? std::to_string(*u.telegram_id) : std::string();
     data["telegram_id"] = telegram_id;
     data["telegram"] =

@@ -27,7 +27,7 @@ async::task<http::response> team_invitation_page(gateway& g, http::request& requ
         const bool is_in = found && is_course_staff(tx, found->course_id, who.user_id);
         const bool is_open = found && !found->accepted_by;
         const bool waits =
-            found && !is_open && found->accepted_by->user_id == who.user_id && !found->is_confirmed;
+            found && !is_open && found->accepted_by->user_id == who.user_id && !found->is_approved_by_owner;
         data["has_ended"] = !is_in && !is_open && !waits;
         if (data["has_ended"] == true)
             return data;

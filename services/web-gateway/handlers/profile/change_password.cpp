@@ -135,7 +135,7 @@ async::task<http::response> change_password_form(gateway& g, http::request& requ
     const auto token = generate_token();
     auto session = prepare_session(request, token, "password");
     session.user_id = who.user_id;
-    session.second_factor_at = who.auth.second_factor_at;
+    session.second_factor_verified_at = who.auth.second_factor_verified_at;
     const auto by = who.as_actor(request);
     ownership_proof alone;
     alone.method = password_method;

@@ -22,7 +22,7 @@ async::task<http::response> notification_settings_form(
 // Location of the view to show, or 422 with the view.
 async::task<http::response> mini_app_profile_fragment(gateway& g, http::request& request, const visitor& who);
 async::task<http::response> app_notifications_form(gateway& g, http::request& request, const visitor& who);
-// GET /profile/data, GET /v1/me/data: everything about the person as one file.
+// GET /profile/export, GET /v1/me/data: everything about the person as one file.
 async::task<http::response> export_my_data_route(gateway& g, http::request& request, const visitor& who);
 // POST /profile/delete: deletes the account; the person confirms by typing their email.
 async::task<http::response> delete_account_form(gateway& g, http::request& request, const visitor& who);

@@ -152,7 +152,8 @@ async::task<http::response> self_merge_form(gateway& g, http::request& request, 
         merge_accounts(tx, by, plan->target.id, plan->source.id, true);
         visitor staying;
         staying.user_id = session.user_id = plan->target.id;
-        session.second_factor_at = staying.user_id == who.user_id ? who.auth.second_factor_at : std::nullopt;
+        session.second_factor_verified_at =
+            staying.user_id == who.user_id ? who.auth.second_factor_verified_at : std::nullopt;
         start_session(tx, staying.as_actor(request), session);
         return true;
     };

@@ -91,15 +91,15 @@ create table users (
     buyer_email text, -- what Boomstream gets; null: the email
     locale_known boolean not null default false, -- chosen by a user, or reported by a browser
     time_zone_known boolean not null default false,
-    first_code_hmac bytea, -- of the account's ID and the code
-    first_code_until timestamptz, -- of a code that others may know, too, such as one from an imported table
+    initial_code_hmac bytea, -- of the account's ID and the code
+    initial_code_expires_at timestamptz, -- of a code that others may know, too, such as one from an imported table
     telegram_verified_at timestamptz, -- when Telegram verified the ID; null: entered by staff, unverified
     stepik_courses bigint[], -- the courses in which the Stepik ID applies; null: all
     merged_into uuid, -- the account that this one was merged into
     email_verified_at timestamptz, -- when the owner first verified the address
     email_sign_in_disabled_at timestamptz, -- the owner used another method: email sign-in is disabled until verified
     shares_email boolean not null default false, -- another account had the address first
-    waiting_stepik_id bigint, -- entered by an author; takes effect once the author's course lists it
+    pending_stepik_user_id bigint, -- entered by an author; takes effect once the author's course lists it
     offers_consent text, -- the consent text that the user accepted; null: no consent
     offers_decided_at timestamptz, -- when consent was last given or withdrawn
     -- What limits per person count. An unverified address that staff entered counts as no mailbox: else an author could
@@ -134,7 +134,7 @@ create unique index users_noted_email_key on users (lower(email), created_by)
     where created_by like 'user/%' and email_verified_at is null and email_sign_in_disabled_at is null;
 create index users_by_mailbox on users (mailbox_id);
 create index users_by_phone on users (phone) where phone is not null;
-create index users_by_waiting_stepik_id on users (waiting_stepik_id) where waiting_stepik_id is not null;
+create index users_by_waiting_stepik_id on users (pending_stepik_user_id) where pending_stepik_user_id is not null;
 create index users_by_joined_to on users (merged_into) where merged_into is not null;
 
 -- Lists for a day the chats that telegram-bot must erase, since the account no longer has the Telegram ID.

@@ -42,7 +42,7 @@ create table team_invitations (
     permissions text[] not null,
     invited_by uuid references users on delete cascade, -- null: the admin token
     accepted_by uuid references users on delete cascade,
-    is_confirmed boolean not null default false,
+    is_approved_by_owner boolean not null default false,
     expires_at timestamptz not null -- of the link; after accepting, of the wait for the owner
 );
 create index on team_invitations (course_id);

@@ -10,7 +10,7 @@ create table sessions (
     expires_at timestamptz not null,
     user_agent text not null default '', -- its first characters, for the person to know the device by
     address text not null default '', -- of the sign-in
-    second_factor_at timestamptz, -- when the second factor was last shown in it
+    second_factor_verified_at timestamptz, -- when the second factor was last shown in it
     -- Actors, as the audit log names them.
     delegated_by text, -- the author whose code or link began it; null: the owner's own
     constraint sessions_token_hash_size check (octet_length(token_hash) = 32),
@@ -209,7 +209,7 @@ create table second_factors (
     secret_ciphertext bytea not null, -- encrypted: 20 bytes that the device and we know
     made_at timestamptz not null default now(),
     confirmed_at timestamptz, -- confirmed with a code; null: setup was only started
-    last_step bigint not null default 0, -- half minutes since 1970 of the last code: none counts twice
+    last_totp_step bigint not null default 0, -- half minutes since 1970 of the last code: none counts twice
     bot_unlocked_until timestamptz -- until then the bot's staff commands are open
 );
 
@@ -238,7 +238,7 @@ create table email_sign_ins (
     browser_hash bytea not null, -- the code is valid only in the browser that asked for the email
     next text not null, -- the page that the person came for
     failed_attempts integer not null default 0,
-    code_until timestamptz not null,
+    code_expires_at timestamptz not null,
     expires_at timestamptz not null,
     used_at timestamptz
 );

@@ -13,9 +13,9 @@ create table courses (
     sweep_seconds integer, -- null: stepik-sync's default interval
     connected_at timestamptz not null default now(),
     updated_at timestamptz not null default now(),
-    stepik_keys_at timestamptz, -- when the keys were entered; they are never shown again
-    boomstream_key_at timestamptz,
-    map_version bigint not null default 0,
+    stepik_keys_updated_at timestamptz, -- when the keys were entered; they are never shown again
+    boomstream_key_updated_at timestamptz,
+    media_version bigint not null default 0,
     announced_expiry timestamptz, -- the expiry for which access_ended was published
     contact text not null default '', -- an email, '@name' at Telegram, or an https address
     checklist_dismissed_at timestamptz, -- null: the setup checklist is shown while a step is left

@@ -19,10 +19,10 @@ create or replace view v_subscriptions as select course_id, subscription_code, k
 
 create or replace view v_access_rules as select course_id, scope, scope_id, rule, days, set_at from access_rules;
 
--- The site caches a course's videos and rules. Every change gives the course a new map_version in the same transaction.
+-- The site caches a course's videos and rules. Every change gives the course a new media_version in the same transaction.
 create or replace function bump_map_version() returns trigger language plpgsql as $$
 begin
-    update catalog.courses set map_version = nextval('catalog.map_versions')
+    update catalog.courses set media_version = nextval('catalog.map_versions')
      where course_id = case when tg_op = 'DELETE' then old.course_id else new.course_id end;
     return null;
 end
@@ -34,7 +34,7 @@ create or replace trigger bump_version after insert or update or delete on acces
 
 -- For readers that must not see the keys in v_courses.
 create or replace view v_course_titles as
-    select course_id, title, state, default_subscription, map_version, contact from courses;
+    select course_id, title, state, default_subscription, media_version, contact from courses;
 
 create or replace view v_access_expiries as
     select course_id, access_until from courses where access_until is not null;
@@ -73,7 +73,7 @@ create or replace view v_problems as
     from accounts.mail_queue where state = 'waiting' and problem <> '' having count(*) > 0
     union all
     select 'email_budget', null, null, min(held_at), count(*), null, null, null from accounts.mail_queue
-    where state = 'waiting' and source is not null and charged_at is null and held_at is not null having count(*) > 0
+    where state = 'waiting' and source is not null and quota_charged_at is null and held_at is not null having count(*) > 0
     union all
     select case what when 'backup' then 'backup' else 'backup_proof' end, null, null, null, null, null, nullif(problem, ''), null
     from accounts.backups where problem <> '' or succeeded_at < now() - interval '26 hours'

@@ -9,16 +9,16 @@ namespace coursegate::web_gateway {
 namespace {
 
 constexpr db::statement lock_code{"accounts.hold_first_code",
-    "select 1 from accounts.users where id = $1 and first_code_hmac = $2 for share"};
+    "select 1 from accounts.users where id = $1 and initial_code_hmac = $2 for share"};
 
 constexpr db::statement select_has_code{"accounts.has_first_code",
-    "select 1 from accounts.users where id = $1 and first_code_hmac is not null"
-    " and coalesce(first_code_until > now(), true)"};
+    "select 1 from accounts.users where id = $1 and initial_code_hmac is not null"
+    " and coalesce(initial_code_expires_at > now(), true)"};
 
 // The newest first: a code that its creator chose opens that account, and is no guess at an older one.
 constexpr db::statement select_access_codes{"accounts.first_codes_of_email", R"(
-    select u.id, coalesce(u.first_code_hmac, '') as kept from (select) one left join accounts.users u
-      on lower(u.email) = lower($1) and coalesce(u.first_code_until > now(), true) order by u.id desc)"};
+    select u.id, coalesce(u.initial_code_hmac, '') as kept from (select) one left join accounts.users u
+      on lower(u.email) = lower($1) and coalesce(u.initial_code_expires_at > now(), true) order by u.id desc)"};
 
 // Courses with the same authors count as one.
 constexpr db::statement select_needs_more{"accounts.needs_more_than_code", R"(
@@ -32,8 +32,8 @@ constexpr db::statement select_needs_more{"accounts.needs_more_than_code", R"(
           and (r.role = 'admin' or r.course_id = t.course_id))) as needs_more)"};
 
 constexpr db::statement clear_code{"accounts.end_first_code",
-    "update accounts.users set first_code_hmac = null, first_code_until = null"
-    " where id = $1 and first_code_hmac is not null"};
+    "update accounts.users set initial_code_hmac = null, initial_code_expires_at = null"
+    " where id = $1 and initial_code_hmac is not null"};
 
 constexpr db::statement select_has_permanent{"accounts.select_has_permanent", R"(
     select 1 from accounts.users u where id = $1 and (google_sub is not null or stepik_verified_at is not null

@@ -18,7 +18,7 @@ namespace coursegate::web_gateway {
 
 inline constexpr std::chrono::days imported_code_ttl{180};
 
-// The value for users.first_code_hmac. The same code gives different values for two users.
+// The value for users.initial_code_hmac. The same code gives different values for two users.
 std::string access_code_hmac(const base::keyring& keys, const base::uuid& user_id, const base::secret& code);
 
 // `kept`: the stored HMAC; empty if there is none. Takes the same time whatever the result.

@@ -29,7 +29,7 @@ constexpr db::statement delete_old_verification_links{"accounts.purge_email_link
 constexpr db::statement select_recipient{"accounts.select_recipient", R"(
     select u.id, u.email_verified_at is not null as is_verified, u.email_sign_in_disabled_at is not null as is_closed,
       (not accounts.acts_as_author(u.created_by) or exists (select from accounts.v_roles r where r.user_id = u.id))
-      and not (u.first_code_hmac is not null and coalesce(u.first_code_until > now(), true)
+      and not (u.initial_code_hmac is not null and coalesce(u.initial_code_expires_at > now(), true)
         and exists (select from accounts.audit_log a where a.target = 'user/' || u.id and a.action = 'session.start'
           and a.after->>'signed_in_by' = 'code')) as is_vouched_for
     from (select) one left join accounts.users u on lower(u.email) = lower($1) and u.deleted_at is null

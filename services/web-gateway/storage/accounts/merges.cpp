@@ -58,7 +58,7 @@ constexpr db::statement move_credentials{"accounts.move_credentials", R"(
       email_verified_at = case when $2::text is null then email_verified_at else $14 end,
       email_sign_in_disabled_at = case when $2::text is null then email_sign_in_disabled_at else $15 end,
       shares_email = case when $2::text is null then shares_email else $16 end,
-      waiting_stepik_id = case when $3::bigint is null then waiting_stepik_id end,
+      pending_stepik_user_id = case when $3::bigint is null then pending_stepik_user_id end,
       stepik_user_id = coalesce($3::bigint, stepik_user_id),
       stepik_verified_at = case when $3::bigint is null then stepik_verified_at when $4::boolean then now() end,
       stepik_courses = case when $3::bigint is null then stepik_courses else $12::bigint[] end,
@@ -170,7 +170,7 @@ public:
         if (!theirs)
             return;
         const bool moves = !here || is_replaceable;
-        (moves ? plan_.moved_fields : plan_.dropped_fields).emplace_back(word);
+        (moves ? plan_.merged_fields : plan_.dropped_fields).emplace_back(word);
         if (!moves)
             theirs.reset();
     }
@@ -306,7 +306,8 @@ merge_plan merge_accounts(db::transaction& tx, const actor& by, const base::uuid
         revoke_access_code(tx, target_id);
     const auto target = audit_user_name(target_id);
     const auto other = audit_user_name(source);
-    write_audit(tx, by, "user.merge", target, nullptr, {{"from", other}, {"moved_fields", out.moved_fields}});
+    write_audit(
+        tx, by, "user.merge", target, nullptr, {{"from", other}, {"merged_fields", out.merged_fields}});
     write_audit(tx, by, "user.merge", other, nullptr, {{"into", target}});
     // Mark the target account as used, so that nobody can claim it as if it were new.
     if (theirs.has_come_in)

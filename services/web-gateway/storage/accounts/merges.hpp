@@ -25,7 +25,7 @@ struct merge_plan
 {
     user target;
     user source;
-    std::vector<std::string> moved_fields;   // "email", "stepik", "telegram", "google", "phone", "password"
+    std::vector<std::string> merged_fields;  // "email", "stepik", "telegram", "google", "phone", "password"
     std::vector<std::string> dropped_fields; // the same names: both accounts have one, or it becomes invalid
     std::vector<course_lesson_id> to_unlock; // unlocked only in the source account
     std::vector<course_lesson_id> to_lock;   // locked by staff in the source account

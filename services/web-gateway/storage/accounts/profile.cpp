@@ -64,7 +64,7 @@ constexpr db::statement select_all{"accounts.all_about", R"(
         'made_at', now(),
           'user', (select jsonb_build_object('id', id, 'email', case when email not like '%.invalid' then email end, 'first_name', first_name, 'last_name',
               last_name,
-              'stepik_user_id', coalesce(stepik_user_id, waiting_stepik_id), 'email_verified_at', email_verified_at, 'telegram_id', telegram_id, 'google_sub', google_sub,
+              'stepik_user_id', coalesce(stepik_user_id, pending_stepik_user_id), 'email_verified_at', email_verified_at, 'telegram_id', telegram_id, 'google_sub', google_sub,
               'telegram_username', telegram_username, 'google_email', google_email, 'phone', phone,
               'language', locale,
               'time_zone', time_zone, 'has_password',
@@ -137,10 +137,10 @@ constexpr db::statement select_open_lessons{"accounts.lessons_to_close",
 
 constexpr db::statement anonymize_user{"accounts.empty_user", R"(
     update accounts.users set email = 'deleted-' || id || '@deleted.invalid', first_name = '', last_name = '',
-      code_version = code_version + 1, first_code_hmac = null,
-      first_code_until = null, telegram_verified_at = null, stepik_courses = null, stepik_user_id = null,
+      code_version = code_version + 1, initial_code_hmac = null,
+      initial_code_expires_at = null, telegram_verified_at = null, stepik_courses = null, stepik_user_id = null,
       stepik_verified_at = null, buyer_email = null, telegram_id = null, google_sub = null, phone = null, telegram_username = '', google_email = '',
-      role = 'student', email_verified_at = null, email_sign_in_disabled_at = null, shares_email = false, waiting_stepik_id = null,
+      role = 'student', email_verified_at = null, email_sign_in_disabled_at = null, shares_email = false, pending_stepik_user_id = null,
       locale = 'ru', time_zone = 'UTC',
       notify_by_telegram = false, notify_by_email = false, quiet_from = null, quiet_to = null, offers_consent = null,
       muted_topics = '{}', updated_at = now(), deleted_at = now() where id = $1)"};
@@ -344,7 +344,7 @@ void delete_account(db::transaction& tx, actor by, const base::uuid& user_id)
         closing.why = "The account was deleted.";
     const auto gone = anonymize_account(tx, closing, user_id);
     write_audit(tx, by, "user.delete", audit_user_name(user_id), nullptr,
-        {{"lessons_closed", gone.lessons}, {"sessions_ended", gone.sessions}});
+        {{"lessons_locked", gone.lessons}, {"sessions_ended", gone.sessions}});
     publish_account_linked(tx, by, user_id, std::nullopt); // makes every slice forget the person
 }
 

@@ -23,7 +23,7 @@ constexpr db::statement offer_factor{"accounts.offer_factor", R"(
       where f.confirmed_at is null and f.made_at < now() - interval '1 hour')"};
 
 constexpr db::statement confirm_factor{"accounts.confirm_factor",
-    "update accounts.second_factors set confirmed_at = now(), last_step = $2 where user_id = $1"};
+    "update accounts.second_factors set confirmed_at = now(), last_totp_step = $2 where user_id = $1"};
 
 constexpr db::statement delete_codes{
     "accounts.delete_recovery_codes", "delete from accounts.recovery_codes where user_id = $1"};
@@ -32,7 +32,7 @@ constexpr db::statement insert_codes{"accounts.set_recovery_codes",
     "insert into accounts.recovery_codes (user_id, code_hmac) select $1, unnest($2::bytea[])"};
 
 constexpr db::statement update_step{"accounts.update_step",
-    "update accounts.second_factors set last_step = $2 where user_id = $1 and last_step < $2"};
+    "update accounts.second_factors set last_totp_step = $2 where user_id = $1 and last_totp_step < $2"};
 
 constexpr db::statement use_code{"accounts.use_code",
     "update accounts.recovery_codes set used_at = now() where user_id = $1 and code_hmac = $2 and used_at is null"};
@@ -40,11 +40,11 @@ constexpr db::statement use_code{"accounts.use_code",
 constexpr db::statement delete_factor{"accounts.delete_factor",
     "delete from accounts.second_factors where user_id = $1 returning confirmed_at is not null as was_on"};
 
-constexpr db::statement update_session{
-    "accounts.update_session", "update accounts.sessions set second_factor_at = now() where session_id = $1"};
+constexpr db::statement update_session{"accounts.update_session",
+    "update accounts.sessions set second_factor_verified_at = now() where session_id = $1"};
 
 constexpr db::statement select_session{"accounts.has_just_shown_factor",
-    "select 1 from accounts.sessions where session_id = $1 and second_factor_at > now() - interval '1 minute'"};
+    "select 1 from accounts.sessions where session_id = $1 and second_factor_verified_at > now() - interval '1 minute'"};
 
 // What a second factor has opened ends with that factor, so the roles keep the time only for people without one.
 constexpr db::statement unlock_bot{"accounts.open_bots_staff_commands", R"(

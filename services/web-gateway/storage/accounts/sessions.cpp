@@ -13,7 +13,7 @@
 namespace coursegate::web_gateway {
 
 BOOST_DESCRIBE_STRUCT(
-    active_session, (), (session_id, signed_in_by, created_at, second_factor_at, last_seen_at, now))
+    active_session, (), (session_id, signed_in_by, created_at, second_factor_verified_at, last_seen_at, now))
 BOOST_DESCRIBE_STRUCT(
     listed_session, (), (session_id, signed_in_by, created_at, last_seen_at, expires_at, user_agent, address))
 
@@ -22,7 +22,7 @@ namespace {
 // The account's creator counts as the issuer of its access code.
 constexpr db::statement insert_session{"accounts.start_session", R"(
     insert into accounts.sessions (session_id, token_hash, user_id, signed_in_by, user_agent, address,
-        expires_at, second_factor_at, delegated_by)
+        expires_at, second_factor_verified_at, delegated_by)
     values ($1, $2, $3, $4, $5, $6, now() + make_interval(hours => $7), $8,
       (select giver from (select case when $4 = 'code' then created_by else $9 end as giver from accounts.users where id = $3) u
        where giver is not null and accounts.is_only_author(giver))))"};
@@ -34,14 +34,14 @@ constexpr db::statement delete_by_token{
 // LIMIT gives each token the plan of a single look-up, instead of a join over whole tables.
 constexpr db::statement select_live{"accounts.find_session", R"(
     select t.ordinal, found.* from unnest((select $1::bytea[])) with ordinality as t (token_hash, ordinal), lateral (
-      select s.session_id, s.signed_in_by, s.created_at, s.second_factor_at, s.last_seen_at,
+      select s.session_id, s.signed_in_by, s.created_at, s.second_factor_verified_at, s.last_seen_at,
         statement_timestamp() as now, u.*
       from accounts.sessions s join accounts.known_people u using (user_id)
       where s.expires_at > statement_timestamp() and s.token_hash = t.token_hash
         and (s.delegated_by is null or accounts.may_issue_sign_in(s.delegated_by, s.user_id)) limit 1) found)"};
 
 constexpr db::statement select_live_of_link{"accounts.find_app_session_of_link", R"(
-    select s.token_hash, s.session_id, s.signed_in_by, s.created_at, s.second_factor_at, s.last_seen_at,
+    select s.token_hash, s.session_id, s.signed_in_by, s.created_at, s.second_factor_verified_at, s.last_seen_at,
       statement_timestamp() as now, u.*
     from accounts.sessions s join accounts.known_people u using (user_id)
     where s.expires_at > statement_timestamp() and s.signed_in_by = 'mini_app'
@@ -88,7 +88,7 @@ constexpr db::statement delete_sign_in_links{
 
 constexpr db::statement update_links_revoked{"accounts.revoke_secret_links", R"(
     with calendar as (delete from accounts.calendar_links where user_id = $1),
-      invitations as (delete from accounts.team_invitations where invited_by = $1 and not is_confirmed)
+      invitations as (delete from accounts.team_invitations where invited_by = $1 and not is_approved_by_owner)
     update accounts.users set links_revoked_at = clock_timestamp() where id = $1)"};
 
 constexpr db::statement purge_expired{"accounts.purge_sessions",
@@ -122,7 +122,7 @@ void start_session(db::transaction& tx, const actor& by, const new_session& s)
             after["replaces"] = base::to_string(db::get<base::uuid>(gone[0], "session_id"));
     }
     tx.exec(insert_session, s.session_id, db::bytea_param(s.token_hash), s.user_id, s.signed_in_by,
-        s.user_agent, s.address, s.ttl.count(), s.second_factor_at, s.issued_by);
+        s.user_agent, s.address, s.ttl.count(), s.second_factor_verified_at, s.issued_by);
     write_audit(tx, by, "session.start", audit_user_name(s.user_id), nullptr, after);
     if (!s.language.empty() || !s.time_zone.empty())
         tx.exec(init_user_settings, s.user_id, s.language, s.time_zone);

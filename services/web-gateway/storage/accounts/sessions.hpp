@@ -37,7 +37,7 @@ struct new_session
     // The hash of the browser's cookie for a Stepik proof (storage/accounts/stepik_account_lookup).
     std::optional<std::string> stepik_proof{};
     // When the second factor was given in the session that this one continues.
-    std::optional<base::time_point> second_factor_at{};
+    std::optional<base::time_point> second_factor_verified_at{};
     std::optional<std::string> issued_by{}; // the staff member who created the sign-in link
 };
 // A session that an author's code or link begins is delegated: it ends as soon as the account has a role or a course
@@ -50,7 +50,8 @@ struct active_session : authenticated_user
     base::uuid session_id{};
     std::string signed_in_by;
     base::time_point created_at{};
-    std::optional<base::time_point> second_factor_at{}; // when the second factor was given in this session
+    std::optional<base::time_point>
+        second_factor_verified_at{}; // when the second factor was given in this session
     base::time_point last_seen_at{};
     base::time_point now{}; // the database's clock
 };

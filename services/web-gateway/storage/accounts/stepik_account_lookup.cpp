@@ -30,14 +30,14 @@ constexpr db::statement select_account{"accounts.account_of_stepik", R"(
       accounts.has_signed_in(u.id) as has_come_in,
       exists (select from accounts.user_roles r where r.user_id = u.id) as has_role
     from accounts.users u where u.deleted_at is null and (u.stepik_user_id = $1 or lower(u.email) = any ($2::text[])
-      or (u.waiting_stepik_id = $1 and not accounts.has_signed_in(u.id)))
+      or (u.pending_stepik_user_id = $1 and not accounts.has_signed_in(u.id)))
     order by u.stepik_user_id is not distinct from $1 and u.stepik_verified_at is not null desc,
       lower(u.email) = any ($2::text[]) and u.email_verified_at is not null and u.stepik_verified_at is null desc,
       u.stepik_user_id is distinct from $1, array_position($2::text[], lower(u.email)), u.shares_email, u.id limit 1)"};
 
 constexpr db::statement claim_account{"accounts.claim_by_stepik", R"(
     update accounts.users set stepik_user_id = $2, stepik_verified_at = now(), stepik_courses = null,
-      waiting_stepik_id = null, telegram_id = null, telegram_username = '', telegram_verified_at = null,
+      pending_stepik_user_id = null, telegram_id = null, telegram_username = '', telegram_verified_at = null,
       first_name = case when first_name || last_name = '' then $3 else first_name end,
       last_name = case when first_name || last_name = '' then $4 else last_name end, updated_at = now()
     where id = $1)"};

@@ -17,7 +17,7 @@ constexpr db::statement select_verdicts{"accounts.select_verdicts", R"(
     with writer as materialized (select accounts.is_only_author($1) as is_author, accounts.author_course_scope($1) as courses)
     select n.id, case when not w.is_author then
           exists (select from accounts.users u where u.stepik_user_id = n.id and u.id is distinct from $3)
-        else exists (select from accounts.users u where (u.stepik_user_id = n.id or u.waiting_stepik_id = n.id)
+        else exists (select from accounts.users u where (u.stepik_user_id = n.id or u.pending_stepik_user_id = n.id)
             and u.created_by = $1 and accounts.creator_has_access(u) and u.id is distinct from $3)
           or (l.courses <> '{}' and exists (select from accounts.users u where u.stepik_user_id = n.id
             and u.id is distinct from $3 and (u.stepik_courses is null or u.stepik_courses && l.courses))) end as is_duplicate,
@@ -29,15 +29,15 @@ constexpr db::statement select_verdicts{"accounts.select_verdicts", R"(
 
 // If several authors entered the ID, the oldest entry wins.
 constexpr db::statement update_due{"accounts.count_waiting_stepik_ids", R"(
-    update accounts.users u set stepik_user_id = u.waiting_stepik_id, waiting_stepik_id = null,
+    update accounts.users u set stepik_user_id = u.pending_stepik_user_id, pending_stepik_user_id = null,
       stepik_courses = accounts.author_course_scope(u.created_by), updated_at = now()
-    from (select distinct on (w.waiting_stepik_id) w.id, w.waiting_stepik_id from accounts.users w
-      join learning.v_enrollments e on e.stepik_user_id = w.waiting_stepik_id
+    from (select distinct on (w.pending_stepik_user_id) w.id, w.pending_stepik_user_id from accounts.users w
+      join learning.v_enrollments e on e.stepik_user_id = w.pending_stepik_user_id
       join accounts.user_roles r on r.course_id = e.course_id and 'user/' || r.user_id = w.created_by
-      where w.waiting_stepik_id is not null and ($1::bigint[] is null or w.waiting_stepik_id = any ($1))
-        and not exists (select from accounts.users o where o.stepik_user_id = w.waiting_stepik_id)
-      order by w.waiting_stepik_id, w.id) due
-    where u.id = due.id and u.waiting_stepik_id = due.waiting_stepik_id and u.stepik_user_id is null
+      where w.pending_stepik_user_id is not null and ($1::bigint[] is null or w.pending_stepik_user_id = any ($1))
+        and not exists (select from accounts.users o where o.stepik_user_id = w.pending_stepik_user_id)
+      order by w.pending_stepik_user_id, w.id) due
+    where u.id = due.id and u.pending_stepik_user_id = due.pending_stepik_user_id and u.stepik_user_id is null
     returning u.id, u.stepik_user_id)",
     db::plan_each_call}; // planned for a few IDs, or for all
 

@@ -1,5 +1,5 @@
 // Stepik IDs that staff write to accounts. An author learns nothing by writing one (decision 58): the ID counts once
-// one of the author's courses lists it and no other account has it. Until then it waits in users.waiting_stepik_id,
+// one of the author's courses lists it and no other account has it. Until then it waits in users.pending_stepik_user_id,
 // no matter who has it or where its owner learns.
 #pragma once
 

@@ -27,14 +27,14 @@ namespace coursegate::web_gateway {
 
 BOOST_DESCRIBE_STRUCT(user, (),
     (id, email, first_name, last_name, stepik_user_id, telegram_id, phone, role, locale, has_code,
-        code_version, created_at, waiting_stepik_id))
+        code_version, created_at, pending_stepik_user_id))
 
 namespace {
 
 // $13: the account may share its email with one that its creator does not see.
 constexpr db::statement insert_user{"accounts.insert_user", R"(
     insert into accounts.users (id, email, first_name, last_name, stepik_user_id, locale, created_by, phone,
-        locale_known, first_code_hmac, first_code_until, stepik_courses, waiting_stepik_id, shares_email)
+        locale_known, initial_code_hmac, initial_code_expires_at, stepik_courses, pending_stepik_user_id, shares_email)
     values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, now() + make_interval(days => $11),
       case when $5::bigint is not null then accounts.author_course_scope($7) end, $12,
       $13 and exists (select from accounts.users where lower(email) = lower($2) and not shares_email))
@@ -65,7 +65,7 @@ constexpr db::statement select_user_by_telegram_id{"accounts.user_by_telegram_id
 // $11 as $13 of insert_user. An address entered by staff is unverified, whatever the earlier one was; $12: the owner
 // has verified it.
 constexpr db::statement update_user{"accounts.update_user", R"(
-    update accounts.users u set email = $2, first_name = $3, last_name = $4, stepik_user_id = $5, waiting_stepik_id = $10,
+    update accounts.users u set email = $2, first_name = $3, last_name = $4, stepik_user_id = $5, pending_stepik_user_id = $10,
       email_verified_at = case when lower(email) = lower($2) then email_verified_at when $12 then now() end,
       email_sign_in_disabled_at = case when lower(email) = lower($2) then email_sign_in_disabled_at end,
       shares_email = case when lower(email) = lower($2) then shares_email
@@ -82,7 +82,7 @@ constexpr db::statement select_holder{"accounts.holder_of_email",
     "select from accounts.users where lower(email) = lower($1) and not shares_email and id is distinct from $2"};
 
 constexpr db::statement update_code{"accounts.update_code", R"(
-    update accounts.users set code_version = code_version + 1, first_code_hmac = $2, first_code_until = null,
+    update accounts.users set code_version = code_version + 1, initial_code_hmac = $2, initial_code_expires_at = null,
       updated_at = now() where id = $1 returning *, deleted_at is null as has_code)"};
 
 constexpr db::statement confirm_stepik_id{"accounts.confirm_stepik_id", R"(
@@ -174,13 +174,13 @@ bool check_email_conflict(db::transaction& tx, const actor& by, const std::strin
 // Puts the ID where it belongs in `u`, or refuses it.
 void assign_stepik_id(db::transaction& tx, const actor& by, user& u, const std::optional<std::int64_t>& id)
 {
-    u.stepik_user_id = u.waiting_stepik_id = std::nullopt;
+    u.stepik_user_id = u.pending_stepik_user_id = std::nullopt;
     if (!id)
         return;
     const auto verdict = classify_stepik_ids(tx, by.name(), {*id}, u.id).at(*id);
     if (verdict == stepik_id_status::duplicate)
         throw duplicate_field_error("stepik_user_id");
-    (verdict == stepik_id_status::pending ? u.waiting_stepik_id : u.stepik_user_id) = id;
+    (verdict == stepik_id_status::pending ? u.pending_stepik_user_id : u.stepik_user_id) = id;
 }
 
 // When an admin enters the ID that an author had entered, the admin confirms it.
@@ -213,7 +213,7 @@ created_user create_user(
     const auto inserted = tx.exec(insert_user, id, params.email, params.first_name, params.last_name,
         numbers.stepik_user_id, params.locale, by.name(), params.phone,
         params.is_locale_given || params.locale != new_user().locale, access_code_hmac_param(keys, id, code),
-        days, numbers.waiting_stepik_id, may_share);
+        days, numbers.pending_stepik_user_id, may_share);
     if (inserted.empty()) {
         check(); // the insert has waited for a concurrent one, which the checks see now
         throw request_error(
@@ -267,7 +267,7 @@ user apply_user_changes(
             texts::say("Your account email was changed to {email}"), {{"email", updated.email}});
     const auto after = db::read<user>(tx.exec(update_user, id, updated.email, updated.first_name,
         updated.last_name, updated.stepik_user_id, updated.locale, updated.telegram_id, updated.phone,
-        by.name(), updated.waiting_stepik_id, may_share, changes.is_email_proved)[0]);
+        by.name(), updated.pending_stepik_user_id, may_share, changes.is_email_proved)[0]);
     write_audit(tx, by, "user.change", audit_user_name(id), user_audit_json(*before), user_audit_json(after));
     // Revoke the access that the old email or the old external account gave.
     if (after.email != before->email) {

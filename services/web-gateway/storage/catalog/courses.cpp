@@ -15,7 +15,8 @@ namespace coursegate::web_gateway {
 
 BOOST_DESCRIBE_STRUCT(course, (),
     (title, state, default_subscription, access_until, contact, source, stepik_client_id, has_boomstream_key,
-        sweep_seconds, connected_at, updated_at, stepik_keys_at, boomstream_key_at, free_subscription))
+        sweep_seconds, connected_at, updated_at, stepik_keys_updated_at, boomstream_key_updated_at,
+        free_subscription))
 
 namespace {
 
@@ -31,8 +32,8 @@ constexpr db::statement select_course_for_change{"catalog.course_for_change", R"
 
 constexpr db::statement insert_course{"catalog.insert_course", R"(
     insert into catalog.courses (course_id, title, state, source, stepik_client_id, stepik_client_secret_ciphertext,
-        boomstream_api_key_ciphertext, default_subscription, access_until, sweep_seconds, stepik_keys_at,
-        boomstream_key_at, contact)
+        boomstream_api_key_ciphertext, default_subscription, access_until, sweep_seconds, stepik_keys_updated_at,
+        boomstream_key_updated_at, contact)
     values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13) on conflict do nothing
     returning *, boomstream_api_key_ciphertext is not null as has_boomstream_key)"};
 
@@ -40,7 +41,7 @@ constexpr db::statement update_course{"catalog.update_course", R"(
     update catalog.courses set title = $2, state = $3, source = $4, stepik_client_id = $5,
       stepik_client_secret_ciphertext = $6, boomstream_api_key_ciphertext = $7, default_subscription = $8,
       access_until = $9,
-      sweep_seconds = $10, stepik_keys_at = $11, boomstream_key_at = $12, contact = $13, updated_at = now()
+      sweep_seconds = $10, stepik_keys_updated_at = $11, boomstream_key_updated_at = $12, contact = $13, updated_at = now()
     where course_id = $1 returning *, boomstream_api_key_ciphertext is not null as has_boomstream_key)"};
 
 constexpr db::statement count_open{"catalog.people_with_open_videos", R"(
@@ -146,9 +147,9 @@ course_with_keys apply_settings(const base::keyring& keys, const course_with_key
             out.api_key_box = encrypt_key(keys, key_column, desired.id, *key);
     }
     if (out.secret_ciphertext != before.secret_ciphertext)
-        c.stepik_keys_at = base::now();
+        c.stepik_keys_updated_at = base::now();
     if (out.api_key_box != before.api_key_box)
-        c.boomstream_key_at = out.api_key_box ? std::optional(base::now()) : std::nullopt;
+        c.boomstream_key_updated_at = out.api_key_box ? std::optional(base::now()) : std::nullopt;
     return out;
 }
 
@@ -162,7 +163,7 @@ pqxx::result write_course(db::transaction& tx, const db::statement& how, const c
     const auto& c = k.course;
     return tx.exec(how, c.id, c.title, c.state, c.source, c.stepik_client_id,
         db::bytea_param(k.secret_ciphertext), ciphertext_param(k.api_key_box), c.default_subscription,
-        c.access_until, c.sweep_seconds, c.stepik_keys_at, c.boomstream_key_at, c.contact);
+        c.access_until, c.sweep_seconds, c.stepik_keys_updated_at, c.boomstream_key_updated_at, c.contact);
 }
 
 std::string course_audit_target(const course& c)

@@ -31,7 +31,7 @@ constexpr db::statement select_people_for_preview{"gains.people", R"(
       (select array_agg(g.lesson_id) from access.v_grants g where g.course_id = $1 and g.user_id = p.id
         and g.state = 'revoked' and not g.has_lapsed) as revoked,
       (select json_agg(json_build_array(lesson_id, least(greatest(since, 'epoch'), '9999-12-31'),
-          nullif(least(until, '9999-12-31'), '9999-12-31'), slice, source, cause, coalesce(by_rule, false)))
+          nullif(least(until, '9999-12-31'), '9999-12-31'), slice, source, cause, coalesce(follows_unlock_rules, false)))
         from access.v_entitlements
         where user_id = p.id and course_id = $1 and (until is null or until > now())) as entitlements,
       (select array_agg(d.lesson_id) from access.v_lesson_decision d where d.course_id = $1

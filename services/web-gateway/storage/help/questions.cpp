@@ -34,7 +34,7 @@ constexpr db::statement select_questions{"accounts.find_questions", R"(
       where ($1::uuid is null or question_id = $1) and ($2::uuid is null or user_id = $2)
         and ($3::bigint[] is null or course_id = any ($3)) and ($4::boolean is null or (waiting_since is not null) = $4)
       order by waiting_since, last_at desc, question_id limit $5 offset $6)
-    select q.*, q.bot <> '' as in_bot, coalesce(nullif(c.title, ''), c.course_id::text, '') as course,
+    select q.*, q.bot <> '' as replies_in_bot, coalesce(nullif(c.title, ''), c.course_id::text, '') as course,
       coalesce((select s.lesson_title from learning.v_structure s
         where s.course_id = q.course_id and s.lesson_id = q.lesson_id), '') as lesson,
       coalesce(nullif(trim(u.first_name || ' ' || u.last_name), ''), '@' || nullif(u.telegram_username, ''),
@@ -170,7 +170,7 @@ void notify_asker_of_answer(
         say("Your question has been answered"),
         say("If anything is still unclear, reply in the same conversation."));
     n.course_id = q.course_id;
-    n.urgent = q.in_bot; // a reply in a chat comes to people who want no notifications, too
+    n.urgent = q.replies_in_bot; // a reply in a chat comes to people who want no notifications, too
     n.set_link("/help/questions/" + base::to_string(q.question_id), say("View conversation"));
     outbox::add(tx, service_name, n);
 }

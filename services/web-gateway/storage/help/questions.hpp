@@ -36,7 +36,7 @@ struct question_thread
     std::string asker;                       // name, else Telegram name, else email
     std::optional<std::int64_t> course_id{}; // nullopt: a question to the school
     std::string course;                      // the title
-    bool in_bot = false;                     // the answer goes to the bot's chat
+    bool replies_in_bot = false;             // the answer goes to the bot's chat
     std::optional<base::time_point> waiting_since{};
     bool is_student = false; // the course lists the asker, or has opened a video for the asker
     int passed = 0;          // lessons of the course
@@ -46,8 +46,8 @@ struct question_thread
     std::vector<question_message> messages{};
 };
 BOOST_DESCRIBE_STRUCT(question_thread, (),
-    (question_id, user_id, asker, course_id, course, in_bot, waiting_since, is_student, passed, lessons,
-        lesson_id, homework_number, lesson))
+    (question_id, user_id, asker, course_id, course, replies_in_bot, waiting_since, is_student, passed,
+        lessons, lesson_id, homework_number, lesson))
 
 // Each member that is set narrows the search.
 struct question_search

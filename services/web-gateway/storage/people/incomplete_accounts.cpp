@@ -15,7 +15,7 @@ namespace {
 // Of several accounts with one address the importer's own comes first.
 constexpr db::statement select_accounts{"accounts.accounts_with_emails", R"(
     select distinct on (lower(u.email)) u.id, lower(u.email) as email, u.first_name, u.last_name,
-      coalesce(u.stepik_user_id, u.waiting_stepik_id) as stepik_user_id, u.phone,
+      coalesce(u.stepik_user_id, u.pending_stepik_user_id) as stepik_user_id, u.phone,
       case when u.created_by = $3 and accounts.creator_has_access(u) then u.created_by else '' end as created_by,
       exists (select 1 from accounts.user_roles r where r.user_id = u.id) as is_staff, accounts.has_signed_in(u.id) as has_come_in
     from accounts.users u where lower(u.email) in (select lower(e) from unnest($4::text[]) as e)

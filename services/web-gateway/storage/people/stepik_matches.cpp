@@ -37,7 +37,7 @@ std::string match_outcome(const pqxx::row& account)
 std::string apply_stepik_match(db::transaction& tx, const events::stepik_account_found& found)
 {
     const auto accounts =
-        tx.exec(select_found, found.user_id, found.stepik_user_id, found.account_as_of, found.course_id);
+        tx.exec(select_found, found.user_id, found.stepik_user_id, found.account_updated_at, found.course_id);
     if (accounts.empty())
         return "";
     if (!db::get<bool>(accounts[0], "is_written_down"))

@@ -25,7 +25,7 @@ constexpr db::statement select_people{"accounts.list_people", R"(
         u.stepik_user_id
       from accounts.students_in_scope($1, $2, $3) u
       where ($4::text is null or accounts.search_matches(u.search_key, $4)
-          or u.stepik_user_id = $5 or (not $1 and u.waiting_stepik_id = $5))
+          or u.stepik_user_id = $5 or (not $1 and u.pending_stepik_user_id = $5))
         and ($6::uuid is null or u.id < $6)
         and ($7::uuid[] is null or u.id = any ($7))
       order by u.id desc limit $8) u

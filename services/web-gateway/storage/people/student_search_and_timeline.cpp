@@ -29,8 +29,8 @@ constexpr db::statement select_matching{"accounts.search_students", R"(
         not $1 and accounts.is_unconfirmed_match(u) as is_only_noted
       from accounts.students_in_scope($1, $2, $3) u
       where ($4::text = '' or accounts.search_matches(u.search_key, $4)
-          or u.stepik_user_id = $5 or (not $1 and u.waiting_stepik_id = $5))
-        and ($6::uuid is null or u.id = $6) and ($7::bigint is null or u.stepik_user_id = $7 or (not $1 and u.waiting_stepik_id = $7))
+          or u.stepik_user_id = $5 or (not $1 and u.pending_stepik_user_id = $5))
+        and ($6::uuid is null or u.id = $6) and ($7::bigint is null or u.stepik_user_id = $7 or (not $1 and u.pending_stepik_user_id = $7))
         and ($8::uuid is null or u.id < $8) order by u.id desc limit $9) u,
       lateral (select array(select e.course_id from learning.v_enrollments e where e.stepik_user_id = u.stepik_user_id
         and (u.stepik_courses is null or e.course_id = any (u.stepik_courses))
@@ -98,7 +98,7 @@ student_record read_student(const pqxx::row& r)
     out.is_own = db::get<bool>(r, "is_own");
     if (out.is_own) {
         out.user.stepik_user_id = db::get_optional<std::int64_t>(r, "stepik_user_id");
-        out.user.waiting_stepik_id = db::get_optional<std::int64_t>(r, "waiting_stepik_id");
+        out.user.pending_stepik_user_id = db::get_optional<std::int64_t>(r, "pending_stepik_user_id");
     }
     out.is_unconfirmed_match = db::get<bool>(r, "is_only_noted");
     if (out.is_own && !out.is_unconfirmed_match) {

@@ -26,7 +26,7 @@ constexpr db::statement select_team_invitations{"accounts.find_team_invitations"
       case when u.telegram_verified_at is not null then u.telegram_username else '' end as telegram_username,
       case when u.stepik_verified_at is not null then u.stepik_user_id end as stepik_user_id
     from accounts.team_invitations i left join accounts.users u on u.id = i.accepted_by
-    where (i.token_hash = $1 or (i.course_id = $2 and not i.is_confirmed)) and i.expires_at > now()
+    where (i.token_hash = $1 or (i.course_id = $2 and not i.is_approved_by_owner)) and i.expires_at > now()
     order by i.invitation_id)"};
 
 // `reader`: the inviter, or the course's first author if the inviter may confirm no more.
@@ -38,12 +38,12 @@ constexpr db::statement update_team_accepted{"accounts.accept_team_invitation", 
       order by r.user_id is distinct from i.invited_by, r.given_at limit 1) as reader)"};
 
 constexpr db::statement update_team_confirmed{"accounts.confirm_team_invitation", R"(
-    update accounts.team_invitations set is_confirmed = true
-    where course_id = $1 and invitation_id = $2 and accepted_by is not null and not is_confirmed and expires_at > now()
+    update accounts.team_invitations set is_approved_by_owner = true
+    where course_id = $1 and invitation_id = $2 and accepted_by is not null and not is_approved_by_owner and expires_at > now()
     returning accepted_by, permissions)"};
 
 constexpr db::statement delete_team_invitation{"accounts.withdraw_team_invitation",
-    "delete from accounts.team_invitations where course_id = $1 and invitation_id = $2 and not is_confirmed"};
+    "delete from accounts.team_invitations where course_id = $1 and invitation_id = $2 and not is_approved_by_owner"};
 
 constexpr db::statement delete_ended_team_invitations{"accounts.purge_team_invitations", R"(
     delete from accounts.team_invitations where invitation_id in
@@ -59,7 +59,7 @@ std::vector<team_invitation> read_team_invitations(
         one.course_id = db::get<std::int64_t>(r, "course_id");
         one.permissions = permissions_from_names(db::get<std::vector<std::string>>(r, "permissions"));
         one.expires_at = db::get<base::time_point>(r, "expires_at");
-        one.is_confirmed = db::get<bool>(r, "is_confirmed");
+        one.is_approved_by_owner = db::get<bool>(r, "is_approved_by_owner");
         if (const auto user_id = db::get_optional<base::uuid>(r, "accepted_by"))
             one.accepted_by = team_applicant{*user_id,
                 name_or_email(db::get<std::string>(r, "name"), db::get<std::string>(r, "email")),

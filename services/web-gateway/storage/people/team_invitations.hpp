@@ -25,7 +25,7 @@ struct team_invitation
     std::set<right> permissions;
     base::time_point expires_at{};
     std::optional<team_applicant> accepted_by{};
-    bool is_confirmed = false;
+    bool is_approved_by_owner = false;
 };
 
 // The link is good for two days. Throws `request_error` (limit_reached; not_found for the course).

@@ -28,7 +28,7 @@ constexpr db::statement select_search_terms{"accounts.search_terms", R"(
 // them early, instead of sorting all. OFFSET keeps that order, and keeps the test of the scope a lookup.
 constexpr db::statement select_contacts{"accounts.search_contacts", R"(
     with identified as materialized (select id from accounts.users
-      where id = any ($10::uuid[]) or stepik_user_id = $11 or (not $7 and waiting_stepik_id = $11))
+      where id = any ($10::uuid[]) or stepik_user_id = $11 or (not $7 and pending_stepik_user_id = $11))
     select * from (
       select u.id as user_id, trim(u.first_name || ' ' || u.last_name) as name, u.email,
         case when is_identified then 0 when $6 then 4 else accounts.search_rank(u.search_key, $2, $3, $4) end as rank

@@ -11,7 +11,7 @@ BOOST_DESCRIBE_STRUCT(email_sign_in, (), (sign_in_id, email, next))
 namespace {
 
 constexpr db::statement insert_email_sign_in{"accounts.insert_email_sign_in", R"(
-    insert into accounts.email_sign_ins (sign_in_id, email, next, link_hash, code_hmac, browser_hash, code_until, expires_at)
+    insert into accounts.email_sign_ins (sign_in_id, email, next, link_hash, code_hmac, browser_hash, code_expires_at, expires_at)
     values ($1, $2, $3, $4, $5, $6, now() + make_interval(mins => $7), now() + make_interval(mins => $8)))"};
 
 constexpr db::statement select_of_browser{"accounts.email_sign_in_of_browser", R"(
@@ -28,7 +28,7 @@ constexpr db::statement select_next_of_link{
 // The row locks make concurrent guesses count one after the other.
 constexpr db::statement select_open_codes{"accounts.open_email_codes", R"(
     select sign_in_id, email, next, code_hmac = $3 as fits, failed_attempts from accounts.email_sign_ins
-    where lower(email) = lower($1) and browser_hash = $2 and used_at is null and code_until > now() and failed_attempts < $4
+    where lower(email) = lower($1) and browser_hash = $2 and used_at is null and code_expires_at > now() and failed_attempts < $4
     order by sign_in_id for update)"};
 
 constexpr db::statement count_wrong_code{"accounts.count_wrong_email_code",

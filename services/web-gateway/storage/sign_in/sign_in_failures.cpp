@@ -18,7 +18,7 @@ constexpr db::statement select_state{"accounts.select_state", R"(
         and at > statement_timestamp() - make_interval(hours => $3) order by at desc limit $4)
     select statement_timestamp() as now,
       (select count(*) from of_account) as of_account, (select min(at) from of_account) as account_oldest,
-      u.id, case when coalesce(u.first_code_until > now(), true) then u.first_code_hmac end as first_code,
+      u.id, case when coalesce(u.initial_code_expires_at > now(), true) then u.initial_code_hmac end as first_code,
       u.google_sub is not null as by_google, u.stepik_verified_at is not null as by_stepik,
       u.telegram_id is not null and u.telegram_verified_at is not null as by_telegram
     from (select) one left join accounts.users u on lower(u.email) = lower($2) and ($5::uuid is null or u.id = $5)

@@ -13,7 +13,7 @@ create table webhooks (
     old_secret_ciphertext bytea, -- signs beside the new one for a while
     old_secret_until timestamptz,
     created_at timestamptz not null default now(),
-    with_contacts boolean not null default false,
+    includes_contact_details boolean not null default false,
     is_owned_by_member boolean not null default false, -- its owner was in a team for it when it was last saved
     constraint webhooks_state_known check (state in ('active', 'paused', 'off')),
     constraint webhooks_off_because_known check (disabled_reason in ('gone', 'failing')),
@@ -43,8 +43,8 @@ create table deliveries (
     attempt_count integer not null default 0,
     first_attempt_at timestamptz,
     last_attempt_at timestamptz,
-    status integer, -- the response to the last attempt
-    answer text not null default '',
+    response_status integer, -- the response to the last attempt
+    response_body text not null default '',
     problem text not null default '',
     duration_ms integer,
     created_at timestamptz not null default now(),

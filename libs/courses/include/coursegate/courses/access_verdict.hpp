@@ -53,9 +53,10 @@ struct entitlement
     base::time_point since{};
     std::optional<base::time_point> until{}; // empty: until the slice says otherwise
     std::string slice;                       // the slice that reports it: "guest-list"
-    std::string source;   // the reference that staff look up in that slice: an order, a ticket
-    std::string cause;    // a translatable text: "guest list"; may be empty
-    bool by_rule = false; // true: the lesson's rule applies, too; false: the lesson unlocks at once
+    std::string source; // the reference that staff look up in that slice: an order, a ticket
+    std::string cause;  // a translatable text: "guest list"; may be empty
+    bool follows_unlock_rules =
+        false; // true: the lesson's rule applies, too; false: the lesson unlocks at once
 
     bool is_active_at(base::time_point now) const { return since <= now && (!until || *until > now); }
 };

@@ -17,7 +17,7 @@ struct audit_completed
     bool dry_run = false;           // true: nothing was repaired
     int missing = 0;                // grants confirmed here without a live buyer there
     int extra = 0;                  // buyers there without a grant here
-    int wrong_expiry = 0;           // buyers whose end of access is earlier than the course says
+    int wrong_expiry_count = 0;     // buyers whose end of access is earlier than the course says
     int repaired = 0;               // differences repaired, at most the budget
     base::time_point finished_at{}; // when the audit ended
 
@@ -30,7 +30,7 @@ struct audit_completed
         m.flag("dry_run", dry_run);
         m.count("missing", missing);
         m.count("extra", extra);
-        m.count("wrong_expiry", wrong_expiry);
+        m.count("wrong_expiry_count", wrong_expiry_count);
         m.count("repaired", repaired);
         m.time("finished_at", finished_at);
     }

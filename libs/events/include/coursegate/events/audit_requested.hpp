@@ -14,8 +14,8 @@ struct audit_requested
     base::uuid request_id{};    // the request's id; the requester uses it to find the result
     std::int64_t course_id = 0; // Stepik's id of the course
     bool dry_run = false;       // true: only report what differs; false: repair it within the budget
-    int budget = 0;    // the most repairs (calls that change something at Boomstream) the audit may make
-    std::string actor; // who asked: an account, a token or a tool, as the audit log names it
+    int max_repairs = 0; // the most repairs (calls that change something at Boomstream) the audit may make
+    std::string actor;   // who asked: an account, a token or a tool, as the audit log names it
 
     // "course/<id>"
     std::string subject() const { return subject_of_course(course_id); }
@@ -24,7 +24,7 @@ struct audit_requested
         m.uuid("request_id", request_id);
         m.id("course_id", course_id);
         m.flag("dry_run", dry_run);
-        m.count("budget", budget);
+        m.count("max_repairs", max_repairs);
         m.text("actor", actor);
     }
 };

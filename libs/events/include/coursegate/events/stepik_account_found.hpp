@@ -11,10 +11,10 @@ struct stepik_account_found
     static constexpr std::string_view type = "stepik_account_found";
     static constexpr int version = 1;
 
-    base::uuid user_id{};             // the account at Coursegate
-    std::int64_t course_id = 0;       // the course whose students were searched
-    std::int64_t stepik_user_id = 0;  // the student that was found
-    base::time_point account_as_of{}; // if the account changed after this, its email may differ
+    base::uuid user_id{};                  // the account at Coursegate
+    std::int64_t course_id = 0;            // the course whose students were searched
+    std::int64_t stepik_user_id = 0;       // the student that was found
+    base::time_point account_updated_at{}; // if the account changed after this, its email may differ
 
     // "user/<uuid>"
     std::string subject() const { return subject_of_user(user_id); }
@@ -23,7 +23,7 @@ struct stepik_account_found
         m.uuid("user_id", user_id);
         m.id("course_id", course_id);
         m.id("stepik_user_id", stepik_user_id);
-        m.time("account_as_of", account_as_of);
+        m.time("account_updated_at", account_updated_at);
     }
 };
 

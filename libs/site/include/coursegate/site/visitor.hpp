@@ -26,9 +26,10 @@ struct auth_state
 {
     std::string signed_in_by; // as in accounts.sessions
     base::time_point signed_in_at{};
-    std::optional<base::time_point> second_factor_at{}; // when the second factor was shown in this session
-    bool has_factor = false;                            // the account has a second factor
-    base::time_point now{};                             // by the database's clock
+    std::optional<base::time_point>
+        second_factor_verified_at{}; // when the second factor was shown in this session
+    bool has_factor = false;         // the account has a second factor
+    base::time_point now{};          // by the database's clock
 };
 
 // The program that holds ADMIN_API_TOKEN.

@@ -25,8 +25,8 @@ constexpr db::statement select_invoice{
     "telegram.find_star_invoice", "select from star_invoices where payment_id = $1"};
 constexpr db::statement insert_invoice{"telegram.add_star_invoice",
     "insert into star_invoices (payment_id, link, refusal) values ($1, $2, $3) on conflict do nothing"};
-constexpr db::statement insert_cursor{
-    "telegram.begin_star_list", "update bots set stars_read = 0 where name = $1 and stars_read is null"};
+constexpr db::statement insert_cursor{"telegram.begin_star_list",
+    "update bots set star_transactions_offset = 0 where name = $1 and star_transactions_offset is null"};
 
 constexpr db::statement select_refundable{"telegram.find_refundable", R"(
     select bot, telegram_id, requested_by, returned_at is not null as is_returned,
@@ -39,10 +39,11 @@ constexpr db::statement update_renewal_stopped{
     "telegram.stop_star_renewal", "update star_payments set renewal_stopped_at = now() where charge_id = $1"};
 
 constexpr db::statement update_read_at{
-    "telegram.update_read_at", "update bots set stars_read_at = $2 where name = $1"};
-constexpr db::statement select_cursor{"telegram.stars_read", "select stars_read from bots where name = $1"};
-constexpr db::statement update_cursor{
-    "telegram.move_stars_read", "update bots set stars_read = $3 where name = $1 and stars_read = $2"};
+    "telegram.update_read_at", "update bots set star_transactions_read_at = $2 where name = $1"};
+constexpr db::statement select_cursor{
+    "telegram.star_transactions_offset", "select star_transactions_offset from bots where name = $1"};
+constexpr db::statement update_cursor{"telegram.move_stars_read",
+    "update bots set star_transactions_offset = $3 where name = $1 and star_transactions_offset = $2"};
 
 } // namespace
 
@@ -106,7 +107,7 @@ void record_payments_read(db::transaction& tx, const std::string& bot, base::tim
 std::optional<int> load_payments_cursor(db::transaction& tx, const std::string& bot)
 {
     const auto rows = tx.exec(select_cursor, bot);
-    return rows.empty() ? std::nullopt : db::get_optional<int>(rows[0], "stars_read");
+    return rows.empty() ? std::nullopt : db::get_optional<int>(rows[0], "star_transactions_offset");
 }
 
 bool advance_payments_cursor(db::transaction& tx, const std::string& bot, int from, int to)

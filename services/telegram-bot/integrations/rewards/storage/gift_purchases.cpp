@@ -66,7 +66,7 @@ constexpr db::statement select_gifts_unknown{
     "telegram.count_unknown_gifts", "select count(*) as n from gift_calls where state = 'unknown'"};
 
 constexpr db::statement insert_gift_cursor{"telegram.begin_gift_cursor", R"(
-    insert into gift_cursors select bot_id, coalesce(stars_read, 0) from bots where name = $1 on conflict do nothing)"};
+    insert into gift_cursors select bot_id, coalesce(star_transactions_offset, 0) from bots where name = $1 on conflict do nothing)"};
 
 constexpr db::statement select_gift_cursor{"telegram.gift_cursor",
     "select bot_id, passed from gift_cursors join bots using (bot_id) where name = $1 and bot_id = $2"};
