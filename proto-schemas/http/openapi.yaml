@@ -213,15 +213,15 @@ paths:
                     type: array
                     items:
                       type: object
-                      required: [course_id, title, last_read_at, fresh, may_check, check, end, progress, passed, passable, open, modules]
+                      required: [course_id, title, last_read_at, last_synced_label, may_check, check, access_expiry_label, progress, passed, passable, open, modules]
                       properties:
                         course_id: {$ref: '#/components/schemas/StepikId'}
                         title: {type: string}
                         last_read_at: {$ref: '#/components/schemas/NullableTime'}
-                        fresh: {type: string, description: "When progress was last synced from Stepik, as text."}
+                        last_synced_label: {type: string, description: "When progress was last synced from Stepik, as text."}
                         may_check: {type: boolean, description: Whether a progress refresh can be requested now.}
                         check: {type: string, description: The result or estimated duration of the last refresh; may be empty.}
-                        end: {type: string, description: "When access expires, if within a week, or when it expired; otherwise empty."}
+                        access_expiry_label: {type: string, description: "When access expires, if within a week, or when it expired; otherwise empty."}
                         certificate:
                           type: object
                           description: Only where the course leads to a certificate. `/v1/me/certificates` has the details.
@@ -268,10 +268,10 @@ paths:
                   - course_id: 247644
                     title: C++ from the start
                     last_read_at: '2026-01-02T03:04:05.678901Z'
-                    fresh: Progress synced 3 minutes ago.
+                    last_synced_label: Progress synced 3 minutes ago.
                     may_check: true
                     check: ''
-                    end: ''
+                    access_expiry_label: ''
                     progress: Passed 0 of 1 lesson · 0 videos open
                     passed: 0
                     passable: 1
@@ -354,10 +354,10 @@ paths:
                         description: Supporting details, in the user's language.
                         items:
                           type: object
-                          required: [what, is]
+                          required: [label, value]
                           properties:
-                            what: {type: string}
-                            is: {type: string}
+                            label: {type: string}
+                            value: {type: string}
                       rule: {$ref: '#/components/schemas/GoverningRule'}
                       progress: {$ref: '#/components/schemas/Progress'}
                       last_read_at: {$ref: '#/components/schemas/NullableTime'}
@@ -385,7 +385,7 @@ paths:
                 action: Solve step 4 of this lesson on Stepik.
                 link: https://stepik.org/lesson/1140055/step/4
                 facts:
-                  - {what: Tasks solved on Stepik, is: 1 of 2}
+                  - {label: Tasks solved on Stepik, value: 1 of 2}
                 rule: {rule: on_pass, scope: default, scope_id: null}
                 progress:
                   enrolled: true
@@ -398,8 +398,8 @@ paths:
                   steps_total: 2
                   missing_steps:
                     - {step_id: 4818237, position: 4, link: 'https://stepik.org/lesson/1140055/step/4'}
-                  passed_after: null
-                  passed_before: null
+                  earliest_passed_at: null
+                  latest_passed_at: null
                   seen_at: null
                   backfill: false
                 last_read_at: '2026-01-02T03:04:05.678901Z'
@@ -3956,8 +3956,8 @@ paths:
                     attempts: 1
                     provider_reason: null
                     next_attempt_at: null
-                    passed_after: '2026-01-02T03:04:05.000000Z'
-                    passed_before: '2026-01-02T03:09:05.000000Z'
+                    earliest_passed_at: '2026-01-02T03:04:05.000000Z'
+                    latest_passed_at: '2026-01-02T03:09:05.000000Z'
                     seen_at: '2026-01-02T03:09:05.100000Z'
                     queued_at: '2026-01-02T03:09:05.103000Z'
                     requested_at: '2026-01-02T03:09:05.105000Z'
@@ -5046,7 +5046,7 @@ paths:
               example: |
                 id: 4711.22
                 event: lesson_passed
-                data: {"backfill":false,"course_id":247644,"event_id":"018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e94","lesson_id":1140055,"passed_before":"2026-01-02T03:09:05.000000Z","seen_at":"2026-01-02T03:09:05.100000Z","stepik_user_id":900000101,"time":"2026-01-02T03:09:05.102000Z","type":"lesson_passed"}
+                data: {"backfill":false,"course_id":247644,"event_id":"018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e94","lesson_id":1140055,"latest_passed_at":"2026-01-02T03:09:05.000000Z","seen_at":"2026-01-02T03:09:05.100000Z","stepik_user_id":900000101,"time":"2026-01-02T03:09:05.102000Z","type":"lesson_passed"}
         '400': {$ref: '#/components/responses/BadInput'}
         '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
@@ -5153,7 +5153,7 @@ paths:
                     type: array
                     items:
                       type: object
-                      required: [stepik_user_id, user_id, email, name, date_joined, last_viewed, passed_before]
+                      required: [stepik_user_id, user_id, email, name, date_joined, last_viewed, latest_passed_at]
                       properties:
                         stepik_user_id: {$ref: '#/components/schemas/StepikId'}
                         user_id: {type: string, format: uuid, nullable: true, description: null without an account here.}
@@ -5161,7 +5161,7 @@ paths:
                         name: {type: string}
                         date_joined: {$ref: '#/components/schemas/NullableTime'}
                         last_viewed: {$ref: '#/components/schemas/NullableTime'}
-                        passed_before: {$ref: '#/components/schemas/NullableTime'}
+                        latest_passed_at: {$ref: '#/components/schemas/NullableTime'}
                   next_cursor: {$ref: '#/components/schemas/NextCursor'}
               example:
                 students:
@@ -5171,7 +5171,7 @@ paths:
                     name: Anna
                     date_joined: '2025-12-01T10:11:12.188000Z'
                     last_viewed: '2026-01-02T03:01:00.000000Z'
-                    passed_before: null
+                    latest_passed_at: null
                 next_cursor: null
         '304': {$ref: '#/components/responses/NotModified'}
         '400': {$ref: '#/components/responses/BadInput'}
@@ -5317,8 +5317,8 @@ paths:
                     steps_total: 12
                     missing_steps:
                       - {step_id: 4818237, position: 12, link: 'https://stepik.org/lesson/1140055/step/12'}
-                    passed_after: null
-                    passed_before: null
+                    earliest_passed_at: null
+                    latest_passed_at: null
                     seen_at: null
                     backfill: false
                   stepik:
@@ -6171,21 +6171,21 @@ components:
       allOf:
         - $ref: '#/components/schemas/Grant'
         - type: object
-          required: [user_id, email, course_id, lesson_id, boom_media, passed_after, passed_before, seen_at, updated_at]
+          required: [user_id, email, course_id, lesson_id, boom_media, earliest_passed_at, latest_passed_at, seen_at, updated_at]
           properties:
             user_id: {type: string, format: uuid}
             email: {type: string}
             course_id: {$ref: '#/components/schemas/StepikId'}
             lesson_id: {$ref: '#/components/schemas/StepikId'}
             boom_media: {type: string}
-            passed_after: {$ref: '#/components/schemas/NullableTime'}
-            passed_before: {$ref: '#/components/schemas/NullableTime'}
+            earliest_passed_at: {$ref: '#/components/schemas/NullableTime'}
+            latest_passed_at: {$ref: '#/components/schemas/NullableTime'}
             seen_at: {$ref: '#/components/schemas/NullableTime'}
             updated_at: {$ref: '#/components/schemas/NullableTime'}
 
     Progress:
       type: object
-      required: [enrolled, date_joined, left_at, teaches, known, passed, steps_passed, steps_total, missing_steps, passed_after, passed_before, seen_at, backfill]
+      required: [enrolled, date_joined, left_at, teaches, known, passed, steps_passed, steps_total, missing_steps, earliest_passed_at, latest_passed_at, seen_at, backfill]
       properties:
         enrolled: {type: boolean, description: As a student.}
         date_joined: {$ref: '#/components/schemas/NullableTime'}
@@ -6204,8 +6204,8 @@ components:
               step_id: {$ref: '#/components/schemas/StepikId'}
               position: {type: integer, nullable: true}
               link: {type: string, format: uri}
-        passed_after: {$ref: '#/components/schemas/NullableTime'}
-        passed_before: {$ref: '#/components/schemas/NullableTime'}
+        earliest_passed_at: {$ref: '#/components/schemas/NullableTime'}
+        latest_passed_at: {$ref: '#/components/schemas/NullableTime'}
         seen_at: {$ref: '#/components/schemas/NullableTime'}
         backfill: {type: boolean}
 

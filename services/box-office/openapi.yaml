@@ -510,7 +510,7 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [attendees, next_cursor, tickets, absent, free_no_show_count, orders_without_ticket]
+                required: [attendees, next_cursor, tickets, absent, total_free_no_shows, orders_without_ticket]
                 properties:
                   attendees:
                     type: array
@@ -531,7 +531,7 @@ paths:
                   next_cursor: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/NextCursor'}
                   tickets: {type: integer}
                   absent: {type: integer}
-                  free_no_show_count: {type: integer}
+                  total_free_no_shows: {type: integer}
                   orders_without_ticket:
                     type: array
                     description: Paid orders that lack a ticket.
@@ -542,7 +542,7 @@ paths:
                         order_id: {type: string, format: uuid}
                         email: {type: string}
                         paid_at: {type: string, format: date-time}
-              example: {attendees: [], next_cursor: null, tickets: 0, absent: 0, free_no_show_count: 0, orders_without_ticket: []}
+              example: {attendees: [], next_cursor: null, tickets: 0, absent: 0, total_free_no_shows: 0, orders_without_ticket: []}
         '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}

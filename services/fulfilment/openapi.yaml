@@ -621,7 +621,7 @@ components:
     TaskState: {type: string, enum: [waiting, leased, done, failed, cancelled]}
     Task:
       type: object
-      required: [task_id, number, package_id, course_id, title, category, address, comment, fields, file, state, attempt_count, created_at, due_at, ended_at,
+      required: [task_id, number, package_id, course_id, title, category, address, comment, fields, file, state, failed_attempt_count, created_at, due_at, ended_at,
         result, token, leased_until]
       properties:
         task_id: {type: string, format: uuid}
@@ -637,7 +637,7 @@ components:
         lesson_id: {type: integer, format: int64, nullable: true, description: The lesson that the work belongs to.}
         reply_to: {type: string, format: uuid, nullable: true, description: The earlier task whose result the buyer replies to.}
         state: {$ref: '#/components/schemas/TaskState'}
-        attempt_count: {type: integer, description: The number of failed attempts.}
+        failed_attempt_count: {type: integer, description: The number of failed attempts.}
         created_at: {type: string, format: date-time}
         due_at: {type: string, format: date-time, nullable: true, description: The deadline.}
         ended_at: {type: string, format: date-time, nullable: true}

@@ -1772,12 +1772,12 @@ components:
               title: {type: string}
     OwnAttempt:
       type: object
-      required: [attempt_id, exam_id, is_trial, started_at, ends_at, submitted_at, is_open, remaining_ms, extra_time_seconds,
+      required: [attempt_id, exam_id, is_preview, started_at, ends_at, submitted_at, is_open, remaining_ms, extra_time_seconds,
         question_count, pass_percent, correct_count, is_passed]
       properties:
         attempt_id: {type: string, format: uuid}
         exam_id: {type: string, format: uuid}
-        is_trial: {type: boolean, description: A staff preview. The result does not count.}
+        is_preview: {type: boolean, description: A staff preview. The result does not count.}
         started_at: {type: string, format: date-time}
         ends_at: {type: string, format: date-time, description: Extended after an outage.}
         submitted_at: {type: string, format: date-time, nullable: true}

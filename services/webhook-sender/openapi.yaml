@@ -318,7 +318,7 @@ paths:
                 deliveries:
                   - event_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e94
                     type: lesson_passed
-                    event: {type: lesson_passed, event_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e94, time: '2026-01-02T03:09:05.102000Z', course_id: 247644, lesson_id: 1140055, stepik_user_id: 900000101, backfill: false, passed_before: '2026-01-02T03:09:05.000000Z', seen_at: '2026-01-02T03:09:05.100000Z'}
+                    event: {type: lesson_passed, event_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e94, time: '2026-01-02T03:09:05.102000Z', course_id: 247644, lesson_id: 1140055, stepik_user_id: 900000101, backfill: false, latest_passed_at: '2026-01-02T03:09:05.000000Z', seen_at: '2026-01-02T03:09:05.100000Z'}
                     state: waiting
                     attempt_count: 2
                     created_at: '2026-01-02T03:09:05.140000Z'

@@ -61,7 +61,7 @@ events::lesson_passed sample_event(std::int64_t n)
     e.course_id = 247644;
     e.stepik_user_id = 900000000 + n;
     e.lesson_id = 1855603;
-    e.passed_before = base::now();
+    e.latest_passed_at = base::now();
     e.seen_at = base::now();
     return e;
 }

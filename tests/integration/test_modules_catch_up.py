@@ -33,7 +33,7 @@ def test_modules_catch_up_without_old_notifications_or_false_alarms():
         lessons, earlier = len(school.lessons), school.student
         eventually(120, "the passes are logged", lambda: len(events(world, "lesson_passed")) == lessons)
         eventually(120, "the grants are logged", lambda: len(events(world, "grant_issued")) == 2)
-        sql("update access.grants set passed_after = confirmed_at - interval '1 hour'")  # Both videos were late.
+        sql("update access.grants set earliest_passed_at = confirmed_at - interval '1 hour'")  # Both videos were late.
         ((last_old_event,),) = sql("select max(seq) from accounts.event_log")
 
         enable_all(world)

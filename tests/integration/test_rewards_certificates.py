@@ -34,7 +34,7 @@ def enable_for_past_graduates(world):
             select {course}, n, now(), now(), true, gen_random_uuid() from generate_series(1, {count}) n;
         insert into learning.lesson_progress (course_id, stepik_user_id, lesson_id, passed, steps_passed,
             steps_total, missing_steps,
-            passed_before, backfill) select {course}, n, l, true, 1, 1, array[]::bigint[], now(), true
+            latest_passed_at, backfill) select {course}, n, l, true, 1, 1, array[]::bigint[], now(), true
             from generate_series(1, {count}) n, generate_series(1, 50) l; analyze""".format(
             course=course, count=EARLIER
         )

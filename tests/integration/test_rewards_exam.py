@@ -109,7 +109,7 @@ def start_attempts(world):
     world.sql(
         "insert into learning.lesson_progress (course_id, stepik_user_id, lesson_id, passed, steps_passed,"
         " steps_total, missing_steps, "
-        "passed_before, seen_at, backfill) select course_id, person, lesson_id, true, 1, 1, '{}', now(), now(), false "
+        "latest_passed_at, seen_at, backfill) select course_id, person, lesson_id, true, 1, 1, '{}', now(), now(), false "
         "from learning.v_structure, unnest(%s::bigint[]) person where course_id = %s",
         people,
         COURSE,

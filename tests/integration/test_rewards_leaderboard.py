@@ -25,7 +25,7 @@ insert into accounts.users (id, email, stepik_user_id)
 insert into learning.enrollments (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep, discovery_source)
   select 5, u, now(), now(), true, gen_random_uuid() from generate_series(1, {STUDENTS}) u;
 insert into learning.lesson_progress (course_id, stepik_user_id, lesson_id, passed, steps_passed, steps_total,
-    missing_steps, passed_before,
+    missing_steps, latest_passed_at,
     seen_at, backfill)
   select 5, u, l, true, 1, 1, '{{}}', now() - random() * interval '60 days', now(), false
   from generate_series(1, {STUDENTS}) u, generate_series(1, {LESSONS}) l;

@@ -43,7 +43,7 @@ class Graduation:
         students = [self.school.enrol("Анна", "Петрова") for _ in range(count)]
         self.world.sql(
             "insert into learning.lesson_progress (course_id, stepik_user_id, lesson_id, passed, steps_passed, steps_total,"
-            " missing_steps, passed_before, seen_at, backfill) select %s, s, l, true, 1, 1, '{}', now(), now(), false"
+            " missing_steps, latest_passed_at, seen_at, backfill) select %s, s, l, true, 1, 1, '{}', now(), now(), false"
             " from unnest(%s::bigint[]) s, unnest(%s::bigint[]) l on conflict (course_id, stepik_user_id, lesson_id)"
             " do update set passed = true",
             COURSE,

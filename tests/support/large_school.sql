@@ -9,7 +9,7 @@ analyze people;
 -- Learning: one in seven is inactive, one in eleven has passed nothing for ten days, and one in nine watches videos
 -- here.
 update learning.enrollments set last_viewed = now() - interval '20 days' where mod(stepik_user_id - %(first)s, 7) = 6;
-update learning.lesson_progress set passed_after = now() - interval '10 days', passed_before = now() - interval '10 days'
+update learning.lesson_progress set earliest_passed_at = now() - interval '10 days', latest_passed_at = now() - interval '10 days'
  where passed and mod(stepik_user_id - %(first)s, 11) = 10;
 insert into accounts.lesson_views (course_id, lesson_id, user_id)
   select course_id, lesson_id, user_id from people join access.grants using (user_id) where mod(n, 9) = 0;

@@ -27,7 +27,7 @@ insert into learning.enrollments (course_id, stepik_user_id, date_joined, last_v
   select %(course)s, stepik_user_id, now() - interval '40 days', now() - interval '1 day', now(), now() - interval '40 days', false,
          user_id from new_students;
 insert into learning.lesson_progress (course_id, stepik_user_id, lesson_id, passed, steps_passed, steps_total, missing_steps,
-    passed_after, passed_before, seen_at, backfill, discovery_source)
+    earliest_passed_at, latest_passed_at, seen_at, backfill, discovery_source)
   select %(course)s, stepik_user_id, lesson_id, is_passed, done, cardinality(steps), steps[done + 1:], p.at, p.at, p.at, false, user_id
     from new_progress left join (select now() - interval '2 days' as at) p on is_passed;
 insert into access.students (user_id, stepik_user_id, linked_at)
@@ -37,7 +37,7 @@ insert into access.lesson_decisions (user_id, course_id, lesson_id, open, reason
          case when is_passed then 'All tasks in the lesson are passed.' else 'Unlocks when all tasks in the lesson are passed.' end
     from new_progress;
 insert into access.grants (grant_id, user_id, course_id, lesson_id, subscription_code, boom_media, stepik_user_id, state, cause, priority,
-    attempts, passed_after, passed_before, seen_at, queued_at, requested_at, confirmed_at, scopes, playable_scopes, videos)
+    attempts, earliest_passed_at, latest_passed_at, seen_at, queued_at, requested_at, confirmed_at, scopes, playable_scopes, videos)
   select gen_random_uuid(), user_id, %(course)s, lesson_id, m.subscription_code, m.boom_media, stepik_user_id, grant_state, 'on_pass',
          'fresh', 1, t.at, t.at, t.at, t.at, t.at, case when grant_state = 'confirmed' then t.at end,
          array[m.boom_media], playing.videos, playing.videos

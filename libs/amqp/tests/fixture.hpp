@@ -57,8 +57,8 @@ inline events::lesson_passed lesson_passed_event(std::int64_t lesson)
     e.course_id = 247'644;
     e.stepik_user_id = 900'000'101;
     e.lesson_id = lesson;
-    e.passed_before = base::now();
-    e.seen_at = e.passed_before;
+    e.latest_passed_at = base::now();
+    e.seen_at = e.latest_passed_at;
     return e;
 }
 

@@ -409,8 +409,8 @@ std::string unlock_time_text(const texts::localizer& tr, const access_trail& t)
     const bool is_earned = t.progress && t.progress->passed && !t.is_entitlement_only();
     if (!opened || !is_earned || t.now - *opened > fresh_for)
         return {};
-    if (t.progress->passed_after && !t.progress->backfill) {
-        const auto took = std::chrono::ceil<std::chrono::seconds>(*opened - *t.progress->passed_after);
+    if (t.progress->earliest_passed_at && !t.progress->backfill) {
+        const auto took = std::chrono::ceil<std::chrono::seconds>(*opened - *t.progress->earliest_passed_at);
         if (took.count() >= 1 && took.count() <= max_shown_unlock_seconds)
             return tr.plural(say("Unlocked in {n} second"), say("Unlocked in {n} seconds"), took.count());
     }

@@ -57,7 +57,7 @@ constexpr db::statement select_students{"student.courses", R"(
       left join accounts.v_student_expiries own on own.user_id = u.user_id and own.course_id = c.course_id
       cross join lateral (
         select array_agg(array[lesson_id, passed::int, steps_passed, steps_total, backfill::int,
-            coalesce((date_part('epoch', passed_after) * 1000000)::bigint, 0)]) as progress,
+            coalesce((date_part('epoch', earliest_passed_at) * 1000000)::bigint, 0)]) as progress,
           '{' || string_agg(array_to_string(missing_steps, ','), ',')
             filter (where not passed and steps_passed > 0) || '}' as missing_steps
         from learning.v_lesson_state where course_id = c.course_id and stepik_user_id = u.stepik_user_id
@@ -199,7 +199,7 @@ private:
             p.steps_passed = static_cast<int>(n[2]);
             p.steps_total = static_cast<int>(n[3]);
             p.backfill = n[4] != 0;
-            p.passed_after = time_from_microseconds(n[5]);
+            p.earliest_passed_at = time_from_microseconds(n[5]);
             // If no step is passed, the first task is the first missing step.
             const auto& first = into_.syllabus->lessons[position->second].first_task;
             if (!p.passed && p.steps_passed == 0 && first)

@@ -16,8 +16,8 @@ events::lesson_passed some_event()
     e.course_id = 247'644;
     e.stepik_user_id = 900'000'101;
     e.lesson_id = 7;
-    e.passed_before = *base::parse_iso8601("2026-01-02T03:04:05.678901Z");
-    e.seen_at = e.passed_before;
+    e.latest_passed_at = *base::parse_iso8601("2026-01-02T03:04:05.678901Z");
+    e.seen_at = e.latest_passed_at;
     return e;
 }
 
@@ -52,8 +52,8 @@ TEST_CASE("an event round-trips through serialization")
     const auto e = events::unwrap<events::lesson_passed>(*got);
     REQUIRE(e.has_value());
     CHECK(e->lesson_id == 7);
-    CHECK(e->passed_before == some_event().passed_before);
-    CHECK_FALSE(e->passed_after.has_value());
+    CHECK(e->latest_passed_at == some_event().latest_passed_at);
+    CHECK_FALSE(e->earliest_passed_at.has_value());
 }
 
 TEST_CASE("the first event of a chain is its own correlation ID, and propagates it")

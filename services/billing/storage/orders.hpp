@@ -46,7 +46,7 @@ struct order
     bool holds_seats = false;                   // seats are limited, so `expires_at` is never extended
     int quantity = 1;                           // the prices are those of all items together
     int returned = 0;                           // items that were refunded one by one
-    std::int64_t withheld = 0;        // the amount of their price that the seller kept, in minor units
+    std::int64_t withheld_amount = 0; // the amount of their price that the seller kept, in minor units
     std::string tracking_tag{};       // the ?from= tag; empty: none
     bool is_test = false;             // paid with test money or, while unpaid, last sent to a test account
     bool has_renewal_consent = false; // the buyer has agreed to automatic renewal

@@ -74,7 +74,7 @@ refund_request_status load_refund_request(db::transaction& tx, const order& o)
     if (o.state != order_state::paid || !o.paid_at)
         return out;
     out.left = o.total;
-    out.left.parts -= o.withheld;
+    out.left.parts -= o.withheld_amount;
     const auto requested_at =
         found.empty() ? base::now() : db::get<base::time_point>(found[0], "requested_at");
     bool has_refund_since = false;

@@ -36,8 +36,8 @@ constexpr db::statement insert_refund{"billing.decide_refund",
     "insert into billing.refunds (refund_id, payment_id, amount, decided_by, reason, provider_idempotency_key, next_check_at)"
     " values ($1, $2, $3, $4, $5, $6, now())"};
 
-constexpr db::statement update_withheld{
-    "billing.withhold", "update billing.orders set withheld = withheld + $2 where order_id = $1"};
+constexpr db::statement update_withheld{"billing.withhold",
+    "update billing.orders set withheld_amount = withheld_amount + $2 where order_id = $1"};
 
 constexpr db::statement update_items{
     "billing.update_items", "update billing.refunds set unit_count = $2 where refund_id = $1"};
@@ -184,12 +184,12 @@ money refund_prorated_share(db::transaction& tx, const site::actor& by, const or
     int percent, const std::string& reason)
 {
     const auto there = refundable_balances(tx, o.order_id, o.total.currency);
-    auto share =
-        prorate_amount({std::max<std::int64_t>(0, total_balance(there) - o.withheld), o.total.currency},
-            quantity, o.quantity - o.returned);
-    if (const auto withheld = share.parts * (100 - percent) / 100; withheld > 0) {
-        share.parts -= withheld;
-        tx.exec(update_withheld, o.order_id, withheld);
+    auto share = prorate_amount(
+        {std::max<std::int64_t>(0, total_balance(there) - o.withheld_amount), o.total.currency}, quantity,
+        o.quantity - o.returned);
+    if (const auto withheld_amount = share.parts * (100 - percent) / 100; withheld_amount > 0) {
+        share.parts -= withheld_amount;
+        tx.exec(update_withheld, o.order_id, withheld_amount);
     }
     for (const auto& r : create_refunds(tx, there, share, by.name(), reason)) {
         post_to_ledger(tx, {o.order_id, o.seller_id}, r.provider, refund_owed_entries(r.refund_id, r.amount));

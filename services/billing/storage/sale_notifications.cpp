@@ -16,12 +16,12 @@ namespace {
 using texts::say;
 
 constexpr db::statement select_frequency{"billing.select_frequency",
-    "select how from billing.sale_notification_settings where seller_id = $1 and user_id = $2"};
+    "select frequency from billing.sale_notification_settings where seller_id = $1 and user_id = $2"};
 
 constexpr db::statement upsert_frequency{"billing.upsert_frequency", R"(
-    insert into billing.sale_notification_settings (seller_id, user_id, how) values ($1, $2, $3)
-    on conflict (seller_id, user_id) do update set how = excluded.how, notified_until = now()
-    where sale_notification_settings.how <> excluded.how)"};
+    insert into billing.sale_notification_settings (seller_id, user_id, frequency) values ($1, $2, $3)
+    on conflict (seller_id, user_id) do update set frequency = excluded.frequency, notified_until = now()
+    where sale_notification_settings.frequency <> excluded.frequency)"};
 
 constexpr db::statement delete_frequency{"billing.delete_frequency",
     "delete from billing.sale_notification_settings where seller_id = $1 and user_id = $2"};
@@ -31,7 +31,7 @@ constexpr db::statement select_order_recipients{"billing.select_order_recipients
     select n.user_id, s.locale, o.number, o.title, o.quantity, o.total, o.currency, o.full_price = 0 as is_free, o.is_test
     from billing.orders o join billing.sale_notification_settings n using (seller_id)
     join accounts.v_notification_settings s on s.user_id = n.user_id
-    where o.order_id = $1 and n.how = 'each'
+    where o.order_id = $1 and n.frequency = 'each'
       and billing.can_manage_shop(n.user_id, n.seller_id, '{sales}'))"};
 
 // A day begins at seven in the evening. What was earned in each currency is a row.
@@ -39,7 +39,7 @@ constexpr db::statement claim_due_digests{"billing.claim_due_digests", R"(
     with before as (
         select n.seller_id, n.user_id, s.locale, n.notified_until
         from billing.sale_notification_settings n join accounts.v_notification_settings s using (user_id)
-        where n.how = 'daily' and date_trunc('day', (now() at time zone s.time_zone) - interval '19 hours')
+        where n.frequency = 'daily' and date_trunc('day', (now() at time zone s.time_zone) - interval '19 hours')
             > date_trunc('day', (n.notified_until at time zone s.time_zone) - interval '19 hours')
           and billing.can_manage_shop(n.user_id, n.seller_id, '{sales}')
         for update of n skip locked),
@@ -66,7 +66,7 @@ std::string load_notification_frequency(
     db::transaction& tx, const base::uuid& seller_id, const base::uuid& user_id)
 {
     const auto found = tx.exec(select_frequency, seller_id, user_id);
-    return found.empty() ? std::string("none") : db::get<std::string>(found[0], "how");
+    return found.empty() ? std::string("none") : db::get<std::string>(found[0], "frequency");
 }
 
 void set_notification_frequency(

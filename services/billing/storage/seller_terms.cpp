@@ -18,8 +18,8 @@
 
 namespace coursegate::billing {
 
-BOOST_DESCRIBE_STRUCT(
-    seller_terms, (), (kind, legal_name, tax_number, offer, refunds, privacy, refund_days, refund_percents))
+BOOST_DESCRIBE_STRUCT(seller_terms, (),
+    (kind, legal_name, tax_number, offer, refunds, privacy, refund_tier_days, refund_tier_percents))
 
 namespace {
 
@@ -29,13 +29,13 @@ constexpr std::size_t max_document_length = 40'000;
 constexpr std::int64_t max_terms_updates_per_day = 20; // each version is kept, for the orders that saw it
 
 constexpr db::statement select_terms{"billing.terms_of", R"(
-    select kind, legal_name, tax_number, offer, refunds, privacy, refund_days, refund_percents
+    select kind, legal_name, tax_number, offer, refunds, privacy, refund_tier_days, refund_tier_percents
     from billing.seller_terms where seller_id = $1
     order by case when since <= coalesce($2::timestamptz, 'infinity') then since end desc nulls last, since limit 1)"};
 
 constexpr db::statement insert_terms{"billing.save_terms", R"(
-    insert into billing.seller_terms (seller_id, kind, legal_name, tax_number, offer, refunds, privacy, refund_days,
-      refund_percents) values ($1, $2, $3, $4, $5, $6, $7, $8, $9))"};
+    insert into billing.seller_terms (seller_id, kind, legal_name, tax_number, offer, refunds, privacy, refund_tier_days,
+      refund_tier_percents) values ($1, $2, $3, $4, $5, $6, $7, $8, $9))"};
 
 constexpr db::statement count_terms{"billing.count_terms",
     "select count(*) as n from billing.seller_terms where seller_id = $1 and since > now() - interval '1 day'"};
@@ -46,8 +46,9 @@ constexpr db::statement select_needs_terms{"billing.waits_for_terms", R"(
 
 void validate_refund_schedule(const seller_terms& t)
 {
-    for (std::size_t i = 1; i < t.refund_days.size(); ++i)
-        if (t.refund_days[i] <= t.refund_days[i - 1] || t.refund_percents[i] >= t.refund_percents[i - 1])
+    for (std::size_t i = 1; i < t.refund_tier_days.size(); ++i)
+        if (t.refund_tier_days[i] <= t.refund_tier_days[i - 1] ||
+            t.refund_tier_percents[i] >= t.refund_tier_percents[i - 1])
             throw validation_error(
                 "scale", say("Each row must have more days and a lower percentage than the previous row."));
 }
@@ -68,7 +69,7 @@ seller_terms validate_terms(seller_terms t)
         throw validation_error("offer", say("Paste the text or a link to it."));
     validate_refund_schedule(t);
     t.refunds = validate_markdown(t.refunds, "refunds", max_document_length);
-    if (t.refunds.empty() && t.refund_days.empty())
+    if (t.refunds.empty() && t.refund_tier_days.empty())
         throw validation_error("refunds", say("Add a refund policy: a refund schedule, text or a link."));
     t.privacy = validate_markdown(t.privacy, "privacy", max_document_length);
     if (t.privacy.empty())
@@ -80,10 +81,10 @@ seller_terms validate_terms(seller_terms t)
 
 std::optional<std::int64_t> seller_terms::refund_percent(base::time_point::duration after) const
 {
-    for (std::size_t i = 0; i < refund_days.size(); ++i)
-        if (after <= std::chrono::days(refund_days[i]))
-            return refund_percents[i];
-    return refund_days.empty() ? std::nullopt : std::optional<std::int64_t>(0);
+    for (std::size_t i = 0; i < refund_tier_days.size(); ++i)
+        if (after <= std::chrono::days(refund_tier_days[i]))
+            return refund_tier_percents[i];
+    return refund_tier_days.empty() ? std::nullopt : std::optional<std::int64_t>(0);
 }
 
 std::optional<seller_terms> find_seller_terms(
@@ -101,12 +102,12 @@ void save_seller_terms(
             {std::string(say("You can update your terms up to {max} times per day. Try again tomorrow.")),
                 {{"max", std::to_string(max_terms_updates_per_day)}}});
     tx.exec(insert_terms, seller_id, t.kind, t.legal_name, t.tax_number, t.offer, t.refunds, t.privacy,
-        t.refund_days, t.refund_percents);
+        t.refund_tier_days, t.refund_tier_percents);
     sync_listings(tx); // some may have waited for the terms
     site::write_audit(tx, "billing", by, "seller.change", seller_audit_target(tx, seller_id, "seller"),
         nullptr,
-        {{"kind", t.kind}, {"legal_name", t.legal_name}, {"refund_days", t.refund_days},
-            {"refund_percents", t.refund_percents}});
+        {{"kind", t.kind}, {"legal_name", t.legal_name}, {"refund_tier_days", t.refund_tier_days},
+            {"refund_tier_percents", t.refund_tier_percents}});
 }
 
 bool needs_seller_terms(db::transaction& tx, const base::uuid& seller_id)

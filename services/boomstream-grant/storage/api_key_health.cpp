@@ -26,7 +26,7 @@ constexpr db::statement mark_unhealthy{"access.mark_unhealthy", R"(
     from unnest($1::bigint[], $2::text[], $3::text[]) as t (id, problem, reasons) order by id
     on conflict (course_id) do update set ok = false, problem = excluded.problem, reasons = excluded.reasons,
       next_probe_at = case when h.ok then excluded.next_probe_at else h.next_probe_at end,
-      probes = case when h.ok then 0 else h.probes end,
+      probe_count = case when h.ok then 0 else h.probe_count end,
       updated_at = case when h.ok then now() else h.updated_at end
     where (h.ok, h.reasons) is distinct from (false, excluded.reasons))"};
 
@@ -35,14 +35,14 @@ constexpr db::statement make_rows{"access.make_health_rows",
     "as id order by id on conflict do nothing"};
 
 constexpr db::statement set_probe{"access.probe_at_once",
-    "update provider_health set next_probe_at = now(), probes = 0 where course_id = $1 and not ok"};
+    "update provider_health set next_probe_at = now(), probe_count = 0 where course_id = $1 and not ok"};
 
 // Claims unhealthy courses whose probe is due. If Boomstream has not responded to any call for a minute, also claims
 // the healthy course with the oldest response, so that outages are detected while idle. select_unresolved has the same
 // condition.
 constexpr db::statement claim_due_probes{"access.claim_due_probes", R"(
-    update provider_health h set probes = h.probes + 1,
-      next_probe_at = now() + least(30, 2 ^ least(h.probes + 1, 10)) * interval '1 second'
+    update provider_health h set probe_count = h.probe_count + 1,
+      next_probe_at = now() + least(30, 2 ^ least(h.probe_count + 1, 10)) * interval '1 second'
     where next_probe_at <= now() and (not ok or course_id = (select q.course_id from provider_health q
       join catalog.v_courses c using (course_id) where q.ok and c.state = 'connected'
         and (select max(last_ok_at) from provider_health) < now() - interval '1 minute' order by q.last_ok_at limit 1))

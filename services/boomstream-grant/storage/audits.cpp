@@ -43,17 +43,17 @@ constexpr db::statement claim_audit{"access.claim_audit", R"(
         or (state = 'running' and claimed_until < now())
       order by requested_at limit 1 for update skip locked)
     update audits a set state = 'running', started_at = coalesce(a.started_at, now()),
-      claimed_until = now() + $1::bigint * interval '1 second', claims = a.claims + 1
+      claimed_until = now() + $1::bigint * interval '1 second', claim_count = a.claim_count + 1
     from next where a.request_id = next.request_id
     returning a.request_id, a.course_id, a.dry_run, a.max_repairs, a.actor, a.scheduled_date is not null as daily,
-      a.claims, a.repaired)"};
+      a.claim_count, a.repaired)"};
 
 constexpr db::statement renew{"access.renew_audit",
     "update audits set claimed_until = now() + $2::bigint * interval '1 second' where "
-    "request_id = $1 and state = 'running' and claims = $3"};
+    "request_id = $1 and state = 'running' and claim_count = $3"};
 
 constexpr db::statement add_repairs{"access.add_audit_repairs",
-    "update audits set repaired = repaired + $2 where request_id = $1 and state = 'running' and claims = $3"};
+    "update audits set repaired = repaired + $2 where request_id = $1 and state = 'running' and claim_count = $3"};
 
 constexpr db::statement lock_repaired{"access.lock_students_of_repairs",
     "select user_id from students where user_id = any($1::uuid[]) order by user_id for update"};
@@ -101,7 +101,7 @@ constexpr db::statement finish{"access.finish_audit", R"(
     update audits set state = case when $7::text is null then 'done' else 'failed' end, missing = $2,
       extra = $3, wrong_expiry_count = $4,
       repaired = $5, findings = $6::jsonb, detail = $7, claimed_until = null, finished_at = now()
-    where request_id = $1 and state = 'running' and claims = $8 returning finished_at)"};
+    where request_id = $1 and state = 'running' and claim_count = $8 returning finished_at)"};
 
 constexpr db::statement insert_daily_repair{"access.insert_daily_repair", R"(
     insert into audits (request_id, course_id, dry_run, max_repairs, actor, scheduled_date)
@@ -168,7 +168,7 @@ std::optional<audit_start> claim_next_audit(
         out.request.max_repairs = get<int>(rows[0], "max_repairs");
         out.request.actor = get<std::string>(rows[0], "actor");
         out.request.daily = get<bool>(rows[0], "daily");
-        out.request.claim = get<int>(rows[0], "claims");
+        out.request.claim = get<int>(rows[0], "claim_count");
         out.request.repaired = get<int>(rows[0], "repaired");
 
         const auto courses = read_courses(tx);

@@ -10,7 +10,7 @@ namespace {
 // Calls go out in the order of due_at. A buyer that a worker holds is about to go out anyway, and a move can wait,
 // because its video still plays.
 constexpr db::statement prioritize_awaited{"access.prioritize_awaited", R"(
-    update buyers set follows = false, priority = 'fresh', due_at = 'epoch' where buyer_id in (
+    update buyers set is_deferred = false, priority = 'fresh', due_at = 'epoch' where buyer_id in (
       select b.buyer_id from accounts.v_requests r
       join grants g on g.user_id = r.user_id and g.course_id = r.course_id and g.lesson_id = r.lesson_id
       join buyers b on b.user_id = g.user_id and b.subscription_code = g.subscription_code and b.scope = any (g.scopes)

@@ -21,7 +21,7 @@ constexpr db::statement mark_unknown{"access.mark_unknown", R"(
     where b.buyer_id = t.buyer_id and b.call_number = t.call_number and b.request_deadline is not null)"};
 
 constexpr db::statement select_attempts{"access.select_attempts",
-    "select buyer_id, failures, misses, now() as at from buyers where buyer_id = any($1::uuid[])"};
+    "select buyer_id, failures, unsent_count, now() as at from buyers where buyer_id = any($1::uuid[])"};
 
 constexpr db::statement requeue_grants{"access.requeue_grants", R"(
     update grants g set state = 'pending', next_attempt_at = t.due_at, provider_reason = nullif(t.reason, ''),
@@ -34,7 +34,7 @@ constexpr db::statement requeue_grants{"access.requeue_grants", R"(
 // The author may have made the buyer with this email manually. Leave that buyer alone, and add the student under a
 // generated address.
 constexpr db::statement use_alias{"access.use_alias",
-    "update buyers set alias = true where buyer_id = any($1::uuid[]) and state = 'pending'"};
+    "update buyers set uses_alias_email = true where buyer_id = any($1::uuid[]) and state = 'pending'"};
 
 double random_jitter()
 {
@@ -56,7 +56,7 @@ std::map<base::uuid, attempt_counts> load_attempt_counts(
     std::map<base::uuid, attempt_counts> out;
     for (const auto& row : tx.exec(select_attempts, ids))
         out[get<base::uuid>(row, "buyer_id")] = {
-            get<int>(row, "failures"), get<int>(row, "misses"), get<base::time_point>(row, "at")};
+            get<int>(row, "failures"), get<int>(row, "unsent_count"), get<base::time_point>(row, "at")};
     return out;
 }
 

@@ -39,7 +39,7 @@ constexpr db::statement lock_students_of_calls{"access.lock_students_of_answers"
 constexpr db::statement retire_replaced{"access.retire_replaced", R"(
     update buyers o set state = 'closing', priority = case when b.replaced_buyer_id is null then 'fresh' else 'backfill' end,
       due_at = now() + case when b.replaced_buyer_id = o.buyer_id then interval '30 days' else interval '0' end,
-      extend = false, failures = 0, misses = 0, settled_at = now()
+      extend = false, failures = 0, unsent_count = 0, settled_at = now()
     from unnest($1::uuid[], $2::bigint[]) as t (buyer_id, call_number) join buyers b on b.buyer_id = t.buyer_id
     where b.call_number = t.call_number and (b.state = 'requested') is true and o.user_id = b.user_id
       and o.subscription_code = b.subscription_code and o.scope = b.scope
@@ -47,7 +47,7 @@ constexpr db::statement retire_replaced{"access.retire_replaced", R"(
 
 constexpr db::statement confirm_buyers{"access.confirm_buyers", R"(
     update buyers b set state = 'live', end_date = coalesce(t.ends_at, b.ends_at), request_deadline = null,
-      due_at = case when b.extend then now() end, failures = 0, misses = 0, reason = null, is_uncertain = false,
+      due_at = case when b.extend then now() end, failures = 0, unsent_count = 0, reason = null, is_uncertain = false,
       settled_at = now(), activations_left = nullif(t.devices, -1), max_activations = nullif(t.devices, -1)
     from unnest($1::uuid[], $2::bigint[], $3::timestamptz[], $4::bigint[]) as t (buyer_id, call_number, ends_at, devices)
     where b.buyer_id = t.buyer_id and b.call_number = t.call_number and (b.state = 'requested') is true)"};
@@ -88,7 +88,7 @@ constexpr db::statement reassign_grants{"access.reassign_grants", R"(
 constexpr db::statement end_extensions{"access.end_extensions", R"(
     update buyers b set end_date = coalesce(t.ends_at, t.asked), extend = b.ends_at <> t.asked,
       request_deadline = null, due_at = case when b.state = 'closing' then b.due_at when b.ends_at <> t.asked then now() end,
-      failures = 0, misses = 0, reason = null, settled_at = now()
+      failures = 0, unsent_count = 0, reason = null, settled_at = now()
     from unnest($1::uuid[], $2::bigint[], $3::timestamptz[], $4::timestamptz[])
       as t (buyer_id, call_number, asked, ends_at)
     where b.buyer_id = t.buyer_id and b.call_number = t.call_number and b.state in ('live', 'closing') and b.request_deadline is not null)"};
@@ -138,8 +138,8 @@ constexpr db::statement delete_former{"access.delete_former", R"(
 constexpr db::statement release_calls{"access.release_calls", R"(
     update buyers b set state = case when b.state = 'requested' then 'pending' else b.state end,
       extend = b.extend and (b.state <> 'requested' or b.is_uncertain), request_deadline = null, due_at = t.due_at,
-      failures = b.failures + t.failed::int, misses = case when t.failed then 0
-      else b.misses + t.missed::int end,
+      failures = b.failures + t.failed::int, unsent_count = case when t.failed then 0
+      else b.unsent_count + t.missed::int end,
       reason = nullif(t.reason, ''), settled_at = now()
     from unnest($1::uuid[], $2::bigint[], $3::timestamptz[], $4::boolean[], $5::boolean[], $6::text[])
       as t (buyer_id, call_number, due_at, failed, missed, reason)

@@ -22,7 +22,7 @@ namespace {
 constexpr db::statement select_due_calls{"access.select_due_calls", R"(
     select d.* from unnest($1::bigint[], $2::boolean[]) as c (course_id, connected) cross join lateral (
       select b.buyer_id, b.user_id, b.course_id, b.subscription_code, b.boom_media, b.scope, b.state,
-        b.call_number, b.due_at, b.follows
+        b.call_number, b.due_at, b.is_deferred
       from buyers b where b.course_id = c.course_id and b.priority = $3 and b.due_at <= now()
         and (c.connected or b.state in ('closing', 'live')) and b.request_deadline is null
         -- The refusal of the key that made this call due may be newer than the list of courses.
@@ -41,7 +41,7 @@ constexpr db::statement select_due_calls{"access.select_due_calls", R"(
         and (b.priority = 'fresh' or not exists (select from moving_buyers m where m.buyer_id = b.buyer_id
           and (m.is_stopped or m.is_untried and exists (select from moving_buyers o where o.course_id = c.course_id
             and o.is_untried and o.buyer_id < b.buyer_id))))
-      order by b.follows, b.due_at limit $4 for update of b skip locked) d)",
+      order by b.is_deferred, b.due_at limit $4 for update of b skip locked) d)",
     db::plan_each_call};
 
 constexpr db::statement select_pending_work{"access.select_pending_work", R"(
@@ -76,10 +76,10 @@ constexpr db::statement select_call_parts{"access.select_call_parts", R"(
 // row was locked. The first call decides the buyer's address permanently.
 constexpr db::statement mark_in_flight{"access.mark_in_flight", R"(
     update buyers b set state = case when b.state = 'pending' then 'requested' else b.state end,
-      due_at = null, follows = false, call_number = b.call_number + 1, requested_at = clock_timestamp(),
+      due_at = null, is_deferred = false, call_number = b.call_number + 1, requested_at = clock_timestamp(),
       request_deadline = now() + $3::bigint * interval '1 millisecond', verify_after = null,
-      failing_since = case when b.failures + b.misses > 0 then coalesce(b.failing_since, b.requested_at) end,
-      alias = b.alias or (b.scope <> '*' and b.call_number = 0 and b.state = 'pending' and not exists (select from duplicate_email_probes a
+      failing_since = case when b.failures + b.unsent_count > 0 then coalesce(b.failing_since, b.requested_at) end,
+      uses_alias_email = b.uses_alias_email or (b.scope <> '*' and b.call_number = 0 and b.state = 'pending' and not exists (select from duplicate_email_probes a
         where a.course_id = b.course_id and a.subscription_code = b.subscription_code and a.allows_duplicate_email))
     from unnest($1::uuid[], $2::bigint[]) as t (buyer_id, call_number)
     where b.buyer_id = t.buyer_id and b.call_number = t.call_number and b.request_deadline is null
@@ -89,7 +89,7 @@ constexpr db::statement mark_in_flight{"access.mark_in_flight", R"(
       and not (b.state = 'pending' and exists (select from buyers o where o.user_id = b.user_id
           and o.subscription_code = b.subscription_code and o.scope = b.scope and o.state = 'closing'
           and coalesce(o.hash_hmac = b.hash_hmac, true)))
-    returning b.buyer_id, b.call_number, b.alias)"};
+    returning b.buyer_id, b.call_number, b.uses_alias_email)"};
 
 // Drops buyers whose code can't be decrypted, or that never had one (rows from before this daemon made
 // codes). Boomstream does not know them, so the student is reconciled again and gets a new buyer.
@@ -99,7 +99,7 @@ constexpr db::statement drop_codeless{"access.drop_buyers_without_code",
 
 // Postpones calls that can't be made with the stored data.
 constexpr db::statement postpone_calls{"access.postpone_calls", R"(
-    update buyers set due_at = now() + interval '10 minutes', reason = $2, misses = misses + 1
+    update buyers set due_at = now() + interval '10 minutes', reason = $2, unsent_count = unsent_count + 1
     where buyer_id = any($1::uuid[]) and request_deadline is null)"};
 
 } // namespace
@@ -145,7 +145,8 @@ due_order read_due_calls(const pqxx::result& rows, call_priority priority)
         c.kind = state == buyer_state::closing ? call_kind::revoke
                  : state == buyer_state::live  ? call_kind::extend
                                                : call_kind::grant;
-        all.emplace(std::pair(get<bool>(row, "follows"), get<base::time_point>(row, "due_at")), std::move(c));
+        all.emplace(
+            std::pair(get<bool>(row, "is_deferred"), get<base::time_point>(row, "due_at")), std::move(c));
     }
     return all;
 }
@@ -187,7 +188,7 @@ std::vector<call> mark_calls_claimed(db::transaction& tx, const call_attempts& f
     for (const auto& row : tx.exec(mark_in_flight, f.ids, f.numbers, claim_ms)) {
         auto& c = chosen.at(get<base::uuid>(row, "buyer_id"));
         c.call_number = get<int>(row, "call_number");
-        c.what.has_alias = get<bool>(row, "alias");
+        c.what.has_alias = get<bool>(row, "uses_alias_email");
         if (c.what.has_alias)
             c.what.email = alias_email(c.buyer_id);
         if (c.kind == call_kind::grant)

@@ -31,7 +31,7 @@ constexpr db::statement renew_with_known_limit{"access.set_known_activations", R
 
 constexpr db::statement select_without_limit{"access.select_subscriptions_without_number", R"(
     select distinct on (b.subscription_code) b.subscription_code, b.course_id, b.buyer_id, b.boom_media,
-      b.hash_ciphertext, b.alias, coalesce(u.email, '') as email
+      b.hash_ciphertext, b.uses_alias_email, coalesce(u.email, '') as email
     from buyers b left join subscription_lists l using (subscription_code) left join accounts.v_users u using (user_id)
     where b.state = 'live' and b.max_activations = 0 and not b.renew and b.course_id = any($1::bigint[])
       and coalesce(l.fetch_activations_at, '-infinity') <= now() order by b.subscription_code, b.course_id)"};
@@ -98,7 +98,7 @@ std::vector<unknown_device_limit> claim_unknown_device_limits(db::transaction& t
         auto& buyer = one.buyer;
         buyer.subscription = get<std::string>(row, "subscription_code");
         buyer.media = get<std::string>(row, "boom_media");
-        buyer.email = get<bool>(row, "alias") ? alias_email(id) : get<std::string>(row, "email");
+        buyer.email = get<bool>(row, "uses_alias_email") ? alias_email(id) : get<std::string>(row, "email");
         if (auto hash = decrypt_access_code(keys, id, db::get_bytes(row, "hash_ciphertext"));
             hash.has_value())
             buyer.hash = std::move(*hash);

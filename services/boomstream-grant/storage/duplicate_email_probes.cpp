@@ -5,7 +5,8 @@
 
 namespace coursegate::boomstream_grant {
 
-BOOST_DESCRIBE_STRUCT(email_probe, (), (course_id, subscription_code, videos, has_result, claims, failures))
+BOOST_DESCRIBE_STRUCT(
+    email_probe, (), (course_id, subscription_code, videos, has_result, claim_count, failures))
 
 namespace {
 
@@ -22,14 +23,14 @@ constexpr db::statement share_results{"access.share_trial_results", R"(
     update duplicate_email_probes a set allows_duplicate_email = o.allows_duplicate_email, due_at = null
     from (select course_id, bool_and(coalesce(allows_duplicate_email, false)) as allows_duplicate_email from duplicate_email_probes
       where admits_buyers group by 1) o
-    where a.course_id = o.course_id and a.claims = 0 and a.due_at is not null and cardinality(a.videos) = 1)"};
+    where a.course_id = o.course_id and a.claim_count = 0 and a.due_at is not null and cardinality(a.videos) = 1)"};
 
 constexpr db::statement claim_next_probe{"access.claim_address_trial", R"(
     with next as (select course_id, subscription_code from duplicate_email_probes a
-      where due_at <= now() and course_id = any($1::bigint[]) and (claims > 0 or cardinality(videos) > 1
-        or not exists (select from duplicate_email_probes o where o.course_id = a.course_id and o.claims > 0))
+      where due_at <= now() and course_id = any($1::bigint[]) and (claim_count > 0 or cardinality(videos) > 1
+        or not exists (select from duplicate_email_probes o where o.course_id = a.course_id and o.claim_count > 0))
       order by due_at, subscription_code limit 1 for update skip locked)
-    update duplicate_email_probes a set claims = a.claims + 1, due_at = now() + $2::bigint * interval '1 millisecond'
+    update duplicate_email_probes a set claim_count = a.claim_count + 1, due_at = now() + $2::bigint * interval '1 millisecond'
     from next where (a.course_id, a.subscription_code) = (next.course_id, next.subscription_code)
     returning a.*, a.allows_duplicate_email is not null as has_result)"};
 
@@ -38,14 +39,14 @@ constexpr db::statement select_probe_due_soon{"access.near_address_trial",
 
 constexpr db::statement extend_probe_claim{"access.renew_address_trial", R"(
     update duplicate_email_probes set due_at = now() + $4::bigint * interval '1 millisecond'
-    where course_id = $1 and subscription_code = $2 and claims = $3 and not exists (select from accounts.v_boomstream_pause))"};
+    where course_id = $1 and subscription_code = $2 and claim_count = $3 and not exists (select from accounts.v_boomstream_pause))"};
 
 constexpr db::statement store_result{"access.store_result",
-    "update duplicate_email_probes set allows_duplicate_email = $4 where course_id = $1 and subscription_code = $2 and claims = $3"};
+    "update duplicate_email_probes set allows_duplicate_email = $4 where course_id = $1 and subscription_code = $2 and claim_count = $3"};
 
 constexpr db::statement end_attempt{"access.release_address_trial", R"(
     update duplicate_email_probes set failures = $4, due_at = now() + $5::bigint * interval '1 millisecond'
-    where course_id = $1 and subscription_code = $2 and claims = $3)"};
+    where course_id = $1 and subscription_code = $2 and claim_count = $3)"};
 
 } // namespace
 
@@ -70,21 +71,21 @@ bool is_email_probe_due_soon(db::transaction& tx)
 
 bool renew_email_probe_claim(db::transaction& tx, const email_probe& t, std::chrono::milliseconds claim)
 {
-    return tx.exec(
-                 extend_probe_claim, t.course_id, t.subscription_code, t.claims, std::int64_t{claim.count()})
+    return tx.exec(extend_probe_claim, t.course_id, t.subscription_code, t.claim_count,
+                 std::int64_t{claim.count()})
                .affected_rows() == 1;
 }
 
 void save_email_probe_result(db::transaction& tx, const email_probe& t, bool allows_duplicate_email)
 {
-    tx.exec(store_result, t.course_id, t.subscription_code, t.claims, allows_duplicate_email);
+    tx.exec(store_result, t.course_id, t.subscription_code, t.claim_count, allows_duplicate_email);
 }
 
 void release_email_probe(
     db::transaction& tx, const email_probe& t, std::optional<std::chrono::milliseconds> again)
 {
     const auto ms = again ? std::optional<std::int64_t>(again->count()) : std::nullopt;
-    tx.exec(end_attempt, t.course_id, t.subscription_code, t.claims, t.failures, ms);
+    tx.exec(end_attempt, t.course_id, t.subscription_code, t.claim_count, t.failures, ms);
 }
 
 } // namespace coursegate::boomstream_grant

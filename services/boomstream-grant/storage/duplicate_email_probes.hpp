@@ -24,7 +24,7 @@ struct email_probe
     std::string subscription_code;
     std::vector<std::string> videos; // at least one
     bool has_result = false;         // only the test buyers remain to be deleted
-    int claims = 0;
+    int claim_count = 0;
     int failures = 0;
     base::secret api_key;
 };

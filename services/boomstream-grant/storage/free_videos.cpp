@@ -7,8 +7,8 @@
 namespace coursegate::boomstream_grant {
 
 BOOST_DESCRIBE_STRUCT(visitor_buyer, (), (day, hash, ends_at, is_over))
-BOOST_DESCRIBE_STRUCT(
-    free_video, (), (free_video_id, claims, course_id, boom_media, subscription_code, is_wanted, failures))
+BOOST_DESCRIBE_STRUCT(free_video, (),
+    (free_video_id, claim_count, course_id, boom_media, subscription_code, is_wanted, failures))
 
 namespace {
 
@@ -34,7 +34,7 @@ constexpr db::statement sync_with_catalog{"access.follow_free_lessons", R"(
       lesson_id = excluded.lesson_id, part = excluded.part, position = excluded.position, problem = null, due_at = now())"};
 
 constexpr db::statement claim_free_video{"access.claim_free_video", R"(
-    update free_videos set claims = claims + 1, due_at = null, claimed_until = now() + $2::bigint * interval '1 millisecond'
+    update free_videos set claim_count = claim_count + 1, due_at = null, claimed_until = now() + $2::bigint * interval '1 millisecond'
     where free_video_id = (select free_video_id from free_videos
       where coalesce(claimed_until, due_at) <= now() and course_id = any($1::bigint[])
       order by is_wanted, position limit 1 for update skip locked)
@@ -54,7 +54,7 @@ constexpr db::statement select_visitors{"access.select_visitor_buyers", R"(
 
 constexpr db::statement renew_claim{"access.renew_free_video", R"(
     update free_videos set claimed_until = now() + $3::bigint * interval '1 millisecond'
-    where free_video_id = $1 and claims = $2 and not exists (select from accounts.v_boomstream_pause))"};
+    where free_video_id = $1 and claim_count = $2 and not exists (select from accounts.v_boomstream_pause))"};
 
 constexpr db::statement update_visitor{"access.set_visitor_live",
     "update visitor_buyers set is_live = $3 where free_video_id = $1 and hash = $2"};
@@ -66,12 +66,12 @@ constexpr db::statement delete_visitor{
 constexpr db::statement record_done{"access.record_done", R"(
     update free_videos set claimed_until = null, failures = 0, problem = null, detail = '', due_at = coalesce(due_at,
       (select (max(day) + 1)::timestamp at time zone 'UTC' from visitor_buyers where free_video_id = $1))
-    where free_video_id = $1 and claims = $2)"};
+    where free_video_id = $1 and claim_count = $2)"};
 
 constexpr db::statement record_failure{"access.record_failure", R"(
     update free_videos set claimed_until = null, failures = failures + 1, problem = nullif($3, ''), detail = $4,
       due_at = coalesce(due_at, now() + $5::bigint * interval '1 millisecond')
-    where free_video_id = $1 and claims = $2)"};
+    where free_video_id = $1 and claim_count = $2)"};
 
 } // namespace
 
@@ -108,7 +108,8 @@ bool is_free_video_due_soon(db::transaction& tx)
 
 bool renew_free_video_claim(db::transaction& tx, const free_video& v, std::chrono::milliseconds claim)
 {
-    return tx.exec(renew_claim, v.free_video_id, v.claims, std::int64_t{claim.count()}).affected_rows() == 1;
+    return tx.exec(renew_claim, v.free_video_id, v.claim_count, std::int64_t{claim.count()})
+               .affected_rows() == 1;
 }
 
 void set_visitor_live(db::transaction& tx, const free_video& v, const std::string& hash, bool is_live)
@@ -123,13 +124,13 @@ void delete_visitor_buyer(db::transaction& tx, const free_video& v, const std::s
 
 void record_free_video_done(db::transaction& tx, const free_video& v)
 {
-    tx.exec(record_done, v.free_video_id, v.claims);
+    tx.exec(record_done, v.free_video_id, v.claim_count);
 }
 
 void record_free_video_failed(db::transaction& tx, const free_video& v, const std::string& problem,
     const std::string& detail, std::chrono::milliseconds again)
 {
-    tx.exec(record_failure, v.free_video_id, v.claims, problem, detail, std::int64_t{again.count()});
+    tx.exec(record_failure, v.free_video_id, v.claim_count, problem, detail, std::int64_t{again.count()});
 }
 
 } // namespace coursegate::boomstream_grant

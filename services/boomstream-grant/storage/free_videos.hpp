@@ -33,7 +33,7 @@ struct visitor_buyer
 struct free_video
 {
     base::uuid free_video_id{};
-    int claims = 0;
+    int claim_count = 0;
     std::int64_t course_id = 0;
     std::string boom_media;
     std::string subscription_code;

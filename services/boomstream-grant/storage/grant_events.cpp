@@ -43,8 +43,8 @@ void add_grant_issued_event(event_list& to, const pqxx::row& row)
     auto e = make_grant_event<events::grant_issued>(row);
     e.cause = get<std::string>(row, "cause");
     e.priority = get<std::string>(row, "priority");
-    e.passed_after = get_optional<base::time_point>(row, "passed_after");
-    e.passed_before = get_optional<base::time_point>(row, "passed_before");
+    e.earliest_passed_at = get_optional<base::time_point>(row, "earliest_passed_at");
+    e.latest_passed_at = get_optional<base::time_point>(row, "latest_passed_at");
     e.seen_at = get_optional<base::time_point>(row, "seen_at");
     e.queued_at = get<base::time_point>(row, "queued_at");
     e.requested_at = get_optional<base::time_point>(row, "requested_at");

@@ -31,12 +31,12 @@ constexpr db::statement upsert_decisions{"access.upsert_decisions", R"(
 constexpr db::statement insert_grants{"access.insert_grants", R"(
     with i as (insert into grants as g (grant_id, user_id, course_id, lesson_id, subscription_code,
           boom_media,
-          stepik_user_id, state, cause, priority, passed_after, passed_before, seen_at, queued_at, requested_at,
+          stepik_user_id, state, cause, priority, earliest_passed_at, latest_passed_at, seen_at, queued_at, requested_at,
           request_deadline,
           confirmed_at, buyer_id, end_date, entitled_by, is_migration, videos, scopes, playable_scopes)
       select t.grant_id, t.user_id, t.course_id, t.lesson_id, t.code, t.media, nullif(t.stepik_user_id, 0),
         t.state, t.cause,
-        t.priority, t.passed_after, t.passed_before, t.seen_at, clock_timestamp(),
+        t.priority, t.earliest_passed_at, t.latest_passed_at, t.seen_at, clock_timestamp(),
         case when t.state = 'requested' then clock_timestamp() end,
         case when t.state = 'requested' then now() + $15::bigint * interval '1 millisecond' end,
         case when t.state = 'confirmed' then clock_timestamp() end, b.buyer_id, b.end_date, nullif(t.entitled_by, ''),
@@ -45,7 +45,7 @@ constexpr db::statement insert_grants{"access.insert_grants", R"(
           $8::text[],
           $9::text[], $10::text[], $11::timestamptz[], $12::timestamptz[], $13::timestamptz[], $14::uuid[],
           $16::text[], $17::boolean[], $18::text[], $19::text[], $20::text[]) as t (grant_id, user_id,
-          course_id, lesson_id, code, media, stepik_user_id, state, cause, priority, passed_after, passed_before,
+          course_id, lesson_id, code, media, stepik_user_id, state, cause, priority, earliest_passed_at, latest_passed_at,
           seen_at, buyer_id, entitled_by, is_migration, videos, scopes, playable_scopes)
       left join lateral (select buyer_id, end_date from buyers where buyer_id = t.buyer_id limit 1) b on true
       returning g.*) select * from i where state = 'confirmed')"};
@@ -69,7 +69,7 @@ constexpr db::statement prioritize_grants{"access.raise_grants",
 // lesson.
 constexpr db::statement grant_again{"access.grant_again", R"(
     update grants set state = 'pending', cause = 'manual', entitled_by = null, priority = 'fresh', queued_at = clock_timestamp(),
-      is_migration = false, attempts = 0, passed_after = null, passed_before = null, seen_at = null,
+      is_migration = false, attempts = 0, earliest_passed_at = null, latest_passed_at = null, seen_at = null,
       provider_reason = null, next_attempt_at = null, requested_at = null, request_deadline = null, confirmed_at = null,
       failed_at = null,
       revoked_at = null, revoked_by = null, revoke_reason = null, buyer_id = null, end_date = null,
@@ -79,7 +79,7 @@ constexpr db::statement grant_again{"access.grant_again", R"(
 // Restores grants whose revoke request was undone.
 constexpr db::statement restore_grants{"access.restore_grants", R"(
     update grants set state = 'pending', priority = 'fresh', queued_at = clock_timestamp(), attempts = 0, is_migration = false,
-      passed_after = null, passed_before = null, seen_at = null,
+      earliest_passed_at = null, latest_passed_at = null, seen_at = null,
       provider_reason = null, next_attempt_at = null, requested_at = null, request_deadline = null, confirmed_at = null,
       failed_at = null, revoked_at = null, revoked_by = null, revoke_reason = null, buyer_id = null,
       end_date = null, updated_at = now()
@@ -125,18 +125,18 @@ constexpr db::statement reopen_grants{"access.reopen_grants",
 constexpr db::statement insert_buyers{"access.insert_buyers", R"(
     insert into buyers (buyer_id, user_id, course_id, subscription_code, boom_media, state, priority,
         code_version, hash_ciphertext, hash_hmac, ends_at,
-        due_at, call_number, requested_at, request_deadline, follows, scope)
+        due_at, call_number, requested_at, request_deadline, is_deferred, scope)
     select t.buyer_id, t.user_id, t.course_id, t.code, t.media, case when t.asked then 'requested'
       else 'pending' end, t.priority,
       t.code_version, t.hash_ciphertext, t.hash_hmac, t.ends_at,
       case when not t.asked then now() - (cardinality($1::uuid[]) - t.ordinal) * interval '1 microsecond' end,
       case when t.asked then 1 else 0 end, case when t.asked then clock_timestamp() end,
-      case when t.asked then now() + $12::bigint * interval '1 millisecond' end, t.follows, t.scope
+      case when t.asked then now() + $12::bigint * interval '1 millisecond' end, t.is_deferred, t.scope
     from unnest($1::uuid[], $2::uuid[], $3::bigint[], $4::text[], $5::text[], $6::text[], $7::bigint[],
         $8::bytea[], $9::bytea[],
         $10::timestamptz[], $11::boolean[], $13::boolean[], $14::text[])
       with ordinality as t (buyer_id, user_id, course_id, code, media, priority,
-        code_version, hash_ciphertext, hash_hmac, ends_at, asked, follows, scope, ordinal))"};
+        code_version, hash_ciphertext, hash_hmac, ends_at, asked, is_deferred, scope, ordinal))"};
 
 constexpr db::statement change_moves{"access.change_moves", R"(
     update buyers b set needs_migration_from_group = t.needs_migration_from_group, is_selected_for_migration = false
@@ -144,7 +144,7 @@ constexpr db::statement change_moves{"access.change_moves", R"(
 
 // The buyer of a group that the student has left stays for a while: see group_subscription_migration.hpp.
 constexpr db::statement close_buyers{"access.close_buyers", R"(
-    update buyers set state = 'closing', priority = $2, failures = 0, misses = 0,
+    update buyers set state = 'closing', priority = $2, failures = 0, unsent_count = 0,
       due_at = now() + case when is_selected_for_migration and $2 = 'backfill' then interval '30 days' else interval '0' end,
       settled_at = now()
     where buyer_id = any($1::uuid[]) and (state in ('live', 'pending') or (state = 'closing' and due_at > now())))"};
@@ -157,7 +157,7 @@ constexpr db::statement close_former_buyers{"access.close_former_buyers", R"(
 
 // Reopens buyers whose delete call has not gone out yet. An update that was pending before becomes due again.
 constexpr db::statement reopen_buyers{"access.reopen_buyers",
-    "update buyers set state = 'live', due_at = case when extend then now() end, failures = 0, misses = 0,"
+    "update buyers set state = 'live', due_at = case when extend then now() end, failures = 0, unsent_count = 0,"
     " settled_at = now()"
     " where buyer_id = any($1::uuid[]) and state = 'closing' and request_deadline is null"};
 
@@ -168,7 +168,7 @@ constexpr db::statement drop_buyers{"access.drop_buyers",
 constexpr db::statement reschedule_buyers{"access.reschedule_buyers", R"(
     update buyers b set priority = t.priority, boom_media = t.media, due_at = case when t.now then now()
       else b.due_at end,
-      failures = case when t.now then 0 else b.failures end, misses = case when t.now then 0 else b.misses end
+      failures = case when t.now then 0 else b.failures end, unsent_count = case when t.now then 0 else b.unsent_count end
     from unnest($1::uuid[], $2::text[], $3::text[], $4::boolean[]) as t (buyer_id, priority, media, now)
     where b.buyer_id = t.buyer_id and b.state = 'pending')"};
 

@@ -63,9 +63,9 @@ constexpr db::statement select_codes{"access.select_codes_of_students", R"(
 
 constexpr db::statement insert_moves{"access.insert_moved_buyers", R"(
     insert into buyers (buyer_id, user_id, course_id, subscription_code, boom_media, state, priority, code_version,
-        hash_ciphertext, hash_hmac, ends_at, due_at, alias, replaced_buyer_id)
+        hash_ciphertext, hash_hmac, ends_at, due_at, uses_alias_email, replaced_buyer_id)
     select t.buyer_id, o.user_id, o.course_id, o.subscription_code, o.boom_media, 'pending', 'backfill', o.code_version,
-      t.box, t.hmac, o.ends_at, now(), o.alias, o.buyer_id
+      t.box, t.hmac, o.ends_at, now(), o.uses_alias_email, o.buyer_id
     from unnest($1::uuid[], $2::uuid[], $3::bytea[], $4::bytea[]) as t (buyer_id, old_id, box, hmac)
     join buyers o on o.buyer_id = t.old_id where o.state = 'live')"};
 

@@ -44,8 +44,8 @@ constexpr db::statement select_known_students{
 // One row per passed lesson. An enrollment without passes has one row with a NULL lesson.
 constexpr db::statement select_progress{"access.select_progress", R"(
     select e.course_id, e.stepik_user_id, coalesce(e.date_joined, e.first_seen_at) as joined_at,
-      e.first_seen_at, e.in_first_sweep, e.left_at is not null as has_left, e.is_teacher, p.lesson_id, p.passed_after, p.passed_before,
-      coalesce(p.seen_at, p.passed_before, now()) as seen_at, p.backfill
+      e.first_seen_at, e.in_first_sweep, e.left_at is not null as has_left, e.is_teacher, p.lesson_id, p.earliest_passed_at, p.latest_passed_at,
+      coalesce(p.seen_at, p.latest_passed_at, now()) as seen_at, p.backfill
     from learning.v_enrollments e left join learning.v_lesson_state p
       on p.course_id = e.course_id and p.stepik_user_id = e.stepik_user_id and p.passed
     where e.course_id = any (array(select course_id from catalog.v_courses))
@@ -250,8 +250,8 @@ private:
             e.teaches = get<bool>(row, "is_teacher");
             pass p;
             if (lesson) {
-                p.after = optional_time(row, "passed_after");
-                p.before = optional_time(row, "passed_before");
+                p.after = optional_time(row, "earliest_passed_at");
+                p.before = optional_time(row, "latest_passed_at");
                 p.seen_at = get<base::time_point>(row, "seen_at");
                 p.backfill = get<bool>(row, "backfill");
             }

@@ -57,7 +57,7 @@ constexpr db::statement select_expired{"access.select_expired_calls", R"(
 // After two minutes of failures the pauses grow, so that unreadable responses do not use up the budget.
 constexpr db::statement repeat_calls{"access.repeat_calls", R"(
     with b as (update buyers x set state = case when x.state = 'requested' then 'pending' else x.state end,
-        is_uncertain = x.state <> 'live', request_deadline = null, misses = x.misses + 1, settled_at = now(),
+        is_uncertain = x.state <> 'live', request_deadline = null, unsent_count = x.unsent_count + 1, settled_at = now(),
         due_at = now() + least(interval '30 minutes', greatest(interval '0', now() - x.failing_since - interval '2 minutes') / 2)
       from unnest($1::uuid[], $2::bigint[]) as t (buyer_id, call_number)
       where x.buyer_id = t.buyer_id and x.call_number = t.call_number and x.request_deadline is not null and x.reason is distinct from $3

@@ -208,7 +208,7 @@ TEST_CASE("a resumed audit has only its remaining budget")
         // Its instance died after two repairs of three.
         w.sql(R"(
     insert into access.audits (request_id, course_id, dry_run, max_repairs, actor, state, claimed_until,
-        started_at, repaired, claims) values ('00000000-0000-7000-8000-000000000001', 247644, false, 3,
+        started_at, repaired, claim_count) values ('00000000-0000-7000-8000-000000000001', 247644, false, 3,
         'anna', 'running', now() - interval '1 second', now(), 2, 1))");
         (void)co_await w.request_audit(true, 0); // wakes the loop
         co_await w.until("all", [&] {

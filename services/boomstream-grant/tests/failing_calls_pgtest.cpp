@@ -32,10 +32,10 @@ struct failing_world : world
 
     async::task<void> expect_fault_until_recovery(std::string kind, std::string when_recovered)
     {
-        co_await retry_until("failures + misses >= 2 and failing_since is not null");
+        co_await retry_until("failures + unsent_count >= 2 and failing_since is not null");
         CHECK(problem_kinds().empty());
         sql("update access.buyers set failing_since = failing_since - interval '2 minutes'");
-        co_await retry_until("failures + misses >= 4");
+        co_await retry_until("failures + unsent_count >= 4");
         CHECK(problem_kinds() == kind);
         CHECK(query_number("select count(*) from access.v_problems where detail <> '' and people = 1") == 1);
         stub.next.clear();
@@ -80,9 +80,9 @@ TEST_CASE_METHOD(failing_world, "which four-minute-old calls are reported as a p
     CHECK(fault_with("priority = 'fresh'") == "calls_late");
     CHECK(fault_with("priority = 'fresh', due_at = 'epoch'").empty());
     CHECK(fault_with("priority = 'fresh', ends_at = created_at").empty());
-    CHECK(fault_with("misses = 1").empty());
-    CHECK(fault_with("misses = 3") == "grants_failing");
-    CHECK(fault_with("priority = 'fresh', misses = 1, due_at = now() + interval '6 minutes'") ==
+    CHECK(fault_with("unsent_count = 1").empty());
+    CHECK(fault_with("unsent_count = 3") == "grants_failing");
+    CHECK(fault_with("priority = 'fresh', unsent_count = 1, due_at = now() + interval '6 minutes'") ==
           "grants_failing");
     CHECK(
         fault_with("state = 'requested', due_at = null, request_deadline = created_at") == "grants_failing");
@@ -92,5 +92,5 @@ TEST_CASE_METHOD(failing_world, "which four-minute-old calls are reported as a p
     sql("update access.provider_health set last_ok_at = now() - interval '4 minutes'");
     CHECK(fault_with("priority = 'backfill'") == "calls_late");
     sql("update access.provider_health set ok = false");
-    CHECK(fault_with("misses = 3") == "boomstream");
+    CHECK(fault_with("unsent_count = 3") == "boomstream");
 }

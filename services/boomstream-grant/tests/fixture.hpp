@@ -247,7 +247,7 @@ public:
         sql(R"(
     insert into learning.lesson_progress (course_id, stepik_user_id, lesson_id, passed, steps_passed,
         steps_total,
-        missing_steps, passed_after, passed_before, seen_at, backfill, discovery_source) values ()" +
+        missing_steps, earliest_passed_at, latest_passed_at, seen_at, backfill, discovery_source) values ()" +
             std::to_string(course_id) + ", " + std::to_string(stepik_id) + ", " + std::to_string(lesson) +
             ", true, 2, 2, '{}', now() - interval '5 minutes', now(), now(), " +
             (backfill ? "true" : "false") + ", gen_random_uuid()) on conflict do nothing");
@@ -260,7 +260,7 @@ public:
         e.course_id = course_id;
         e.stepik_user_id = stepik_id;
         e.lesson_id = lesson;
-        e.passed_before = e.seen_at = base::now();
+        e.latest_passed_at = e.seen_at = base::now();
         e.backfill = backfill;
         return e;
     }

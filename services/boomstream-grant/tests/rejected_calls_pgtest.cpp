@@ -238,7 +238,8 @@ TEST_CASE("a Boomstream that can't be reached costs time, not attempts")
     w.run_scenario([&]() -> async::task<void> {
         co_await w.stub.stop();
         co_await w.record_and_deliver_pass(101, 11);
-        co_await w.until("tried", [&] { return w.query_number("select misses from access.buyers") > 0; });
+        co_await w.until(
+            "tried", [&] { return w.query_number("select unsent_count from access.buyers") > 0; });
         CHECK(w.query_value("select attempts from access.v_grants") == "0");
         CHECK(w.count_events("grant_failed") == 0);
         CHECK(w.stub.calls["addbuyer"] == 0);

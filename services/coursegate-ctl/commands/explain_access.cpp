@@ -31,7 +31,7 @@ std::vector<std::pair<std::string, std::string>> build_timeline(const nlohmann::
     add(trail, "/progress/date_joined", "enrolled in the course on Stepik");
     add(trail, "/progress/left_at", "left the course on Stepik");
     add(trail, "/entitlement/since", "received an entitlement: " + text_at(trail, "/entitlement/cause"));
-    add(trail, "/progress/passed_before", "passed the lesson by this time");
+    add(trail, "/progress/latest_passed_at", "passed the lesson by this time");
     add(trail, "/stepik/last_read_at", "last Stepik sync");
     add(trail, "/decision/decided_at", "decided: " + text_at(trail, "/decision/detail"));
     for (const auto& grant : trail["grants"]) {

@@ -35,7 +35,7 @@ std::string format_grant_line(const nlohmann::json& issued, const display_names&
     const auto seen = time_field(issued, "seen_at");
     const auto asked = time_field(issued, "requested_at");
     const auto confirmed = time_field(issued, "confirmed_at");
-    const auto passed = passed_at ? passed_at : time_field(issued, "passed_before");
+    const auto passed = passed_at ? passed_at : time_field(issued, "latest_passed_at");
     const auto what = fmt::format("{:<22} {:<34}", student == known.students.end() ? user : student->second,
         title == known.lessons.end() ? std::to_string(lesson) : title->second);
     if (!passed) { // bought, given, or open by rule

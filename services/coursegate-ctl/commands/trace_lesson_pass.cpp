@@ -51,7 +51,7 @@ std::vector<trace_step> build_trace_steps(const nlohmann::json& grant, const nlo
         if (const auto at = timestamp_field(grant, clock))
             out.push_back({*at, daemon, std::move(what)});
     };
-    add("passed_after", "stepik-sync", "synced progress: not passed yet");
+    add("earliest_passed_at", "stepik-sync", "synced progress: not passed yet");
     add("seen_at", "stepik-sync", "synced progress: lesson passed");
     add("queued_at", "boomstream-grant",
         "decided to unlock the video: " + grant.value("cause", std::string()));

@@ -74,10 +74,10 @@ task_state parse_task_state(std::string_view word)
     throw std::logic_error("fulfilment: '" + std::string(word) + "' is not a valid task state");
 }
 
-std::chrono::seconds retry_delay_after(int attempt_count, std::chrono::seconds first)
+std::chrono::seconds retry_delay_after(int failed_attempt_count, std::chrono::seconds first)
 {
     auto out = first;
-    for (int i = 1; i < attempt_count && out < max_retry_delay; ++i)
+    for (int i = 1; i < failed_attempt_count && out < max_retry_delay; ++i)
         out *= 2;
     return std::min(out, max_retry_delay);
 }

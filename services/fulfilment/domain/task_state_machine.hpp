@@ -50,7 +50,7 @@ std::string_view to_string(task_state s);
 std::optional<task_state> find_task_state(std::string_view word);
 task_state parse_task_state(std::string_view word); // throws std::logic_error for an unknown word
 
-// The retry delay after `attempt_count` failed attempts: `first`, doubled with each further attempt, at most a day.
-std::chrono::seconds retry_delay_after(int attempt_count, std::chrono::seconds first);
+// The retry delay after `failed_attempt_count` failed attempts: `first`, doubled with each further attempt, at most a day.
+std::chrono::seconds retry_delay_after(int failed_attempt_count, std::chrono::seconds first);
 
 } // namespace coursegate::fulfilment

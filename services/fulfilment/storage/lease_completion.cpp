@@ -17,8 +17,8 @@
 namespace coursegate::fulfilment {
 
 BOOST_DESCRIBE_STRUCT(locked_task, (),
-    (task_id, number, package_id, course_id, title, user_id, attempt_count, max_attempts, retry_seconds,
-        token, worker_id, is_started))
+    (task_id, number, package_id, course_id, title, user_id, failed_attempt_count, max_attempts,
+        retry_seconds, token, worker_id, is_started))
 
 namespace {
 
@@ -27,7 +27,7 @@ using texts::say;
 constexpr std::size_t max_quote_length = 300; // characters of a result that a notification repeats
 
 constexpr db::statement select_locked{"fulfilment.select_locked", R"(
-    select t.task_id, t.number, t.package_id, p.course_id, p.title, t.user_id, t.state, t.attempt_count, p.max_attempts, p.retry_seconds,
+    select t.task_id, t.number, t.package_id, p.course_id, p.title, t.user_id, t.state, t.failed_attempt_count, p.max_attempts, p.retry_seconds,
       t.token, t.worker_id, t.is_started
     from fulfilment.tasks t join fulfilment.packages p using (package_id)
     where t.task_id = $1 for no key update of t)"};
@@ -36,7 +36,7 @@ constexpr db::statement select_locked{"fulfilment.select_locked", R"(
 // under the token.
 constexpr db::statement write_end{"fulfilment.end_lease", R"(
     with changed as (
-      update fulfilment.tasks set state = $2, attempt_count = $3, available_at = now() + make_interval(secs => $4),
+      update fulfilment.tasks set state = $2, failed_attempt_count = $3, available_at = now() + make_interval(secs => $4),
         ended_at = case when $2 <> 'waiting' then now() end, is_started = false,
         token = case when $7 then token else nextval('fulfilment.lease_tokens') end
       where task_id = $1 returning token, worker_id, leased_at)
@@ -110,7 +110,8 @@ std::optional<locked_task> lock_task(db::transaction& tx, const base::uuid& task
 
 task_trigger trigger_on_failure(const locked_task& t)
 {
-    return t.attempt_count + 1 < t.max_attempts ? task_trigger::attempt_failed : task_trigger::abandoned;
+    return t.failed_attempt_count + 1 < t.max_attempts ? task_trigger::attempt_failed
+                                                       : task_trigger::abandoned;
 }
 
 task_trigger trigger_on_expiry(const locked_task& t)
@@ -122,11 +123,12 @@ void end_lease(db::transaction& tx, const locked_task& t, const lease_end& e)
 {
     const auto now = next_state(t.state, e.trigger).value();
     const bool was_a_try = e.outcome == "failed" || (e.outcome == "expired" && t.is_started);
-    const auto attempt_count = t.attempt_count + (was_a_try ? 1 : 0);
+    const auto failed_attempt_count = t.failed_attempt_count + (was_a_try ? 1 : 0);
     const bool rests_first = now == task_state::waiting && e.outcome == "failed";
     const auto rest =
-        rests_first ? retry_delay_after(attempt_count, std::chrono::seconds(t.retry_seconds)).count() : 0;
-    tx.exec(write_end, t.task_id, to_string(now), attempt_count, rest, e.outcome, e.message,
+        rests_first ? retry_delay_after(failed_attempt_count, std::chrono::seconds(t.retry_seconds)).count()
+                    : 0;
+    tx.exec(write_end, t.task_id, to_string(now), failed_attempt_count, rest, e.outcome, e.message,
         t.state == task_state::leased);
     if (now == task_state::cancelled)
         tx.exec(delete_cancelled_file, t.task_id);

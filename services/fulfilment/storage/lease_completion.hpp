@@ -34,7 +34,7 @@ struct locked_task
     std::string title;
     base::uuid user_id{};
     task_state state = task_state::waiting;
-    int attempt_count = 0;
+    int failed_attempt_count = 0;
     int max_attempts = 0;
     int retry_seconds = 0;
     std::int64_t token = 0;

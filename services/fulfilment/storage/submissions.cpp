@@ -23,7 +23,7 @@ namespace {
 constexpr std::int64_t attempts_per_unit = 3;
 
 constexpr db::statement count_tries{"fulfilment.tries_of_day",
-    "select count(*) as attempt_count from fulfilment.tasks where user_id = $1 and package_id = $2 and day = $3::date"};
+    "select count(*) as failed_attempt_count from fulfilment.tasks where user_id = $1 and package_id = $2 and day = $3::date"};
 
 constexpr db::statement select_items{"fulfilment.bought_packages", R"(
     select distinct item_id from billing.v_bought_goods where user_id = $1 and (until is null or until > $2))"};
@@ -93,10 +93,11 @@ quota effective_quota(
 {
     if (q.left == 0)
         return q;
-    const auto attempt_count =
-        db::get<std::int64_t>(tx.exec(count_tries, who.user_id, p.package_id, day.date)[0], "attempt_count");
+    const auto failed_attempt_count = db::get<std::int64_t>(
+        tx.exec(count_tries, who.user_id, p.package_id, day.date)[0], "failed_attempt_count");
     return cap_by_attempts_left(q,
-        static_cast<int>(attempts_per_unit * std::max(q.a_day, p.submissions_per_day) - attempt_count), day);
+        static_cast<int>(attempts_per_unit * std::max(q.a_day, p.submissions_per_day) - failed_attempt_count),
+        day);
 }
 
 // Call after the new task was inserted, under the lock of lock_day.
@@ -104,8 +105,8 @@ void check_attempt_limit(db::transaction& tx, const buyer& who, const base::uuid
     const buyer_day& day, int submissions_per_day)
 {
     const auto limit = attempts_per_unit * submissions_per_day;
-    if (db::get<std::int64_t>(tx.exec(count_tries, who.user_id, package_id, day.date)[0], "attempt_count") <=
-        limit)
+    if (db::get<std::int64_t>(
+            tx.exec(count_tries, who.user_id, package_id, day.date)[0], "failed_attempt_count") <= limit)
         return;
     const input::error_message why{
         std::string(texts::say(

@@ -13,9 +13,9 @@
 namespace coursegate::fulfilment {
 
 BOOST_DESCRIBE_STRUCT(task, (),
-    (task_id, number, package_id, course_id, title, category, user_id, address, comment, file, attempt_count,
-        created_at, available_at, due_at, ended_at, token, worker_id, worker, leased_until, is_started,
-        lesson_id, lesson_title, reply_to))
+    (task_id, number, package_id, course_id, title, category, user_id, address, comment, file,
+        failed_attempt_count, created_at, available_at, due_at, ended_at, token, worker_id, worker,
+        leased_until, is_started, lesson_id, lesson_title, reply_to))
 BOOST_DESCRIBE_STRUCT(past_lease, (), (worker, leased_at, ended_at, outcome, result))
 
 namespace {
@@ -52,7 +52,7 @@ constexpr db::statement delete_old_files{"fulfilment.delete_old_files", R"(
     where t.task_id = f.task_id and (t.state = 'cancelled' or t.ended_at < now() - interval '90 days'))"};
 
 constexpr db::statement update_requeued{"fulfilment.send_back",
-    "update fulfilment.tasks set state = 'waiting', attempt_count = 0, available_at = now(), ended_at = null where task_id = $1"};
+    "update fulfilment.tasks set state = 'waiting', failed_attempt_count = 0, available_at = now(), ended_at = null where task_id = $1"};
 
 // A task can be requeued any number of times, so only its last reasons are kept.
 constexpr db::statement clear_early_reasons{"fulfilment.clear_early_reasons", R"(

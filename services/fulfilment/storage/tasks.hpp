@@ -35,7 +35,7 @@ struct task
     std::optional<base::uuid> reply_to{}; // the task whose feedback this task replies to
 
     task_state state = task_state::waiting;
-    int attempt_count = 0; // leases that ended without a result
+    int failed_attempt_count = 0; // leases that ended without a result
     base::time_point created_at{};
     base::time_point available_at{};          // for a waiting task: when it may be leased
     std::optional<base::time_point> due_at{}; // when it should be done

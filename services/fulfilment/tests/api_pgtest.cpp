@@ -224,7 +224,7 @@ TEST_CASE("only listing tasks in the legacy API never makes a task a dead letter
         w.advance_time("11 minutes");
         w.expire_leases();
     }
-    CHECK(w.query_value("select state || attempt_count from fulfilment.tasks") == "waiting0");
+    CHECK(w.query_value("select state || failed_attempt_count from fulfilment.tasks") == "waiting0");
 }
 
 TEST_CASE(

@@ -94,7 +94,7 @@ TEST_CASE("after its last attempt a task is a dead letter with its reason, until
     send();
     CHECK_THROWS_AS(send(), site::request_error);
     t = w.lease_tasks_as(w.willi).at(0);
-    CHECK(t.attempt_count == 0);
+    CHECK(t.failed_attempt_count == 0);
     CHECK(w.send_report(w.willi, t, report_kind::failed_permanently, "gone for good").state ==
           task_state::failed);
     const auto past = w.transact([&](db::transaction& tx) { return past_leases(tx, t.task_id); });

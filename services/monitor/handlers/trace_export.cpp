@@ -63,9 +63,9 @@ nlohmann::json traces_json(const std::vector<unlock_trace>& all)
         const trace t(p);
         const auto wanted = p.requested_at.value_or(p.confirmed_at);
         spans["coursegate"].push_back(t.span_json(0, "unlock video for passed lesson", internal_kind,
-            p.passed_before, p.notified_at.value_or(p.confirmed_at)));
+            p.latest_passed_at, p.notified_at.value_or(p.confirmed_at)));
         spans["stepik-sync"].push_back(
-            t.span_json(1, "detect passed lesson on Stepik", internal_kind, p.passed_before, p.seen_at));
+            t.span_json(1, "detect passed lesson on Stepik", internal_kind, p.latest_passed_at, p.seen_at));
         spans["boomstream-grant"].push_back(
             t.span_json(2, "evaluate access rules", internal_kind, p.seen_at, wanted));
         if (p.requested_at)

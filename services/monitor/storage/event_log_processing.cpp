@@ -44,15 +44,15 @@ constexpr db::statement await_inbox_rows{"monitor.await_notes", R"(
     on conflict do nothing)"};
 
 constexpr db::statement record_videos{"monitor.record_videos", R"(
-    insert into monitor.grant_timings (grant_id, course_id, lesson_id, passed_after, passed_before, seen_at, requested_at, confirmed_at)
+    insert into monitor.grant_timings (grant_id, course_id, lesson_id, earliest_passed_at, latest_passed_at, seen_at, requested_at, confirmed_at)
     select (data->>'grant_id')::uuid, (data->>'course_id')::bigint, (data->>'lesson_id')::bigint,
-      (data->>'passed_after')::timestamptz, (data->>'passed_before')::timestamptz, (data->>'seen_at')::timestamptz,
+      (data->>'earliest_passed_at')::timestamptz, (data->>'latest_passed_at')::timestamptz, (data->>'seen_at')::timestamptz,
       (data->>'requested_at')::timestamptz, (data->>'confirmed_at')::timestamptz
     from monitor.events_between($1, $2, $3, $4)
     where type = 'grant_issued' and data->>'priority' = 'fresh' and data->>'seen_at' is not null
-      and coalesce(data->>'passed_after', data->>'seen_at')::timestamptz > recorded_at - interval '1 day' -- longer ago: the course had paused
+      and coalesce(data->>'earliest_passed_at', data->>'seen_at')::timestamptz > recorded_at - interval '1 day' -- longer ago: the course had paused
     on conflict do nothing
-    returning course_id, extract(epoch from confirmed_at - coalesce(passed_after, passed_before, seen_at))::double precision as seconds)"};
+    returning course_id, extract(epoch from confirmed_at - coalesce(earliest_passed_at, latest_passed_at, seen_at))::double precision as seconds)"};
 
 constexpr db::statement record_notified{"monitor.record_notified", R"(
     update monitor.grant_timings v set notified_at = (e.data->>'notified_at')::timestamptz

@@ -5,12 +5,12 @@
 namespace coursegate::monitor {
 
 BOOST_DESCRIBE_STRUCT(unlock_trace, (),
-    (grant_id, course_id, lesson_id, passed_before, seen_at, requested_at, confirmed_at, notified_at))
+    (grant_id, course_id, lesson_id, latest_passed_at, seen_at, requested_at, confirmed_at, notified_at))
 
 namespace {
 
 constexpr db::statement select_finished{"monitor.finished_passes", R"(
-    select grant_id, course_id, lesson_id, least(coalesce(passed_before, seen_at), seen_at) as passed_before, seen_at, requested_at,
+    select grant_id, course_id, lesson_id, least(coalesce(latest_passed_at, seen_at), seen_at) as latest_passed_at, seen_at, requested_at,
       confirmed_at, notified_at
     from monitor.grant_timings where exported_at is null and confirmed_at > now() - interval '1 hour'
       and (notified_at is not null or confirmed_at < now() - interval '1 minute')

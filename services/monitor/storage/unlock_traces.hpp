@@ -16,7 +16,7 @@ struct unlock_trace
     base::uuid grant_id{};
     std::int64_t course_id = 0;
     std::int64_t lesson_id = 0;
-    base::time_point passed_before{}; // on Stepik, at the latest
+    base::time_point latest_passed_at{}; // on Stepik, at the latest
     base::time_point seen_at{};
     // The call to Boomstream; nullopt: the student was already a buyer.
     std::optional<base::time_point> requested_at{};

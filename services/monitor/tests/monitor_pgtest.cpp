@@ -104,9 +104,10 @@ std::string grant_event_json(const std::string& grant_id, int seconds)
     const auto open = base::now() - std::chrono::seconds(90);
     const auto passed = base::to_iso8601(open - std::chrono::seconds(seconds));
     return R"({"course_id": 5, "lesson_id": 51, "priority": "fresh", "grant_id": ")" + grant_id +
-           R"(", "passed_after": ")" + passed + R"(", "passed_before": ")" + passed + R"(", "seen_at": ")" +
-           passed + R"(", "requested_at": ")" + base::to_iso8601(open - std::chrono::milliseconds(5)) +
-           R"(", "confirmed_at": ")" + base::to_iso8601(open) + R"("})";
+           R"(", "earliest_passed_at": ")" + passed + R"(", "latest_passed_at": ")" + passed +
+           R"(", "seen_at": ")" + passed + R"(", "requested_at": ")" +
+           base::to_iso8601(open - std::chrono::milliseconds(5)) + R"(", "confirmed_at": ")" +
+           base::to_iso8601(open) + R"("})";
 }
 
 } // namespace

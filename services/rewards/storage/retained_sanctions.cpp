@@ -10,7 +10,7 @@ constexpr db::statement insert_retained_attempts{"rewards.retain_attempts", R"(
     select user_id, exam_id, greatest(0, count(*) filter (where s.order_id is null) - coalesce(g.attempt_count, 0)),
         max(coalesce(s.submitted_at, now()))
     from rewards.exam_attempts s left join rewards.extra_attempts g using (user_id, exam_id)
-    where user_id = $1 and not s.is_trial group by user_id, exam_id, g.attempt_count
+    where user_id = $1 and not s.is_preview group by user_id, exam_id, g.attempt_count
     on conflict do nothing)"};
 
 constexpr db::statement insert_retained_revocations{"rewards.retain_revocations", R"(

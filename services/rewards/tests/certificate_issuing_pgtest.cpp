@@ -156,7 +156,7 @@ TEST_CASE("enabling a template issues certificates to past graduates, as forecas
         "insert into learning.enrollments (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep, discovery_source)"
         " select 6, n, now(), now(), true, gen_random_uuid() from generate_series(1, 150) n;"
         "insert into learning.lesson_progress (course_id, stepik_user_id, lesson_id, passed, steps_passed, steps_total,"
-        " missing_steps, passed_before, backfill) select 6, n, l, true, 1, 1, '{}', now(), true"
+        " missing_steps, latest_passed_at, backfill) select 6, n, l, true, 1, 1, '{}', now(), true"
         " from generate_series(1, 150) n, generate_series(61, 63) l");
     s.enable_template_as_staff(s.add_template("is_enabled = false, courses = '{6}'"), true);
     CHECK(s.query_number(

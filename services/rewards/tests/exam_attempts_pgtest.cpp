@@ -196,10 +196,10 @@ TEST_CASE("an exam is failed, bought again and passed, and no correct answer lea
     support.roles = {"support"};
     CHECK(h.start_blocker(support) == "hidden");
     for (int trial = 0; trial < 2; ++trial)
-        CHECK(h.call_api(h.clara, "POST", h.begin_attempt(h.clara) + "/submit")["is_trial"] == true);
+        CHECK(h.call_api(h.clara, "POST", h.begin_attempt(h.clara) + "/submit")["is_preview"] == true);
     CHECK(h.page_contains(h.clara, "Word 2"));
     CHECK(h.count_events("exam_finished") == 2);
-    CHECK(h.query_number("select count(*) from rewards.exam_attempts where is_trial") == 1);
+    CHECK(h.query_number("select count(*) from rewards.exam_attempts where is_preview") == 1);
 
     const std::string own = "select count(*) from rewards.v_personal_data where data::text like ";
     CHECK(h.query_number(own + "'%newer%' and data::text not like '%sesame%'") == 1);

@@ -29,13 +29,13 @@ struct exam_authoring_fixture : tests::school
         return call_api("POST", api + "/imports", {{"text", text}, {"dry_run", is_dry}});
     }
     // `picks` has the chosen option for each question, and '-' for none. The first option is the correct one.
-    void insert_finished_attempt(const site::visitor& who, const std::string& picks, bool is_trial = false)
+    void insert_finished_attempt(const site::visitor& who, const std::string& picks, bool is_preview = false)
     {
         sql("with s as (insert into rewards.exam_attempts (attempt_id, exam_id, user_id, questions, pass_percent, ends_at,"
-            " submitted_at, correct_count, is_passed, is_trial) select gen_random_uuid(), '" +
+            " submitted_at, correct_count, is_passed, is_preview) select gen_random_uuid(), '" +
             id + "', " + sql_quoted(who.user_id) +
             ", jsonb_agg(to_jsonb(q) order by position), 70, now(), now(), " +
-            std::to_string(std::ranges::count(picks, '0')) + ", false, " + (is_trial ? "true" : "false") +
+            std::to_string(std::ranges::count(picks, '0')) + ", false, " + (is_preview ? "true" : "false") +
             " from rewards.questions q returning attempt_id, questions)"
             " insert into rewards.answers (attempt_id, ordinal, question_id, given, is_correct)"
             " select attempt_id, n::int - 1, (questions -> n::int - 1 ->> 'question_id')::uuid, jsonb_build_array(p::int),"

@@ -99,7 +99,7 @@ public:
     void pass_lesson(const student& who, std::int64_t lesson_id, const std::string& at = "now()")
     {
         sql("insert into learning.lesson_progress (course_id, stepik_user_id, lesson_id, passed, steps_passed,"
-            " steps_total, missing_steps, passed_before, seen_at, backfill) values (" +
+            " steps_total, missing_steps, latest_passed_at, seen_at, backfill) values (" +
             std::to_string(lesson_id / 10) + ", " + std::to_string(who.stepik_user_id) + ", " +
             std::to_string(lesson_id) + ", true, 1, 1, '{}', " + at + ", " + at +
             ", false) on conflict do nothing");

@@ -77,8 +77,8 @@ row_decision evaluate_lessons(const std::vector<step_result>& steps,
 
         if (before != nullptr && before->passed) {
             now.passed = true;
-            now.passed_after = before->passed_after;
-            now.passed_before = before->passed_before;
+            now.earliest_passed_at = before->earliest_passed_at;
+            now.latest_passed_at = before->latest_passed_at;
             now.seen_at = before->seen_at;
             now.backfill = before->backfill;
         }
@@ -99,14 +99,14 @@ row_decision evaluate_lessons(const std::vector<step_result>& steps,
             if (is_passed_in_row) {
                 if (before != nullptr && before->seen_at) {
                     // The decision was delayed: keep the times of the sync that first showed the pass.
-                    now.passed_after = before->passed_after;
-                    now.passed_before = before->passed_before;
+                    now.earliest_passed_at = before->earliest_passed_at;
+                    now.latest_passed_at = before->latest_passed_at;
                     now.seen_at = before->seen_at;
                     now.backfill = before->backfill;
                 }
                 else {
-                    now.passed_after = r.previous;
-                    now.passed_before = pass_time_upper_bound(r);
+                    now.earliest_passed_at = r.previous;
+                    now.latest_passed_at = pass_time_upper_bound(r);
                     now.seen_at = r.read_at;
                     now.backfill = r.backfill;
                 }

@@ -22,10 +22,10 @@ struct lesson_state
     int steps_passed = 0;
     int steps_total = 0;
     std::vector<std::int64_t> missing_steps; // ids, ascending
-    // The pass lies in (passed_after, passed_before]; seen_at is the sync that showed it. Also set while the decision
+    // The pass lies in (earliest_passed_at, latest_passed_at]; seen_at is the sync that showed it. Also set while the decision
     // is delayed.
-    std::optional<base::time_point> passed_after;
-    std::optional<base::time_point> passed_before;
+    std::optional<base::time_point> earliest_passed_at;
+    std::optional<base::time_point> latest_passed_at;
     std::optional<base::time_point> seen_at;
     bool backfill = false;
 

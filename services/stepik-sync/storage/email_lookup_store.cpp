@@ -8,7 +8,7 @@
 
 namespace coursegate::stepik_sync {
 
-BOOST_DESCRIBE_STRUCT(email_claim, (), (learners_group, user_id, email, absences))
+BOOST_DESCRIBE_STRUCT(email_claim, (), (learners_group, user_id, email, not_found_count))
 
 namespace {
 
@@ -26,7 +26,7 @@ constexpr db::statement enqueue_accounts{"learning.list_accounts", R"(
         and k.account_updated_at >= a.updated_at)
     order by a.user_id, v.course_id
     on conflict (user_id, course_id) do update set account_updated_at = excluded.account_updated_at, due_at = now(),
-      absences = 0
+      not_found_count = 0
     where l.account_updated_at < excluded.account_updated_at)"};
 
 // Newest first, so that a student who has just registered does not wait behind a large import.
@@ -37,23 +37,23 @@ constexpr db::statement claim_email{"learning.claim_email", R"(
       join accounts.v_without_stepik a using (user_id)
       where v.state = 'connected' and c.learners_group is not null and l.due_at <= now()
         and coalesce(l.claimed_until < now(), true)
-      order by l.absences, l.due_at desc limit 1 for update of l skip locked),
+      order by l.not_found_count, l.due_at desc limit 1 for update of l skip locked),
       claimed as (
       update email_lookups l set claimed_until = now() + interval '2 minutes', account_updated_at = n.updated_at
-      from next n where l.user_id = n.user_id and l.course_id = n.course_id returning l.absences)
-    select n.course_id, n.user_id, n.email, n.updated_at as account_updated_at, n.learners_group, c.absences,
+      from next n where l.user_id = n.user_id and l.course_id = n.course_id returning l.not_found_count)
+    select n.course_id, n.user_id, n.email, n.updated_at as account_updated_at, n.learners_group, c.not_found_count,
       v.state, v.stepik_client_id, v.stepik_client_secret_ciphertext, v.sweep_seconds, v.updated_at
     from next n cross join claimed c join catalog.v_courses v using (course_id))"};
 
 // If the account has changed since its email was read ($6), the lookup is already due and stays due.
 constexpr db::statement settle_email{"learning.settle_email", R"(
     update email_lookups set looked_up_at = now(), outcome = $3::text, stepik_user_id = $7::bigint, claimed_until = null,
-      absences = case when account_updated_at > $6::timestamptz then absences else $4::int end,
+      not_found_count = case when account_updated_at > $6::timestamptz then not_found_count else $4::int end,
       due_at = case when account_updated_at > $6::timestamptz then due_at
         else now() + $5::bigint * interval '1 second' end
     where user_id = $1::uuid and course_id = $2::bigint)"};
 constexpr db::statement back_off_rejected_email{"learning.back_off_rejected_email", R"(
-    update email_lookups set absences = absences + 1, claimed_until = null,
+    update email_lookups set not_found_count = not_found_count + 1, claimed_until = null,
       due_at = now() + $3::bigint * interval '1 second'
     where user_id = $1::uuid and course_id = $2::bigint)"};
 constexpr db::statement postpone_emails{"learning.postpone_emails", R"(
@@ -105,9 +105,9 @@ async::task<void> email_store::save_search_result(const email_claim& claim, cons
 {
     const auto course_id = claim.course.course_id;
     const auto body = [&](db::transaction& tx) {
-        const int absences = claim.absences + 1;
-        tx.exec(settle_email, claim.user_id, course_id, search.outcome(), absences,
-            backoff_seconds(claim, absences), claim.account_updated_at,
+        const int not_found_count = claim.not_found_count + 1;
+        tx.exec(settle_email, claim.user_id, course_id, search.outcome(), not_found_count,
+            backoff_seconds(claim, not_found_count), claim.account_updated_at,
             search.is_exact ? std::optional(search.learners.front()) : std::nullopt);
         if (!search.is_exact)
             return;
@@ -125,15 +125,15 @@ async::task<void> email_store::record_rejection(const email_claim& claim)
 {
     const auto body = [&](db::transaction& tx) {
         tx.exec(back_off_rejected_email, claim.user_id, claim.course.course_id,
-            backoff_seconds(claim, claim.absences + 1));
+            backoff_seconds(claim, claim.not_found_count + 1));
     };
     co_await pool_.transact(body);
 }
 
-std::int64_t email_store::backoff_seconds(const email_claim& claim, int absences) const
+std::int64_t email_store::backoff_seconds(const email_claim& claim, int not_found_count) const
 {
     const auto every = claim.course.sweep_every.count() > 0 ? claim.course.sweep_every : sweep_every_;
-    return backoff_after_absence(absences, every).count();
+    return backoff_after_absence(not_found_count, every).count();
 }
 
 async::task<void> email_store::postpone_course(const email_claim& claim, std::chrono::seconds backoff)

@@ -22,7 +22,7 @@ struct email_claim
     base::uuid user_id{};
     std::string email;
     base::time_point account_updated_at{}; // the account's last change before the email was read
-    int absences = 0;
+    int not_found_count = 0;
 };
 
 struct email_search
@@ -51,7 +51,7 @@ public:
     async::task<void> purge_obsolete_lookups(); // accounts that are linked or gone
 
 private:
-    std::int64_t backoff_seconds(const email_claim& claim, int absences) const; // in seconds
+    std::int64_t backoff_seconds(const email_claim& claim, int not_found_count) const; // in seconds
 
     db::pool& pool_;
     std::chrono::seconds sweep_every_;

@@ -14,7 +14,8 @@
 namespace coursegate::stepik_sync {
 
 BOOST_DESCRIBE_STRUCT(lesson_state, (),
-    (passed, steps_passed, steps_total, missing_steps, passed_after, passed_before, seen_at, backfill))
+    (passed, steps_passed, steps_total, missing_steps, earliest_passed_at, latest_passed_at, seen_at,
+        backfill))
 
 namespace {
 
@@ -36,8 +37,8 @@ constexpr db::statement view_rows{"learning.view_rows", R"(
     where e.course_id = $1::bigint and e.stepik_user_id = t.student)"};
 
 constexpr db::statement read_lesson_states{"learning.read_lesson_states", R"(
-    select stepik_user_id, lesson_id, passed, steps_passed, steps_total, missing_steps, passed_after,
-      passed_before,
+    select stepik_user_id, lesson_id, passed, steps_passed, steps_total, missing_steps, earliest_passed_at,
+      latest_passed_at,
       seen_at, backfill
     from lesson_progress where course_id = (select $1::bigint)
       and stepik_user_id = any (array(select unnest($2::bigint[]))))"};
@@ -72,23 +73,23 @@ constexpr db::statement upsert_lesson_rows{"learning.upsert_lesson_rows", R"(
     with written as (
       insert into lesson_progress as p (course_id, stepik_user_id, lesson_id, passed, steps_passed,
           steps_total,
-          missing_steps, passed_after, passed_before, seen_at, backfill, discovery_source)
+          missing_steps, earliest_passed_at, latest_passed_at, seen_at, backfill, discovery_source)
       select $1::bigint, t.student, t.lesson, t.passed, t.steps_passed, t.steps_total, t.missing::bigint[],
-        t.passed_after, t.passed_before, t.seen_at, t.backfill, case when t.passed then $12::uuid end
+        t.earliest_passed_at, t.latest_passed_at, t.seen_at, t.backfill, case when t.passed then $12::uuid end
       from unnest($2::bigint[], $3::bigint[], $4::boolean[], $5::int[], $6::int[], $7::text[],
           $8::timestamptz[],
           $9::timestamptz[], $10::timestamptz[], $11::boolean[]) as t (student, lesson, passed, steps_passed,
-          steps_total, missing, passed_after, passed_before, seen_at, backfill)
+          steps_total, missing, earliest_passed_at, latest_passed_at, seen_at, backfill)
       on conflict (course_id, stepik_user_id, lesson_id) do update set
         passed = p.passed or excluded.passed, steps_passed = excluded.steps_passed,
         steps_total = excluded.steps_total, missing_steps = excluded.missing_steps,
-        passed_after = case when p.passed then p.passed_after else excluded.passed_after end,
-        passed_before = case when p.passed then p.passed_before else excluded.passed_before end,
+        earliest_passed_at = case when p.passed then p.earliest_passed_at else excluded.earliest_passed_at end,
+        latest_passed_at = case when p.passed then p.latest_passed_at else excluded.latest_passed_at end,
         seen_at = case when p.passed then p.seen_at else excluded.seen_at end,
         backfill = case when p.passed then p.backfill else excluded.backfill end,
         discovery_source = case when p.passed then p.discovery_source else excluded.discovery_source end
-      returning stepik_user_id, lesson_id, passed_after, passed_before, seen_at, backfill, discovery_source)
-    select stepik_user_id, lesson_id, passed_after, passed_before, seen_at, backfill from written
+      returning stepik_user_id, lesson_id, earliest_passed_at, latest_passed_at, seen_at, backfill, discovery_source)
+    select stepik_user_id, lesson_id, earliest_passed_at, latest_passed_at, seen_at, backfill from written
     where discovery_source = $12::uuid order by stepik_user_id, lesson_id)"};
 
 constexpr db::statement insert_layout{"learning.insert_layout",
@@ -167,8 +168,8 @@ struct lesson_columns
         steps_passed.push_back(c.state.steps_passed);
         steps_total.push_back(c.state.steps_total);
         missing.push_back(to_sql_array_literal(c.state.missing_steps));
-        after.push_back(c.state.passed_after);
-        before.push_back(c.state.passed_before);
+        after.push_back(c.state.earliest_passed_at);
+        before.push_back(c.state.latest_passed_at);
         seen.push_back(c.state.seen_at);
         backfill.push_back(c.state.backfill);
     }
@@ -369,8 +370,8 @@ void write_progress(db::transaction& tx, const rows_to_save& in, const std::vect
             e.course_id = in.course_id;
             e.stepik_user_id = db::get<std::int64_t>(row, "stepik_user_id");
             e.lesson_id = db::get<std::int64_t>(row, "lesson_id");
-            e.passed_after = db::get_optional<base::time_point>(row, "passed_after");
-            e.passed_before = db::get<base::time_point>(row, "passed_before");
+            e.earliest_passed_at = db::get_optional<base::time_point>(row, "earliest_passed_at");
+            e.latest_passed_at = db::get<base::time_point>(row, "latest_passed_at");
             e.seen_at = db::get<base::time_point>(row, "seen_at");
             e.backfill = db::get<bool>(row, "backfill");
             out.passes.emplace_back(e.stepik_user_id, e.lesson_id);

@@ -9,7 +9,7 @@
 
 namespace coursegate::stepik_sync {
 
-BOOST_DESCRIBE_STRUCT(lookup_claim, (), (stepik_user_id, absences))
+BOOST_DESCRIBE_STRUCT(lookup_claim, (), (stepik_user_id, not_found_count))
 BOOST_DESCRIBE_STRUCT(absence_facts, (), (known, missing, listed, learners))
 
 namespace {
@@ -23,7 +23,7 @@ constexpr db::statement enqueue_missing{"learning.list_missing", R"(
     select course_id, stepik_user_id, true, now() from enrollments
     where course_id = $1::bigint and left_at is null and not is_teacher and last_read_at < $2::timestamptz
     order by stepik_user_id
-    on conflict (course_id, stepik_user_id) do update set was_enrolled = true, due_at = now(), absences = 0)"};
+    on conflict (course_id, stepik_user_id) do update set was_enrolled = true, due_at = now(), not_found_count = 0)"};
 // Keeps the results of earlier lookups. No page lists staff, so they are looked up like unknown students.
 constexpr db::statement enqueue_linked{"learning.list_linked", R"(
     insert into lookups (course_id, stepik_user_id, was_enrolled, due_at)
@@ -39,26 +39,26 @@ constexpr db::statement claim_lookup{"learning.claim_lookup", R"(
     with next as (
       select l.course_id, l.stepik_user_id from lookups l join catalog.v_courses v using (course_id)
       where v.state = 'connected' and l.due_at <= now() and coalesce(l.claimed_until < now(), true)
-      order by l.was_enrolled desc, l.absences, l.due_at limit 1 for update of l skip locked),
+      order by l.was_enrolled desc, l.not_found_count, l.due_at limit 1 for update of l skip locked),
       claimed as (
       update lookups l set claimed_until = now() + interval '2 minutes' from next n
       where l.course_id = n.course_id and l.stepik_user_id = n.stepik_user_id
-      returning l.course_id, l.stepik_user_id, l.absences)
-    select c.course_id, c.stepik_user_id, c.absences,
+      returning l.course_id, l.stepik_user_id, l.not_found_count)
+    select c.course_id, c.stepik_user_id, c.not_found_count,
       v.state, v.stepik_client_id, v.stepik_client_secret_ciphertext, v.sweep_seconds, v.updated_at
     from claimed c join catalog.v_courses v using (course_id))"};
 
 constexpr db::statement delete_lookup{"learning.delete_lookup",
     "delete from lookups where course_id = $1::bigint and stepik_user_id = $2::bigint"};
 constexpr db::statement postpone_lookup{"learning.postpone_lookup", R"(
-    update lookups set due_at = now() + $3::bigint * interval '1 second', absences = $4::int,
+    update lookups set due_at = now() + $3::bigint * interval '1 second', not_found_count = $4::int,
       was_enrolled = false, claimed_until = null
     where course_id = $1::bigint and stepik_user_id = $2::bigint)"};
 constexpr db::statement deprioritize_lookup{"learning.deprioritize_lookup", R"(
-    update lookups set absences = absences + 1, claimed_until = null
+    update lookups set not_found_count = not_found_count + 1, claimed_until = null
     where course_id = $1::bigint and stepik_user_id = $2::bigint)"};
 constexpr db::statement back_off_rejected{"learning.back_off_rejected", R"(
-    update lookups set absences = absences + 1, claimed_until = null,
+    update lookups set not_found_count = not_found_count + 1, claimed_until = null,
       due_at = now() + $3::bigint * interval '1 second'
     where course_id = $1::bigint and stepik_user_id = $2::bigint)"};
 constexpr db::statement postpone_course_lookups{"learning.postpone_course_lookups", R"(
@@ -166,10 +166,11 @@ async::task<absence> lookup_store::record_absent(const lookup_claim& claim, base
             outbox::add(tx, "stepik-sync", e);
             out = absence::left;
         }
-        const int absences = claim.absences + 1;
-        const auto backoff = backoff_after_absence(absences, every, db::get<bool>(row, "is_elsewhere"));
+        const int not_found_count = claim.not_found_count + 1;
+        const auto backoff =
+            backoff_after_absence(not_found_count, every, db::get<bool>(row, "is_elsewhere"));
         tx.exec(postpone_lookup, course_id, claim.stepik_user_id, static_cast<std::int64_t>(backoff.count()),
-            absences);
+            not_found_count);
         return out;
     };
     co_return co_await pool_.transact(body);
@@ -188,7 +189,7 @@ async::task<void> lookup_store::record_rejection(const lookup_claim& claim)
     const auto every = claim.course.sweep_every.count() > 0 ? claim.course.sweep_every : sweep_every_;
     const auto body = [&](db::transaction& tx) {
         tx.exec(back_off_rejected, claim.course.course_id, claim.stepik_user_id,
-            static_cast<std::int64_t>(backoff_after_absence(claim.absences + 1, every).count()));
+            static_cast<std::int64_t>(backoff_after_absence(claim.not_found_count + 1, every).count()));
     };
     co_await pool_.transact(body);
 }

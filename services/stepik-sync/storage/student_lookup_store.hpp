@@ -19,7 +19,7 @@ struct lookup_claim
 {
     course_row course;
     std::int64_t stepik_user_id = 0;
-    int absences = 0; // earlier responses without a row
+    int not_found_count = 0; // earlier responses without a row
 };
 
 enum class absence

@@ -7,7 +7,7 @@
 
 namespace coursegate::stepik_sync {
 
-BOOST_DESCRIBE_STRUCT(stored_tokens, (), (stepik_user_id, connection_id, refreshes, is_expiring))
+BOOST_DESCRIBE_STRUCT(stored_tokens, (), (stepik_user_id, connection_id, refresh_count, is_expiring))
 
 namespace {
 
@@ -20,15 +20,15 @@ constexpr db::statement insert_connections{"learning.adopt_connections", R"(
         where k.stepik_user_id = g.stepik_user_id and k.connection_id = g.connection_id)
       order by stepik_user_id
       on conflict (stepik_user_id) do update set connection_id = excluded.connection_id,
-        connected_at = excluded.connected_at, refreshes = 0, access_token_ciphertext = null, refresh_token_ciphertext = null,
+        connected_at = excluded.connected_at, refresh_count = 0, access_token_ciphertext = null, refresh_token_ciphertext = null,
         expires_at = null, refresh_claimed_until = null, lost_at = null
       where t.connected_at < excluded.connected_at
       returning stepik_user_id)
-    update lookups l set due_at = now(), absences = 0 from adopted a, v_token_courses c
+    update lookups l set due_at = now(), not_found_count = 0 from adopted a, v_token_courses c
     where l.course_id = c.course_id and l.stepik_user_id = a.stepik_user_id)"};
 
 constexpr db::statement select_tokens{"learning.find_tokens", R"(
-    select stepik_user_id, connection_id, t.refreshes,
+    select stepik_user_id, connection_id, t.refresh_count,
       coalesce(t.access_token_ciphertext, g.access_token_ciphertext) as access_token_ciphertext,
       coalesce(t.refresh_token_ciphertext, g.refresh_token_ciphertext) as refresh_token_ciphertext,
       coalesce(t.expires_at, g.expires_at) < now() + interval '1 minute' as is_expiring
@@ -37,22 +37,22 @@ constexpr db::statement select_tokens{"learning.find_tokens", R"(
 
 constexpr db::statement claim_tokens{"learning.claim_refresh", R"(
     update student_tokens set refresh_claimed_until = now() + interval '1 minute'
-    where stepik_user_id = $1 and connection_id = $2 and refreshes = $3 and lost_at is null
+    where stepik_user_id = $1 and connection_id = $2 and refresh_count = $3 and lost_at is null
       and coalesce(refresh_claimed_until <= now(), true))"};
 constexpr db::statement release_tokens{"learning.release_refresh", R"(
     update student_tokens set refresh_claimed_until = now() + $4::bigint * interval '1 second'
-    where stepik_user_id = $1 and connection_id = $2 and refreshes = $3)"};
+    where stepik_user_id = $1 and connection_id = $2 and refresh_count = $3)"};
 // Clears lost_at: if this instance outlasted its claim, another one may have been rejected the used token.
 constexpr db::statement replace_tokens{"learning.save_refreshed", R"(
-    update student_tokens set refreshes = refreshes + 1, access_token_ciphertext = $4, refresh_token_ciphertext = $5,
+    update student_tokens set refresh_count = refresh_count + 1, access_token_ciphertext = $4, refresh_token_ciphertext = $5,
       expires_at = now() + $6::bigint * interval '1 second', refresh_claimed_until = null, lost_at = null
-    where stepik_user_id = $1 and connection_id = $2 and refreshes = $3)"};
+    where stepik_user_id = $1 and connection_id = $2 and refresh_count = $3)"};
 
 // Returns the account and one of its courses, if any course depends on the tokens.
 constexpr db::statement discard_tokens{"learning.discard_tokens", R"(
     with lost as (
       update student_tokens set lost_at = now(), access_token_ciphertext = null, refresh_token_ciphertext = null
-      where stepik_user_id = $1 and connection_id = $2 and refreshes = $3 and lost_at is null
+      where stepik_user_id = $1 and connection_id = $2 and refresh_count = $3 and lost_at is null
       returning stepik_user_id, connection_id)
     select g.user_id, e.course_id from lost join accounts.v_stepik_tokens g using (stepik_user_id, connection_id)
     join enrollments e using (stepik_user_id) join v_token_courses c using (course_id)
@@ -81,7 +81,7 @@ async::task<std::optional<stored_tokens>> token_store::find(std::int64_t stepik_
         if (!out)
             return out;
         const auto id = std::to_string(stepik_user_id);
-        const char* const table = out->refreshes > 0 ? refreshed_table : sign_in_table;
+        const char* const table = out->refresh_count > 0 ? refreshed_table : sign_in_table;
         const auto decrypt = [&](const char* column) {
             const auto token = keys_.decrypt({table, column, id}, db::get_bytes(rows[0], column));
             out->is_unreadable |= !token.has_value();
@@ -97,7 +97,7 @@ async::task<std::optional<stored_tokens>> token_store::find(std::int64_t stepik_
 async::task<bool> token_store::claim_refresh(const stored_tokens& tokens)
 {
     const auto body = [&](db::transaction& tx) {
-        return tx.exec(claim_tokens, tokens.stepik_user_id, tokens.connection_id, tokens.refreshes)
+        return tx.exec(claim_tokens, tokens.stepik_user_id, tokens.connection_id, tokens.refresh_count)
                    .affected_rows() > 0;
     };
     co_return co_await pool_.transact(body);
@@ -106,8 +106,8 @@ async::task<bool> token_store::claim_refresh(const stored_tokens& tokens)
 async::task<void> token_store::release_refresh(const stored_tokens& tokens, std::chrono::seconds backoff)
 {
     const auto body = [&](db::transaction& tx) {
-        tx.exec(
-            release_tokens, tokens.stepik_user_id, tokens.connection_id, tokens.refreshes, backoff.count());
+        tx.exec(release_tokens, tokens.stepik_user_id, tokens.connection_id, tokens.refresh_count,
+            backoff.count());
     };
     co_await pool_.transact(body);
 }
@@ -116,7 +116,7 @@ async::task<void> token_store::save_refreshed(const stored_tokens& tokens, std::
 {
     const auto id = std::to_string(tokens.stepik_user_id);
     const auto body = [&](db::transaction& tx) {
-        tx.exec(replace_tokens, tokens.stepik_user_id, tokens.connection_id, tokens.refreshes,
+        tx.exec(replace_tokens, tokens.stepik_user_id, tokens.connection_id, tokens.refresh_count,
             db::bytea_param(keys_.encrypt({refreshed_table, "access_token_ciphertext", id}, tokens.access)),
             db::bytea_param(keys_.encrypt({refreshed_table, "refresh_token_ciphertext", id}, tokens.refresh)),
             lifetime.count());
@@ -128,7 +128,7 @@ async::task<void> token_store::discard_tokens_and_notify(const stored_tokens& to
 {
     const auto body = [&](db::transaction& tx) {
         for (const auto& row :
-            tx.exec(discard_tokens, tokens.stepik_user_id, tokens.connection_id, tokens.refreshes))
+            tx.exec(discard_tokens, tokens.stepik_user_id, tokens.connection_id, tokens.refresh_count))
         {
             events::notification_requested notification(events::sender::reply(),
                 db::get<base::uuid>(row, "user_id"),

@@ -19,7 +19,7 @@ struct stored_tokens
 {
     std::int64_t stepik_user_id = 0;
     base::uuid connection_id{};
-    int refreshes = 0;
+    int refresh_count = 0;
     base::secret access;
     base::secret refresh;       // empty: Stepik sent none
     bool is_unreadable = false; // SECRET_KEY does not decrypt the two

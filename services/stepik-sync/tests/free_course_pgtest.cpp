@@ -245,7 +245,7 @@ TEST_CASE_METHOD(free_course, "neither a clean stop nor a wrong key loses a stud
         stopping.set(); // the stub resumes only after close() has cancelled the sync
         co_await background.close();
     });
-    REQUIRE(query_value("select refreshes from student_tokens") == "1");
+    REQUIRE(query_value("select refresh_count from student_tokens") == "1");
 
     keys = base::keyring(base::secret(base::to_base64(std::string(32, 'x'))));
     CHECK(poll_student() == stepik_errc::refused);

@@ -55,12 +55,12 @@ TEST_CASE("when a lesson is passed, case by case")
         int steps_passed, steps_total;
         std::vector<std::int64_t> missing;
     };
-    lesson_state passed_before;
-    passed_before.passed = true;
-    passed_before.steps_passed = 2;
-    passed_before.steps_total = 2;
-    passed_before.passed_before = noon - 1h;
-    passed_before.seen_at = noon - 1h;
+    lesson_state latest_passed_at;
+    latest_passed_at.passed = true;
+    latest_passed_at.steps_passed = 2;
+    latest_passed_at.steps_total = 2;
+    latest_passed_at.latest_passed_at = noon - 1h;
+    latest_passed_at.seen_at = noon - 1h;
     lesson_state open_before;
     open_before.steps_passed = 1;
     open_before.steps_total = 2;
@@ -78,11 +78,11 @@ TEST_CASE("when a lesson is passed, case by case")
             {{judged_lesson, open_before}}, {}, true, true, false, 2, 2, {}},
         {"a step inserted into a passed lesson does not lock it again",
             {make_result(1, true), make_result(2, true), make_result(3, false)},
-            {{judged_lesson, passed_before}}, {}, true, false, false, 2, 3, {3}},
+            {{judged_lesson, latest_passed_at}}, {}, true, false, false, 2, 3, {3}},
         {"a result taken back does not lock it again", {make_result(1, true), make_result(2, false)},
-            {{judged_lesson, passed_before}}, {}, true, false, false, 1, 2, {2}},
+            {{judged_lesson, latest_passed_at}}, {}, true, false, false, 1, 2, {2}},
         {"a young step of a passed lesson changes nothing but the counts", {make_result(1, true)},
-            {{judged_lesson, passed_before}}, {{judged_lesson, {9}}}, true, false, false, 1, 1, {}},
+            {{judged_lesson, latest_passed_at}}, {{judged_lesson, {9}}}, true, false, false, 1, 1, {}},
         {"a young step that the row lacks delays the decision", {make_result(1, true), make_result(2, true)},
             {}, {{judged_lesson, {9}}}, false, false, true, 2, 3, {9}},
         {"a young step in the row and passed delays nothing", {make_result(1, true), make_result(9, true)},
@@ -160,8 +160,8 @@ TEST_CASE("a delayed decision is made one sweep later, with the timestamps of th
     REQUIRE(decided.changes.size() == 1);
     CHECK(decided.changes[0].newly_passed);
     CHECK_FALSE(decided.undecided);
-    CHECK(decided.changes[0].state.passed_after == noon - 5min);
-    CHECK(decided.changes[0].state.passed_before == noon);
+    CHECK(decided.changes[0].state.earliest_passed_at == noon - 5min);
+    CHECK(decided.changes[0].state.latest_passed_at == noon);
     CHECK(decided.changes[0].state.seen_at == noon);
     CHECK(decided.changes[0].state.steps_total == 2);
 
@@ -184,8 +184,8 @@ TEST_CASE("the pass lies between two syncs, bounded by the student's last activi
     SECTION("the first sync has no lower end")
     {
         const auto s = clocks(read_context_at(noon));
-        CHECK_FALSE(s.passed_after);
-        CHECK(s.passed_before == noon);
+        CHECK_FALSE(s.earliest_passed_at);
+        CHECK(s.latest_passed_at == noon);
         CHECK(s.seen_at == noon);
     }
     SECTION("activity inside the interval is the upper end")
@@ -193,21 +193,21 @@ TEST_CASE("the pass lies between two syncs, bounded by the student's last activi
         auto r = read_context_at(noon, noon - 5min);
         r.last_viewed = noon - 2min;
         const auto s = clocks(r);
-        CHECK(s.passed_after == noon - 5min);
-        CHECK(s.passed_before == noon - 2min);
+        CHECK(s.earliest_passed_at == noon - 5min);
+        CHECK(s.latest_passed_at == noon - 2min);
         CHECK(s.seen_at == noon);
     }
     SECTION("activity before the interval does not narrow it: the grades were late")
     {
         auto r = read_context_at(noon, noon - 5min);
         r.last_viewed = noon - 10min;
-        CHECK(clocks(r).passed_before == noon);
+        CHECK(clocks(r).latest_passed_at == noon);
     }
     SECTION("a clock ahead of ours does not narrow the interval")
     {
         auto r = read_context_at(noon, noon - 5min);
         r.last_viewed = noon + 1min;
-        CHECK(clocks(r).passed_before == noon);
+        CHECK(clocks(r).latest_passed_at == noon);
     }
     SECTION("a course's first sweep finds old passes")
     {
@@ -216,6 +216,6 @@ TEST_CASE("the pass lies between two syncs, bounded by the student's last activi
         r.last_viewed = noon - 24h * 90;
         const auto s = clocks(r);
         CHECK(s.backfill);
-        CHECK(s.passed_before == noon - 24h * 90);
+        CHECK(s.latest_passed_at == noon - 24h * 90);
     }
 }

@@ -221,7 +221,7 @@ TEST_CASE_METHOD(
     CHECK(stub.single_lookups == 3);
     CHECK(take_events({"student_enrolled"}).size() == 1);
     CHECK(problem_names().empty());
-    CHECK(query_value("select stepik_user_id from lookups order by absences desc, due_at limit 1") ==
+    CHECK(query_value("select stepik_user_id from lookups order by not_found_count desc, due_at limit 1") ==
           "900000101");
 }
 

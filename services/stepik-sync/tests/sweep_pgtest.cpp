@@ -50,8 +50,8 @@ TEST_CASE_METHOD(world, "the first sweep stores every student and finds old pass
     const auto found = take_pass_events();
     REQUIRE(student_lesson_pairs(found) == pairs{{ann, 20}});
     CHECK(found[0]["backfill"] == true);
-    CHECK_FALSE(found[0].contains("passed_after"));
-    CHECK(found[0]["passed_before"] < found[0]["seen_at"]); // bounded by the student's last activity
+    CHECK_FALSE(found[0].contains("earliest_passed_at"));
+    CHECK(found[0]["latest_passed_at"] < found[0]["seen_at"]); // bounded by the student's last activity
     CHECK(query_value("select ok from v_course_health") == "t");
     CHECK(query_value("select students || ' ' || pages_done || ' ' || pages_expected from v_course_health") ==
           "2 1 1");
@@ -100,15 +100,16 @@ TEST_CASE_METHOD(world, "a pass is published once, with the interval it happened
     const auto found = take_pass_events();
     REQUIRE(student_lesson_pairs(found) == pairs{{ann, 10}});
     CHECK(found[0]["backfill"] == false);
-    CHECK(found[0]["passed_after"] == read_between);
-    CHECK(found[0]["passed_before"] == found[0]["seen_at"]);
-    CHECK(found[0]["passed_after"] > read_before);
+    CHECK(found[0]["earliest_passed_at"] == read_between);
+    CHECK(found[0]["latest_passed_at"] == found[0]["seen_at"]);
+    CHECK(found[0]["earliest_passed_at"] > read_before);
     run_full_sweep();
     CHECK(take_pass_events().empty());
     CHECK(query_value("select passed from v_lesson_state where lesson_id = 10") == "t");
-    CHECK(query_value(
-              "select count(*) from v_lesson_state where lesson_id <> 10 and (passed_before is not null)") ==
-          "0");
+    CHECK(
+        query_value(
+            "select count(*) from v_lesson_state where lesson_id <> 10 and (latest_passed_at is not null)") ==
+        "0");
 }
 
 TEST_CASE_METHOD(world, "a reviewed step that is passed with score 0.0 is passed")
@@ -165,7 +166,7 @@ TEST_CASE_METHOD(world, "a step that the structure knows and the row does not de
     const auto found = take_pass_events();
     REQUIRE(
         student_lesson_pairs(found) == pairs{{ann, 20}}); // a whole sweep went by without it: not waited for
-    CHECK(found[0]["passed_before"] < found[0]["seen_at"]);
+    CHECK(found[0]["latest_passed_at"] < found[0]["seen_at"]);
 
     // And it is reported to the author.
     CHECK(problem_names() == "steps_without_grades");

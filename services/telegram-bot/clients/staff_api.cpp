@@ -120,7 +120,7 @@ lesson_trail parse_access_trail(const nlohmann::json& j)
     }
     out.steps_passed = integer_field(trail.at("progress"), "steps_passed");
     out.steps_total = integer_field(trail.at("progress"), "steps_total");
-    out.passed_before = time_field(trail.at("progress"), "passed_before");
+    out.latest_passed_at = time_field(trail.at("progress"), "latest_passed_at");
     out.last_read_at = time_field(trail.at("stepik"), "last_read_at");
     for (const auto& g : trail.at("grants"))
         out.grants.push_back(parse_grant(g));

@@ -110,7 +110,7 @@ struct lesson_trail
     bool has_subscription = false; // a Boomstream subscription unlocks one of its videos
     std::int64_t steps_passed = 0;
     std::int64_t steps_total = 0;
-    std::optional<base::time_point> passed_before{};
+    std::optional<base::time_point> latest_passed_at{};
     std::optional<base::time_point> last_read_at{};
     std::vector<lesson_grant> grants;
     std::string decided_by; // who unlocked or locked it manually; empty: nobody

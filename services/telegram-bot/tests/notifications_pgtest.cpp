@@ -23,10 +23,10 @@ TEST_CASE("an unlocked video is announced once, however often its grants and eve
     insert into learning.enrollments (course_id, stepik_user_id, date_joined, last_read_at, first_seen_at,
         in_first_sweep, discovery_source) values (5, 900, now(), now(), now(), false, gen_random_uuid());insert into
       learning.lesson_progress (course_id, stepik_user_id, lesson_id, passed, steps_passed,
-        steps_total, missing_steps, passed_after, passed_before, seen_at, backfill)
+        steps_total, missing_steps, earliest_passed_at, latest_passed_at, seen_at, backfill)
     values (5, 900, 501, true, 2, 2, '{}', now() - interval '8.5 s', now(), now(), false))");
     s.unlock_lesson(501);
-    s.sql("update access.grants set confirmed_at = (select passed_after + interval '8.5 s' from"
+    s.sql("update access.grants set confirmed_at = (select earliest_passed_at + interval '8.5 s' from"
           " learning.lesson_progress)");
     s.deliver_grant_event(s.anna, 501);
     s.notify_due_students();
@@ -56,7 +56,7 @@ TEST_CASE("an unlocked video is announced once, however often its grants and eve
 
     s.sql(R"(
     insert into learning.lesson_progress (course_id, stepik_user_id, lesson_id, passed, steps_passed, steps_total, missing_steps,
-        passed_after, passed_before, seen_at, backfill)
+        earliest_passed_at, latest_passed_at, seen_at, backfill)
     select 5, 900, n, true, 2, 2, '{}', now(), now(), now(), false from generate_series(502, 509) n)");
     s.unlock_lesson(509);
     s.advance_time(3s);
@@ -71,14 +71,14 @@ TEST_CASE("course completion is announced once to a student whose videos were al
     const auto passes = [&](int from, int to, bool is_old = false) {
         s.sql(R"(
     insert into learning.lesson_progress (course_id, stepik_user_id, lesson_id, passed, steps_passed, steps_total, missing_steps,
-        passed_after, passed_before, seen_at, backfill)
+        earliest_passed_at, latest_passed_at, seen_at, backfill)
     select 5, 900, n, true, 2, 2, '{}', now(), now(), now(), false from generate_series()" +
               std::to_string(from) + ", " + std::to_string(to) + ") n on conflict do nothing");
         events::lesson_passed e;
         e.course_id = 5;
         e.stepik_user_id = 900;
         e.lesson_id = to;
-        e.passed_before = e.seen_at = base::now();
+        e.latest_passed_at = e.seen_at = base::now();
         e.backfill = is_old;
         events::subscriptions subs;
         subscribe_notifications(subs, s.ctx);

@@ -43,7 +43,7 @@ void stub_responses(staff_fixture& w)
         "course": {"course_id": 5, "title": "Python <3", "state": "connected"},
         "lesson": {"lesson_id": 502, "title": "Loops", "module_title": "m"},
         "trail": {"rule": {"rule": "on_pass", "scope": "default", "scope_id": null},
-            "progress": {"steps_passed": 1, "steps_total": 2, "passed_before": null},
+            "progress": {"steps_passed": 1, "steps_total": 2, "latest_passed_at": null},
             "stepik": {"last_viewed": null, "last_read_at": null}, "media": [], "opens_on": null, "decision": null,
             "grants": [{"subscription_code": "S", "state": "revoked", "provider_reason": null, "next_attempt_at": null,
                 "confirmed_at": null, "revoked_by": "Ivan", "revoke_reason": "cheated & lied"}]},

@@ -27,14 +27,14 @@ struct listed_grant
     std::int64_t course_id = 0;
     std::int64_t lesson_id = 0;
     std::string boom_media;
-    std::optional<base::time_point> passed_after{};
-    std::optional<base::time_point> passed_before{};
+    std::optional<base::time_point> earliest_passed_at{};
+    std::optional<base::time_point> latest_passed_at{};
     std::optional<base::time_point> seen_at{};
     std::optional<base::time_point> updated_at{};
 };
 // Its database columns and API response fields.
-BOOST_DESCRIBE_STRUCT(
-    listed_grant, (), (user_id, course_id, lesson_id, passed_after, passed_before, seen_at, updated_at))
+BOOST_DESCRIBE_STRUCT(listed_grant, (),
+    (user_id, course_id, lesson_id, earliest_passed_at, latest_passed_at, seen_at, updated_at))
 
 struct grant_filter
 {

@@ -16,13 +16,13 @@ constexpr db::statement select_enrollment{"learning.enrollment",
     " where course_id = $1 and stepik_user_id = $2"};
 
 constexpr db::statement select_progress{"learning.lesson_state",
-    "select passed, steps_passed, steps_total, missing_steps, passed_after, passed_before, seen_at, backfill"
+    "select passed, steps_passed, steps_total, missing_steps, earliest_passed_at, latest_passed_at, seen_at, backfill"
     " from learning.v_lesson_state where course_id = $1 and stepik_user_id = $2 and lesson_id = $3"};
 
 constexpr db::statement select_last_pass{"learning.last_pass", R"(
-    select passed_before, coalesce(backfill, false) as backfill from learning.v_lesson_state
-    where course_id = $1 and stepik_user_id = $2 and passed and passed_before is not null
-    order by passed_before desc limit 1)"};
+    select latest_passed_at, coalesce(backfill, false) as backfill from learning.v_lesson_state
+    where course_id = $1 and stepik_user_id = $2 and passed and latest_passed_at is not null
+    order by latest_passed_at desc limit 1)"};
 
 // Sorted by position in the lesson. A step that was removed from the lesson has no position and comes last.
 constexpr db::statement select_missing_steps{"learning.missing_steps", R"(
@@ -85,7 +85,8 @@ std::optional<last_pass> last_pass_of(
     const auto rows = tx.exec(select_last_pass, course_id, stepik_user_id);
     if (rows.empty())
         return std::nullopt;
-    return last_pass{db::get<base::time_point>(rows[0], "passed_before"), db::get<bool>(rows[0], "backfill")};
+    return last_pass{
+        db::get<base::time_point>(rows[0], "latest_passed_at"), db::get<bool>(rows[0], "backfill")};
 }
 
 std::optional<trail_progress> progress_of(
@@ -107,8 +108,8 @@ std::optional<trail_progress> progress_of(
         step.position = db::get_optional<int>(m, "position");
         out.missing.push_back(step);
     }
-    out.passed_after = db::get_optional<base::time_point>(r, "passed_after");
-    out.passed_before = db::get_optional<base::time_point>(r, "passed_before");
+    out.earliest_passed_at = db::get_optional<base::time_point>(r, "earliest_passed_at");
+    out.latest_passed_at = db::get_optional<base::time_point>(r, "latest_passed_at");
     out.seen_at = db::get_optional<base::time_point>(r, "seen_at");
     out.backfill = db::get_optional<bool>(r, "backfill").value_or(false);
     return out;

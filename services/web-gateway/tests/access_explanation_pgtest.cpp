@@ -97,7 +97,7 @@ TEST_CASE("the explanation follows a grant through its states")
     explain_fixture s;
     const auto why = [&] { return s.explain_access("user=" + s.anna + "&course=5&lesson=501&lang=en"); };
     s.g.sql("update fixture.v_lesson_state set passed = true, steps_passed = 3, missing_steps = '{}',"
-            " passed_after = '2026-01-06', passed_before = '2026-01-07', seen_at = '2026-01-07'");
+            " earliest_passed_at = '2026-01-06', latest_passed_at = '2026-01-07', seen_at = '2026-01-07'");
     CHECK(why().at("/stage") == "being_decided");
     s.set_grant_state("pending");
     CHECK(why().at("/stage") == "pending");

@@ -48,7 +48,7 @@ struct admin_fixture : classroom
         const auto id = base::to_string(base::new_uuid());
         g.sql(R"(
     insert into fixture.v_grants (grant_id, user_id, course_id, lesson_id, subscription_code, state, cause,
-        priority, attempts, passed_after, passed_before, seen_at, queued_at, requested_at, confirmed_at, updated_at)
+        priority, attempts, earliest_passed_at, latest_passed_at, seen_at, queued_at, requested_at, confirmed_at, updated_at)
     select ')" +
               id + "', '" + user + "', " + std::to_string(course) + ", " + std::to_string(lesson) +
               ", coalesce((select min(subscription_code) from catalog.lesson_media where course_id = " +
@@ -82,7 +82,7 @@ struct admin_fixture : classroom
         e.cause = "on_pass";
         e.priority = "fresh";
         e.queued_at = e.confirmed_at = at;
-        e.passed_after = e.confirmed_at - took;
+        e.earliest_passed_at = e.confirmed_at - took;
         return events::wrap("boomstream-grant", e);
     }
 };
@@ -229,7 +229,7 @@ TEST_CASE("today's unlock latency is shown in percentiles and by hour, to author
             .contains("No videos have been unlocked yet for lessons passed today."));
     // One statement, or an hour could begin among them. The last rows waited longer, but not today.
     s.g.sql(R"(
-    insert into fixture.v_grants (grant_id, user_id, course_id, lesson_id, state, priority, passed_after, confirmed_at)
+    insert into fixture.v_grants (grant_id, user_id, course_id, lesson_id, state, priority, earliest_passed_at, confirmed_at)
     select gen_random_uuid(), gen_random_uuid(), course, 501, 'confirmed', 'fresh', at - took * interval '1 s', at
     from (select 5 as course, n as took, now() as at from generate_series(1, 100) n
       union all values (6, 500, now()), (5, 600, now() - interval '10 days'), (5, 1200, now() - interval '40 days')) g)");
@@ -286,7 +286,7 @@ TEST_CASE("the grant stream continues from its page's cursor, respects permissio
         pass.course_id = 6;
         pass.stepik_user_id = 901;
         pass.lesson_id = 504;
-        pass.passed_before = pass.seen_at = base::now();
+        pass.latest_passed_at = pass.seen_at = base::now();
         const auto pass_event = events::wrap("stepik-sync", pass);
         co_await s.append_event(pass_event);
         seen = co_await stream.next_event(20s);

@@ -472,7 +472,7 @@ TEST_CASE("requests that were denied to others succeed for an authorized user", 
         // Each download is recorded once; the table of all students, once for each course in it, because an author
         // reads only the audit rows of their own course.
         if (page.header("Content-Disposition").starts_with("attachment"))
-            CHECK(s.g.count_rows("accounts.audit_log where what like '%.download'") ==
+            CHECK(s.g.count_rows("accounts.audit_log where action like '%.download'") ==
                   (route == "GET /admin/students/csv" ? s.g.count_rows("catalog.v_course_titles") : 1));
     }
     CHECK(send_attempt(s.b, "POST", attempts.at("POST /profile/delete"), anna_csrf).status == 200);

@@ -44,7 +44,7 @@ struct classroom
     insert into fixture.v_steps values (5, 504, 7005, 4, true);
     insert into fixture.v_provider_health values (5, true, null, now(), 'closed', 5, 0, 0);)");
         set_grant(501, "confirmed",
-            "(select passed_after + interval '40 s' from fixture.v_lesson_state where lesson_id = 501)");
+            "(select earliest_passed_at + interval '40 s' from fixture.v_lesson_state where lesson_id = 501)");
         set_grant(502, "requested");
     }
 

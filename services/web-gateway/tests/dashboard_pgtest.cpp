@@ -246,8 +246,9 @@ TEST_CASE("a finished course has a page of its own, with name, date and what com
     CHECK_FALSE(c.dashboard().contains("/finished/5"));
     CHECK(c.b.get("/finished/6").status == 404);
 
-    c.g.sql("update fixture.v_lesson_state set passed = true, passed_before = '2026-01-05 12:00+00';"
-            "update fixture.v_lesson_state set passed_before = '2026-02-03 12:00+00' where lesson_id = 504");
+    c.g.sql(
+        "update fixture.v_lesson_state set passed = true, latest_passed_at = '2026-01-05 12:00+00';"
+        "update fixture.v_lesson_state set latest_passed_at = '2026-02-03 12:00+00' where lesson_id = 504");
     CHECK(c.dashboard().contains("href=\"/finished/5\""));
     CHECK(c.b.get("/lessons/504").contains("href=\"/finished/5\""));
     const auto page = c.b.get("/finished/5");
@@ -513,7 +514,7 @@ TEST_CASE("the dashboard in JSON says what the page says")
             CHECK(has(
                 lesson_html(page, l["lesson_id"]), "data-state=\"" + l["state"].get<std::string>() + "\""));
     if (language == "uk")
-        CHECK(course["fresh"] == "Оновлено 3 хвилини тому.");
+        CHECK(course["last_synced_label"] == "Оновлено 3 хвилини тому.");
     const auto wrong = c.b.get("/v1/me/dashboard?course=5");
     CHECK(wrong.status == 400);
     CHECK(wrong.contains("\"field\":\"course\""));

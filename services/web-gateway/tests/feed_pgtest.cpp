@@ -21,7 +21,7 @@ events::envelope lesson_passed_event(std::int64_t lesson)
     e.course_id = 5;
     e.stepik_user_id = 900;
     e.lesson_id = lesson;
-    e.passed_before = e.seen_at = base::now();
+    e.latest_passed_at = e.seen_at = base::now();
     return events::wrap("stepik-sync", e);
 }
 

@@ -22,7 +22,7 @@ events::envelope pass_event_of(std::int64_t course, std::int64_t lesson, std::in
     e.course_id = course;
     e.stepik_user_id = student;
     e.lesson_id = lesson;
-    e.passed_before = e.seen_at = base::now();
+    e.latest_passed_at = e.seen_at = base::now();
     return events::wrap("stepik-sync", e);
 }
 

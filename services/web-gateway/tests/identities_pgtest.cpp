@@ -237,7 +237,7 @@ TEST_CASE("Google signs in a linked user, guides a user with a known email, and 
               "select email || ' ' || first_name || ' ' || last_name || ' ' || google_sub || ' ' || locale"
               " from accounts.users where google_sub is not null") ==
           "vera@example.org Vera Petrova g-vera en");
-    CHECK(w.g.count_rows("accounts.audit_log where who = 'sign-in/google' and action in ('user.create', "
+    CHECK(w.g.count_rows("accounts.audit_log where actor = 'sign-in/google' and action in ('user.create', "
                          "'identity.link')") == 2);
     const auto last = w.unlink("google", b);
     CHECK(last.status == 409);

@@ -35,7 +35,7 @@ struct live_page_fixture : classroom
         e.course_id = 5;
         e.stepik_user_id = student;
         e.lesson_id = 501;
-        e.passed_before = e.seen_at = base::now();
+        e.latest_passed_at = e.seen_at = base::now();
         return events::wrap("stepik-sync", e);
     }
 

@@ -35,7 +35,7 @@ create table fixture.v_enrollments (course_id bigint, stepik_user_id bigint, dat
     last_viewed timestamptz, last_read_at timestamptz, first_seen_at timestamptz, in_first_sweep boolean,
     left_at timestamptz, is_teacher boolean not null default false);
 create table fixture.v_lesson_state (course_id bigint, stepik_user_id bigint, lesson_id bigint, passed boolean,
-    steps_passed int, steps_total int, missing_steps bigint[], passed_after timestamptz, passed_before timestamptz,
+    steps_passed int, steps_total int, missing_steps bigint[], earliest_passed_at timestamptz, latest_passed_at timestamptz,
     seen_at timestamptz, backfill boolean);
 create table fixture.v_course_health (course_id bigint, ok boolean, problems text[], token_state text,
     can_view_grades boolean, has_learners_group boolean, last_good_sweep_at timestamptz, last_structure_at timestamptz,
@@ -47,7 +47,7 @@ create table fixture.v_email_lookups (user_id uuid, course_id bigint, looked_up_
     next_at timestamptz, stepik_user_id bigint);
 create table fixture.v_grants (grant_id uuid, user_id uuid, course_id bigint, lesson_id bigint, subscription_code text,
     boom_media text, state text, cause text, priority text, attempts int, provider_reason text, next_attempt_at timestamptz,
-    passed_after timestamptz, passed_before timestamptz, seen_at timestamptz, queued_at timestamptz,
+    earliest_passed_at timestamptz, latest_passed_at timestamptz, seen_at timestamptz, queued_at timestamptz,
     requested_at timestamptz, request_deadline timestamptz, confirmed_at timestamptz, revoked_at timestamptz, revoked_by text,
     revoke_reason text, end_date timestamptz, buyer_ref text, updated_at timestamptz, entitled_by text,
     has_lapsed boolean not null default false, videos text[] not null default '{}', has_group_code boolean not null default true);

@@ -90,7 +90,7 @@ TEST_CASE("the student list shows progress and who needs attention")
     // Anna comes and solves, and has passed nothing for a week.
     c.g.sql(
         "update fixture.v_enrollments set date_joined = now() - interval '30 days', last_viewed = now() - interval '1 day';"
-        "update fixture.v_lesson_state set passed_before = now() - interval '9 days' where passed");
+        "update fixture.v_lesson_state set latest_passed_at = now() - interval '9 days' where passed");
     CHECK(list().contains("Stuck <b>1</b>"));
     CHECK(list("?show=stuck").contains("Stuck on “Tasks”: 1 of 2 solved"));
     CHECK(list("?show=stuck").contains(c.anna_page_path()));

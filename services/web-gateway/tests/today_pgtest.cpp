@@ -46,7 +46,7 @@ struct today_fixture : classroom
         e.course_id = 5;
         e.stepik_user_id = student;
         e.lesson_id = lesson;
-        e.passed_before = e.seen_at = base::now();
+        e.latest_passed_at = e.seen_at = base::now();
         e.backfill = backfill;
         std::vector<feed_record> records;
         records.push_back(to_feed_record(events::wrap("stepik-sync", e)));
@@ -95,7 +95,7 @@ TEST_CASE("Today lists a student who has been stuck for a week, with the lesson 
     today_fixture s;
     s.g.sql(R"(
     update fixture.v_enrollments set date_joined = now() - interval '20 days', last_viewed = now() - interval '2 days';
-    update fixture.v_lesson_state set passed_before = now() - interval '8 days' where passed)");
+    update fixture.v_lesson_state set latest_passed_at = now() - interval '8 days' where passed)");
     const auto load = [&] { s.g.run([&] { return refresh_student_segments(s.g.wiring()); }); };
     load();
     const auto page = s.boris.get("/admin");
@@ -108,7 +108,7 @@ TEST_CASE("Today lists a student who has been stuck for a week, with the lesson 
     CHECK(page.contains("/admin/new-message?student=" + s.anna + "\">Send a message</a>"));
     CHECK(s.boris.get(help).contains("Unlock lesson"));
     CHECK_FALSE(s.clara.get("/admin").contains("is stuck"));
-    s.g.sql("update fixture.v_lesson_state set passed_before = now() where lesson_id = 501");
+    s.g.sql("update fixture.v_lesson_state set latest_passed_at = now() where lesson_id = 501");
     load();
     CHECK_FALSE(s.boris.get("/admin").contains("is stuck"));
 }

@@ -100,7 +100,7 @@ def read_course(user, course):
         "open": 0,
         "lessons": 0,
         "modules": [],
-        "fresh": say(
+        "last_synced_label": say(
             "Progress synced {when}."
             if course["ok"]
             else "Stepik is currently unavailable. Your progress was last synced {when}.",

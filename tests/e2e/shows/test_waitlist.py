@@ -183,7 +183,7 @@ def test_free_seats_are_offered_and_no_shows_are_counted(school):
     )
     check_in(world, show, ticket)
     world.sql("update tickets.shows set ends_at = now() - interval '1 minute' where show_id = %s", show["show_id"])
-    assert world.gateway("GET", f"/v1/shows/{show['show_id']}/attendees")["free_no_show_count"] == 1
+    assert world.gateway("GET", f"/v1/shows/{show['show_id']}/attendees")["total_free_no_shows"] == 1
 
     next_show = add_show(school, ticket_types=(("Вход", "0", None),), capacity=2)
     for person in (guest, robot):

@@ -38,11 +38,11 @@ std::string contact_url(std::string contact)
 
 std::string format_refund_tier(const site::page_translator& tr, const seller_terms& t, std::size_t i)
 {
-    if (t.refund_percents[i] == 100)
+    if (t.refund_tier_percents[i] == 100)
         return tr.plural(
-            say("Full refund within {n} day"), say("Full refund within {n} days"), t.refund_days[i]);
+            say("Full refund within {n} day"), say("Full refund within {n} days"), t.refund_tier_days[i]);
     return tr.plural(say("{percent}% refund within {n} day"), say("{percent}% refund within {n} days"),
-        t.refund_days[i], {{"percent", std::to_string(t.refund_percents[i])}});
+        t.refund_tier_days[i], {{"percent", std::to_string(t.refund_tier_percents[i])}});
 }
 
 nlohmann::json legal_document_json(const std::string& text)
@@ -118,7 +118,7 @@ nlohmann::json legal_details_json(
     out["offer_link"] = is_web_url(terms->offer) ? terms->offer : path + "#offer";
     out["privacy_link"] = is_web_url(terms->privacy) ? terms->privacy : path + "#privacy";
     out["money_back"] =
-        terms->refund_days.empty() ? tr.text(say("Refund policy")) : format_refund_tier(tr, *terms, 0);
+        terms->refund_tier_days.empty() ? tr.text(say("Refund policy")) : format_refund_tier(tr, *terms, 0);
     return out;
 }
 
@@ -139,9 +139,9 @@ async::task<http::response> seller_terms_page(const context& ctx, http::request&
         data["offer"] = legal_document_json(terms->offer);
         data["refunds"] = legal_document_json(terms->refunds);
         data["privacy"] = legal_document_json(terms->privacy);
-        for (std::size_t i = 0; i < terms->refund_days.size(); ++i)
+        for (std::size_t i = 0; i < terms->refund_tier_days.size(); ++i)
             data["scale"].push_back(format_refund_tier(tr, *terms, i));
-        data["has_scale"] = !terms->refund_days.empty();
+        data["has_scale"] = !terms->refund_tier_days.empty();
     }
     co_return to_response(ctx.pages.render_content("seller_terms", data, reader_of(who)));
 }

@@ -258,7 +258,7 @@ struct order_presenter : shop_translator
         }
         if (all.parts > 0)
             data["left"] = amount_for("refund", all);
-        all.parts -= w.order.withheld;
+        all.parts -= w.order.withheld_amount;
         if (const int quantity = w.order.quantity - w.order.returned; quantity > 1)
             data["piece"] = {{"seen", w.order.returned}, {"of", quantity},
                 {"share", all.parts > 0 ? money_text(prorate_amount(all, 1, quantity)) : std::string()},

@@ -40,8 +40,8 @@ seller_terms parse_terms_fields(const terms_fields& entered)
     auto out = entered.texts;
     for (const auto& [days, percent] : entered.scale)
         if (!days.empty() || !percent.empty()) {
-            out.refund_days.push_back(parse_refund_tier_value(days, 365));
-            out.refund_percents.push_back(parse_refund_tier_value(percent, 100));
+            out.refund_tier_days.push_back(parse_refund_tier_value(days, 365));
+            out.refund_tier_percents.push_back(parse_refund_tier_value(percent, 100));
         }
     return out;
 }
@@ -62,9 +62,9 @@ async::task<http::response> render_terms_form(const context& ctx, const visitor&
     auto entered = sent.value_or(terms_fields{});
     if (!sent && saved) {
         entered.texts = *saved;
-        for (std::size_t i = 0; i < saved->refund_days.size(); ++i)
+        for (std::size_t i = 0; i < saved->refund_tier_days.size(); ++i)
             entered.scale.at(i) = {
-                std::to_string(saved->refund_days[i]), std::to_string(saved->refund_percents[i])};
+                std::to_string(saved->refund_tier_days[i]), std::to_string(saved->refund_tier_percents[i])};
     }
     const shop_translator tr(ctx.pages, who);
     const auto& t = entered.texts;

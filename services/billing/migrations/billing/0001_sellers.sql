@@ -22,7 +22,7 @@ create index seller_courses_by_seller on seller_courses (seller_id);
 create table sale_notification_settings (
     seller_id uuid not null references sellers,
     user_id uuid not null,
-    how text not null check (how in ('each', 'daily')), -- no row: not at all
+    frequency text not null check (frequency in ('each', 'daily')), -- no row: not at all
     notified_until timestamptz not null default now(), -- for `daily`: orders paid before this have been reported
     primary key (seller_id, user_id)
 );
@@ -37,8 +37,8 @@ create table seller_terms (
     offer text not null, -- these three: Markdown, or one URL
     refunds text not null,
     privacy text not null,
-    refund_days bigint[] not null, -- ascending; within so many days after payment…
-    refund_percents bigint[] not null, -- …this percentage is refunded
+    refund_tier_days bigint[] not null, -- ascending; within so many days after payment…
+    refund_tier_percents bigint[] not null, -- …this percentage is refunded
     primary key (seller_id, since),
-    check (cardinality(refund_days) = cardinality(refund_percents))
+    check (cardinality(refund_tier_days) = cardinality(refund_tier_percents))
 );

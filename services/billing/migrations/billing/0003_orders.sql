@@ -44,7 +44,7 @@ create table orders (
     has_released_seat boolean not null default false, -- paid, but the term has ended or the student is gone
     -- The amount that the seller kept from items refunded under the refund schedule. The other items get no share of
     -- it.
-    withheld bigint not null default 0 check (withheld >= 0),
+    withheld_amount bigint not null default 0 check (withheld_amount >= 0),
     is_test boolean not null default false, -- paid with test money, or last sent to a test account
     mailbox_id uuid, -- the buyer's at the time, so that a change of address resets no limit; null: erased
     network text, -- an HMAC, kept for a day if the order holds seats; null: unknown

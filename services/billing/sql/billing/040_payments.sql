@@ -108,11 +108,11 @@ create or replace view v_return_terms as
         select greatest(0, coalesce(sum(greatest(0, p.amount
             - (select coalesce(sum(r.amount), 0) from refunds r where r.payment_id = p.payment_id)
             - (select coalesce(sum(d.amount), 0) from disputes d where d.payment_id = p.payment_id and d.state <> 'won'))),
-            0) - o.withheld)::bigint as rest
+            0) - o.withheld_amount)::bigint as rest
         from payments p where p.order_id = o.order_id and p.currency = o.currency and p.state = 'succeeded') m
     left join lateral (
-        select case when s.refund_days <> '{}' then coalesce((
-            select max(step.percent)::integer from unnest(s.refund_days, s.refund_percents) as step(days, percent)
+        select case when s.refund_tier_days <> '{}' then coalesce((
+            select max(step.percent)::integer from unnest(s.refund_tier_days, s.refund_tier_percents) as step(days, percent)
             where now() - o.paid_at <= step.days * interval '24 hours'), 0) end as percent
         from seller_terms s where s.seller_id = o.seller_id
         order by case when s.since <= o.created_at then s.since end desc nulls last, s.since limit 1) t on true

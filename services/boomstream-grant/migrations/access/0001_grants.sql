@@ -45,8 +45,8 @@ create table grants (
     attempts int not null default 0, -- calls that reached Boomstream
     provider_reason text,
     next_attempt_at timestamptz,
-    passed_after timestamptz,
-    passed_before timestamptz,
+    earliest_passed_at timestamptz,
+    latest_passed_at timestamptz,
     seen_at timestamptz,
     queued_at timestamptz not null default now(),
     requested_at timestamptz,
@@ -72,7 +72,7 @@ create index grants_unfinished on grants (course_id, priority) where state in ('
 -- A course's statistics count v_grants from these two alone, so they repeat the view's condition.
 create index grants_confirmed on grants (course_id, lesson_id, user_id)
     where state = 'confirmed' and entitled_by is distinct from 'canary';
-create index grants_by_confirmation on grants (course_id, confirmed_at) include (priority, passed_after)
+create index grants_by_confirmation on grants (course_id, confirmed_at) include (priority, earliest_passed_at)
     where confirmed_at is not null and entitled_by is distinct from 'canary';
 -- Finds grants whose entitlement may have ended while a Boomstream call was in flight.
 create index grants_to_look_at_again on grants (user_id) where entitled_by is not null and (state = 'requested' or closing);
@@ -97,7 +97,7 @@ create table buyers (
     requested_at timestamptz,
     request_deadline timestamptz, -- a call is in flight; past: its outcome is unknown
     failures int not null default 0, -- rejections in a row
-    misses int not null default 0, -- calls in a row that never reached Boomstream
+    unsent_count int not null default 0, -- calls in a row that never reached Boomstream
     reason text,
     created_at timestamptz not null default now(),
     settled_at timestamptz not null default now(), -- reached this state, or its last call ended
@@ -106,13 +106,13 @@ create table buyers (
     max_activations int, -- the highest ever seen: 0 means "used up" only below a higher one
     activations_exhausted_at timestamptz, -- when the activations ran out
     renew boolean not null default false, -- live, and updatebuyer must add activations
-    alias boolean not null default false, -- has a generated address, because the student's cannot hold this code
+    uses_alias_email boolean not null default false, -- has a generated address, because the student's cannot hold this code
     hash_hmac bytea, -- identifies the code in hash_ciphertext without revealing it
     migration_due_at timestamptz, -- several projects share its code; migration is due from this time
     replaced_buyer_id uuid, -- the buyer with a shared code that this one replaces
     needs_migration_from_group boolean not null default false, -- in a group, and unlocks videos that have gone to a single subscription
     is_selected_for_migration boolean not null default false, -- selected for migration
-    follows boolean not null default false, -- a later call of one purchase: it yields to all other calls of its queue
+    is_deferred boolean not null default false, -- a later call of one purchase: it yields to all other calls of its queue
     scope text not null default '*', -- the one video that its code unlocks; '*' in a group
     -- Wanted or closing after a call of unknown outcome, so Boomstream may or may not have it.
     is_uncertain boolean not null default false,
@@ -137,8 +137,8 @@ create index buyers_to_move on buyers (subscription_code, user_id)
 create index buyers_moved on buyers (replaced_buyer_id) where replaced_buyer_id is not null;
 -- Not unique: a student has the same code in all groups of a project.
 create index buyers_by_code on buyers (hash_hmac) where hash_hmac is not null;
-create index buyers_failing on buyers (course_id) where failures + misses > 0;
-create index buyers_due on buyers (course_id, priority, follows, due_at) where due_at is not null;
+create index buyers_failing on buyers (course_id) where failures + unsent_count > 0;
+create index buyers_due on buyers (course_id, priority, is_deferred, due_at) where due_at is not null;
 create index buyers_leaving_groups on buyers (course_id) where needs_migration_from_group and state <> 'gone';
 create index buyers_that_stay on buyers (user_id) where is_selected_for_migration and state = 'closing';
 

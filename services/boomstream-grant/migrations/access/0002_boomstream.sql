@@ -22,7 +22,7 @@ create table audits (
     requested_at timestamptz not null default now(),
     started_at timestamptz,
     finished_at timestamptz,
-    claims int not null default 0 -- numbers the claims, so that an instance notices when its own has expired
+    claim_count int not null default 0 -- numbers the claims, so that an instance notices when its own has expired
 );
 create index audits_open on audits (requested_at) where state in ('waiting', 'running');
 create unique index audits_daily on audits (course_id, scheduled_date, dry_run)
@@ -36,7 +36,7 @@ create table provider_health (
     problem text, -- a message for the author
     last_ok_at timestamptz,
     next_probe_at timestamptz not null default now(),
-    probes int not null default 0, -- since the key failed
+    probe_count int not null default 0, -- since the key failed
     updated_at timestamptz not null default now(),
     reasons jsonb -- `problem` as phrases (texts/phrase.hpp)
 );
@@ -115,7 +115,7 @@ create table duplicate_email_probes (
     videos text[] not null, -- the course's videos in the subscription
     allows_duplicate_email boolean, -- null: not known
     due_at timestamptz default now(), -- also the end of a claim; null: nothing is left to do
-    claims int not null default 0,
+    claim_count int not null default 0,
     failures int not null default 0,
     -- Made-up addresses work in every case, so students do not wait for a probe that keeps failing.
     admits_buyers boolean generated always as (allows_duplicate_email is not null or failures >= 3) stored,

@@ -35,7 +35,7 @@ create table free_videos (
     -- Job state.
     due_at timestamptz default now(), -- null: nothing to do after the claimed attempt
     claimed_until timestamptz,
-    claims int not null default 0,
+    claim_count int not null default 0,
     failures int not null default 0, -- in a row
     problem text check (problem in ('refused', 'not_listed', 'not_single', 'device_ban', 'video_missing', 'buyer_missing',
         'devices_limited')),

@@ -3,7 +3,7 @@
 -- `videos` play through this grant. With `has_group_code`, so does every video of its subscription.
 create or replace view v_grants as
     select grant_id, user_id, course_id, lesson_id, subscription_code, boom_media, state, cause, priority, attempts,
-           provider_reason, next_attempt_at, passed_after, passed_before, seen_at, queued_at, requested_at, request_deadline,
+           provider_reason, next_attempt_at, earliest_passed_at, latest_passed_at, seen_at, queued_at, requested_at, request_deadline,
            confirmed_at, revoked_at, revoked_by, revoke_reason, end_date, buyer_id::text as buyer_ref, updated_at,
            entitled_by, coalesce(revoked_by = entitled_by, false) as has_lapsed,
            case when playable_scopes = '{*}' then videos else playable_scopes end as videos, playable_scopes = '{*}' as has_group_code

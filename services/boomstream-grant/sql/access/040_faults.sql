@@ -6,9 +6,9 @@ create or replace view failing_calls as
     select kind, course_id, user_id, since, reason from (
         select case when state in ('pending', 'requested') then 'grants_failing' else 'revocations_failing' end as kind,
                course_id, user_id, coalesce(failing_since, requested_at, created_at) as since, reason,
-               priority = 'fresh' or due_at is null or sum(failures + misses) over (partition by course_id) >= 3 as counts
+               priority = 'fresh' or due_at is null or sum(failures + unsent_count) over (partition by course_id) >= 3 as counts
         from buyers b
-        where (failures + misses > 0 or request_deadline < now()) and state <> 'gone' and (state <> 'live' or extend)
+        where (failures + unsent_count > 0 or request_deadline < now()) and state <> 'gone' and (state <> 'live' or extend)
           and (state <> 'pending' or ends_at > now()) -- else access has ended, and no call will be made
           -- These are reported as `refused`.
           and not exists (select from grants g where g.user_id = b.user_id and g.subscription_code = b.subscription_code
@@ -20,9 +20,9 @@ create or replace view failing_calls as
 create or replace view late_calls as
     select 'calls_late' as kind, course_id, user_id, greatest(due_at, created_at) as since, null::text as reason
     from buyers
-    where due_at < now() - interval '3 minutes' and created_at < now() - interval '3 minutes' and failures + misses = 0
+    where due_at < now() - interval '3 minutes' and created_at < now() - interval '3 minutes' and failures + unsent_count = 0
       and (state <> 'pending' or ends_at > now())
-      and (priority = 'fresh' and not follows and due_at > 'epoch'
+      and (priority = 'fresh' and not is_deferred and due_at > 'epoch'
           or not exists (select from provider_health where last_ok_at > now() - interval '3 minutes'));
 
 -- The rows of `refused` name their student, so that readers count each student once.

@@ -60,7 +60,7 @@ constexpr db::statement select_attendees{"tickets.select_listed_holders", R"(
 // OFFSET has the costly arrived_at computed once for both counts.
 constexpr db::statement count_attendance{"tickets.count_attendance", R"(
     select count(*)::int as tickets, count(*) filter (where arrived_at is null)::int as absent,
-      count(*) filter (where arrived_at is null and is_free)::int as free_no_show_count
+      count(*) filter (where arrived_at is null and is_free)::int as total_free_no_shows
     from (select arrived_at, is_free from tickets.attendances where show_id = $1 offset 0) a)"};
 
 // A ticket that its holder has just returned still counts: billing learns of that a moment later.

@@ -70,9 +70,9 @@ struct attendance
 {
     int tickets = 0;
     int absent = 0;
-    int free_no_show_count = 0;
+    int total_free_no_shows = 0;
 };
-BOOST_DESCRIBE_STRUCT(attendance, (), (tickets, absent, free_no_show_count))
+BOOST_DESCRIBE_STRUCT(attendance, (), (tickets, absent, total_free_no_shows))
 attendance load_attendance(db::transaction& tx, const base::uuid& show_id);
 
 struct order_without_ticket

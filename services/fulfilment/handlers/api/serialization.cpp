@@ -25,7 +25,7 @@ nlohmann::json json_of(const task& t)
         {"package_id", json_of(t.package_id)}, {"course_id", t.course_id}, {"title", t.title},
         {"category", t.category}, {"address", json_or_null(t.address)}, {"comment", t.comment},
         {"fields", t.fields}, {"file", json_or_null(t.file)}, {"state", json_of(t.state)},
-        {"attempt_count", t.attempt_count}, {"created_at", json_of(t.created_at)},
+        {"failed_attempt_count", t.failed_attempt_count}, {"created_at", json_of(t.created_at)},
         {"due_at", json_of(t.due_at)}, {"ended_at", json_of(t.ended_at)}, {"result", json_or_null(t.result)},
         {"lesson_id", json_of(t.lesson_id)}, {"reply_to", json_of(t.reply_to)}};
     const bool is_leased = t.state == task_state::leased;

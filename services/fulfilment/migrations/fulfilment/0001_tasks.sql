@@ -45,7 +45,7 @@ create table tasks (
     comment text not null default '',
     fields jsonb not null default '{}', -- {"Group": "B2"}
     state text not null default 'waiting' check (state in ('waiting', 'leased', 'done', 'failed', 'cancelled')),
-    attempt_count int not null default 0, -- leases that ended without a result
+    failed_attempt_count int not null default 0, -- leases that ended without a result
     available_at timestamptz not null default now(), -- while it waits: when it may be leased
     due_at timestamptz,
     token bigint not null default 0, -- the fencing token of the last lease; older tokens are stale

@@ -2,11 +2,11 @@
 
 -- A school that enables monitor later sees its last day's figures at once. These videos bypass the event log, so they
 -- reach neither the counters behind the alerts nor the trace collector.
-insert into grant_timings (grant_id, course_id, lesson_id, passed_after, passed_before, seen_at, requested_at, confirmed_at, exported_at)
-    select grant_id, course_id, lesson_id, passed_after, passed_before, seen_at, requested_at, confirmed_at, now()
+insert into grant_timings (grant_id, course_id, lesson_id, earliest_passed_at, latest_passed_at, seen_at, requested_at, confirmed_at, exported_at)
+    select grant_id, course_id, lesson_id, earliest_passed_at, latest_passed_at, seen_at, requested_at, confirmed_at, now()
     from access.v_grants
     where priority = 'fresh' and seen_at is not null and confirmed_at > now() - interval '24 hours'
-        and coalesce(passed_after, seen_at) > confirmed_at - interval '1 day'
+        and coalesce(earliest_passed_at, seen_at) > confirmed_at - interval '1 day'
         and not exists (select from grant_timings)
     on conflict do nothing;
 

@@ -17,5 +17,5 @@ language sql stable as $$
 
 -- The videos of the last 24 hours, with the seconds from the earliest moment that the pass may have happened.
 create or replace view recent_videos as
-    select course_id, extract(epoch from confirmed_at - coalesce(passed_after, passed_before, seen_at))::double precision as seconds
+    select course_id, extract(epoch from confirmed_at - coalesce(earliest_passed_at, latest_passed_at, seen_at))::double precision as seconds
     from grant_timings where confirmed_at > now() - interval '24 hours';

@@ -35,10 +35,10 @@ void validate_generated_text(
         parse_model_text(api_response.content, api_response.outcome == model_response::truncated, f);
     if (read.error.empty())
         out.text = read.text;
-    else if (draft.rejection_reasons)
+    else if (draft.validation_feedback)
         out.failure = "rules";
     else {
-        out.rejection_reasons = read.error;
+        out.validation_feedback = read.error;
         out.rejected_answer = api_response.content.empty() ? "{}" : api_response.content;
         std::erase(*out.rejected_answer, '\0');
     }
@@ -123,10 +123,10 @@ async::task<void> draft_generator::generate_draft(claimed_draft draft)
     if (brief && !draft.was_lost && draft.kind == "text") {
         const auto instructions = system_prompt(brief->locale);
         std::vector<std::string> conversation{build_text_prompt(*brief)};
-        if (draft.rejection_reasons)
+        if (draft.validation_feedback)
             conversation.insert(conversation.end(),
                 {*draft.rejected_answer,
-                    "Rewrite the post and fix these errors:\n" + *draft.rejection_reasons});
+                    "Rewrite the post and fix these errors:\n" + *draft.validation_feedback});
         api_response = co_await generate_text(web_, models.text, instructions, conversation);
     }
     else if (brief && !draft.was_lost) {

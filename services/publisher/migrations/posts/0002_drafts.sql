@@ -15,7 +15,7 @@ create table drafts (
     calls integer not null default 0, -- fences an instance whose call has counted as lost
     tokens bigint not null, -- spent, and reserved for the next or running call
     rejected_answer text, -- the first response, if the rules rejected it; shown to nobody
-    rejection_reasons text, -- the feedback sent to the model about that response
+    validation_feedback text, -- the feedback sent to the model about that response
     text text, -- with placeholders; has passed the rules
     picture bytea,
     failure text check (failure in ('rules', 'refusal', 'unavailable', 'key', 'quota', 'budget', 'gone')),

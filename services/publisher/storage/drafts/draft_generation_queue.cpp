@@ -10,7 +10,7 @@
 namespace coursegate::publisher {
 
 BOOST_DESCRIBE_STRUCT(claimed_draft, (),
-    (draft_id, post_id, course_id, kind, prompt, calls, rejected_answer, rejection_reasons, was_lost))
+    (draft_id, post_id, course_id, kind, prompt, calls, rejected_answer, validation_feedback, was_lost))
 
 namespace {
 
@@ -45,11 +45,11 @@ constexpr db::statement update_due_draft{"drafts.claim", R"(
     update drafts d set state = 'running', due_at = now() + $1 * interval '1 second',
       calls = calls + case when was_lost then 0 else 1 end
     from due where d.draft_id = due.draft_id
-    returning d.draft_id, post_id, course_id, kind, prompt, calls, rejected_answer, rejection_reasons, was_lost)"};
+    returning d.draft_id, post_id, course_id, kind, prompt, calls, rejected_answer, validation_feedback, was_lost)"};
 
 constexpr db::statement update_called_draft{"drafts.settle", R"(
     update drafts set state = $3, tokens = tokens + $4, text = $5, picture = $6, failure = $7,
-      rejected_answer = coalesce(left($8, 5000), rejected_answer), rejection_reasons = coalesce($9, rejection_reasons),
+      rejected_answer = coalesce(left($8, 5000), rejected_answer), validation_feedback = coalesce($9, validation_feedback),
       due_at = now() + $10 * interval '1 millisecond', finished_at = case when $3 <> 'waiting' then now() end
     where draft_id = $1 and calls = $2 and state = 'running'
     returning coalesce(failure, state) as outcome)"};
@@ -147,7 +147,7 @@ std::optional<std::string> save_draft_result(
     const auto image = r.image ? db::bytea_param(*r.image) : db::param(std::nullopt);
     return db::get_first<std::string>(
         tx.exec(update_called_draft, d.draft_id, d.calls, state, charge, r.text, image, r.failure,
-            r.rejected_answer, r.rejection_reasons, r.pause.count()),
+            r.rejected_answer, r.validation_feedback, r.pause.count()),
         "outcome");
 }
 

@@ -56,7 +56,7 @@ struct claimed_draft
     std::int64_t course_id = 0;
     std::string kind, prompt;
     int calls = 0; // with this one
-    std::optional<std::string> rejected_answer, rejection_reasons;
+    std::optional<std::string> rejected_answer, validation_feedback;
     bool was_lost = false; // an instance has died in call number `calls`, which is now to be settled
 };
 
@@ -67,7 +67,7 @@ std::optional<claimed_draft> claim_draft(db::transaction& tx, std::chrono::secon
 struct call_result
 {
     std::int64_t tokens = 0;
-    std::optional<std::string> text{}, image{}, failure{}, rejected_answer{}, rejection_reasons{};
+    std::optional<std::string> text{}, image{}, failure{}, rejected_answer{}, validation_feedback{};
     std::chrono::milliseconds pause{0};
 };
 

@@ -24,7 +24,7 @@ struct exam_attempt
 {
     base::uuid attempt_id{};
     base::uuid exam_id{};
-    bool is_trial = false;
+    bool is_preview = false;
     base::time_point started_at{};
     base::time_point ends_at{}; // including extensions for outages
     std::optional<base::time_point> submitted_at{};
@@ -80,7 +80,7 @@ struct exam_taker
     bool has_passed() const
     {
         return std::ranges::any_of(
-            attempts, [](const exam_attempt& s) { return !s.is_trial && s.is_passed.value_or(false); });
+            attempts, [](const exam_attempt& s) { return !s.is_preview && s.is_passed.value_or(false); });
     }
 
     attempt_blocker start_blocker() const

@@ -45,7 +45,7 @@ site::page_part render_exam_intro(const context& ctx, const visitor& who, const 
     const auto& e = t.settings;
     const auto obstacle = t.start_blocker();
     nlohmann::json data{{"exam_title", e.title}, {"path", student_exam_path(e.exam_id)},
-        {"is_trial", t.is_staff}, {"drawn", e.attempt_size()}, {"minutes", e.minutes},
+        {"is_preview", t.is_staff}, {"drawn", e.attempt_size()}, {"minutes", e.minutes},
         {"needed", correct_answers_needed(e.pass_percent, e.attempt_size())},
         {"attempts_left", t.attempts_left}, {"pause_minutes", e.pause_minutes}, {"shop_path", shop_path},
         {"after", ""}, {"has_pause", e.pause_minutes > 0 && t.attempts_left > 1 && !t.is_staff},
@@ -118,7 +118,7 @@ site::page_part render_attempt(const context& ctx, const visitor& who, const exa
     const auto answered = std::ranges::count_if(questions, [](const auto& q) { return !q.given.empty(); });
     auto data = attempt_timer_json(s);
     data.update({{"exam_title", t.settings.title}, {"path", student_exam_path(t.settings.exam_id)},
-        {"is_trial", s.is_trial}, {"attempt_path", "/attempts/" + base::to_string(s.attempt_id)},
+        {"is_preview", s.is_preview}, {"attempt_path", "/attempts/" + base::to_string(s.attempt_id)},
         {"now_ms", now_ms}, {"minutes", s.remaining_ms / 60'000}, {"moment", tr.format_event_time(s.ends_at)},
         {"answered", answered}, {"of", s.question_count}, {"is_complete", answered == s.question_count},
         {"was_overtaken", was_overtaken}, {"longest", max_answer_length}});

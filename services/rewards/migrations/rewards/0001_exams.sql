@@ -45,7 +45,7 @@ create table exam_attempts (
     submitted_at timestamptz, -- null: open
     correct_count integer, -- null: open
     is_passed boolean, -- null: open
-    is_trial boolean not null default false, -- a staff preview, which does not count
+    is_preview boolean not null default false, -- a staff preview, which does not count
     order_id uuid, -- the purchase of this attempt; null: one of the exam's own attempts
     stepik_user_id bigint, -- at the start: the free attempt is used for each account that links this id later
     extra_time interval not null default '0' -- the time of outages, which ends_at includes

@@ -6,7 +6,7 @@ create table gift_bots (
     courses bigint[] not null default '{}', -- the Stars belong to the authors of all of these
     pending_certificate_gift_prices bigint[] not null default '{}', -- the prices of the gifts that wait for the author's approval
     pending_new_gift_prices bigint[] not null default '{}',
-    waiting_since timestamptz
+    approval_pending_since timestamptz
 );
 
 -- A row for each change of a gift in a bot's catalog. No row changes.

@@ -13,7 +13,7 @@ create or replace function free_attempts_left(exam uuid, person uuid) returns in
         + (select coalesce(sum(g.attempt_count), 0)::integer from rewards.extra_attempts g where g.exam_id = exam and g.user_id = any (p.ids))
         - (select coalesce(sum(r.used), 0)::integer from rewards.retained_attempts r where r.exam_id = exam and r.user_id = any (p.ids))
         - (select count(*)::integer from rewards.exam_attempts s
-        where s.exam_id = exam and s.order_id is null and not s.is_trial and (s.user_id = any (p.ids)
+        where s.exam_id = exam and s.order_id is null and not s.is_preview and (s.user_id = any (p.ids)
             or s.stepik_user_id = (select a.stepik_user_id from accounts.v_students a where a.user_id = person))))
     from rewards.exams e, (select array_agg(other_id) as ids from accounts.v_same_person where user_id = person) p
     where e.exam_id = exam
@@ -38,7 +38,7 @@ $$;
 -- Attempts with an outage counted that no heartbeat has ended yet. So an answer that comes before the first heartbeat
 -- is in time.
 create or replace view timed_attempts as
-    select s.attempt_id, s.exam_id, s.user_id, s.is_trial, s.started_at, t.ends_at, s.submitted_at,
+    select s.attempt_id, s.exam_id, s.user_id, s.is_preview, s.started_at, t.ends_at, s.submitted_at,
         s.submitted_at is null and statement_timestamp() <= t.ends_at + interval '5 seconds' as is_open,
         case when s.submitted_at is null
             then greatest(0, extract(epoch from t.ends_at - statement_timestamp()) * 1000) else 0 end::bigint as remaining_ms,

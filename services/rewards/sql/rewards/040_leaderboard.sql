@@ -11,7 +11,7 @@ create or replace function passed_exams_in(course bigint) returns table (stepik_
 language sql stable as $$
     select a.stepik_user_id, min(s.submitted_at)
     from rewards.exams e join rewards.exam_attempts s using (exam_id) join accounts.v_students a using (user_id)
-    where e.course_id = course and s.is_passed and not s.is_trial and a.stepik_user_id is not null
+    where e.course_id = course and s.is_passed and not s.is_preview and a.stepik_user_id is not null
     group by a.stepik_user_id, e.exam_id $$;
 
 -- Counts from the facts alone, one row for each of `students`: 10 points for a lesson, 50 for a module, 100 for the
@@ -24,8 +24,8 @@ language sql stable as $$
         from learning.v_structure where course_id = course and gradable_steps > 0 and not is_removed),
     modules as materialized (
         select p.stepik_user_id, l.in_course, count(*) as passed, count(*) = l.in_module as is_finished,
-            max(p.passed_before) filter (where not p.backfill) as last_at,
-            count(*) filter (where not p.backfill and p.passed_before >= date_trunc('month', now(), 'UTC')) as this_month
+            max(p.latest_passed_at) filter (where not p.backfill) as last_at,
+            count(*) filter (where not p.backfill and p.latest_passed_at >= date_trunc('month', now(), 'UTC')) as this_month
         from learning.v_lesson_state p join lessons l using (lesson_id)
         where p.course_id = course and p.stepik_user_id = any (students) and p.passed
         group by p.stepik_user_id, l.module_id, l.in_module, l.in_course),

@@ -39,7 +39,7 @@ create or replace view v_goods_ownership as
     union all select user_id, template_id, true, 'The school has revoked your certificate. Buying it will not restore it.' as note
     from inherited_revocations
     union all select distinct user_id, exam_id, true, 'You have already passed this exam and do not need another attempt.' as note
-    from exam_attempts where is_passed and not is_trial;
+    from exam_attempts where is_passed and not is_preview;
 
 create or replace view v_used_goods as select order_id, exam_id as item_id from exam_attempts where order_id is not null;
 

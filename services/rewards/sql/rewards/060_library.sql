@@ -12,7 +12,7 @@ create or replace view counted_lessons as
 -- Stepik does not say when a lesson was passed before the course was connected, so that has no `done_at`.
 create or replace view completed_lessons as
     select * from (
-        select e.user_id, course_id, l.lesson_id, false as by_video, case when not l.backfill then l.passed_before end as done_at
+        select e.user_id, course_id, l.lesson_id, false as by_video, case when not l.backfill then l.latest_passed_at end as done_at
         from accounts.v_user_enrollments e join learning.v_lesson_state l using (course_id, stepik_user_id) where l.passed
         union all
         select user_id, course_id, lesson_id, true, watched_at from accounts.v_watched_lessons w
@@ -42,7 +42,7 @@ create or replace view v_home_items as
     from certificates c join certificate_templates d using (template_id) join exams e using (exam_id)
     left join extra_attempts g using (exam_id, user_id)
     cross join lateral (select count(submitted_at) as used, max(submitted_at) as last_at, bool_or(is_passed) as is_passed
-        from exam_attempts s where s.user_id = c.user_id and s.exam_id = e.exam_id and not s.is_trial) s
+        from exam_attempts s where s.user_id = c.user_id and s.exam_id = e.exam_id and not s.is_preview) s
     where c.state = 'earned' and d.is_enabled and s.is_passed is not true
         and (s.used = 0 or s.last_at + make_interval(mins => e.pause_minutes) <= now() or g.given_at > s.last_at)
         and s.used < e.attempt_count + coalesce(g.attempt_count, 0) + (select coalesce(sum(b.quantity - b.returned), 0)

@@ -10,6 +10,6 @@ create or replace view v_audiences as
 create or replace view v_audience_members as
     select 'graduates' as kind, null::uuid as item_id, unnest(c.courses) as course_id, c.user_id
     from certificates c where c.state <> 'withdrawn'
-    union all select 'exam_takers', exam_id, course_id, user_id from exam_attempts join exams using (exam_id) where not is_trial
+    union all select 'exam_takers', exam_id, course_id, user_id from exam_attempts join exams using (exam_id) where not is_preview
     union all select 'exam_passed', exam_id, course_id, user_id from exam_attempts join exams using (exam_id)
-    where not is_trial and is_passed;
+    where not is_preview and is_passed;

@@ -13,7 +13,7 @@ create or replace view v_contact_activity as
             case when bool_or(s.is_passed) then 'Exam passed' when bool_or(s.submitted_at is null) then 'Exam in progress'
                 else 'Exam not passed' end as note,
             '/admin/rewards/exams/' || e.exam_id || '/participants', max(s.started_at), null, null
-        from exam_attempts s join exams e using (exam_id) where not s.is_trial group by s.user_id, e.exam_id
+        from exam_attempts s join exams e using (exam_id) where not s.is_preview group by s.user_id, e.exam_id
         union all select p.user_id, 'gift', b.courses || p.courses, true, p.emoji, null,
             case when p.state = 'done' then 'Gift sent' when p.state in ('requested', 'unknown') then 'Sending gift'
                 else 'Gift not sent' end as note,

@@ -22,7 +22,7 @@ create or replace view v_search_results (kind, courses, title, path, note, user_
         select 'exam_result', array[e.course_id], e.title, '/admin/rewards/exams/' || e.exam_id || '/participants?student=' || s.user_id,
             case when s.is_passed then 'Exam passed' end as note, s.user_id, null, s.last_started_at, s.user_id, null, null, null
         from exams e join (select exam_id, user_id, bool_or(is_passed) as is_passed, max(started_at) as last_started_at
-            from exam_attempts where not is_trial group by exam_id, user_id) s using (exam_id)) r;
+            from exam_attempts where not is_preview group by exam_id, user_id) s using (exam_id)) r;
 
 create or replace view v_staff_pages as
     select '/admin/rewards/exams' as path, 'Exams' as page_name

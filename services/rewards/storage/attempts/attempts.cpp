@@ -29,7 +29,7 @@ constexpr db::statement select_taker{"rewards.select_taker", R"(
             where d.exam_id = $1 and d.is_enabled and c.user_id = $2 and c.state <> 'withdrawn') as has_finished,
         rewards.attempts_left($1, $2) as attempts_left,
         (select max(s.submitted_at + make_interval(mins => $3))
-            from (select user_id, exam_id, submitted_at from rewards.exam_attempts where not is_trial
+            from (select user_id, exam_id, submitted_at from rewards.exam_attempts where not is_preview
                 union all select user_id, exam_id, submitted_at from rewards.retained_attempts) s
             where s.exam_id = $1 and s.user_id = any (array(select other_id from accounts.v_same_person where user_id = $2))
                 and s.submitted_at + make_interval(mins => $3) > now()
@@ -51,7 +51,7 @@ constexpr db::statement lock_taker_attempts{"rewards.lock_taker_attempts", R"(
     from accounts.v_same_person where user_id = $1 order by other_id)"};
 
 constexpr db::statement delete_trials{"rewards.delete_trials", R"(
-    delete from rewards.exam_attempts where exam_id = $1 and user_id = $2 and is_trial)"};
+    delete from rewards.exam_attempts where exam_id = $1 and user_id = $2 and is_preview)"};
 
 // No row: a refund has just taken the last attempt.
 constexpr db::statement insert_attempt{"rewards.insert_attempt", R"(
@@ -60,7 +60,7 @@ constexpr db::statement insert_attempt{"rewards.insert_attempt", R"(
         union all select order_id from rewards.unused_paid_attempts($2, $3)
         order by order_id nulls first limit 1)
     insert into rewards.exam_attempts
-        (attempt_id, exam_id, user_id, questions, pass_percent, ends_at, is_trial, order_id, stepik_user_id)
+        (attempt_id, exam_id, user_id, questions, pass_percent, ends_at, is_preview, order_id, stepik_user_id)
     select $1, $2, $3, $4, $5, now() + make_interval(mins => $6), $7, order_id,
         (select stepik_user_id from accounts.v_students where user_id = $3) from try
     returning attempt_id)"};
@@ -101,7 +101,7 @@ constexpr db::statement upsert_answer{"rewards.save_answer", R"(
     select given, version from rewards.answers where attempt_id = $1 and ordinal = $2 and not exists (select from written))"};
 
 constexpr db::statement lock_open_attempt{"rewards.lock_open_attempt", R"(
-    select s.exam_id, s.user_id, s.pass_percent, s.is_trial, e.title, e.course_id
+    select s.exam_id, s.user_id, s.pass_percent, s.is_preview, e.title, e.course_id
     from rewards.exam_attempts s join rewards.exams e using (exam_id)
     where s.attempt_id = $1 and s.submitted_at is null for no key update of s)"};
 
@@ -264,7 +264,7 @@ void submit_attempt(db::transaction& tx, const base::uuid& attempt_id)
     }
     e.is_passed = percent_correct(e.correct_count, e.question_count) >= db::get<int>(open[0], "pass_percent");
     tx.exec(close_attempt, attempt_id, marks, e.correct_count, e.is_passed);
-    if (db::get<bool>(open[0], "is_trial"))
+    if (db::get<bool>(open[0], "is_preview"))
         return;
     e.attempt_id = attempt_id;
     e.exam_id = db::get<base::uuid>(open[0], "exam_id");

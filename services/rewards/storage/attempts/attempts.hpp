@@ -19,7 +19,7 @@ namespace coursegate::rewards {
 
 // The columns of an attempt, and members of the API response.
 BOOST_DESCRIBE_STRUCT(exam_attempt, (),
-    (attempt_id, exam_id, is_trial, started_at, ends_at, submitted_at, is_open, remaining_ms,
+    (attempt_id, exam_id, is_preview, started_at, ends_at, submitted_at, is_open, remaining_ms,
         extra_time_seconds, question_count, pass_percent, correct_count, is_passed))
 
 inline constexpr std::int64_t max_answer_version = (std::int64_t{1} << 53) - 1; // exact in JavaScript

@@ -55,14 +55,14 @@ constexpr db::statement select_issuance_states{"rewards.certificate_cases", R"(
       select array_agg(one.passed order by d.ordinal) as passed, max(one.last_passed_at) as last_passed_at,
         coalesce(bool_and(one.is_backfill), false) as is_backfill
       from unnest($2) with ordinality as d (course_id, ordinal) cross join lateral (
-        select count(*) as passed, max(l.passed_before) as last_passed_at, bool_and(l.backfill) as is_backfill
+        select count(*) as passed, max(l.latest_passed_at) as last_passed_at, bool_and(l.backfill) as is_backfill
         from learning.v_lesson_state l
         where l.course_id = d.course_id and l.stepik_user_id = p.stepik_user_id and l.passed
           and ((l.course_id, l.lesson_id) in (select * from unnest($4::bigint[], $5::bigint[]))) is true) one) done
     left join lateral (
       select e.title, s.correct_count * 100 / greatest(1, jsonb_array_length(s.questions)) as percent, s.pass_percent, s.submitted_at
       from rewards.exam_attempts s join rewards.exams e using (exam_id)
-      where s.exam_id = $3::uuid and s.user_id = p.user_id and s.is_passed and not s.is_trial
+      where s.exam_id = $3::uuid and s.user_id = p.user_id and s.is_passed and not s.is_preview
       order by percent desc, s.submitted_at limit 1) x on true)"};
 
 // The names of the students who may still earn the template's certificate.

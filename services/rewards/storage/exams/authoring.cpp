@@ -36,7 +36,7 @@ constexpr db::statement update_exam{"rewards.change_exam", R"(
 
 constexpr db::statement select_exam_use{"rewards.exam_use", R"(
     select exists (select from rewards.certificate_templates where exam_id = $1) as is_required,
-      exists (select from rewards.exam_attempts where exam_id = $1 and submitted_at is null and not is_trial) as is_sat)"};
+      exists (select from rewards.exam_attempts where exam_id = $1 and submitted_at is null and not is_preview) as is_sat)"};
 
 constexpr db::statement select_exam_products{
     "rewards.exam_products", "select from catalog.v_item_offers where item_id = $1"};

@@ -28,7 +28,7 @@ constexpr db::statement select_question_results{"rewards.question_results", R"(
         coalesce(a.is_correct, false)::int as is_correct,
         (s.correct_count - coalesce(a.is_correct, false)::int)::float8 / nullif(s.size - 1, 0) as rest
       from (select *, jsonb_array_length(questions) as size from rewards.exam_attempts
-            where exam_id = $1 and submitted_at is not null and not is_trial order by started_at desc limit 1000) s
+            where exam_id = $1 and submitted_at is not null and not is_preview order by started_at desc limit 1000) s
       cross join jsonb_array_elements(s.questions) with ordinality as d (drawn, n)
       join rewards.questions q on q.question_id = (d.drawn ->> 'question_id')::uuid and q.updated_at <= s.started_at
       left join rewards.answers a on a.attempt_id = s.attempt_id and a.ordinal = d.n - 1
@@ -48,7 +48,7 @@ constexpr db::statement select_question_results{"rewards.question_results", R"(
 
 constexpr db::statement select_exam_totals{"rewards.exam_totals", R"(
     select count(distinct user_id) as participants, count(distinct user_id) filter (where is_passed) as passed
-    from rewards.exam_attempts where exam_id = $1 and not is_trial)"};
+    from rewards.exam_attempts where exam_id = $1 and not is_preview)"};
 
 constexpr db::statement select_exam_takers{"rewards.select_exam_takers", R"(
     select page.*, rewards.attempts_left($1, user_id) as attempts_left from (
@@ -56,7 +56,7 @@ constexpr db::statement select_exam_takers{"rewards.select_exam_takers", R"(
         select user_id, count(*) as attempts, max(100 * correct_count / jsonb_array_length(questions)) as best_percent,
           bool_or(is_passed is true) as is_passed, bool_or(submitted_at is null) as has_open_attempt,
           max(started_at) as last_started_at
-        from rewards.exam_attempts where exam_id = $1 and not is_trial group by user_id) t
+        from rewards.exam_attempts where exam_id = $1 and not is_preview group by user_id) t
       join (select user_id, trim(n.first_name || ' ' || n.last_name) as name,
               case when e.email not like '%.invalid' then e.email end as email
             from accounts.v_names n join accounts.v_emails e using (user_id)) p using (user_id)
@@ -68,7 +68,7 @@ constexpr db::statement select_exam_takers{"rewards.select_exam_takers", R"(
 
 constexpr db::statement upsert_granted_attempt{"rewards.upsert_granted_attempt", R"(
     insert into rewards.extra_attempts as g (exam_id, user_id, attempt_count)
-    select $1, $2, 1 where exists (select from rewards.exam_attempts where exam_id = $1 and user_id = $2 and not is_trial)
+    select $1, $2, 1 where exists (select from rewards.exam_attempts where exam_id = $1 and user_id = $2 and not is_preview)
     on conflict (exam_id, user_id) do update set attempt_count = g.attempt_count + 1, given_at = now()
     returning attempt_count)"};
 

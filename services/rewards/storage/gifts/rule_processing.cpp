@@ -44,8 +44,8 @@ constexpr db::statement insert_invited{"gifts.insert_invited", R"(
     on conflict do nothing returning user_id)"};
 
 constexpr db::statement update_waiting{"gifts.update_waiting", R"(
-    update rewards.gift_bots set courses = $2, pending_certificate_gift_prices = $3, pending_new_gift_prices = $4, waiting_since = $5
-    where bot = $1 and (courses, pending_certificate_gift_prices, pending_new_gift_prices, waiting_since) is distinct from ($2, $3, $4, $5))"};
+    update rewards.gift_bots set courses = $2, pending_certificate_gift_prices = $3, pending_new_gift_prices = $4, approval_pending_since = $5
+    where bot = $1 and (courses, pending_certificate_gift_prices, pending_new_gift_prices, approval_pending_since) is distinct from ($2, $3, $4, $5))"};
 
 void notify_bot_manager(db::transaction& tx, const bot& b, const base::uuid& user_id,
     const std::string& deduplication_key, std::string_view heading, texts::phrase text,
@@ -144,7 +144,7 @@ void execute_gift_plan(db::transaction& tx, const bot& b, const planner_input& s
     std::set<base::uuid> busy(in_progress.begin(), in_progress.end());
     std::map<base::uuid, std::int64_t> strangers;
     std::vector<std::int64_t> pending_certificate_gift_prices, pending_new_gift_prices;
-    std::optional<base::time_point> waiting_since;
+    std::optional<base::time_point> approval_pending_since;
     const dry_run run(s);
     for (const auto& d : run.decisions) {
         const auto& r = run.rules[d.rule];
@@ -156,14 +156,14 @@ void execute_gift_plan(db::transaction& tx, const bot& b, const planner_input& s
         else if (r.requires_approval) {
             (o.user_id ? pending_certificate_gift_prices : pending_new_gift_prices)
                 .push_back(d.chosen_gift.value().stars);
-            waiting_since = std::min(o.at, waiting_since.value_or(o.at));
+            approval_pending_since = std::min(o.at, approval_pending_since.value_or(o.at));
         }
         else if (busy.insert(r.rule_id).second)
             request_gift_purchase(tx, b, r, o, d.chosen_gift.value());
     }
     invite_students_to_bot(tx, b, strangers);
     tx.exec(update_waiting, b.name, b.courses, pending_certificate_gift_prices, pending_new_gift_prices,
-        waiting_since);
+        approval_pending_since);
 }
 
 } // namespace

@@ -51,8 +51,8 @@ create table lesson_progress (
     steps_passed int not null,
     steps_total int not null,
     missing_steps bigint[] not null,
-    passed_after timestamptz, -- the pass lies between these two
-    passed_before timestamptz,
+    earliest_passed_at timestamptz, -- the pass lies between these two
+    latest_passed_at timestamptz,
     seen_at timestamptz,
     backfill boolean not null,
     discovery_source uuid, -- the transaction that set `passed`, which publishes lesson_passed
@@ -61,7 +61,7 @@ create table lesson_progress (
 -- Statistics and broadcast audiences read a large course's passes from these two alone, without the table.
 create index lesson_progress_passed on lesson_progress (course_id, lesson_id, stepik_user_id) where passed;
 create index lesson_progress_passed_by_student on lesson_progress (course_id, stepik_user_id, lesson_id)
-    include (passed, passed_before) where passed;
+    include (passed, latest_passed_at) where passed;
 
 -- The current tokens of each connection in accounts.v_stepik_tokens. The encrypted columns are null until the first
 -- refresh: until then the tokens from the sign-in are used.
@@ -69,7 +69,7 @@ create table student_tokens (
     stepik_user_id bigint primary key,
     connection_id uuid not null, -- changes each time the student connects
     connected_at timestamptz not null,
-    refreshes int not null default 0, -- with connection_id, the version of the tokens
+    refresh_count int not null default 0, -- with connection_id, the version of the tokens
     access_token_ciphertext bytea,
     refresh_token_ciphertext bytea,
     expires_at timestamptz, -- of the access token
@@ -116,11 +116,11 @@ create table lookups (
     stepik_user_id bigint not null,
     was_enrolled boolean not null, -- previously enrolled: looked up before those who may never have been
     due_at timestamptz not null,
-    absences int not null default 0, -- consecutive responses without a row
+    not_found_count int not null default 0, -- consecutive responses without a row
     claimed_until timestamptz,
     primary key (course_id, stepik_user_id)
 );
-create index lookups_next on lookups (was_enrolled desc, absences, due_at);
+create index lookups_next on lookups (was_enrolled desc, not_found_count, due_at);
 
 -- Accounts without a Stepik ID, in each course whose students they may be.
 create table email_lookups (
@@ -128,7 +128,7 @@ create table email_lookups (
     course_id bigint not null,
     account_updated_at timestamptz not null, -- when the account was changed last: a new email restarts the lookup
     due_at timestamptz not null default now(),
-    absences int not null default 0,
+    not_found_count int not null default 0,
     claimed_until timestamptz,
     looked_up_at timestamptz,
     outcome text check (outcome in ('found', 'not_found', 'several', 'unclear')), -- unclear: one inexact match
@@ -136,4 +136,4 @@ create table email_lookups (
     primary key (user_id, course_id),
     check ((looked_up_at is null) = (outcome is null))
 );
-create index email_lookups_next on email_lookups (absences, due_at desc);
+create index email_lookups_next on email_lookups (not_found_count, due_at desc);

@@ -13,8 +13,8 @@ create or replace view v_enrollments as
 -- A lesson whose decision waits for one more sweep has its timestamps already; they are shown with the pass.
 create or replace view v_lesson_state as
     select course_id, stepik_user_id, lesson_id, passed, steps_passed, steps_total, missing_steps,
-           case when passed then passed_after end  as passed_after,
-           case when passed then passed_before end as passed_before,
+           case when passed then earliest_passed_at end  as earliest_passed_at,
+           case when passed then latest_passed_at end as latest_passed_at,
            case when passed then seen_at end       as seen_at,
            backfill
     from lesson_progress;

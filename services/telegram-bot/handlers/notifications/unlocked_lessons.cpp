@@ -67,8 +67,8 @@ course_snapshots snapshot_courses(const courses::student_snapshot& v)
             const auto id = l.t.lesson.id;
             const bool is_passed = l.t.progress && l.t.progress->passed;
             is_finished = is_finished && (is_passed || l.t.lesson.gradable_steps == 0);
-            if (is_passed && l.t.progress->passed_before.value_or(last_pass) >= last_pass) {
-                last_pass = l.t.progress->passed_before.value_or(last_pass);
+            if (is_passed && l.t.progress->latest_passed_at.value_or(last_pass) >= last_pass) {
+                last_pass = l.t.progress->latest_passed_at.value_or(last_pass);
                 course.finished_by = id;
             }
             const auto in_courses =

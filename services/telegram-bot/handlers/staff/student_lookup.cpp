@@ -98,9 +98,9 @@ std::string access_details_text(const texts::localizer& v, const lesson_trail& w
     if (why.steps_total > 0)
         out += "\n\n" + v.text(say("Tasks: {passed} of {all}"),
                             {{"passed", v.number(why.steps_passed)}, {"all", v.number(why.steps_total)}});
-    if (why.passed_before)
-        out +=
-            "\n" + v.text(say("Passed: {when} at the latest"), {{"when", v.format_time(*why.passed_before)}});
+    if (why.latest_passed_at)
+        out += "\n" +
+               v.text(say("Passed: {when} at the latest"), {{"when", v.format_time(*why.latest_passed_at)}});
     if (why.last_read_at)
         out += "\n" + v.text(say("Synced from Stepik: {when}"), {{"when", v.time_ago(*why.last_read_at)}});
     if (!why.decided_by.empty())

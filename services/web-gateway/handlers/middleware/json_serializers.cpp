@@ -135,8 +135,8 @@ nlohmann::json progress_json(const access_trail& t)
         out["missing_steps"].push_back({{"step_id", step.step_id}, {"position", json_of(step.position)},
             {"link", stepik_step_url(t.lesson.id, step.position)}});
     }
-    out["passed_after"] = json_of(p.passed_after);
-    out["passed_before"] = json_of(p.passed_before);
+    out["earliest_passed_at"] = json_of(p.earliest_passed_at);
+    out["latest_passed_at"] = json_of(p.latest_passed_at);
     out["seen_at"] = json_of(p.seen_at);
     out["backfill"] = p.backfill;
     return out;

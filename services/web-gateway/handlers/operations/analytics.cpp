@@ -364,7 +364,7 @@ async::task<http::response> segment_students_page(gateway& g, http::request& req
             {"email", s.name.empty() ? std::string() : display_email(s.email)},
             {"joined", builder.format_time_or_empty(s.date_joined)},
             {"viewed", builder.format_time_or_empty(s.last_viewed)},
-            {"passed", builder.format_time_or_empty(s.passed_before)},
+            {"passed", builder.format_time_or_empty(s.latest_passed_at)},
             {"of_lesson", params.segment == student_segment::passed}});
     }
     data["none"] = found.empty();
@@ -397,7 +397,7 @@ async::task<http::response> segment_students_csv(gateway& g, http::request& requ
             std::vector<std::string> cells{std::to_string(s.stepik_user_id), display_email(s.email), s.name,
                 format_optional_time(s.date_joined, seen_by), format_optional_time(s.last_viewed, seen_by)};
             if (of_lesson)
-                cells.push_back(format_optional_time(s.passed_before, seen_by));
+                cells.push_back(format_optional_time(s.latest_passed_at, seen_by));
             out.rows += csv.format_row(cells);
         }
         out.is_last = rows.size() < static_cast<std::size_t>(analytics_rows_per_chunk);

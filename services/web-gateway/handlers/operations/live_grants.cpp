@@ -181,14 +181,15 @@ private:
                                ? text(say("for earlier progress"))
                                : std::string();
         // Stepik gives no time for a pass. We only know that the previous read did not have it.
-        out["to_seen"] = elapsed_text(g.passed_after, g.seen_at);
+        out["to_seen"] = elapsed_text(g.earliest_passed_at, g.seen_at);
         const auto known = g.seen_at ? g.seen_at : g.queued_at;
         out["to_asked"] = elapsed_text(known, g.requested_at);
         out["to_confirmed"] = elapsed_text(g.requested_at ? g.requested_at : known, g.confirmed_at);
         // A reopened lesson gets no new notification, so an earlier notified_at belongs to the first opening.
         const bool is_notified = g.priority == "fresh" && g.notified_at >= g.confirmed_at;
         out["to_notified"] = is_notified ? elapsed_text(g.confirmed_at, g.notified_at) : std::string();
-        out["in_all"] = g.priority == "fresh" ? elapsed_text(g.passed_after, g.confirmed_at) : std::string();
+        out["in_all"] =
+            g.priority == "fresh" ? elapsed_text(g.earliest_passed_at, g.confirmed_at) : std::string();
         return out;
     }
 

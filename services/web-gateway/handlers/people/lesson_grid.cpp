@@ -58,8 +58,8 @@ public:
             add_line(
                 say("Solved on Stepik"), format_fraction(progress ? progress->steps_passed : 0,
                                              progress ? progress->steps_total : t.lesson.gradable_steps));
-        if (progress && progress->passed && progress->passed_before)
-            add_line(say("Passed"), tr_.format_time(*progress->passed_before));
+        if (progress && progress->passed && progress->latest_passed_at)
+            add_line(say("Passed"), tr_.format_time(*progress->latest_passed_at));
         add_grants(t);
         const auto seconds = std::accumulate(t.media.begin(), t.media.end(), 0,
             [](int sum, const media_part& m) { return sum + m.seconds.value_or(0); });

@@ -73,10 +73,10 @@ void write_json(json_writer& out, const course_view& c)
     out.member("title", c.title);
     out.member(
         "last_read_at", c.last_read_at ? std::optional(base::to_iso8601(*c.last_read_at)) : std::nullopt);
-    out.member("fresh", c.last_synced_text);
+    out.member("last_synced_label", c.last_synced_text);
     out.member("may_check", c.may_check);
     out.member("check", c.check);
-    out.member("end", c.end);
+    out.member("access_expiry_label", c.end);
     if (c.certificate) {
         out.name("certificate");
         out.begin_object();

@@ -238,8 +238,8 @@ private:
         auto& facts = out["facts"] = nlohmann::json::array();
         const auto fact = [&](std::string_view what, std::string is) {
             nlohmann::json one;
-            one["what"] = text(what);
-            one["is"] = std::move(is);
+            one["label"] = text(what);
+            one["value"] = std::move(is);
             facts.push_back(std::move(one));
         };
         if (p.t.lesson.gradable_steps > 0)

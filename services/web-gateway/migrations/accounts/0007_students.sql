@@ -9,7 +9,7 @@ create table imports (
     import_id uuid primary key,
     user_id uuid not null references users on delete cascade, -- the owner; hidden from everyone else
     file_name text not null,
-    unused text[] not null, -- unrecognized columns
+    unused_columns text[] not null, -- unrecognized columns
     state text not null default 'previewed',
     created_at timestamptz not null default now(),
     started_at timestamptz,

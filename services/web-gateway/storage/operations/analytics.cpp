@@ -62,7 +62,7 @@ constexpr db::statement select_grants_per_day{"access.grants_per_day", R"(
     group by ordinal)"};
 
 constexpr db::statement select_enrolled{"learning.people_of_course", R"(
-    select e.stepik_user_id, null::timestamptz as passed_before, e.date_joined, e.last_viewed, u.id as user_id,
+    select e.stepik_user_id, null::timestamptz as latest_passed_at, e.date_joined, e.last_viewed, u.id as user_id,
       coalesce(u.email, '') as email, concat_ws(' ', nullif(u.first_name, ''), nullif(u.last_name, '')) as name
     from learning.v_enrollments e left join accounts.users u on u.stepik_user_id = e.stepik_user_id
       and (u.stepik_courses is null or e.course_id = any (u.stepik_courses))
@@ -71,7 +71,7 @@ constexpr db::statement select_enrolled{"learning.people_of_course", R"(
       and ($3::bigint is null or e.stepik_user_id > $3) order by e.stepik_user_id limit $4)"};
 
 constexpr db::statement select_passed{"learning.select_passed", R"(
-    select s.stepik_user_id, s.passed_before, e.date_joined, e.last_viewed, u.id as user_id,
+    select s.stepik_user_id, s.latest_passed_at, e.date_joined, e.last_viewed, u.id as user_id,
       coalesce(u.email, '') as email, concat_ws(' ', nullif(u.first_name, ''), nullif(u.last_name, '')) as name
     from learning.v_lesson_state s
     left join learning.v_enrollments e on e.course_id = s.course_id and e.stepik_user_id = s.stepik_user_id

@@ -78,11 +78,11 @@ struct segment_student
     std::string name;
     std::optional<base::time_point> date_joined{};
     std::optional<base::time_point> last_viewed{};
-    std::optional<base::time_point> passed_before{}; // of the lesson
+    std::optional<base::time_point> latest_passed_at{}; // of the lesson
 };
 // Its database columns and API response fields.
 BOOST_DESCRIBE_STRUCT(
-    segment_student, (), (stepik_user_id, user_id, email, name, date_joined, last_viewed, passed_before))
+    segment_student, (), (stepik_user_id, user_id, email, name, date_joined, last_viewed, latest_passed_at))
 
 // Ascending by Stepik id; `after` is the last id of the previous page. `lesson_id` is for `passed`.
 std::vector<segment_student> list_segment_students(db::transaction& tx, std::int64_t course_id,

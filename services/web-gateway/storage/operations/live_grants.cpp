@@ -8,7 +8,8 @@ namespace coursegate::web_gateway {
 
 BOOST_DESCRIBE_STRUCT(live_grant, (),
     (grant_id, user_id, email, name, course_id, course_title, lesson_id, lesson_title, state, provider_reason,
-        revoke_reason, passed_after, seen_at, queued_at, requested_at, confirmed_at, notified_at, updated_at))
+        revoke_reason, earliest_passed_at, seen_at, queued_at, requested_at, confirmed_at, notified_at,
+        updated_at))
 BOOST_DESCRIBE_STRUCT(latency_percentiles, (), (bar, count, is_sample, p50, p95, p99))
 
 namespace {
@@ -48,9 +49,9 @@ constexpr db::statement select_affected{"access.touched_grants", R"(
 constexpr db::statement select_unlock_times{"access.unlock_times", R"(
     with took as (select ordinal - 1 as bar, g.seconds, g.nth_latest
       from catalog.courses c cross join generate_series(1, cardinality($1::timestamptz[]) - 1) ordinal
-      cross join lateral (select extract(epoch from confirmed_at - passed_after)::double precision as seconds,
+      cross join lateral (select extract(epoch from confirmed_at - earliest_passed_at)::double precision as seconds,
           row_number() over (order by confirmed_at desc rows unbounded preceding) as nth_latest
-        from access.v_grants where course_id = c.course_id and priority = 'fresh' and passed_after is not null
+        from access.v_grants where course_id = c.course_id and priority = 'fresh' and earliest_passed_at is not null
           and confirmed_at >= ($1::timestamptz[])[ordinal] and confirmed_at < ($1::timestamptz[])[ordinal + 1]
         order by confirmed_at desc limit $4) g
       where ($2::bigint[] is null or c.course_id = any ($2)) and ($3::bigint is null or c.course_id = $3))

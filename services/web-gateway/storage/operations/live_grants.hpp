@@ -28,7 +28,7 @@ struct live_grant
     std::string priority;
     std::optional<std::string> provider_reason{};
     std::optional<std::string> revoke_reason{};
-    std::optional<base::time_point> passed_after{}; // the pass happened after this time
+    std::optional<base::time_point> earliest_passed_at{}; // the pass happened after this time
     std::optional<base::time_point> seen_at{};
     std::optional<base::time_point> queued_at{};
     std::optional<base::time_point> requested_at{};

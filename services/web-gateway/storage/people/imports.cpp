@@ -34,7 +34,7 @@ namespace {
 using texts::say;
 
 constexpr db::statement insert_import{"accounts.insert_import",
-    "insert into accounts.imports (import_id, user_id, file_name, unused, encoding, separator, course_id)"
+    "insert into accounts.imports (import_id, user_id, file_name, unused_columns, encoding, separator, course_id)"
     " values ($1, $2, $3, $4, $5, $6, $7)"};
 
 // Arrays of equal length, one row per index; 0 and empty stand for NULL.

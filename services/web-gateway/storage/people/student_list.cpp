@@ -98,7 +98,7 @@ constexpr db::statement store_segments{"accounts.store_segments", R"(
           when least(c.access_until, own.access_until) <= now() or e.last_viewed is null then null
           when e.last_viewed > now() - interval '14 days' and (coalesce(e.date_joined, e.first_seen_at) >= now() - interval '7 days'
             or exists (select from learning.v_lesson_state l where l.course_id = $1
-              and l.stepik_user_id = e.stepik_user_id and l.passed and l.passed_before > now() - interval '7 days' offset 0)) then null
+              and l.stepik_user_id = e.stepik_user_id and l.passed and l.latest_passed_at > now() - interval '7 days' offset 0)) then null
           when (select count(*) from lessons) > (
             select count(*) filter (where l.lesson_id in (select lesson_id from lessons)) from learning.v_lesson_state l
             where l.course_id = $1 and l.stepik_user_id = e.stepik_user_id and l.passed)

@@ -51,8 +51,8 @@ struct trail_progress
         std::optional<int> position{}; // in the lesson, from 1; empty where the structure does not say
     };
     std::vector<missing_step> missing;
-    std::optional<base::time_point> passed_after{};
-    std::optional<base::time_point> passed_before{};
+    std::optional<base::time_point> earliest_passed_at{};
+    std::optional<base::time_point> latest_passed_at{};
     std::optional<base::time_point> seen_at{};
     bool backfill = false;
 };

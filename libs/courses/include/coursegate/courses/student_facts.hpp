@@ -21,7 +21,7 @@ namespace coursegate::courses {
 // What is known of the student in one lesson, as far as pages show it.
 struct student_lesson
 {
-    // Holds only the first missing step (if its position is known), and only passed_after of the timestamps.
+    // Holds only the first missing step (if its position is known), and only earliest_passed_at of the timestamps.
     std::optional<trail_progress> progress{};
     std::optional<trail_decision> decision{}; // manual decisions only
     // For a confirmed grant only the subscription, the videos, the state and the time are filled in.

@@ -23,10 +23,10 @@ struct grant_issued
     // "fresh" | "backfill". fresh: a pass of today; backfill: found by a first sweep, or before account or
     // video existed.
     std::string priority;
-    std::optional<base::time_point> passed_after{};  // the pass happened after this
-    std::optional<base::time_point> passed_before{}; // the pass happened at this time or before
-    std::optional<base::time_point> seen_at{};       // when stepik-sync read the pass
-    base::time_point queued_at{};                    // when the grant was decided on
+    std::optional<base::time_point> earliest_passed_at{}; // the pass happened after this
+    std::optional<base::time_point> latest_passed_at{};   // the pass happened at this time or before
+    std::optional<base::time_point> seen_at{};            // when stepik-sync read the pass
+    base::time_point queued_at{};                         // when the grant was decided on
     // When Boomstream was asked. Left out when the student was a buyer of the subscription already.
     std::optional<base::time_point> requested_at{};
     base::time_point confirmed_at{}; // when Boomstream's response had been read and checked
@@ -46,8 +46,8 @@ struct grant_issued
         m.text("subscription_code", subscription_code);
         m.slug("cause", cause);
         m.one_of("priority", priority, {"fresh", "backfill"});
-        m.time("passed_after", passed_after);
-        m.time("passed_before", passed_before);
+        m.time("earliest_passed_at", earliest_passed_at);
+        m.time("latest_passed_at", latest_passed_at);
         m.time("seen_at", seen_at);
         m.time("queued_at", queued_at);
         m.time("requested_at", requested_at);

@@ -15,10 +15,10 @@ struct lesson_passed
     std::int64_t stepik_user_id = 0; // Stepik's id of the student
     std::int64_t lesson_id = 0;      // Stepik's id of the lesson
     // The pass happened after this: the last reading without it. Left out when there was none.
-    std::optional<base::time_point> passed_after{};
+    std::optional<base::time_point> earliest_passed_at{};
     // The pass happened at this time or before: the first reading with it, or the row's last activity if
     // that was earlier.
-    base::time_point passed_before{};
+    base::time_point latest_passed_at{};
     base::time_point seen_at{}; // when the grades row that shows the pass was read
     bool backfill = false;      // true when the course's first sweep found it: an old pass, not one of today
 
@@ -29,8 +29,8 @@ struct lesson_passed
         m.id("course_id", course_id);
         m.id("stepik_user_id", stepik_user_id);
         m.id("lesson_id", lesson_id);
-        m.time("passed_after", passed_after);
-        m.time("passed_before", passed_before);
+        m.time("earliest_passed_at", earliest_passed_at);
+        m.time("latest_passed_at", latest_passed_at);
         m.time("seen_at", seen_at);
         m.flag("backfill", backfill);
     }
