@@ -91,6 +91,7 @@ channels:
       A user made a change in a daemon that does not own the audit log. web-gateway records it there exactly once.
     x-published-by: [billing, box-office, fulfilment, guest-list, publisher, rewards, stage, telegram-bot, webhook-sender]
     x-read-by:
+      - {service: web-gateway, queue: web-gateway.event-log}
       - {service: web-gateway, queue: web-gateway.audit}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
@@ -146,6 +147,7 @@ channels:
     x-published-by: [billing]
     x-read-by:
       - {service: telegram-bot, queue: telegram-bot.stars}
+      - {service: web-gateway, queue: web-gateway.event-log}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
@@ -164,6 +166,7 @@ channels:
     x-published-by: [billing]
     x-read-by:
       - {service: telegram-bot, queue: telegram-bot.stars}
+      - {service: web-gateway, queue: web-gateway.event-log}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
@@ -182,6 +185,7 @@ channels:
     x-published-by: [billing]
     x-read-by:
       - {service: telegram-bot, queue: telegram-bot.stars}
+      - {service: web-gateway, queue: web-gateway.event-log}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
@@ -199,6 +203,7 @@ channels:
       A user whose account has no name entered one in a form. web-gateway saves it to the account.
     x-published-by: [billing]
     x-read-by:
+      - {service: web-gateway, queue: web-gateway.event-log}
       - {service: web-gateway, queue: web-gateway.email-matches}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
@@ -402,6 +407,7 @@ channels:
     x-published-by: [publisher]
     x-read-by:
       - {service: telegram-bot, queue: telegram-bot.posts}
+      - {service: web-gateway, queue: web-gateway.event-log}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
@@ -475,6 +481,7 @@ channels:
     x-published-by: [rewards]
     x-read-by:
       - {service: telegram-bot, queue: telegram-bot.gifts}
+      - {service: web-gateway, queue: web-gateway.event-log}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
@@ -493,6 +500,7 @@ channels:
     x-published-by: [rewards]
     x-read-by:
       - {service: stepik-sync, queue: stepik-sync.questions}
+      - {service: web-gateway, queue: web-gateway.event-log}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
@@ -631,6 +639,7 @@ channels:
     x-published-by: [stepik-sync]
     x-read-by:
       - {service: stepik-sync, queue: stepik-sync.work}
+      - {service: web-gateway, queue: web-gateway.event-log}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
@@ -649,6 +658,7 @@ channels:
     x-published-by: [stepik-sync]
     x-read-by:
       - {service: stepik-sync, queue: stepik-sync.work}
+      - {service: web-gateway, queue: web-gateway.event-log}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
@@ -685,6 +695,7 @@ channels:
     x-published-by: [telegram-bot]
     x-read-by:
       - {service: billing, queue: billing.stars}
+      - {service: web-gateway, queue: web-gateway.event-log}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
@@ -703,6 +714,7 @@ channels:
     x-published-by: [telegram-bot]
     x-read-by:
       - {service: billing, queue: billing.stars}
+      - {service: web-gateway, queue: web-gateway.event-log}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
@@ -1016,6 +1028,7 @@ channels:
     x-published-by: [web-gateway]
     x-read-by:
       - {service: billing, queue: billing.listings}
+      - {service: web-gateway, queue: web-gateway.event-log}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
