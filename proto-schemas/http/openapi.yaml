@@ -1121,7 +1121,7 @@ paths:
                 user_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e8f
                 dry_run: true
                 held:
-                  - {part: grants, rows: 12, then: 'are closed, at Boomstream, too, and stay without a name'}
+                  - {part: grants, rows: 12, treatment: 'are closed, at Boomstream, too, and stay without a name'}
         '400': {$ref: '#/components/responses/BadInput'}
         '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}

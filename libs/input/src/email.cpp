@@ -42,8 +42,7 @@ std::string_view extract_address(std::string_view text)
     if (close != text.npos) {
         const auto name = base::trimmed(text.substr(0, open), " \"'");
         const auto address = text.substr(open + 1, close - open - 1);
-        const bool is_one =
-            name.find('@') == name.npos || base::to_lower(name) == base::to_lower(address);
+        const bool is_one = name.find('@') == name.npos || base::to_lower(name) == base::to_lower(address);
         if (is_one && address.find('@') != address.npos) // two different addresses are ambiguous
             text = address;
     }

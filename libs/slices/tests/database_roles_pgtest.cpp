@@ -204,7 +204,7 @@ TEST_CASE("append-only tables are declared, and only the data of deleted account
         constexpr db::statement s{
             "test.reason", "select coalesce(reason, 'forgotten') as reason from accounts.audit_log"};
         return data.owner().transact(
-            [&](db::transaction& tx) { return db::get<std::string>(tx.exec(s)[0], "why"); });
+            [&](db::transaction& tx) { return db::get<std::string>(tx.exec(s)[0], "reason"); });
     };
     const auto forget = "select accounts.erase_user_from_audit_log('" + ann + "')";
     for (const auto& s : slices::all()) {

@@ -581,7 +581,7 @@ TEST_CASE("the audit log shows actor, action, time, reason and IP address, and a
         page.text.erase(0, page.text.rfind("</select>")); // the filter names every action
         return page;
     };
-    const auto all = shows(s.support, "what=grant");
+    const auto all = shows(s.support, "action=grant");
     CHECK(all.contains("admin-token (olga@example.org)"));
     CHECK(all.contains("<td>Access granted manually</td><td><a href=\"/admin/students/" + s.anna +
                        "\">anna@example.org</a></td>"));
@@ -615,9 +615,9 @@ TEST_CASE("the audit log shows actor, action, time, reason and IP address, and a
     CHECK_FALSE(hers.contains("anna@"));
     CHECK_FALSE(hers.contains("dora@"));
     CHECK_FALSE(hers.contains("user.create"));
-    const auto opened = shows(s.author, "what=grant");
+    const auto opened = shows(s.author, "action=grant");
     CHECK_FALSE(opened.contains("127.0.0.1")); // she must not see other users' IP addresses
-    CHECK(shows(s.author, "what=session").contains("127.0.0.1"));
+    CHECK(shows(s.author, "action=session").contains("127.0.0.1"));
     CHECK_FALSE(shows(s.author, "person=dora").contains("session.start"));
     CHECK(s.author.get("/admin/audit-log?course=5").status == 404);
     const auto csv = s.author.get("/admin/audit-log/csv");
@@ -633,7 +633,7 @@ TEST_CASE("the audit log shows actor, action, time, reason and IP address, and a
     insert into accounts.audit_log (actor, action, target, request_id) select 'environment', 'many.' || n,
       'course/6',
       'r' from generate_series(1, 1100) n)");
-    const auto first = shows(s.author, "what=many");
+    const auto first = shows(s.author, "action=many");
     CHECK(first.contains(">many.1100<"));
     CHECK(first.contains(">many.1051<"));
     CHECK_FALSE(first.contains(">many.1050<"));
@@ -646,8 +646,8 @@ TEST_CASE("the audit log shows actor, action, time, reason and IP address, and a
 
     s.g.sql(
         "update accounts.audit_log set daemon = 'guest-list', received_at = now() where action = 'many.1100'");
-    CHECK(shows(s.support, "what=many").contains("Recorded by guest-list"));
-    CHECK_FALSE(shows(s.author, "what=many").contains("Recorded by"));
+    CHECK(shows(s.support, "action=many").contains("Recorded by guest-list"));
+    CHECK_FALSE(shows(s.author, "action=many").contains("Recorded by"));
     CHECK(s.g.call("GET", "/v1/audit-log?daemon=guest-list").pluck("/rows", "action") ==
           std::vector<std::string>{"many.1100"});
 

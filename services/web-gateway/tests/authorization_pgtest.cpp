@@ -76,7 +76,7 @@ struct authorization_fixture : classroom
               " (gen_random_uuid(), '" +
               anna +
               "', 'hers', 'cgk_hers', sha256('hers'), '{me}');"
-              "insert into accounts.imports (import_id, user_id, file_name, unused) values"
+              "insert into accounts.imports (import_id, user_id, file_name, unused_columns) values"
               " (gen_random_uuid(), '" +
               emil + "', 'Geheimnis.csv', '{}')");
     }

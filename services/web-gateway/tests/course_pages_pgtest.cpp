@@ -291,10 +291,10 @@ TEST_CASE("the owner of a free course connects it, and is told who will be visib
         return o.call_api("POST", "/v1/courses/10/key-checks",
             R"({"stepik_client_id": "right-id", "stepik_client_secret": "right-secret"})");
     };
-    CHECK(try_keys().size("/faults") == 0); // the flag is off, but Stepik responds
+    CHECK(try_keys().size("/problems") == 0); // the flag is off, but Stepik responds
     o.stubs.sees_grades = false;
     CHECK(try_keys().at("/is_valid") == "true");
-    CHECK_THAT(try_keys().at("/faults/0/sentence"), Catch::Contains("Enterprise"));
+    CHECK_THAT(try_keys().at("/problems/0/sentence"), Catch::Contains("Enterprise"));
     CHECK(o.submit_connect_form("10", "right-id", "right-secret", "", "").header("Location") ==
           "/admin/courses/10?done=connected");
 

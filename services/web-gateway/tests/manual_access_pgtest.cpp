@@ -78,7 +78,7 @@ TEST_CASE("an internal note never appears in the student's pages, API responses 
     CHECK(c.b.get("/lessons/501?course=5").contains("The video for “Hello” is locked."));
     CHECK(c.clara.get(c.student_path()).contains("Locked by clara@example.net: cheated, no trust"));
     const auto why = c.g.call("GET", "/v1/access-explanation?user=" + c.anna + "&course=5&lesson=501");
-    CHECK(why.at("/trail/decision/because") == "cheated, no trust");
+    CHECK(why.at("/trail/decision/staff_reason") == "cheated, no trust");
     CHECK_FALSE(has(why.at("/student"), "cheated"));
 
     // What was written for the student is.

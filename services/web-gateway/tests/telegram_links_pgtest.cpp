@@ -102,7 +102,7 @@ TEST_CASE("the bot acts on behalf of a user with that user's current permissions
     CHECK(asked.status == 202);
     CHECK(w.g.last_event("grant_requested").at("/data/actor") == "user/" + w.clara);
     const auto log = w.g.call("GET", "/v1/audit-log?action=grant");
-    CHECK(log.at("/rows/0/through") == "telegram-bot");
+    CHECK(log.at("/rows/0/via_daemon") == "telegram-bot");
     REQUIRE(w.g.call("DELETE", "/v1/users/" + w.clara + "/roles?role=author&course_id=5").status == 200);
     CHECK(w.call_as_bot("GET", "/v1/users", {}, w.clara).error_summary() == "403 forbidden ");
 

@@ -147,8 +147,8 @@ nlohmann::json import_json(const import_view& i)
     return {{"import_id", base::to_string(i.import_id)}, {"file_name", i.file_name}, {"state", i.state},
         {"created_at", base::to_iso8601(i.created_at)}, {"total", i.total}, {"new", i.waiting},
         {"created", i.created}, {"known", i.known}, {"fills", i.fills}, {"filled", i.filled},
-        {"refused", i.refused}, {"people", i.people}, {"linked", i.linked}, {"unused_columns", i.unused},
-        {"encoding", i.encoding}, {"separator", i.separator}};
+        {"refused", i.refused}, {"people", i.people}, {"linked", i.linked},
+        {"unused_columns", i.unused_columns}, {"encoding", i.encoding}, {"separator", i.separator}};
 }
 
 student_table parse_import_table(const user_profile& at_home, const std::string& text)
@@ -308,9 +308,9 @@ async::task<http::response> import_details_page(gateway& g, http::request& reque
         {{"linked", formatter.number(i.linked)}, {"people", formatter.number(i.people)}});
     data["any_linked"] = i.linked > 0;
     data["unused"] = nlohmann::json::array();
-    for (const auto& column : i.unused)
+    for (const auto& column : i.unused_columns)
         data["unused"].push_back({{"column", column}});
-    data["any_unused"] = !i.unused.empty();
+    data["any_unused"] = !i.unused_columns.empty();
     data["read_as"] = formatter.text(say("Encoding: {encoding}. Delimiter: {separator}."),
         {{"encoding", i.encoding}, {"separator", formatter.delimiter_name(i.separator)}});
     const auto group = [&](const char* name, const std::vector<import_row>& rows) {

@@ -23,8 +23,8 @@
 namespace coursegate::web_gateway {
 
 BOOST_DESCRIBE_STRUCT(import_view, (),
-    (import_id, file_name, unused, encoding, separator, state, created_at, total, waiting, created, known,
-        fills, filled, refused, people, linked))
+    (import_id, file_name, unused_columns, encoding, separator, state, created_at, total, waiting, created,
+        known, fills, filled, refused, people, linked))
 BOOST_DESCRIBE_STRUCT(new_user, (), (email, first_name, last_name, stepik_user_id, phone, locale))
 BOOST_DESCRIBE_STRUCT(import_row, (),
     (line, email, first_name, last_name, outcome, fills, stepik_link_status, user_id, access, identities))

@@ -51,7 +51,7 @@ struct import_view
 {
     base::uuid import_id{};
     std::string file_name;
-    std::vector<std::string> unused;
+    std::vector<std::string> unused_columns;
     std::string encoding;  // in which the table was read
     std::string separator; // "," ";" or a tab; empty: one column
     std::string state;     // previewed, running, done

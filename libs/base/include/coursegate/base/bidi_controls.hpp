@@ -18,10 +18,9 @@ constexpr std::size_t bidi_control_length(std::string_view text, std::size_t at)
     if (rest.size() < 3 || rest[0] != '\xE2')
         return 0;
     const auto last = static_cast<unsigned char>(rest[2]);
-    const bool is_one = rest[1] == '\x80'
-                                  ? last == 0x8E || last == 0x8F || (last >= 0xAA && last <= 0xAE)
-                              : rest[1] == '\x81' ? last >= 0xA6 && last <= 0xA9
-                                                  : false;
+    const bool is_one = rest[1] == '\x80'   ? last == 0x8E || last == 0x8F || (last >= 0xAA && last <= 0xAE)
+                        : rest[1] == '\x81' ? last >= 0xA6 && last <= 0xA9
+                                            : false;
     return is_one ? 3 : 0;
 }
 
