@@ -118,7 +118,7 @@ paths:
                 role: student
                 locale: en
                 has_boom_code: true
-                code_version: 1
+                boom_code_version: 1
                 created_at: '2026-01-02T03:04:05.678901Z'
                 time_zone: Europe/Kyiv
                 notifications: {by_email: true, by_telegram: false, quiet_from: '22:00', quiet_to: '07:30'}
@@ -213,13 +213,13 @@ paths:
                     type: array
                     items:
                       type: object
-                      required: [course_id, title, last_read_at, last_synced_label, may_check, check, access_expiry_label, progress, passed, passable, open, modules]
+                      required: [course_id, title, last_read_at, last_synced_label, can_refresh_progress, check, access_expiry_label, progress, passed, passable, open, modules]
                       properties:
                         course_id: {$ref: '#/components/schemas/StepikId'}
                         title: {type: string}
                         last_read_at: {$ref: '#/components/schemas/NullableTime'}
                         last_synced_label: {type: string, description: "When progress was last synced from Stepik, as text."}
-                        may_check: {type: boolean, description: Whether a progress refresh can be requested now.}
+                        can_refresh_progress: {type: boolean, description: Whether a progress refresh can be requested now.}
                         check: {type: string, description: The result or estimated duration of the last refresh; may be empty.}
                         access_expiry_label: {type: string, description: "When access expires, if within a week, or when it expired; otherwise empty."}
                         certificate:
@@ -269,7 +269,7 @@ paths:
                     title: C++ from the start
                     last_read_at: '2026-01-02T03:04:05.678901Z'
                     last_synced_label: Progress synced 3 minutes ago.
-                    may_check: true
+                    can_refresh_progress: true
                     check: ''
                     access_expiry_label: ''
                     progress: Passed 0 of 1 lesson · 0 videos open
@@ -452,7 +452,7 @@ paths:
               schema: {$ref: '#/components/schemas/AcceptedCheck'}
               example:
                 request_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e92
-                watch: /v1/me/dashboard
+                poll_path: /v1/me/dashboard
                 estimate_seconds: 2
                 waiting: 0
         '400': {$ref: '#/components/responses/BadInput'}
@@ -673,7 +673,7 @@ paths:
         never signed in. Each works once; a repeat by the same user reports the existing link. Links to other users are
         not changed.
 
-        A phone number merges all unclaimed accounts with that number (at most 10). With `ask`, a token or phone links
+        A phone number merges all unclaimed accounts with that number (at most 10). With `require_confirmation`, a token or phone links
         nothing yet: the 202 response lists the accounts and their creators, and the user confirms with `question`
         within 30 minutes. Linking revokes the access code and credentials issued by staff. An email address entered by
         staff cannot be used to sign in until its owner verifies it.
@@ -696,7 +696,7 @@ paths:
                 token: {type: string}
                 phone: {type: string}
                 code: {type: string, description: Spaces and hyphens are ignored.}
-                ask: {type: boolean, description: "With token or phone: return the account's owner for confirmation, without linking."}
+                require_confirmation: {type: boolean, description: "With token or phone: return the account's owner for confirmation, without linking."}
                 question: {type: string, format: uuid, description: The value from a 202 response that the user has confirmed.}
             example: {telegram_id: 424242, username: ann, phone: '+380 50 123 45 67'}
       responses:
@@ -817,7 +817,7 @@ paths:
       x-scope: none
       summary: Create a URL where a signed-in user can link a Telegram account
       description: >-
-        The bot sends this URL to the user. It is valid for 30 minutes and one use. `by_email` and `by_phone` show which
+        The bot sends this URL to the user. It is valid for 30 minutes and one use. `can_link_by_email` and `can_link_by_phone` show which
         other verification methods are available.
       security: *by_daemon_itself
       parameters:
@@ -842,19 +842,19 @@ paths:
               schema:
                 type: object
                 additionalProperties: false
-                required: [path, url, expires_at, by_email, by_phone]
+                required: [path, url, expires_at, can_link_by_email, can_link_by_phone]
                 properties:
                   path: {type: string, description: A site path.}
                   url: {type: string, nullable: true, description: The absolute URL; null if APP_URL is not set.}
                   expires_at: {$ref: '#/components/schemas/Time'}
-                  by_email: {type: boolean, description: Email verification is available.}
-                  by_phone: {type: boolean, description: At least one user can be identified by phone number.}
+                  can_link_by_email: {type: boolean, description: Email verification is available.}
+                  can_link_by_phone: {type: boolean, description: At least one user can be identified by phone number.}
               example:
                 path: /profile/identities/telegram/confirm?token=5f0c
                 url: https://watch.example.org/profile/identities/telegram/confirm?token=5f0c
                 expires_at: '2026-01-02T03:34:05.678901Z'
-                by_email: true
-                by_phone: false
+                can_link_by_email: true
+                can_link_by_phone: false
         '400': {$ref: '#/components/responses/BadInput'}
         '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
@@ -917,7 +917,7 @@ paths:
                 role: student
                 locale: ru
                 has_boom_code: true
-                code_version: 1
+                boom_code_version: 1
                 created_at: '2026-01-02T03:04:05.678901Z'
                 boom_code: '204816329'
         '400': {$ref: '#/components/responses/BadInput'}
@@ -970,7 +970,7 @@ paths:
                     role: student
                     locale: ru
                     has_boom_code: true
-                    code_version: 1
+                    boom_code_version: 1
                     created_at: '2026-01-02T03:04:05.678901Z'
                     telegram_username: anna_k
                     created_by: user/018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7eb1
@@ -1054,7 +1054,7 @@ paths:
                 role: student
                 locale: ru
                 has_boom_code: true
-                code_version: 1
+                boom_code_version: 1
                 created_at: '2026-01-02T03:04:05.678901Z'
         '400': {$ref: '#/components/responses/BadInput'}
         '401': {$ref: '#/components/responses/Unauthorized'}
@@ -1104,11 +1104,11 @@ paths:
               schema:
                 type: object
                 additionalProperties: false
-                required: [user_id, dry_run, held]
+                required: [user_id, dry_run, stored_data]
                 properties:
                   user_id: {type: string, format: uuid}
                   dry_run: {type: boolean}
-                  held:
+                  stored_data:
                     type: array
                     items:
                       type: object
@@ -1120,7 +1120,7 @@ paths:
               example:
                 user_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e8f
                 dry_run: true
-                held:
+                stored_data:
                   - {part: grants, rows: 12, treatment: 'are closed, at Boomstream, too, and stay without a name'}
         '400': {$ref: '#/components/responses/BadInput'}
         '401': {$ref: '#/components/responses/Unauthorized'}
@@ -1394,7 +1394,7 @@ paths:
                 role: student
                 locale: ru
                 has_boom_code: true
-                code_version: 2
+                boom_code_version: 2
                 created_at: '2026-01-02T03:04:05.678901Z'
                 boom_code: '731904652'
         '400': {$ref: '#/components/responses/BadInput'}
@@ -1489,7 +1489,7 @@ paths:
         '429': {$ref: '#/components/responses/TooManyRequests'}
         '503': {$ref: '#/components/responses/Unavailable'}
 
-  /v1/users/{id}/courses/{course_id}/end:
+  /v1/users/{id}/courses/{course_id}/access-expiry:
     parameters:
       - $ref: '#/components/parameters/UserId'
       - $ref: '#/components/parameters/CourseId'
@@ -1611,7 +1611,7 @@ paths:
               schema:
                 type: object
                 additionalProperties: false
-                required: [user_id, from, dry_run, merged_fields, ends, lessons_unlocked, lessons_locked, sessions_ended]
+                required: [user_id, from, dry_run, merged_fields, dropped_fields, lessons_unlocked, lessons_locked, sessions_ended]
                 properties:
                   user_id: {type: string, format: uuid}
                   from: {type: string, format: uuid}
@@ -1619,7 +1619,7 @@ paths:
                   merged_fields:
                     type: array
                     items: {type: string, enum: [email, stepik, telegram, google, phone, password]}
-                  ends:
+                  dropped_fields:
                     type: array
                     description: Data of the other account that is discarded as duplicate or unneeded.
                     items: {type: string, enum: [email, stepik, telegram, google, phone, password]}
@@ -1631,7 +1631,7 @@ paths:
                 from: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e90
                 dry_run: true
                 merged_fields: [email, telegram]
-                ends: [google]
+                dropped_fields: [google]
                 lessons_unlocked: 3
                 lessons_locked: 0
                 sessions_ended: 1
@@ -1999,7 +1999,7 @@ paths:
                         last_name: {type: string}
                         outcome: {$ref: '#/components/schemas/ImportOutcome'}
                         fills: {type: array, items: {type: string}, description: The missing fields that the row adds to an existing account.}
-                        access: {type: string, enum: [gains, keeps, loses, stays_ended, overridden], description: "With `legacy.course_id`: the expected effect on access. `overridden`: staff have decided otherwise."}
+                        access_effect: {type: string, enum: [gains, keeps, loses, stays_ended, overridden], description: "With `legacy.course_id`: the expected effect on access. `overridden`: staff have decided otherwise."}
                         identities: {type: array, items: {type: string, enum: [telegram, google]}, description: The IDs of `legacy` that are to be linked.}
                         stepik_link_status:
                           type: string
@@ -2135,7 +2135,7 @@ paths:
                     has_boomstream_key: true
                     default_subscription: SBXGROUP
                     access_until: null
-                    sweep_seconds: null
+                    sweep_interval_seconds: null
                     contact: '@anna_ivanova'
                     connected_at: '2026-01-02T03:04:05.678901Z'
                     updated_at: '2026-01-02T03:04:05.678901Z'
@@ -2146,7 +2146,7 @@ paths:
                       can_view_grades: true
                       has_learners_group: true
                       last_good_sweep_at: '2026-01-02T03:09:05.000000Z'
-                      last_structure_at: '2026-01-02T03:04:09.000000Z'
+                      structure_synced_at: '2026-01-02T03:04:09.000000Z'
                       last_error: null
                       checked_at: '2026-01-02T03:09:06.000000Z'
                       students: 100
@@ -2194,11 +2194,11 @@ paths:
                 has_boomstream_key: true
                 default_subscription: SBXGROUP
                 access_until: null
-                sweep_seconds: null
+                sweep_interval_seconds: null
                 contact: '@anna_ivanova'
                 connected_at: '2026-01-02T03:04:05.678901Z'
                 updated_at: '2026-01-02T03:04:05.678901Z'
-                structure_known: true
+                is_structure_synced: true
                 modules:
                   - module_id: 365062
                     title: First steps
@@ -2221,7 +2221,7 @@ paths:
                     is_default: true
                     lessons: [1140055]
                     videos: 1
-                    exposed_lessons: 0
+                    exposed_lesson_count: 0
                     sentence: 'Used by one lesson, so its code unlocks nothing else.'
                 rules: []
                 health: {ok: true, problems: []}
@@ -2280,7 +2280,7 @@ paths:
                   description: >-
                     The number of students who lose access earlier, from a dry run. Required if there are any.
                 dry_run: {type: boolean, default: false, description: Returns a preview and changes nothing.}
-                sweep_seconds:
+                sweep_interval_seconds:
                   type: integer
                   minimum: 10
                   maximum: 86400
@@ -2320,7 +2320,7 @@ paths:
                 has_boomstream_key: true
                 default_subscription: SBXGROUP
                 access_until: null
-                sweep_seconds: null
+                sweep_interval_seconds: null
                 contact: '@anna_ivanova'
                 connected_at: '2026-01-02T03:04:05.678901Z'
                 updated_at: '2026-01-02T03:04:05.678901Z'
@@ -2377,10 +2377,10 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [watch]
+                required: [poll_path]
                 properties:
-                  watch: {type: string}
-              example: {watch: '/v1/courses/247644/sweeps?since=2026-01-02T03:04:05.678901Z'}
+                  poll_path: {type: string}
+              example: {poll_path: '/v1/courses/247644/sweeps?since=2026-01-02T03:04:05.678901Z'}
         '400': {$ref: '#/components/responses/BadInput'}
         '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
@@ -2758,19 +2758,19 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [unknown_types, unassigned_videos, exposed_videos, former_buyers, migration_stopped]
+                required: [subscriptions_of_unknown_kind, videos_without_subscription_count, exposed_video_count, unmigrated_student_count, migration_stopped]
                 properties:
-                  unknown_types:
+                  subscriptions_of_unknown_kind:
                     type: array
                     items: {type: string}
                     description: Subscriptions whose type Boomstream has not reported. Their videos do not unlock.
-                  unassigned_videos: {type: integer, description: Videos without a subscription.}
-                  exposed_videos: {type: integer, description: The largest number of videos across lessons that a new student's code unlocks.}
-                  former_buyers: {type: integer, description: Students whose old code still unlocks a whole group.}
+                  videos_without_subscription_count: {type: integer, description: Videos without a subscription.}
+                  exposed_video_count: {type: integer, description: The largest number of videos across lessons that a new student's code unlocks.}
+                  unmigrated_student_count: {type: integer, description: Students whose old code still unlocks a whole group.}
                   migration_stopped:
                     type: boolean
                     description: Boomstream did not accept a student's new code. `POST /v1/courses/{course_id}/sweeps` tries again.
-              example: {unknown_types: [], unassigned_videos: 0, exposed_videos: 0, former_buyers: 3, migration_stopped: false}
+              example: {subscriptions_of_unknown_kind: [], videos_without_subscription_count: 0, exposed_video_count: 0, unmigrated_student_count: 3, migration_stopped: false}
         '400': {$ref: '#/components/responses/BadInput'}
         '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
@@ -2885,7 +2885,7 @@ paths:
               example: &free_lessons
                 subscription_code: SBXVISIT
                 free_lessons: [1140055]
-                playing_lessons: []
+                playable_lesson_ids: []
                 problems: []
         '400': {$ref: '#/components/responses/BadInput'}
         '401': {$ref: '#/components/responses/Unauthorized'}
@@ -2900,7 +2900,7 @@ paths:
       x-scope: courses
       summary: Set free lessons
       description: |
-        Replaces the list. A lesson plays at `/free/{course_id}/{lesson_id}` as soon as it is among `playing_lessons`.
+        Replaces the list. A lesson plays at `/free/{course_id}/{lesson_id}` as soon as it is among `playable_lesson_ids`.
         An unknown lesson is 404 `lesson_not_found`. Emits `lesson_media_changed`.
       parameters:
         - $ref: '#/components/parameters/Actor'
@@ -2991,7 +2991,7 @@ paths:
                 is_default: false
                 lessons: [1140055]
                 videos: 1
-                exposed_lessons: 0
+                exposed_lesson_count: 0
                 sentence: Each student has a separate code for each video.
         '201':
           description: Created.
@@ -3079,7 +3079,7 @@ paths:
                     is_default: false
                     lessons: [1140055]
                     videos: 1
-                    exposed_lessons: 0
+                    exposed_lesson_count: 0
                     sentence: Each student has a separate code for each video.
         '400': {$ref: '#/components/responses/BadInput'}
         '401': {$ref: '#/components/responses/Unauthorized'}
@@ -3468,8 +3468,8 @@ paths:
               required: [text]
               properties:
                 text: {$ref: '#/components/schemas/TypedText'}
-                seen: {type: integer, minimum: 1, description: "How many messages you have read. If the requester has written more, the request stays open."}
-            example: {text: 'Yes, after the last lesson.', seen: 1}
+                read_message_count: {type: integer, minimum: 1, description: "How many messages you have read. If the requester has written more, the request stays open."}
+            example: {text: 'Yes, after the last lesson.', read_message_count: 1}
       responses:
         '201':
           description: Sent.
@@ -3505,8 +3505,8 @@ paths:
               type: object
               additionalProperties: false
               properties:
-                seen: {type: integer, minimum: 1, description: "How many messages you have read. If the requester has written more, the request stays open."}
-            example: {seen: 1}
+                read_message_count: {type: integer, minimum: 1, description: "How many messages you have read. If the requester has written more, the request stays open."}
+            example: {read_message_count: 1}
       responses:
         '200':
           description: The requester is not notified.
@@ -3830,10 +3830,10 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [people_count, outsiders, lessons, people]
+                required: [people_count, unenrolled_count, lessons, people]
                 properties:
                   people_count: {type: integer, minimum: 0}
-                  outsiders: {type: integer, minimum: 0, description: How many of them are outside the course.}
+                  unenrolled_count: {type: integer, minimum: 0, description: How many of them are outside the course.}
                   lessons:
                     type: array
                     items:
@@ -3854,7 +3854,7 @@ paths:
                         lessons: {type: array, items: {$ref: '#/components/schemas/StepikId'}}
               example:
                 people_count: 1
-                outsiders: 0
+                unenrolled_count: 0
                 lessons:
                   - {lesson_id: 1140055, people: 1}
                 people:
@@ -3892,7 +3892,7 @@ paths:
               schema: {$ref: '#/components/schemas/Accepted'}
               example:
                 request_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e90
-                watch: /v1/requests/018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e90
+                poll_path: /v1/requests/018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e90
         '400': {$ref: '#/components/responses/BadInput'}
         '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
@@ -4029,7 +4029,7 @@ paths:
               schema: {$ref: '#/components/schemas/Accepted'}
               example:
                 request_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e93
-                watch: /v1/requests/018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e93
+                poll_path: /v1/requests/018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e93
         '400': {$ref: '#/components/responses/BadInput'}
         '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
@@ -4078,7 +4078,7 @@ paths:
               schema: {$ref: '#/components/schemas/AcceptedCheck'}
               example:
                 request_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e92
-                watch: /v1/requests/018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e92
+                poll_path: /v1/requests/018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e92
                 estimate_seconds: 2
                 waiting: 0
         '400': {$ref: '#/components/responses/BadInput'}
@@ -4187,7 +4187,7 @@ paths:
               schema: {$ref: '#/components/schemas/Accepted'}
               example:
                 request_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e93
-                watch: /v1/requests/018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e93
+                poll_path: /v1/requests/018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e93
         '400': {$ref: '#/components/responses/BadInput'}
         '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
@@ -4446,7 +4446,7 @@ paths:
         '409': {$ref: '#/components/responses/KeyReused'}
         '503': {$ref: '#/components/responses/Unavailable'}
 
-  /v1/boomstream/writes:
+  /v1/boomstream/write-pause:
     get:
       tags: [problems]
       operationId: getBoomstreamWrites
@@ -4469,17 +4469,17 @@ paths:
                   waiting:
                     type: object
                     description: Pending writes in the courses visible to the caller.
-                    required: [to_open, to_close, to_change]
+                    required: [unlock_count, lock_count, update_count]
                     properties:
-                      to_open: {type: integer, minimum: 0}
-                      to_close: {type: integer, minimum: 0}
-                      to_change: {type: integer, minimum: 0}
+                      unlock_count: {type: integer, minimum: 0}
+                      lock_count: {type: integer, minimum: 0}
+                      update_count: {type: integer, minimum: 0}
               example:
                 paused: true
                 since: '2026-01-02T03:04:05.678901Z'
                 by: ops@example.org
                 reason: Boomstream moves to other servers tonight.
-                waiting: {to_open: 12, to_close: 0, to_change: 1}
+                waiting: {unlock_count: 12, lock_count: 0, update_count: 1}
         '304': {$ref: '#/components/responses/NotModified'}
         '400': {$ref: '#/components/responses/BadInput'}
         '401': {$ref: '#/components/responses/Unauthorized'}
@@ -4541,7 +4541,7 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [buyers, count, matched_students, next_cursor]
+                required: [buyers, count, matched_student_count, next_cursor]
                 properties:
                   buyers:
                     type: array
@@ -4557,7 +4557,7 @@ paths:
                         is_ignored: {type: boolean, description: Staff chose to ignore this buyer.}
                         user_id: {type: string, format: uuid, nullable: true, description: The student with this email address.}
                   count: {type: integer, minimum: 0}
-                  matched_students: {type: integer, minimum: 0}
+                  matched_student_count: {type: integer, minimum: 0}
                   next_cursor: {$ref: '#/components/schemas/NextCursor'}
               example:
                 buyers:
@@ -4569,7 +4569,7 @@ paths:
                     is_ignored: false
                     user_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e8f
                 count: 12
-                matched_students: 9
+                matched_student_count: 9
                 next_cursor: null
         '304': {$ref: '#/components/responses/NotModified'}
         '400': {$ref: '#/components/responses/BadInput'}
@@ -4578,6 +4578,9 @@ paths:
         '429': {$ref: '#/components/responses/TooManyRequests'}
         '404': {$ref: '#/components/responses/CourseNotFound'}
         '503': {$ref: '#/components/responses/Unavailable'}
+  /v1/courses/{course_id}/external-buyers/resolve:
+    parameters:
+      - $ref: '#/components/parameters/CourseId'
     post:
       tags: [requests]
       operationId: resolveExternalBuyers
@@ -4809,11 +4812,11 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [found, already_processed, more, causes, messages]
+                required: [found, already_processed, has_more, causes, messages]
                 properties:
                   found: {type: integer}
                   already_processed: {type: integer, description: Already processed. A redrive skips and removes them.}
-                  more: {type: boolean, description: The queue has more messages than were scanned.}
+                  has_more: {type: boolean, description: The queue has more messages than were scanned.}
                   causes:
                     type: array
                     items:
@@ -4839,7 +4842,7 @@ paths:
               example:
                 found: 1
                 already_processed: 0
-                more: false
+                has_more: false
                 causes: [{reason: unreadable, messages: 1}]
                 messages:
                   - message_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7ec1
@@ -4894,23 +4897,23 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [discarded, more]
+                required: [discarded, has_more]
                 properties:
                   discarded: {type: integer}
-                  more: {type: boolean, description: The queue has more messages than were scanned.}
-              example: {discarded: 1, more: false}
+                  has_more: {type: boolean, description: The queue has more messages than were scanned.}
+              example: {discarded: 1, has_more: false}
         '202':
-          description: The messages are being requeued. Poll `watch` for results.
+          description: The messages are being requeued. Poll `poll_path` for results.
           content:
             application/json:
               schema:
                 type: object
-                required: [redrive_id, watch, more]
+                required: [redrive_id, poll_path, has_more]
                 properties:
                   redrive_id: {type: string, format: uuid}
-                  watch: {type: string}
-                  more: {type: boolean, description: The queue has more messages than were scanned.}
-              example: {redrive_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7ec2, watch: /v1/redrives/018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7ec2, more: false}
+                  poll_path: {type: string}
+                  has_more: {type: boolean, description: The queue has more messages than were scanned.}
+              example: {redrive_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7ec2, poll_path: /v1/redrives/018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7ec2, has_more: false}
         '400': {$ref: '#/components/responses/BadInput'}
         '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
@@ -5710,7 +5713,7 @@ components:
 
     User:
       type: object
-      required: [id, email, first_name, last_name, stepik_user_id, telegram_id, phone, role, locale, has_boom_code, code_version, created_at]
+      required: [id, email, first_name, last_name, stepik_user_id, telegram_id, phone, role, locale, has_boom_code, boom_code_version, created_at]
       properties:
         id: {type: string, format: uuid}
         email: {$ref: '#/components/schemas/Email'}
@@ -5726,7 +5729,7 @@ components:
           description: Always student. See `/v1/users/{id}/roles` for additional roles.
         locale: {$ref: '#/components/schemas/Locale'}
         has_boom_code: {type: boolean}
-        code_version: {type: integer, description: Increases by one with each new code.}
+        boom_code_version: {type: integer, description: Increases by one with each new code.}
         created_at: {$ref: '#/components/schemas/Time'}
     TypedText: {type: string, minLength: 1, maxLength: 2000, description: Plain text without markup.}
     FaqListName:
@@ -5885,7 +5888,7 @@ components:
 
     Course:
       type: object
-      required: [course_id, title, state, source, stepik_client_id, has_boomstream_key, default_subscription, access_until, sweep_seconds, contact, connected_at, updated_at]
+      required: [course_id, title, state, source, stepik_client_id, has_boomstream_key, default_subscription, access_until, sweep_interval_seconds, contact, connected_at, updated_at]
       properties:
         course_id: {$ref: '#/components/schemas/StepikId'}
         title: {type: string}
@@ -5895,7 +5898,7 @@ components:
         has_boomstream_key: {type: boolean}
         default_subscription: {type: string, nullable: true}
         access_until: {$ref: '#/components/schemas/NullableTime'}
-        sweep_seconds: {type: integer, nullable: true}
+        sweep_interval_seconds: {type: integer, nullable: true}
         contact: {type: string, nullable: true, description: "The author's contact: an email address, a Telegram username or a URL."}
         connected_at: {$ref: '#/components/schemas/Time'}
         updated_at: {$ref: '#/components/schemas/Time'}
@@ -5910,7 +5913,7 @@ components:
         can_view_grades: {type: boolean}
         has_learners_group: {type: boolean}
         last_good_sweep_at: {$ref: '#/components/schemas/NullableTime'}
-        last_structure_at: {$ref: '#/components/schemas/NullableTime'}
+        structure_synced_at: {$ref: '#/components/schemas/NullableTime'}
         last_error: {type: string, nullable: true}
         checked_at: {$ref: '#/components/schemas/NullableTime'}
         students: {type: integer}
@@ -5951,9 +5954,9 @@ components:
       allOf:
         - $ref: '#/components/schemas/Course'
         - type: object
-          required: [structure_known, modules, lessons_without_video, videos_without_lesson, lessons_nobody_can_pass, subscriptions, rules, health, provider]
+          required: [is_structure_synced, modules, lessons_without_video, videos_without_lesson, lessons_nobody_can_pass, subscriptions, rules, health, provider]
           properties:
-            structure_known: {type: boolean, description: False until the first Stepik sync.}
+            is_structure_synced: {type: boolean, description: False until the first Stepik sync.}
             modules:
               type: array
               items:
@@ -6019,11 +6022,11 @@ components:
         title: {type: string}
     FreeLessons:
       type: object
-      required: [subscription_code, free_lessons, playing_lessons, problems]
+      required: [subscription_code, free_lessons, playable_lesson_ids, problems]
       properties:
         subscription_code: {type: string, nullable: true}
         free_lessons: {type: array, items: {type: integer, format: int64}, description: Lessons selected as free.}
-        playing_lessons: {type: array, items: {type: integer, format: int64}, description: Free lessons that are currently playable.}
+        playable_lesson_ids: {type: array, items: {type: integer, format: int64}, description: Free lessons that are currently playable.}
         problems:
           type: array
           items:
@@ -6038,14 +6041,14 @@ components:
               detail: {type: string, description: Boomstream's message.}
     SubscriptionUse:
       type: object
-      required: [subscription_code, kind, is_default, lessons, videos, exposed_lessons, sentence]
+      required: [subscription_code, kind, is_default, lessons, videos, exposed_lesson_count, sentence]
       properties:
         subscription_code: {type: string}
         kind: {type: string, enum: [group, single, null], nullable: true, description: 'Null: not known yet.'}
         is_default: {type: boolean}
         lessons: {type: array, items: {$ref: '#/components/schemas/StepikId'}}
         videos: {type: integer}
-        exposed_lessons:
+        exposed_lesson_count:
           type: integer
           description: Lessons that anybody with the subscription's code can open at Boomstream, passed or not.
         sentence: {type: string, description: An explanation for the author.}
@@ -6102,10 +6105,10 @@ components:
         message_to_student: {$ref: '#/components/schemas/MessageToStudent'}
     Accepted:
       type: object
-      required: [request_id, watch]
+      required: [request_id, poll_path]
       properties:
         request_id: {type: string, format: uuid}
-        watch: {type: string, description: The path to poll for the result.}
+        poll_path: {type: string, description: The path to poll for the result.}
     AcceptedCheck:
       allOf:
         - $ref: '#/components/schemas/Accepted'

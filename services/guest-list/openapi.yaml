@@ -131,15 +131,15 @@ paths:
           application/json:
             schema:
               type: object
-              required: [course_id, uses]
+              required: [course_id, usage_limit]
               additionalProperties: false
               properties:
                 course_id: {type: integer, format: int64, minimum: 1}
-                uses: {type: integer, minimum: 1, maximum: 1000, description: Maximum number of uses.}
+                usage_limit: {type: integer, minimum: 1, maximum: 1000, description: Maximum number of uses.}
                 name: {type: string, maxLength: 100, description: A private note for staff.}
                 expires_at: {type: string, format: date-time, description: 'When the link expires. Omit for no expiry.'}
                 until: {type: string, format: date-time, description: 'When access ends for its guests. Omit for no end date.'}
-            example: {course_id: 247644, uses: 3, name: Reviewers, expires_at: '2090-01-31T00:00:00Z'}
+            example: {course_id: 247644, usage_limit: 3, name: Reviewers, expires_at: '2090-01-31T00:00:00Z'}
       responses:
         '201':
           description: The link.
@@ -151,8 +151,8 @@ paths:
                 course_id: 247644
                 name: Reviewers
                 url: https://school.example.org/invite/AY88bnobfCKdHgpLXG1-l0V4YW1wbGVFeGFtcGxl
-                uses: 3
-                used: 0
+                usage_limit: 3
+                use_count: 0
                 expires_at: '2090-01-31T00:00:00.000000Z'
                 until: null
                 state: open
@@ -184,8 +184,8 @@ paths:
                 course_id: 247644
                 name: Reviewers
                 url: https://school.example.org/invite/AY88bnobfCKdHgpLXG1-l0V4YW1wbGVFeGFtcGxl
-                uses: 3
-                used: 1
+                usage_limit: 3
+                use_count: 1
                 expires_at: '2090-01-31T00:00:00.000000Z'
                 until: null
                 state: open
@@ -253,14 +253,14 @@ components:
         invited_at: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/Time'}
     GuestLink:
       type: object
-      required: [link_id, course_id, name, url, uses, used, expires_at, until, state, created_at]
+      required: [link_id, course_id, name, url, usage_limit, use_count, expires_at, until, state, created_at]
       properties:
         link_id: {type: string, format: uuid}
         course_id: {type: integer, format: int64}
         name: {type: string}
         url: {type: string, nullable: true, description: Null for staff with read-only access to the course.}
-        uses: {type: integer}
-        used: {type: integer, description: Includes guests who were removed or declined.}
+        usage_limit: {type: integer}
+        use_count: {type: integer, description: Includes guests who were removed or declined.}
         expires_at: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/NullableTime'}
         until: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/NullableTime'}
         state: {type: string, enum: [open, used_up, expired, closed]}

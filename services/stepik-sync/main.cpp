@@ -36,7 +36,7 @@ try {
     structure_store structure{database, cfg.sweep_every};
     sweep_store::settings sweep_settings;
     sweep_settings.instance = instance;
-    sweep_settings.sweep_seconds = cfg.sweep_seconds;
+    sweep_settings.sweep_interval_seconds = cfg.sweep_interval_seconds;
     sweep_settings.concurrency = cfg.concurrency;
     sweep_settings.requests_per_second = cfg.requests_per_second;
     sweep_store sweeps{database, sweep_settings};

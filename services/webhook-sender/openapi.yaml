@@ -76,7 +76,7 @@ paths:
                 state: active
                 disabled_reason: null
                 failing_since: null
-                old_secret_until: null
+                old_secret_expires_at: null
                 created_at: '2026-01-02T03:04:05.678901Z'
                 secret: whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSwMfKQ9r8GKYo=
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
@@ -117,7 +117,7 @@ paths:
                 state: active
                 disabled_reason: null
                 failing_since: null
-                old_secret_until: null
+                old_secret_expires_at: null
                 created_at: '2026-01-02T03:04:05.678901Z'
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
@@ -225,7 +225,7 @@ paths:
                 state: active
                 disabled_reason: null
                 failing_since: null
-                old_secret_until: '2026-01-03T03:04:05.678901Z'
+                old_secret_expires_at: '2026-01-03T03:04:05.678901Z'
                 created_at: '2026-01-02T03:04:05.678901Z'
                 secret: whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSwMfKQ9r8GKYo=
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
@@ -430,7 +430,7 @@ components:
     DeliveryState: {type: string, enum: [waiting, delivered, abandoned]}
     Webhook:
       type: object
-      required: [webhook_id, url, types, course_id, includes_contact_details, owner, state, disabled_reason, failing_since, old_secret_until, created_at]
+      required: [webhook_id, url, types, course_id, includes_contact_details, owner, state, disabled_reason, failing_since, old_secret_expires_at, created_at]
       properties:
         webhook_id: {type: string, format: uuid}
         url: {$ref: '#/components/schemas/WebhookUrl'}
@@ -445,7 +445,7 @@ components:
           enum: [gone, failing]
           description: '`gone`: the endpoint returned 410. `failing`: deliveries failed for three days.'
         failing_since: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/NullableTime'}
-        old_secret_until: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/NullableTime'}
+        old_secret_expires_at: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/NullableTime'}
         created_at: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/Time'}
     WebhookWithSecret:
       allOf:

@@ -65,7 +65,7 @@ const plans = {
       4: inTurn(press(/^(Import|Create)/), soonShows('Send invitations')), 'Copy text': otherCase,
     },
     'Invite guests': { Course: otherCase, 'Number of people': '10', 'Link expiry date': see, 'Guest access end date': see, 4: shows('Disable invite link') },
-    'Unlock lessons and set access expiry': { 0: openContact('Boris Orlov'), 'Videos available until': '2090-01-01', 'Internal note': (page) => page.locator('form[action$="/end"]').getByLabel('Internal note').fill('Paid for a year') },
+    'Unlock lessons and set access expiry': { 0: openContact('Boris Orlov'), 'Videos available until': '2090-01-01', 'Internal note': (page) => page.locator('form[action$="/access-expiry"]').getByLabel('Internal note').fill('Paid for a year') },
     'Restore access and merge accounts': { 0: openContact('Boris Orlov'), 'Email or Stepik ID of the other account': 'second@example.org', Reason: 'The same person' },
     'Add team members': { 0: openCourse, Students: see, Homework: see, Course: see, Sales: see, 'Sensitive permissions': see, 3: joinTeam, 4: shows('Clara Curator') },
   },

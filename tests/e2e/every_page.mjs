@@ -44,7 +44,7 @@ const addresses = {
 };
 const queries = {
   '/admin/problems/failures': `course=${course}&for=itself&reason=`,
-  '/admin/problems/buyers': `course=${course}`,
+  '/admin/problems/external-buyers': `course=${course}`,
   '/admin/analytics/students': `course=${course}&show=enrolled`,
   '/admin/courses/connect': `course=${course}`,
   '/admin/students/{id}/merge': `from=${other}`,
@@ -57,7 +57,7 @@ const queries = {
 };
 // Expected errors: an unknown link, and a form from a signed-out user.
 const refused = { '/profile/identities/telegram/confirm': 404, 'a large form': 413, 'dead ends': 404 };
-const leadsOn = ['/login', '/login/password', '/login/link', '/login/email', '/login/email/link', '/login/add']; // who is signed in
+const leadsOn = ['/login', '/login/password', '/login/link', '/login/email', '/login/email/link', '/login/add-method']; // who is signed in
 // Screenshots of the students' main pages.
 const shown = { '/': 'home', '/dashboard': 'dashboard', '/lessons/{id}': 'lesson' };
 

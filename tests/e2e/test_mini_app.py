@@ -108,7 +108,7 @@ def test_students_guests_and_buyers_in_the_mini_app(world):
         )
         world.gateway("POST", "/v1/guests", {"course_id": COURSE, "email": guest, "until": "2090-02-01T00:00:00Z"})
         who[screen]["guest"] = 2000 + number
-        who[screen]["link"] = world.gateway("POST", "/v1/guest-links", {"course_id": COURSE, "uses": 1})["url"]
+        who[screen]["link"] = world.gateway("POST", "/v1/guest-links", {"course_id": COURSE, "usage_limit": 1})["url"]
     open_shop(world, lessons[3])
     author = world.gateway(
         "POST", "/v1/users", {"email": "author@example.org", "boom_code": "223456789", "locale": "en"}

@@ -74,7 +74,7 @@ def test_a_step_that_hangs_is_ended(installation, monkeypatch):
     monkeypatch.setenv("BACKUP_STEP_SECONDS", "5")
     failed = attempt(BACKUP)
     assert failed.returncode != 0 and "pgbackrest" in failed.stderr
-    assert sql("select problem <> '' from accounts.backups where what = 'backup'") == "t"
+    assert sql("select problem <> '' from accounts.backups where kind = 'backup'") == "t"
     assert "pgbackrest" in refusal("--yes")
 
 
@@ -94,7 +94,7 @@ def assert_verification_finds_inconsistent_rows():
     assert "tickets lack their signing key" in verified.stderr
     assert "UNSIGNED lacks its signed version" in verified.stderr
     states = sql(
-        "select what, problem = '', succeeded_at is not null from accounts.backups where what <> 'archive' order by what"
+        "select kind, problem = '', succeeded_at is not null from accounts.backups where kind <> 'archive' order by kind"
     )
     assert states.split() == ["backup|t|t", "proof|f|t"]
 

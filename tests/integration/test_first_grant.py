@@ -323,7 +323,7 @@ def test_a_poison_message_is_parked_redriven_and_dropped(world):
     dead_letter_count = world.gateway("GET", queue)["messages"][0]
     assert dead_letter_count["body"] == "not json", "the API shows something else"
     watch = world.gateway("POST", queue, {"reason": "once more", "reason_contains": dead_letter_count["reason"]})[
-        "watch"
+        "poll_path"
     ]
     eventually(30, "it has failed once more", lambda: world.gateway("GET", watch)["failed_again"] == 1)
     gone = world.ctl("dead-letters", "drop", "boomstream-grant.passes", "--yes", "--reason", "nobody knows it").stdout

@@ -46,9 +46,9 @@ PARAMETERS = {
     "/admin/sales/orders/": "{order}",
     "/admin/sales/products/": "{product}",
     "/admin/students/": "{student}",
-    "/admin/students/{id}/site/": "{course}",
+    "/admin/students/{id}/view-as/": "{course}",
     "/admin/courses/{course_id}/lessons/": "{lesson}",
-    "/admin/students/{id}/site/{course_id}/": "{lesson}",
+    "/admin/students/{id}/view-as/{course_id}/": "{lesson}",
     "/admin/students/imports/": "{import}",
     "/admin/problems/redrives/": "{redrive}",
     "/admin/webhooks/": "{webhook}",
@@ -60,7 +60,7 @@ QUERIES = {
     "/admin/analytics/students": "course={course}&show=enrolled",
     "/admin/analytics/students/csv": "course={course}&show=enrolled",
     "/admin/students/{id}/merge": "from={other_student}",
-    "/admin/problems/buyers": "course={course}",
+    "/admin/problems/external-buyers": "course={course}",
     "/admin/problems/failures": "course={course}&for=person&reason=",
     "/admin/new-message": "audience=contacts",
 }
@@ -171,7 +171,7 @@ def open_page(visitor, url):
 def test_every_absent_student_is_noted(school, slow):
     """The students are read in batches, and none may be lost between two of them."""
     away = {n for n in range(STUDENTS) if n % 7 == 6 and n * 31 % 50 < 49}  # Those who have finished are not inactive.
-    noted = school.world.sql("select stepik_user_id - %s from accounts.at_risk_students where need = 'away'", FIRST)
+    noted = school.world.sql("select stepik_user_id - %s from accounts.at_risk_students where risk_type = 'away'", FIRST)
     assert {n for n, in noted} == away
 
 

@@ -81,7 +81,7 @@ def test_each_student_keeps_the_end_of_access(world, move_in):
     assert "0 new, 0 to update, 6 unchanged" in move_in(users, passwords, "--yes")
 
     # A newer dump replaces imported ends, but not what staff have decided since.
-    world.gateway("DELETE", f"/v1/users/{existing}/courses/{COURSE}/end", {"reason": "has paid"})
+    world.gateway("DELETE", f"/v1/users/{existing}/courses/{COURSE}/access-expiry", {"reason": "has paid"})
     passwords |= {"expired": {"end_date": "2100-12-12"}, "limited": {"active": False}}
     assert "1 gain, 1 lose, 0 keep, 3 stay without, 1 as staff" in move_in(users, passwords, "--yes")
     eventually(60, "access is back", lambda: can_watch(world, "expired") and can_watch(world, "existing"))

@@ -66,7 +66,7 @@ def school():
         # These buyers are deleted ones, so no audit misses them at Boomstream.
         world.sql(
             "insert into access.buyers (buyer_id, user_id, course_id, subscription_code, boom_media, scope, state, priority,"
-            " code_version, ends_at) select grant_id, user_id, course_id, subscription_code, boom_media, boom_media,"
+            " boom_code_version, ends_at) select grant_id, user_id, course_id, subscription_code, boom_media, boom_media,"
             " 'gone', priority, 1, now() from access.grants where buyer_id is null; analyze access.buyers"
         )
         # A connection compares its plans with those that it made while the tables were empty, so start without any.

@@ -78,7 +78,7 @@ def test_a_student_moves_from_the_group_once_despite_kills(world, lessons):
     """Boomstream carries out each call of the move, and the daemon dies without the response."""
     world.attach_videos(lessons, single=False)
     world.await_subscription_types()
-    assert world.gateway("GET", SUBSCRIPTION)["exposed_videos"] == 4
+    assert world.gateway("GET", SUBSCRIPTION)["exposed_video_count"] == 4
     (user,) = pass_lessons(world, lessons[:2])
     site = sign_in(world, user)
     lacking = {"subscription_code": f"S{lessons[0]}"}

@@ -27,7 +27,7 @@ class AttackedSchool:
             self.school, ticket_types=(("Free", "0", None),), is_online=False, venue="Main Street 1"
         )
         self.scanner_path = add_entrance(world, self.show, "Main entrance")
-        invitation = world.gateway("POST", "/v1/guest-links", {"course_id": COURSE, "uses": 1})
+        invitation = world.gateway("POST", "/v1/guest-links", {"course_id": COURSE, "usage_limit": 1})
         self.invitation_path = invitation["url"].removeprefix(world.gateway_url)
         self.cookies = [cookie_of(world.visitor(self.school.enrol()["email"])) for _ in range(students)]
         design = {"courses": [COURSE], "signer": "Boris", "is_enabled": True}

@@ -106,7 +106,7 @@ def check_api(world, ids):
     expect(
         "the consent",
         world.sql(
-            "select offers_consent, offers_decided_at is not null from accounts.users where offers_consent is not null"
+            "select marketing_consent_text, marketing_consent_changed_at is not null from accounts.users where marketing_consent_text is not null"
         ),
         [("I agree to receive offers and discounts by email from the authors of my courses", True)],
     )

@@ -15,7 +15,7 @@ def midday_time_zone(moment):
 def use_midday_time_zone(world):
     """Gives all new accounts a time zone in which "today" outlasts the test. Their browsers do not change it."""
     world.sql(
-        "alter table accounts.users alter time_zone set default %s, alter time_zone_known set default true",
+        "alter table accounts.users alter time_zone set default %s, alter is_time_zone_known set default true",
         midday_time_zone(datetime.datetime.now(datetime.timezone.utc)),
     )
 

@@ -243,8 +243,8 @@ class System:
 
 def record_backups(world, age):
     world.sql(
-        "insert into accounts.backups (what, succeeded_at, problem) select what, now() - %s::interval, '' from unnest('{backup,proof}'::text[]) what"
-        " on conflict (what) do update set succeeded_at = excluded.succeeded_at",
+        "insert into accounts.backups (kind, succeeded_at, problem) select kind, now() - %s::interval, '' from unnest('{backup,proof}'::text[]) kind"
+        " on conflict (kind) do update set succeeded_at = excluded.succeeded_at",
         age,
     )
 

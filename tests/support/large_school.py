@@ -120,13 +120,13 @@ class LargeSchool:
         api("PUT", f"/v1/packages/{ids['package']}", {**in_course, "title": "Reviews"})
 
         ids["guest"] = api("POST", "/v1/guests", {**in_course, "email": "guest@example.org"})["guest_id"]
-        ids["guest_link"] = api("POST", "/v1/guest-links", {**in_course, "uses": 10})["link_id"]
+        ids["guest_link"] = api("POST", "/v1/guest-links", {**in_course, "usage_limit": 10})["link_id"]
         webhook = {**in_course, "url": "http://127.0.0.1:1/", "types": ["grant_issued"]}
         ids["webhook"] = api("POST", "/v1/webhooks", webhook)["webhook_id"]
         owner.send("/admin/students/import", "/admin/students/import", table=b"email\nnew@example.org")
         ids["import"] = self._value("select import_id::text from accounts.imports")
         ids["redrive"] = self._value(
-            "insert into accounts.redrives (redrive_id, queue, who, sent, previously_processed)"
+            "insert into accounts.redrives (redrive_id, queue, actor, requeued_message_ids, previously_processed)"
             " values (gen_random_uuid(), 'boomstream-grant.passes', 'user/' || %s, '{}', '{}') returning redrive_id::text",
             ids["owner"],
         )

@@ -90,7 +90,7 @@ def add_core_samples(school):
         f"/admin/students/imports/{imported}",
         f"/admin/students/imports/{imported}/csv",
         f"/admin/students/{ids['student']}/merge?from={classmate['id']}",
-        f"/admin/problems/buyers?course={COURSE}",
+        f"/admin/problems/external-buyers?course={COURSE}",
         f"/admin/problems/failures?course={COURSE}&for=itself&reason=",
         "/team-invitations/" + re.search(r"team-invitations(?:/|&#x2F;)([\w-]+)", author.send(team, team))[1],
     ]
@@ -134,7 +134,7 @@ def add_package(school):
 
 def add_guests(school):
     school.world.gateway("POST", "/v1/guests", {"course_id": COURSE, "email": "guest@example.org"})
-    return [school.world.gateway("POST", "/v1/guest-links", {"course_id": COURSE, "uses": 10})["url"]]
+    return [school.world.gateway("POST", "/v1/guest-links", {"course_id": COURSE, "usage_limit": 10})["url"]]
 
 
 def add_draft(school):

@@ -40,7 +40,7 @@ def change_to_single(world):
 
 
 def former_buyers(world):
-    return world.gateway("GET", SUBSCRIPTION)["former_buyers"]
+    return world.gateway("GET", SUBSCRIPTION)["unmigrated_student_count"]
 
 
 def expire_claims(world):

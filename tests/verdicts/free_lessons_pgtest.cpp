@@ -14,7 +14,7 @@ struct free_course : sandboxed_course
     {
         attach_video(11, video_code(1));
         attach_video(11, video_code(2), "", 2);
-        sql("update catalog.courses set free_subscription = 'SINGLE2';"
+        sql("update catalog.courses set free_lessons_subscription_code = 'SINGLE2';"
             "insert into catalog.free_lessons (course_id, lesson_id) values (247644, 11)");
     }
 

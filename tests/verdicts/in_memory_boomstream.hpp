@@ -53,7 +53,7 @@ private:
             b.boom_media = n.boom_media;
             b.scope = n.scope;
             b.ends_at = n.ends_at;
-            b.code_version = student.who.code_version;
+            b.boom_code_version = student.who.boom_code_version;
         }
         for (const auto& id : p.withdrawn)
             std::erase_if(student.grants, [&](const auto& g) { return g.id == id; });

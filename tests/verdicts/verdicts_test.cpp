@@ -313,7 +313,7 @@ private:
         s.who.user_id = *who_.user_id;
         s.who.stepik_user_id = who_.stepik_user_id;
         s.who.has_code = who_.has_code;
-        s.who.code_version = who_.has_code ? 1 : 0;
+        s.who.boom_code_version = who_.has_code ? 1 : 0;
         s.done[course_.id] = done_;
         s.requests = requests_;
         boomstream_.run_worker(settings_, now_, until_nothing_is_due);

@@ -187,7 +187,7 @@ private:
         out.last_read_at = c.enrollment ? c.enrollment->last_read_at : std::nullopt;
         const auto waits = view_.estimates.find(c.course.id);
         const bool teaches = c.enrollment && c.enrollment->is_teacher; // there are no results to read
-        out.may_check = view_.student.stepik_user_id.has_value() && !teaches && !must_connect(c) &&
+        out.can_refresh_progress = view_.student.stepik_user_id.has_value() && !teaches && !must_connect(c) &&
                         waits == view_.estimates.end();
         if (waits != view_.estimates.end())
             out.check = sync_wait_text(waits->second);

@@ -24,7 +24,7 @@ constexpr db::statement select_students{"student.courses", R"(
     with heads as materialized (
       select c.course_id, c.title, c.state, c.default_subscription, c.contact, ends.access_until, reserved_since,
         reserved_path, reserved_not, h.ok as reading_ok,
-        award_path, concat_ws(' ', c.media_version, h.last_structure_at,
+        award_path, concat_ws(' ', c.media_version, h.structure_synced_at,
           (select version from access.v_media_versions seen where seen.course_id = c.course_id)) as syllabus
       from catalog.v_course_titles c left join learning.v_course_health h on h.course_id = c.course_id
       left join (select distinct on (course_id) course_id, least(greatest(since, 'epoch'), '9999-12-31') as reserved_since,

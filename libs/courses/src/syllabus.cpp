@@ -32,7 +32,7 @@ constexpr db::statement select_cover{
     "learning.cover", "select cover_id from learning.v_covers where course_id = $1"};
 
 constexpr db::statement select_version{"student.syllabus_version", R"(
-    select concat_ws(' ', c.media_version, h.last_structure_at,
+    select concat_ws(' ', c.media_version, h.structure_synced_at,
         (select version from access.v_media_versions seen where seen.course_id = c.course_id)) as version
     from catalog.v_course_titles c left join learning.v_course_health h on h.course_id = c.course_id
     where c.course_id = $1)"};

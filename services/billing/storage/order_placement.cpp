@@ -122,7 +122,7 @@ constexpr db::statement claim_code_use{
 constexpr db::statement select_gift_recipient{"billing.select_gift_recipient", R"(
     select user_id, email from accounts.v_emails where user_id = $1
       or (lower(email) = lower($2) and (written_by is null or written_by = $3))
-    order by (user_id = $1) desc, made_by is distinct from $3, shares_email limit 1)"};
+    order by (user_id = $1) desc, made_by is distinct from $3, has_duplicate_email limit 1)"};
 
 // A product as it is offered to one buyer. The defaults describe a product that does not exist.
 struct product_offer

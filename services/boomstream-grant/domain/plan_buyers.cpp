@@ -62,12 +62,12 @@ void planner::reuse_buyer(buyer_slot& s)
     const auto& who = student_.who;
     if (!who.has_code)
         return;
-    if (s.awaits_call() && s.pending->code_version != who.code_version)
+    if (s.awaits_call() && s.pending->boom_code_version != who.boom_code_version)
         discard_pending_buyer(s);
     if (s.live || (s.pending && (!s.awaits_call() || s.pending->is_uncertain)))
         return;
     const auto kept = std::ranges::find_if(s.closing, [&](const buyer* b) {
-        return !b->in_flight && !b->is_uncertain && !b->is_shared && b->code_version == who.code_version;
+        return !b->in_flight && !b->is_uncertain && !b->is_shared && b->boom_code_version == who.boom_code_version;
     });
     if (kept == s.closing.end())
         return;
@@ -120,7 +120,7 @@ void planner::confirm_or_reopen_grant(planned_grant& g)
 void planner::ensure_slot_buyer(buyer_slot& s)
 {
     const bool outdated =
-        s.live && student_.who.has_code && s.live->code_version != student_.who.code_version;
+        s.live && student_.who.has_code && s.live->boom_code_version != student_.who.boom_code_version;
     if (!s.pending && (!s.live || outdated))
         add_buyer(s, outdated ? call_priority::fresh : call_priority::backfill);
     if (s.awaits_call())

@@ -76,11 +76,11 @@ const std::string& project_codes::project_of(std::int64_t course_id)
 }
 
 project_code project_codes::choose_code(std::vector<known_code>& known, const base::uuid& buyer_id,
-    std::int64_t course_id, int code_version, const std::string& purpose)
+    std::int64_t course_id, int boom_code_version, const std::string& purpose)
 {
     project_code out;
     for (const auto& k : known) {
-        if (k.is_shared || k.code_version != code_version || k.purpose != purpose)
+        if (k.is_shared || k.boom_code_version != boom_code_version || k.purpose != purpose)
             continue;
         const bool same_project =
             k.course_id == course_id ||
@@ -96,7 +96,7 @@ project_code project_codes::choose_code(std::vector<known_code>& known, const ba
         out.code = unused_code(tx_, keys_);
     out.box = encrypt_access_code(keys_, buyer_id, out.code);
     out.hmac = hmac_of_code(keys_, out.code);
-    known.push_back({buyer_id, course_id, code_version, false, out.box, purpose});
+    known.push_back({buyer_id, course_id, boom_code_version, false, out.box, purpose});
     return out;
 }
 

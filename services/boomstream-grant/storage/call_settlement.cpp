@@ -21,7 +21,7 @@ constexpr db::statement lock_students_of_calls{"access.lock_students_of_answers"
       -- The code was rotated while the old one was in flight, or the last lesson has left the subscription.
       or exists (select from buyers b join accounts.v_users u using (user_id)
       where b.buyer_id = any (array(select unnest($2::uuid[])))
-        and b.user_id = s.user_id and (b.state = 'requested') is true and (b.code_version <> u.code_version
+        and b.user_id = s.user_id and (b.state = 'requested') is true and (b.boom_code_version <> u.boom_code_version
           or not exists (select from grants g where g.user_id = b.user_id
             and g.subscription_code = b.subscription_code and b.scope = any (g.scopes) and g.state <> 'revoked')))
       -- An entitlement may have changed meanwhile.
@@ -43,7 +43,7 @@ constexpr db::statement retire_replaced{"access.retire_replaced", R"(
     from unnest($1::uuid[], $2::bigint[]) as t (buyer_id, call_number) join buyers b on b.buyer_id = t.buyer_id
     where b.call_number = t.call_number and (b.state = 'requested') is true and o.user_id = b.user_id
       and o.subscription_code = b.subscription_code and o.scope = b.scope
-      and (o.state = 'live' or (o.state = 'closing' and o.due_at > now() and o.code_version < b.code_version)))"};
+      and (o.state = 'live' or (o.state = 'closing' and o.due_at > now() and o.boom_code_version < b.boom_code_version)))"};
 
 constexpr db::statement confirm_buyers{"access.confirm_buyers", R"(
     update buyers b set state = 'live', end_date = coalesce(t.ends_at, b.ends_at), request_deadline = null,
@@ -132,7 +132,7 @@ constexpr db::statement mark_buyers_deleted{"access.mark_buyers_deleted", R"(
 constexpr db::statement delete_former{"access.delete_former", R"(
     delete from buyers o using buyers b where b.buyer_id = any($1::uuid[]) and b.state = 'gone' and o.state = 'gone'
       and o.user_id = b.user_id and o.subscription_code = b.subscription_code and o.scope = b.scope and o.hash_hmac = b.hash_hmac
-      and o.code_version = b.code_version and (o.settled_at, o.buyer_id) < (b.settled_at, b.buyer_id))"};
+      and o.boom_code_version = b.boom_code_version and (o.settled_at, o.buyer_id) < (b.settled_at, b.buyer_id))"};
 
 // The call is over and had no effect. A null due_at means that the call waits for manual action.
 constexpr db::statement release_calls{"access.release_calls", R"(

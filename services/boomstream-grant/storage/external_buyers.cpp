@@ -73,7 +73,7 @@ constexpr db::statement select_lessons{"access.select_lessons_of_subscription", 
 
 // No student has code version 0, so the planner sees that the student needs a code of their own.
 constexpr db::statement insert_imported{"access.insert_imported", R"(
-    insert into buyers (buyer_id, user_id, course_id, subscription_code, boom_media, state, priority, code_version,
+    insert into buyers (buyer_id, user_id, course_id, subscription_code, boom_media, state, priority, boom_code_version,
         hash_ciphertext, hash_hmac, ends_at, end_date, due_at, activations_left, max_activations, scope)
     values ($1, $2, $3, $4, $5, $6, 'backfill', 0, $7, $8, $9, $10, case when $6 = 'closing' then now() end, $11, $11, $12))"};
 

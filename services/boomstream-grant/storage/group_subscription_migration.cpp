@@ -11,7 +11,7 @@ constexpr db::statement end_former{"access.end_former_buyers", R"(
     update buyers set due_at = now() where buyer_id in (
       select b.buyer_id from buyers b left join accounts.v_users u using (user_id) left join catalog.v_courses c using (course_id)
       where b.is_selected_for_migration and b.state = 'closing' and b.due_at > now() + interval '1 hour'
-        and (not coalesce(u.has_code, false) or u.code_version <> b.code_version or c.access_until < b.ends_at
+        and (not coalesce(u.has_code, false) or u.boom_code_version <> b.boom_code_version or c.access_until < b.ends_at
           or exists (select from accounts.v_student_expiries e where e.user_id = b.user_id and e.course_id = b.course_id
             and e.access_until < b.ends_at)
           or exists (select from grants g where g.user_id = b.user_id and g.course_id = b.course_id

@@ -124,11 +124,11 @@ constexpr db::statement reopen_grants{"access.reopen_grants",
 // The buyers are due a microsecond apart, so that their calls keep the order of the plan.
 constexpr db::statement insert_buyers{"access.insert_buyers", R"(
     insert into buyers (buyer_id, user_id, course_id, subscription_code, boom_media, state, priority,
-        code_version, hash_ciphertext, hash_hmac, ends_at,
+        boom_code_version, hash_ciphertext, hash_hmac, ends_at,
         due_at, call_number, requested_at, request_deadline, is_deferred, scope)
     select t.buyer_id, t.user_id, t.course_id, t.code, t.media, case when t.asked then 'requested'
       else 'pending' end, t.priority,
-      t.code_version, t.hash_ciphertext, t.hash_hmac, t.ends_at,
+      t.boom_code_version, t.hash_ciphertext, t.hash_hmac, t.ends_at,
       case when not t.asked then now() - (cardinality($1::uuid[]) - t.ordinal) * interval '1 microsecond' end,
       case when t.asked then 1 else 0 end, case when t.asked then clock_timestamp() end,
       case when t.asked then now() + $12::bigint * interval '1 millisecond' end, t.is_deferred, t.scope
@@ -136,7 +136,7 @@ constexpr db::statement insert_buyers{"access.insert_buyers", R"(
         $8::bytea[], $9::bytea[],
         $10::timestamptz[], $11::boolean[], $13::boolean[], $14::text[])
       with ordinality as t (buyer_id, user_id, course_id, code, media, priority,
-        code_version, hash_ciphertext, hash_hmac, ends_at, asked, is_deferred, scope, ordinal))"};
+        boom_code_version, hash_ciphertext, hash_hmac, ends_at, asked, is_deferred, scope, ordinal))"};
 
 constexpr db::statement change_moves{"access.change_moves", R"(
     update buyers b set needs_migration_from_group = t.needs_migration_from_group, is_selected_for_migration = false
@@ -372,7 +372,7 @@ private:
             coming_.media.push_back(n.boom_media);
             coming_.scopes.push_back(n.scope);
             coming_.priorities.emplace_back(to_string(n.priority));
-            coming_.versions.push_back(s.who.code_version);
+            coming_.versions.push_back(s.who.boom_code_version);
             coming_.boxes.push_back(code.hash_ciphertext);
             coming_.hmacs.push_back(code.hash_hmac);
             coming_.ends.emplace_back(n.ends_at);

@@ -58,13 +58,13 @@ constexpr db::statement select_to_move{"access.select_codes_to_move", R"(
     order by b.subscription_code, b.user_id limit $2)"};
 
 constexpr db::statement select_codes{"access.select_codes_of_students", R"(
-    select buyer_id, user_id, course_id, code_version, hash_ciphertext, migration_due_at is not null as is_shared from buyers
+    select buyer_id, user_id, course_id, boom_code_version, hash_ciphertext, migration_due_at is not null as is_shared from buyers
     where user_id = any($1::uuid[]) and state <> 'gone' and hash_ciphertext is not null and scope = '*')"};
 
 constexpr db::statement insert_moves{"access.insert_moved_buyers", R"(
-    insert into buyers (buyer_id, user_id, course_id, subscription_code, boom_media, state, priority, code_version,
+    insert into buyers (buyer_id, user_id, course_id, subscription_code, boom_media, state, priority, boom_code_version,
         hash_ciphertext, hash_hmac, ends_at, due_at, uses_alias_email, replaced_buyer_id)
-    select t.buyer_id, o.user_id, o.course_id, o.subscription_code, o.boom_media, 'pending', 'backfill', o.code_version,
+    select t.buyer_id, o.user_id, o.course_id, o.subscription_code, o.boom_media, 'pending', 'backfill', o.boom_code_version,
       t.box, t.hmac, o.ends_at, now(), o.uses_alias_email, o.buyer_id
     from unnest($1::uuid[], $2::uuid[], $3::bytea[], $4::bytea[]) as t (buyer_id, old_id, box, hmac)
     join buyers o on o.buyer_id = t.old_id where o.state = 'live')"};
@@ -173,7 +173,7 @@ void advance_code_migration(db::transaction& tx, const base::keyring& keys, int 
         known_code k;
         k.buyer_id = get<base::uuid>(row, "buyer_id");
         k.course_id = get<std::int64_t>(row, "course_id");
-        k.code_version = get<int>(row, "code_version");
+        k.boom_code_version = get<int>(row, "boom_code_version");
         k.is_shared = get<bool>(row, "is_shared");
         k.box = db::get_bytes(row, "hash_ciphertext");
         old.emplace(k.buyer_id, k);
@@ -187,7 +187,7 @@ void advance_code_migration(db::transaction& tx, const base::keyring& keys, int 
             continue; // changed meanwhile: retry later
         const auto id = base::new_uuid();
         auto code =
-            codes.choose_code(known[user_id], id, before->second.course_id, before->second.code_version);
+            codes.choose_code(known[user_id], id, before->second.course_id, before->second.boom_code_version);
         ids.push_back(id);
         positions.push_back(buyer_id);
         boxes.push_back(std::move(code.box));

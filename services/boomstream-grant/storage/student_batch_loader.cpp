@@ -34,7 +34,7 @@ constexpr db::statement requeue_dirty{"access.leave_named",
 constexpr db::statement lock_students{"access.lock_students", R"(
     select s.user_id, s.stepik_user_id as known_stepik_user_id, s.linked_at, s.recheck_at,
       s.reconciled_at < now() - interval '5 minutes' as previewed_long_ago, clock_timestamp() as at,
-      u.email, u.stepik_user_id, coalesce(u.has_code, false) as has_code, u.code_version
+      u.email, u.stepik_user_id, coalesce(u.has_code, false) as has_code, u.boom_code_version
     from students s left join accounts.v_users u using (user_id)
     where s.user_id = any (array(table named_students)) order by s.user_id for update of s skip locked)"};
 
@@ -75,7 +75,7 @@ constexpr db::statement select_grants{"access.select_grants", R"(
     from grants where user_id = any (array(table named_students)))"};
 
 constexpr db::statement select_buyers{"access.select_buyers", R"(
-    select buyer_id, user_id, course_id, subscription_code, boom_media, state, priority, code_version, hash_ciphertext,
+    select buyer_id, user_id, course_id, subscription_code, boom_media, state, priority, boom_code_version, hash_ciphertext,
       request_deadline is not null as in_flight, state = 'pending' and due_at is null as waits, ends_at,
       migration_due_at is not null as is_shared, is_selected_for_migration and state = 'live' as is_selected_for_migration, needs_migration_from_group, scope, is_uncertain,
       state = 'closing' and migration_due_at is not null and due_at > now() + interval '1 day' as is_spare
@@ -197,7 +197,7 @@ private:
             s.who.user_id = get<base::uuid>(row, "user_id");
             s.who.stepik_user_id = get_optional<std::int64_t>(row, "stepik_user_id");
             s.who.has_code = get<bool>(row, "has_code");
-            s.who.code_version = get<int>(row, "code_version");
+            s.who.boom_code_version = get<int>(row, "boom_code_version");
             s.priority = priority_;
             out_.now = get<base::time_point>(row, "at");
             out_.emails.emplace(s.who.user_id, get<std::string>(row, "email"));
@@ -310,7 +310,7 @@ private:
             b.scope = get<std::string>(row, "scope");
             b.state = parse_buyer_state(get<std::string>(row, "state"));
             b.priority = parse_priority(get<std::string>(row, "priority"));
-            b.code_version = get<int>(row, "code_version");
+            b.boom_code_version = get<int>(row, "boom_code_version");
             b.in_flight = get<bool>(row, "in_flight");
             b.needs_manual_retry = get<bool>(row, "waits");
             b.ends_at = get<base::time_point>(row, "ends_at");
@@ -321,7 +321,7 @@ private:
             if (get<bool>(row, "is_selected_for_migration"))
                 s->who.may_leave.insert(b.subscription);
             if (!row["hash_ciphertext"].is_null())
-                out_.codes[s->who.user_id].push_back({b.id, b.course_id, b.code_version, b.is_shared,
+                out_.codes[s->who.user_id].push_back({b.id, b.course_id, b.boom_code_version, b.is_shared,
                     db::get_bytes(row, "hash_ciphertext"), code_sharing_key(b.subscription, b.scope)});
             if (b.state != buyer_state::gone)
                 s->buyers.push_back(std::move(b));

@@ -185,7 +185,7 @@ TEST_CASE("pausing writes loses and fails nothing, and queued calls resume in or
             };
             co_await s.until("waits", waits);
         }
-        CHECK(s.query_number("select sum(to_open) from access.v_waiting_calls") == 4);
+        CHECK(s.query_number("select sum(unlock_count) from access.v_waiting_calls") == 4);
         co_await s.run_audit(); // reads continue
         CHECK(s.stub.count_changes() == 0);
         CHECK(s.count_events("grant_failed") == 0);

@@ -226,7 +226,7 @@ public:
     {
         stub.labels[base::to_string(user) + "@example.org"] = code;
         static constexpr db::statement update{"test.set_code",
-            "update accounts.users set code_version = code_version + 1, deleted_at = null where id = $1"};
+            "update accounts.users set boom_code_version = boom_code_version + 1, deleted_at = null where id = $1"};
         owner().transact([&](db::transaction& tx) { tx.exec(update, user); });
     }
 

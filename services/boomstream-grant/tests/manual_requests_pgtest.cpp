@@ -27,7 +27,7 @@ TEST_CASE("rotation: the new code is granted and confirmed before the old buyer 
         CHECK(w.grant_states_of(anna, 11) == "confirmed");
         CHECK(w.query_number(R"(
     select count(*) from access.grants g join access.buyers b using (buyer_id) where b.state = 'live'
-      and b.code_version = 2)") == 3);
+      and b.boom_code_version = 2)") == 3);
     });
     CHECK(w.stub.calls["addbuyer"] == 4);
     CHECK(w.stub.calls["deletebuyer"] == 2);
@@ -51,7 +51,7 @@ TEST_CASE("a rotation requested while the old code is in flight happens after th
         co_await w.until("rotated", [&] {
             return w.stub.count_buyers("SUB11") == 1 && w.is_idle() &&
                    w.query_number(
-                       "select count(*) from access.buyers where state = 'live' and code_version = 2") == 1;
+                       "select count(*) from access.buyers where state = 'live' and boom_code_version = 2") == 1;
         });
     });
     CHECK(w.count_events("grant_issued") == 1);

@@ -133,7 +133,7 @@ public:
             CHECK(confirmed == open);
             // Exactly one buyer per subscription, with the current code.
             for (const auto& code : subscriptions) {
-                const auto it = there.find({p, code, one.who.code_version});
+                const auto it = there.find({p, code, one.who.boom_code_version});
                 REQUIRE(it != there.end());
                 CHECK(it->second == 1);
                 there.erase(it);
@@ -194,7 +194,7 @@ private:
             if (!one.exists)
                 return;
             one.who.has_code = true;
-            ++one.who.code_version;
+            ++one.who.boom_code_version;
             return publish(e);
         case 3: // enrols
             if (!one.done.enrolled)
@@ -431,7 +431,7 @@ private:
             b.subscription = n.subscription;
             b.boom_media = n.boom_media;
             b.ends_at = n.ends_at;
-            b.code_version = one.who.code_version;
+            b.boom_code_version = one.who.boom_code_version;
             b.due = now_;
             one.buyers.push_back(b);
         }
@@ -528,7 +528,7 @@ private:
                 const bool would_be_deleted =
                     std::any_of(people_[p].buyers.begin(), people_[p].buyers.end(), [&](const auto& o) {
                         return o.subscription == b.subscription && o.state == buyer_state::closing &&
-                               o.code_version == b.code_version;
+                               o.boom_code_version == b.boom_code_version;
                     });
                 if (busy || (b.state == buyer_state::pending && would_be_deleted))
                     continue;
@@ -557,7 +557,7 @@ private:
         auto& b = buyer_of(one, id);
         mark_dirty_for_grants(p);
         const bool closing = b.state == buyer_state::closing;
-        const provider_key key{p, b.subscription, b.code_version};
+        const provider_key key{p, b.subscription, b.boom_code_version};
         const auto effect = [&] {
             if (closing)
                 provider_.erase(key);
@@ -663,7 +663,7 @@ private:
             });
             if (b.state != buyer_state::closing &&
                 (!needed ||
-                    (b.state != buyer_state::pending && b.code_version != people_[p].who.code_version)))
+                    (b.state != buyer_state::pending && b.boom_code_version != people_[p].who.boom_code_version)))
                 dirty_.insert(p);
         }
         for (const auto& o : people_[p].requests)
@@ -720,7 +720,7 @@ private:
     std::vector<event> events_;
     std::set<std::size_t> dirty_;
     std::vector<std::pair<std::size_t, base::uuid>> flights_;
-    using provider_key = std::tuple<std::size_t, std::string, int>; // (person, subscription, code_version)
+    using provider_key = std::tuple<std::size_t, std::string, int>; // (person, subscription, boom_code_version)
     std::map<provider_key, int> provider_;
     struct late_effect
     {

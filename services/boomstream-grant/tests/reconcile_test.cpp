@@ -28,7 +28,7 @@ struct one_lesson
         anna.who.user_id = base::new_uuid();
         anna.who.stepik_user_id = 101;
         anna.who.has_code = true;
-        anna.who.code_version = 1;
+        anna.who.boom_code_version = 1;
         anna.who.since = now - std::chrono::hours(24 * 20);
         anna.priority = named;
         enrollment e;
@@ -66,7 +66,7 @@ struct one_lesson
         b.subscription = "SUB11";
         b.boom_media = "MEDIA011";
         b.priority = priority;
-        b.code_version = anna.who.code_version;
+        b.boom_code_version = anna.who.boom_code_version;
         anna.buyers.push_back(b);
     }
 };

@@ -39,7 +39,7 @@ inline account linked_student()
     a.user_id = base::new_uuid();
     a.stepik_user_id = 900000101;
     a.has_code = true;
-    a.code_version = 1;
+    a.boom_code_version = 1;
     a.since = t0 - 500h;
     return a;
 }

@@ -19,7 +19,7 @@ TEST_CASE("an event for students admits the enrolled, buyers and guests while th
     s.stub_billing_view("v_reserved_courses");
     s.sql(R"(
     update accounts.users set stepik_user_id = array_position('{early,late,left,noted}', first_name),
-      stepik_courses = case when first_name = 'noted' then '{6}'::bigint[] end;
+      stepik_id_scope_course_ids = case when first_name = 'noted' then '{6}'::bigint[] end;
     insert into learning.enrollments (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep, discovery_source, left_at)
       select 5, n, now(), case n when 1 then '2020-01-01' else now() end, false, gen_random_uuid(), case n when 3 then now() end
       from generate_series(1, 4) n;

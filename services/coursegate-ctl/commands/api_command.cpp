@@ -41,7 +41,7 @@ const std::vector<api_command> table{
     {"users merge USER FROM --reason TEXT [--yes]", "merge the duplicate account FROM into USER",
         "POST /v1/users/{user}/merge"},
     {"users erase USER --reason TEXT [--yes]", "delete an account and its personal data; totals are kept",
-        "DELETE /v1/users/{user}", "held: part rows then"},
+        "DELETE /v1/users/{user}", "stored_data: part rows treatment"},
     {"reset-2fa USER --reason TEXT",
         "reset two-factor authentication for a user who lost their phone and recovery codes, and sign "
         "them out",
@@ -73,7 +73,7 @@ const std::vector<api_command> table{
         "GET /v1/orders?q={words}&seller_id={seller}",
         "orders: number state total.amount total.currency email title"},
     {"boomstream", "show whether Boomstream updates are paused, since when and by whom, and the backlog",
-        "GET /v1/boomstream/writes"},
+        "GET /v1/boomstream/write-pause"},
     {"signing-key list", "list certificate signing keys", "GET /v1/certificate-keys",
         "keys: number url created_at compromised_at"},
     {"signing-key rotate", "rotate the certificate signing key",
@@ -81,9 +81,9 @@ const std::vector<api_command> table{
     {"signing-key revoke-all [--yes]", "revoke all signing keys and re-sign every certificate with a new key",
         "POST /v1/certificate-keys is_compromised=true"},
     {"boomstream pause --reason TEXT", "pause Boomstream updates for all courses; reads continue",
-        "PUT /v1/boomstream/writes paused=true"},
+        "PUT /v1/boomstream/write-pause paused=true"},
     {"boomstream resume --reason TEXT", "resume Boomstream updates",
-        "PUT /v1/boomstream/writes paused=false"},
+        "PUT /v1/boomstream/write-pause paused=false"},
 };
 
 constexpr auto poll_timeout = std::chrono::minutes(2);
@@ -308,8 +308,8 @@ int run_api_command(const api_command& c, runtime::environment& env, const std::
     if (changes)
         request.body["dry_run"] = is_dry;
     auto response = call_route(api, request.method, request.target, changes ? &request.body : nullptr);
-    if (response.contains("watch"))
-        response = poll_until_done(api, response["watch"].get<std::string>());
+    if (response.contains("poll_path"))
+        response = poll_until_done(api, response["poll_path"].get<std::string>());
     if (const auto id = response.value("request_id", nlohmann::json());
         id.is_string() && is_in_progress(response))
         fmt::print(stderr, "still in progress; check its status with coursegate-ctl request {}\n",

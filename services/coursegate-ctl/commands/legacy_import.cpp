@@ -88,7 +88,7 @@ std::string row_remark(const nlohmann::json& row, const legacy_user& p)
     if (row["outcome"] == "refused")
         return row["message"].get<std::string>() +
                (p.access.is_limited() ? " The end of access is NOT imported." : "");
-    const auto effect = row.value("access", "");
+    const auto effect = row.value("access_effect", "");
     if (effect == "overridden")
         return "keeps what staff have decided here, which differs from the dump";
     if (!p.access.why_ended.empty())
@@ -114,7 +114,7 @@ void report_rows(json_api& gateway, const std::string& path, std::span<const leg
             if (const auto remark = row_remark(r, p); !remark.empty())
                 fmt::print("  {} ({}): {}\n", p.row, r["email"].get<std::string>(), remark);
             ++counts[r["outcome"].get<std::string>()];
-            ++counts[r.value("access", "")];
+            ++counts[r.value("access_effect", "")];
             for (const auto& provider : r.value("identities", std::vector<std::string>()))
                 ++counts[provider];
         }

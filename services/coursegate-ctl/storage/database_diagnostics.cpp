@@ -22,7 +22,7 @@ constexpr db::statement read_locks{"ctl.read_locks", R"(
     group by h.pid, h.application_name)"};
 
 constexpr db::statement find_backups{
-    "ctl.find_backups", "select from accounts.backups where what = 'backup'"};
+    "ctl.find_backups", "select from accounts.backups where kind = 'backup'"};
 
 // A temporary table that allocates a few pages on the data disk.
 constexpr auto test_disk_write =

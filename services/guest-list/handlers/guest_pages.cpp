@@ -55,7 +55,7 @@ async::task<http::response> render_guests_page(
     data["any_links"] = !made.empty();
     for (const auto& l : made)
         data["links"].push_back({{"link_id", base::to_string(l.link_id)}, {"link_name", l.name},
-            {"course_title", site::find_course_title(known, l.course_id)}, {"used", l.used}, {"uses", l.uses},
+            {"course_title", site::find_course_title(known, l.course_id)}, {"use_count", l.use_count}, {"usage_limit", l.usage_limit},
             {"link_is_" + l.state, true}});
     for (const auto& c : known)
         data["courses"].push_back({{"id", c.course_id}, {"title", c.title},
@@ -120,7 +120,7 @@ std::vector<site::inner_route> guest_pages(db::pool& db, const site::pages& page
             }},
         {"POST", path,
             [&](http::request& request, const visitor& who) { return invite_form(db, pages, request, who); }},
-        {"POST", "/admin/guests/{id}/end",
+        {"POST", "/admin/guests/{id}/remove",
             [&](http::request& request, const visitor& who) { return remove_guest_form(db, request, who); }},
     };
 }

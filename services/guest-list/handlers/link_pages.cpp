@@ -21,9 +21,9 @@ using texts::say;
 // The form's fields as typed, to fill the form in again after an error.
 struct link_input
 {
-    std::string course, name, uses, expires, until;
+    std::string course, name, usage_limit, expires, until;
 };
-BOOST_DESCRIBE_STRUCT(link_input, (), (course, name, uses, expires, until))
+BOOST_DESCRIBE_STRUCT(link_input, (), (course, name, usage_limit, expires, until))
 
 std::string link_page_path(const std::string& link_id)
 {
@@ -69,7 +69,7 @@ async::task<http::response> show_link_form(
 async::task<http::response> new_link_page(const link_context& ctx, http::request&, const visitor& who)
 {
     link_input usual;
-    usual.uses = "10";
+    usual.usage_limit = "10";
     return show_link_form(ctx, who, usual, "");
 }
 
@@ -86,7 +86,7 @@ async::task<http::response> new_link_form(const link_context& ctx, http::request
         guest_link params;
         params.course_id = site::validate_stepik_id(entered.course, "course");
         params.name = site::validate_line(entered.name, "name", max_name_length);
-        params.uses = static_cast<int>(site::validate_number(entered.uses, "uses", 1, max_uses));
+        params.usage_limit = static_cast<int>(site::validate_number(entered.usage_limit, "usage_limit", 1, max_uses));
         params.expires_at = parse_end_date(
             entered.expires, who, "expires", say("The link expiry date must be today or later."));
         params.until = parse_end_date(entered.until, who);
@@ -134,8 +134,8 @@ async::task<http::response> link_page(const link_context& ctx, http::request& re
 
     const site::page_translator tr(ctx.pages, who);
     const bool changes = permissions.can_edit(l.course_id);
-    nlohmann::json data{{"link_name", l.name}, {"course_title", card.course}, {"used", l.used},
-        {"uses", l.uses}, {"expires", format_end_date(tr, l.expires_at)},
+    nlohmann::json data{{"link_name", l.name}, {"course_title", card.course}, {"use_count", l.use_count},
+        {"usage_limit", l.usage_limit}, {"expires", format_end_date(tr, l.expires_at)},
         {"until", format_end_date(tr, l.until)}, {"link_is_" + l.state, true},
         {"path", link_page_path(base::to_string(to.id))}, {"changes", changes},
         {"may_close", changes && l.state == "open"}, {"none", session.empty()}};
@@ -212,7 +212,7 @@ std::vector<site::inner_route> link_pages(const link_context& ctx)
         {"POST", "/admin/guests/new-link", by(new_link_form)},
         {"GET", "/admin/guests/links/{id}", by(link_page)},
         {"POST", "/admin/guests/links/{id}/close", by(disable_link_form)},
-        {"POST", "/admin/guests/links/{id}/guests/{guest}/end", by(remove_link_guest_form)},
+        {"POST", "/admin/guests/links/{id}/guests/{guest}/remove", by(remove_link_guest_form)},
         {"GET", "/admin/guests/addresses/{id}", by(email_invitation_page)},
     };
 }

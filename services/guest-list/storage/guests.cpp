@@ -49,9 +49,9 @@ constexpr db::statement match_guests{"guests.recognise", R"(
           where 'user/' || r.user_id = w.invited_by and r.can_view @> '{students}' and (r.course_id is null
           or exists (select from accounts.v_user_enrollments e
             where e.user_id = p.user_id and e.course_id = r.course_id)))) is true as opens) o
-      where w.user_id is null and (o.opens or not p.shares_email) and ($2::uuid is null or w.guest_id = $2)
+      where w.user_id is null and (o.opens or not p.has_duplicate_email) and ($2::uuid is null or w.guest_id = $2)
         and ($1::uuid is null or lower(w.email) = (select lower(email) from accounts.v_emails where user_id = $1))
-      order by w.guest_id, o.opens desc, p.shares_email) m
+      order by w.guest_id, o.opens desc, p.has_duplicate_email) m
     where g.guest_id = m.guest_id and g.user_id is null
       and (m.opens or ($2::uuid is null and g.email_owner_id is distinct from m.user_id))
     returning g.guest_id, g.course_id, m.user_id, m.opens, m.is_owner and coalesce(g.until > now(), true) as may_accept)",
@@ -94,7 +94,7 @@ constexpr db::statement select_holder{"guests.holder_of", R"(
 
 constexpr db::statement select_email_status{"guests.select_email_status", R"(
     select case when sent_at is null then 'waits' else 'sent' end as state
-    from accounts.v_invitation_emails where invited_id = $1)"};
+    from accounts.v_invitation_emails where invitee_id = $1)"};
 
 constexpr db::statement delete_own{"guests.decline", R"(
     delete from guests.guests where guest_id = $1

@@ -29,7 +29,7 @@ constexpr db::statement count_new_links{"guests.count_new_links",
     "select count(*) as n from guests.links where course_id = $1 and created_at > now() - interval '24 hours'"};
 
 constexpr db::statement insert_link{"guests.make_link", R"(
-    insert into guests.links as l (link_id, course_id, name, made_by, uses, expires_at, until)
+    insert into guests.links as l (link_id, course_id, name, made_by, usage_limit, expires_at, until)
     select $1, course_id, $3, $4, $5, $6, $7 from catalog.v_course_titles where course_id = $2
     returning l.*, guests.state_of(l) as state)"};
 
@@ -44,7 +44,7 @@ constexpr db::statement select_link_guests{"guests.guests_of_link", R"(
 
 // A mailbox gets one use, so one person cannot use a link up.
 constexpr db::statement consume_use{"guests.consume_use", R"(
-    with taken as (update guests.links l set used = used + 1 where link_id = $1 and guests.state_of(l) = 'open'
+    with taken as (update guests.links l set use_count = use_count + 1 where link_id = $1 and guests.state_of(l) = 'open'
         and not exists (select from guests.link_guests g where g.link_id = $1
           and g.user_id = any (array(select other_id from accounts.v_same_person where user_id = $2) || $2::uuid)) returning link_id)
     insert into guests.link_guests (guest_id, link_id, user_id) select $3, link_id, $2 from taken
@@ -152,13 +152,13 @@ guest_link create_link(
                 {{"max", std::to_string(max_links_per_day)}}});
     const auto made_by = maker.is_nil() ? std::nullopt : std::optional(maker);
     const auto made = db::read_first<guest_link>(tx.exec(insert_link, base::new_uuid(), params.course_id,
-        params.name, made_by, params.uses, params.expires_at, params.until));
+        params.name, made_by, params.usage_limit, params.expires_at, params.until));
     if (!made)
         throw site::request_error(site::error_kind::not_found, site::slug::course_not_found,
             "Course " + std::to_string(params.course_id) + " is not connected.", "course");
     // Without the name, which may be a person's: the log outlives deleted accounts.
     site::write_audit(tx, publisher, by, "guest.create_link", link_audit_target(*made), nullptr,
-        {{"uses", made->uses}, {"expires_at", site::json_of(made->expires_at)},
+        {{"usage_limit", made->usage_limit}, {"expires_at", site::json_of(made->expires_at)},
             {"until", site::json_of(made->until)}});
     return *made;
 }

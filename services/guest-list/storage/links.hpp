@@ -29,8 +29,8 @@ struct guest_link
     base::uuid link_id{};
     std::int64_t course_id = 0;
     std::string name;                             // for the staff alone; may be empty
-    int uses = 1;                                 // maximum number of guests
-    int used = 0;                                 // includes guests who have left
+    int usage_limit = 1;                                 // maximum number of guests
+    int use_count = 0;                                 // includes guests who have left
     std::optional<base::time_point> expires_at{}; // when the link expires
     std::optional<base::time_point> until{};      // when its guests' access ends
     std::string state;                            // open, used_up, expired, closed
@@ -38,7 +38,7 @@ struct guest_link
 };
 // Its columns, and members of the API response.
 BOOST_DESCRIBE_STRUCT(
-    guest_link, (), (link_id, course_id, name, uses, used, expires_at, until, state, created_at))
+    guest_link, (), (link_id, course_id, name, usage_limit, use_count, expires_at, until, state, created_at))
 
 struct link_guest
 {
@@ -61,7 +61,7 @@ guest_link require_visible_link(
 // The newest first. The caller has asked require_visible_link().
 std::vector<link_guest> list_link_guests(db::transaction& tx, const base::uuid& link_id);
 
-// Takes course_id, name, uses, expires_at and until from `params`. `maker` is nil for a program. Throws
+// Takes course_id, name, usage_limit, expires_at and until from `params`. `maker` is nil for a program. Throws
 // `request_error` naming "course": course_not_found, or invalid_value after max_links_per_day.
 guest_link create_link(
     db::transaction& tx, const site::actor& by, const base::uuid& maker, const guest_link& params);

@@ -105,10 +105,10 @@ public:
         return text.substr(from, text.find('"', from) - from);
     }
     // Returns the author's page of the link.
-    std::string create_link(const std::string& uses)
+    std::string create_link(const std::string& usage_limit)
     {
         const auto made = gateway.post(clara, "/admin/guests/new-link",
-            {{"course", "5"}, {"uses", uses}, {"name", "Reviewers"},
+            {{"course", "5"}, {"usage_limit", usage_limit}, {"name", "Reviewers"},
                 {"once", base::to_string(base::new_uuid())}});
         REQUIRE(made.status == 303);
         return std::string(made.headers.get("Location").value());
@@ -185,10 +185,10 @@ TEST_CASE("a guest has access until the author removes them, and is notified onc
     const auto page = o.gateway.get(o.clara, "/admin/guests");
     CHECK(page.text.find("anna@example.org") != page.text.npos);
     const auto id = o.query_value("select guest_id from guests.guests");
-    CHECK(o.gateway.post(o.clara, "/admin/guests/" + id + "/end", {}).status == 303);
+    CHECK(o.gateway.post(o.clara, "/admin/guests/" + id + "/remove", {}).status == 303);
     CHECK(o.query_value(entitled) == "(none)");
     CHECK(o.count_events("entitlement_changed") == "3");
-    CHECK(o.gateway.post(o.clara, "/admin/guests/" + id + "/end", {}).status == 404);
+    CHECK(o.gateway.post(o.clara, "/admin/guests/" + id + "/remove", {}).status == 404);
     CHECK(o.invite("anna@example.org").status ==
           303); // the same deduplication key, so telegram-bot notifies once
     CHECK(
@@ -370,7 +370,7 @@ TEST_CASE("a link admits guests up to its usage limit, and the author sees who j
     CHECK(o.page_contains(anna, "/invitations", declines));
     CHECK(o.gateway.post(boris, declines, {}).status == 404);
     CHECK(o.gateway.post(anna, declines, {}).status == 303);
-    CHECK(o.gateway.post(o.clara, page + "/guests/" + id_of(boris) + "/end", {}).status == 303);
+    CHECK(o.gateway.post(o.clara, page + "/guests/" + id_of(boris) + "/remove", {}).status == 303);
     CHECK(o.query_value(entitled) == "0");
     CHECK(o.count_events("entitlement_changed") == "4");
     CHECK_FALSE(o.try_accept(vera, path));
@@ -452,16 +452,16 @@ TEST_CASE("the last use of a link can't be taken twice")
     CHECK(has_waited);
     CHECK(o.query_value("select string_agg(user_id::text, ' ') from guests.link_guests") ==
           base::to_string(first));
-    CHECK(o.query_value("select used from guests.links") == "1");
+    CHECK(o.query_value("select use_count from guests.links") == "1");
 }
 
 TEST_CASE("the link form reports validation errors, and creates one link when submitted twice")
 {
     guest_list_fixture o;
     const auto once = base::to_string(base::new_uuid());
-    const auto send = [&](const char* course, const char* uses, const char* expires) {
+    const auto send = [&](const char* course, const char* usage_limit, const char* expires) {
         return o.gateway.post(o.clara, "/admin/guests/new-link",
-            {{"course", course}, {"uses", uses}, {"expires", expires}, {"until", "2090-01-31"},
+            {{"course", course}, {"usage_limit", usage_limit}, {"expires", expires}, {"until", "2090-01-31"},
                 {"once", once}});
     };
     CHECK(send("5", "0", "").status == 422);
@@ -472,9 +472,9 @@ TEST_CASE("the link form reports validation errors, and creates one link when su
         CHECK(send("5", "3", "2089-01-31").status == 303);
     CHECK(o.query_value("select string_agg(expires_at::date || ' ' || until::date, ',') from guests.links") ==
           "2089-02-01 2090-02-01");
-    o.sql("insert into guests.links (link_id, course_id, name, uses)"
+    o.sql("insert into guests.links (link_id, course_id, name, usage_limit)"
           " select gen_random_uuid(), 5, '', 1 from generate_series(2, 200)");
-    CHECK(o.gateway.call(o.clara, "POST", "/v1/guest-links", R"({"course_id": 5, "uses": 1})")
+    CHECK(o.gateway.call(o.clara, "POST", "/v1/guest-links", R"({"course_id": 5, "usage_limit": 1})")
               .text.find("up to 200") != std::string::npos);
 }
 
@@ -531,7 +531,7 @@ TEST_CASE("guests and link creators are exported, follow account merges, and are
     o.report_account_change(target);
     o.report_account_change(base::to_string(o.clara.user_id));
     CHECK(o.query_value(known) == "0");
-    CHECK(o.query_value("select sum(used) from guests.links") == "3");
+    CHECK(o.query_value("select sum(use_count) from guests.links") == "3");
 }
 
 TEST_CASE("API responses match openapi.yaml")
@@ -567,8 +567,8 @@ TEST_CASE("API responses match openapi.yaml")
         return response;
     };
     const std::string all_links = "/v1/guest-links";
-    CHECK(ask("POST", all_links, all_links, 400, R"({"course_id": 5, "uses": 0})").at("field") == "uses");
-    const auto link = ask("POST", all_links, all_links, 201, R"({"course_id": 5, "uses": 2})");
+    CHECK(ask("POST", all_links, all_links, 400, R"({"course_id": 5, "usage_limit": 0})").at("field") == "usage_limit");
+    const auto link = ask("POST", all_links, all_links, 201, R"({"course_id": 5, "usage_limit": 2})");
     const auto url = link.at("url").get<std::string>();
     CHECK(o.try_accept(o.new_visitor("telegram-7@no-mail.invalid"), url.substr(url.find("/invite/"))));
     const auto one = all_links + "/" + link.at("link_id").get<std::string>();
@@ -604,7 +604,7 @@ TEST_CASE("an admin's invite link closes when the admin gets a role that cannot 
     guest_list_fixture s;
     s.sql(R"(
     update accounts.user_roles set role = 'admin', course_id = null;
-    insert into guests.links (link_id, course_id, name, made_by, uses)
+    insert into guests.links (link_id, course_id, name, made_by, usage_limit)
       select gen_random_uuid(), 5, '', user_id, 1 from accounts.user_roles)");
     CHECK(s.query_value("select guests.state_of(l) from guests.links l") == "open");
     s.sql("update accounts.user_roles set role = '" + role + "'");

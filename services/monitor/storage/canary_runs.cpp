@@ -30,7 +30,7 @@ constexpr db::statement insert_round{"monitor.begin_round", R"(
     from accounts.v_emails e join accounts.v_students s using (user_id)
     join learning.v_enrollments n on n.stepik_user_id = s.stepik_user_id and n.left_at is null
     join catalog.v_course_titles c on c.course_id = n.course_id and c.state = 'connected'
-    where lower(e.email) = lower($2) and not e.shares_email
+    where lower(e.email) = lower($2) and not e.has_duplicate_email
       and not exists (select from monitor.canary_runs r where r.ended_at is null and r.started_at > now() - interval '3 minutes')
     order by (select max(r.started_at) from monitor.canary_runs r where r.course_id = c.course_id) nulls first, c.course_id limit 1
     returning user_id, course_id, lesson_id, (select stepik_user_id from accounts.v_students v where v.user_id = canary_runs.user_id))"};
@@ -39,7 +39,7 @@ constexpr db::statement insert_round{"monitor.begin_round", R"(
 constexpr db::statement select_canary_missing{"monitor.select_canary_missing", R"(
     select not exists (select from accounts.v_emails e join accounts.v_students s using (user_id)
       join learning.v_enrollments n on n.stepik_user_id = s.stepik_user_id and n.left_at is null
-      where lower(e.email) = lower($1) and not e.shares_email)
+      where lower(e.email) = lower($1) and not e.has_duplicate_email)
     and exists (select from learning.v_course_health where last_good_sweep_at is not null) as is_nobody)"};
 
 constexpr db::statement mark_opened{

@@ -19,10 +19,10 @@ constexpr db::statement find_page_end{"monitor.find_page_end", R"(
 
 // The statements below take the same page.
 constexpr db::statement count_arrivals{"monitor.count_arrivals", R"(
-    insert into monitor.queue_counts as a (queue, hour, received)
+    insert into monitor.queue_counts as a (queue, hour, received_count)
     select q.queue, date_trunc('hour', e.recorded_at), count(*) from monitor.events_between($1, $2, $3, $4) e
     join unnest($5::text[], $6::text[]) as q (queue, type) using (type) group by 1, 2
-    on conflict (queue, hour) do update set received = a.received + excluded.received)"};
+    on conflict (queue, hour) do update set received_count = a.received_count + excluded.received_count)"};
 
 // Whatever a course's first sweep finds may wait for long.
 constexpr db::statement await_work{"monitor.await_work", R"(

@@ -42,13 +42,13 @@ constexpr db::statement mark_dead_lettered{"monitor.mark_dead_lettered", R"(
 
 constexpr db::statement delete_dropped{"monitor.delete_dropped", R"(
     with gone as (delete from monitor.pending_events where dead_lettered_at < now() - interval '1 minute' returning queue)
-    insert into monitor.queue_counts as a (queue, hour, dropped) select queue, date_trunc('hour', now()), count(*) from gone group by queue
-    on conflict (queue, hour) do update set dropped = a.dropped + excluded.dropped)"};
+    insert into monitor.queue_counts as a (queue, hour, dropped_count) select queue, date_trunc('hour', now()), count(*) from gone group by queue
+    on conflict (queue, hour) do update set dropped_count = a.dropped_count + excluded.dropped_count)"};
 
 constexpr db::statement select_counts{"monitor.count_queues", R"(
     select queue, coalesce(c.received, 0) as received, coalesce(c.dropped, 0) as dropped, coalesce(w.unsettled, 0) as unsettled,
       coalesce(w.dead_letter_count, 0) as dead_letter_count
-    from (select queue, sum(received) as received, sum(dropped) as dropped from monitor.queue_counts
+    from (select queue, sum(received_count) as received, sum(dropped_count) as dropped from monitor.queue_counts
       where hour > now() - interval '24 hours' group by queue) c
     full join (select queue, count(*) filter (where dead_lettered_at is null) as unsettled,
         count(*) filter (where dead_lettered_at is not null and arrived_at > now() - interval '24 hours') as dead_letter_count

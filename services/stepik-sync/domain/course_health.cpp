@@ -118,7 +118,7 @@ void add_sync_problems(const connection_facts& f, base::time_point now, std::vec
             {say("The Stepik rate limit was reached. Sync resumes at {when}."), {},
                 {{"when", *f.rate_limited_until}}},
             false});
-    if (f.last_structure_at && f.lessons == 0)
+    if (f.structure_synced_at && f.lessons == 0)
         out.push_back({"structure_empty",
             {say("Stepik shows no lessons in this course. Check that the course has lessons and that the "
                  "owner of the Stepik application can view them.")}});

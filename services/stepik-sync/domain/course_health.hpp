@@ -46,7 +46,7 @@ struct connection_facts
     std::string last_error;
     base::time_point connected_at{};
     std::optional<base::time_point> last_good_sweep_at;
-    std::optional<base::time_point> last_structure_at;
+    std::optional<base::time_point> structure_synced_at;
     bool sweep_running = false; // a sweep runs and makes progress
     std::chrono::seconds sweep_every{300};
     int lessons = 0; // in the course, as last read

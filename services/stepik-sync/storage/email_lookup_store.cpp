@@ -42,7 +42,7 @@ constexpr db::statement claim_email{"learning.claim_email", R"(
       update email_lookups l set claimed_until = now() + interval '2 minutes', account_updated_at = n.updated_at
       from next n where l.user_id = n.user_id and l.course_id = n.course_id returning l.not_found_count)
     select n.course_id, n.user_id, n.email, n.updated_at as account_updated_at, n.learners_group, c.not_found_count,
-      v.state, v.stepik_client_id, v.stepik_client_secret_ciphertext, v.sweep_seconds, v.updated_at
+      v.state, v.stepik_client_id, v.stepik_client_secret_ciphertext, v.sweep_interval_seconds, v.updated_at
     from next n cross join claimed c join catalog.v_courses v using (course_id))"};
 
 // If the account has changed since its email was read ($6), the lookup is already due and stays due.

@@ -37,7 +37,7 @@ constexpr db::statement upsert_health{"learning.upsert_health", R"(
 // $1: one course, or null for all. A course has no row in `courses` until the leader starts its first sync.
 constexpr db::statement read_facts{"learning.health_facts", R"(
     select c.course_id, v.state <> 'connected' as paused, v.connected_at,
-      coalesce(v.sweep_seconds, 0) as sweep_seconds,
+      coalesce(v.sweep_interval_seconds, 0) as sweep_interval_seconds,
       coalesce(h.token_state, 'unknown') as token_state, coalesce(h.course_found, true) as course_found,
       h.can_view_grades, h.has_learners_group, coalesce(h.failed_calls, 0) as failed_calls, h.failing_since,
       (select paused_until from call_budgets where provider = 'stepik' and paused_until > now()) as rate_limited_until,
@@ -70,11 +70,11 @@ connection_facts read_connection_facts(const pqxx::row& row, std::chrono::second
 {
     auto f = db::read<connection_facts>(row);
     f.is_paused = db::get<bool>(row, "paused");
-    const int own = db::get<int>(row, "sweep_seconds");
+    const int own = db::get<int>(row, "sweep_interval_seconds");
     f.sweep_every = own > 0 ? std::chrono::seconds(own) : fallback;
     f.token = parse_token_state(db::get<std::string>(row, "token_state"));
     f.last_good_sweep_at = db::get_optional<base::time_point>(row, "good_sweep_ended_at");
-    f.last_structure_at = db::get_optional<base::time_point>(row, "structure_read_at");
+    f.structure_synced_at = db::get_optional<base::time_point>(row, "structure_read_at");
     const auto positions = db::get<std::vector<std::int64_t>>(row, "absent_positions");
     for (const auto& lesson : db::get<std::vector<std::string>>(row, "absent_lessons"))
         f.ungraded_step_ids.push_back({lesson, static_cast<int>(positions.at(f.ungraded_step_ids.size()))});

@@ -11,7 +11,7 @@ namespace {
 
 // A new course's first sweep waits a while for the structure.
 constexpr db::statement select_polled_courses{"learning.polled_courses", R"(
-    select v.course_id, v.state, v.stepik_client_id, v.stepik_client_secret_ciphertext, v.sweep_seconds, v.updated_at,
+    select v.course_id, v.state, v.stepik_client_id, v.stepik_client_secret_ciphertext, v.sweep_interval_seconds, v.updated_at,
       extract(epoch from now() - greatest(v.connected_at, (select max(results_changed_at) from enrollments e
         where e.course_id = v.course_id)))::double precision as idle_for,
       extract(epoch from now() - (select max(started_at) from sweeps s
@@ -72,7 +72,7 @@ pqxx::result query_due_students(db::transaction& tx, const polled_courses& cours
     std::vector<std::int64_t> intervals;
     for (const auto& [id, course] : courses) {
         ids.push_back(id);
-        intervals.push_back(course.sweep_seconds);
+        intervals.push_back(course.sweep_interval_seconds);
     }
     return tx.exec(select_student_demand, ids, intervals, of_each_kind, active_seconds, min_poll_seconds);
 }
@@ -84,7 +84,7 @@ polled_courses read_polled_courses(db::transaction& tx, std::optional<int> setti
     polled_courses out;
     for (const auto& row : tx.exec(select_polled_courses)) {
         const auto id = db::get<std::int64_t>(row, "course_id");
-        const auto own = db::get_optional<int>(row, "sweep_seconds");
+        const auto own = db::get_optional<int>(row, "sweep_interval_seconds");
         const int interval = sweep_interval(own ? own : setting, db::get<double>(row, "idle_for"));
         const bool is_requested = db::get<bool>(row, "is_requested");
         const double due_in =

@@ -16,7 +16,7 @@ using enrollment_key = std::pair<std::int64_t, std::int64_t>; // course id, Step
 struct polled_course
 {
     course_row course;
-    int sweep_seconds = 0; // the interval that applies now
+    int sweep_interval_seconds = 0; // the interval that applies now
     bool is_sweep_due = false;
     double next_sweep_in = 0; // seconds, if a due sweep begins now; 0 while one is requested or overdue
 };
@@ -29,7 +29,7 @@ struct planned_poll
 {
     course_row course;
     std::int64_t stepik_user_id = 0;
-    int sweep_seconds = 0;
+    int sweep_interval_seconds = 0;
     double idle_for = 0; // seconds since the student's results changed, or since their first sync
 };
 

@@ -39,7 +39,7 @@ constexpr db::statement claim_structure{"learning.claim_structure", R"(
         and (structure_claimed_until is null or structure_claimed_until < now()
           or structure_claimed_by = $2::uuid)
       returning course_id)
-    select v.state, v.stepik_client_id, v.stepik_client_secret_ciphertext, v.sweep_seconds, v.updated_at, now() as claimed_at,
+    select v.state, v.stepik_client_id, v.stepik_client_secret_ciphertext, v.sweep_interval_seconds, v.updated_at, now() as claimed_at,
       coalesce((select url from covers where course_id = $1), '') as cover
     from claimed c left join catalog.v_courses v using (course_id))"};
 

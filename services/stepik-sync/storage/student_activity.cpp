@@ -51,7 +51,7 @@ void record_poll(db::transaction& tx, const planned_poll& planned, bool has_fail
     // After a failure, an active student is read later than usual, and an inactive one sooner.
     tx.exec(mark_polled, planned.course.course_id, planned.stepik_user_id,
         has_failed ? 1.0 : inactive_backoff(planned.idle_for),
-        has_failed ? std::min(planned.sweep_seconds, max_retry_seconds) : 0, active_seconds);
+        has_failed ? std::min(planned.sweep_interval_seconds, max_retry_seconds) : 0, active_seconds);
 }
 
 } // namespace coursegate::stepik_sync

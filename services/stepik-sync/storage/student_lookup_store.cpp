@@ -45,7 +45,7 @@ constexpr db::statement claim_lookup{"learning.claim_lookup", R"(
       where l.course_id = n.course_id and l.stepik_user_id = n.stepik_user_id
       returning l.course_id, l.stepik_user_id, l.not_found_count)
     select c.course_id, c.stepik_user_id, c.not_found_count,
-      v.state, v.stepik_client_id, v.stepik_client_secret_ciphertext, v.sweep_seconds, v.updated_at
+      v.state, v.stepik_client_id, v.stepik_client_secret_ciphertext, v.sweep_interval_seconds, v.updated_at
     from claimed c join catalog.v_courses v using (course_id))"};
 
 constexpr db::statement delete_lookup{"learning.delete_lookup",

@@ -129,7 +129,7 @@ constexpr db::statement claim_page{"learning.claim_page", R"(
       returning s.course_id, s.is_first)
     select c.course_id, c.is_first, clock_timestamp() as claimed_at,
       coalesce(h.failed_calls > 0 or h.token_state <> 'ok' or not h.can_view_grades, true) as unwell,
-      v.state, v.stepik_client_id, v.stepik_client_secret_ciphertext, v.sweep_seconds, v.updated_at
+      v.state, v.stepik_client_id, v.stepik_client_secret_ciphertext, v.sweep_interval_seconds, v.updated_at
     from claimed c left join catalog.v_courses v using (course_id) left join course_health h using (course_id))"};
 
 // Counts the page once, even if two transactions finish it. The sweep's row is locked last, and briefly.
@@ -343,7 +343,7 @@ struct schedule_run
         for (const auto& [course_id, student] : plan.calls) {
             if (student) {
                 const auto& polled = courses.at(course_id);
-                out.readings.push_back({polled.course, *student, polled.sweep_seconds,
+                out.readings.push_back({polled.course, *student, polled.sweep_interval_seconds,
                     demand.idle_for.at({course_id, *student})});
             }
             else
@@ -418,7 +418,7 @@ async::task<schedule_report> sweep_store::run_schedule_tick(std::set<enrollment_
         }
         if (!run.envelopes.empty())
             outbox::add_envelopes(tx, run.envelopes);
-        const auto courses = read_polled_courses(tx, settings_.sweep_seconds);
+        const auto courses = read_polled_courses(tx, settings_.sweep_interval_seconds);
         for (const auto& [course_id, course] : courses)
             if (course.is_sweep_due)
                 run.start_sweep(course_id);

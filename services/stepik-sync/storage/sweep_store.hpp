@@ -68,7 +68,7 @@ public:
     {
         std::string instance; // holder of the lease
         std::chrono::milliseconds lease{10'000};
-        std::optional<int> sweep_seconds; // empty: the polling policy decides
+        std::optional<int> sweep_interval_seconds; // empty: the polling policy decides
         double requests_per_second = 2;
         int concurrency = 2;
     };

@@ -16,7 +16,7 @@ constexpr db::statement open_request{"learning.open_request", R"(
       insert into sync_requests (request_id, course_id, stepik_user_id, requested_by)
       values ($1::uuid, $2::bigint, $3::bigint, $4::text) on conflict (request_id) do nothing)
     select coalesce(r.finished_at is not null, false) as answered,
-      v.state, v.stepik_client_id, v.stepik_client_secret_ciphertext, v.sweep_seconds, v.updated_at
+      v.state, v.stepik_client_id, v.stepik_client_secret_ciphertext, v.sweep_interval_seconds, v.updated_at
     from (select 1) one left join sync_requests r on r.request_id = $1::uuid
     left join catalog.v_courses v on v.course_id = $2::bigint)"};
 

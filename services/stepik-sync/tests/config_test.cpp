@@ -14,7 +14,7 @@ TEST_CASE("everything has a default")
     CHECK(c.requests_per_second == 2);
     CHECK(c.concurrency == 2);
     CHECK(c.sweep_every.count() == 300);
-    CHECK_FALSE(c.sweep_seconds);
+    CHECK_FALSE(c.sweep_interval_seconds);
 }
 
 TEST_CASE("all configuration errors are reported together")

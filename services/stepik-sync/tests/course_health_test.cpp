@@ -22,7 +22,7 @@ connection_facts healthy_facts()
     f.has_learners_group = true;
     f.connected_at = noon - 24h;
     f.last_good_sweep_at = noon - 2min;
-    f.last_structure_at = noon - 1h;
+    f.structure_synced_at = noon - 1h;
     f.lessons = 49;
     return f;
 }

@@ -142,18 +142,18 @@ public:
 
     // As web-gateway writes it.
     void connect_course(const std::string& secret, const std::string& state = "connected",
-        std::optional<int> sweep_seconds = {})
+        std::optional<int> sweep_interval_seconds = {})
     {
         const std::string row = std::to_string(stub_stepik::course_id);
         const auto box =
             keys.encrypt({"catalog.courses", "stepik_client_secret_ciphertext", row}, base::secret(secret));
         static constexpr db::statement insert{"test.connect", R"(
     insert into catalog.courses (course_id, title, state, source, stepik_client_id, stepik_client_secret_ciphertext,
-        sweep_seconds) values ($1, 'Sample', $2, 'admin', 'client', $3, $4)
+        sweep_interval_seconds) values ($1, 'Sample', $2, 'admin', 'client', $3, $4)
     on conflict (course_id) do update set state = excluded.state,
-      stepik_client_secret_ciphertext = excluded.stepik_client_secret_ciphertext, sweep_seconds = excluded.sweep_seconds)"};
+      stepik_client_secret_ciphertext = excluded.stepik_client_secret_ciphertext, sweep_interval_seconds = excluded.sweep_interval_seconds)"};
         database.owner().transact([&](db::transaction& tx) {
-            tx.exec(insert, stub_stepik::course_id, state, db::bytea_param(box), sweep_seconds);
+            tx.exec(insert, stub_stepik::course_id, state, db::bytea_param(box), sweep_interval_seconds);
         });
     }
 

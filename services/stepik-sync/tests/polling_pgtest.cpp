@@ -143,7 +143,7 @@ TEST_CASE_METHOD(
     CHECK(is_swept_after(90, one->sweeps));
 
     auto settings = instance::sweep_settings("one");
-    settings.sweep_seconds = 300;
+    settings.sweep_interval_seconds = 300;
     sweep_store with_setting{one->pool, settings};
     CHECK_FALSE(is_swept_after(270, with_setting));
     CHECK(is_swept_after(300, with_setting));

@@ -112,10 +112,10 @@ TEST_CASE_METHOD(structure_world, "lessons that move, vanish and come back keep 
     CHECK(query_value(order_query) == "10:1.1 11:1.2 20:1.3 21:2.1");
 
     // web-gateway keeps a copy of the structure for as long as this stays.
-    const auto read_at = query_value("select last_structure_at from v_course_health");
+    const auto read_at = query_value("select structure_synced_at from v_course_health");
     stub.modules[0].lessons.pop_back();
     published = resync();
-    CHECK(query_value("select last_structure_at from v_course_health") != read_at);
+    CHECK(query_value("select structure_synced_at from v_course_health") != read_at);
     CHECK(published["is_removed"] == nlohmann::json{20});
     CHECK(query_value(order_query) == "10:1.1 11:1.2 21:2.1 (20)");
     CHECK(query_value("select count(*) from v_steps where lesson_id = 20") == "0");

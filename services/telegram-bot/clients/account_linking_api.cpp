@@ -63,8 +63,8 @@ async::task<link_options> fetch_link_options(
     link_options out;
     if (const auto url = a.body.find("url"); url != a.body.end() && url->is_string())
         out.page = url->get<std::string>();
-    out.by_email = a.body.value("by_email", false);
-    out.by_phone = a.body.value("by_phone", false);
+    out.can_link_by_email = a.body.value("can_link_by_email", false);
+    out.can_link_by_phone = a.body.value("can_link_by_phone", false);
     co_return out;
 }
 
@@ -93,7 +93,7 @@ async::task<link_result> link_account(gateway_client& gateway, const telegram_us
     call.body["username"] = who.username;
     call.body[std::string(proof_name(by))] = value;
     if (by == proof_kind::token || by == proof_kind::phone)
-        call.body["ask"] = true;
+        call.body["require_confirmation"] = true;
     const auto a = co_await gateway.call(std::move(call));
     link_result out;
     if (!a.is_ok()) {

@@ -15,8 +15,8 @@ namespace coursegate::telegram_bot {
 struct link_options
 {
     std::string page{}; // a one-time URL to sign in and confirm; empty: there is no site
-    bool by_email = false;
-    bool by_phone = false;
+    bool can_link_by_email = false;
+    bool can_link_by_phone = false;
 };
 async::task<link_options> fetch_link_options(
     gateway_client& gateway, const telegram_user& who, std::string key);

@@ -42,11 +42,11 @@ constexpr db::statement select_recipient{"telegram.select_recipient", R"(
     select c.course_id, coalesce(case when k.is_student or k.is_contact or $4::boolean
         or exists (select from accounts.contacts_among(array[$1::uuid], false, $2::bigint[], 'user/' || $3::uuid))
         then nullif(concat_ws(' ', nullif(r.first_name, ''), nullif(r.last_name, '')), '') end, n.email) as name,
-      coalesce(p.need, '') as need
+      coalesce(p.risk_type, '') as need
     from accounts.v_readers r join accounts.v_notification_settings n using (user_id)
     cross join unnest($2::bigint[]) as c (course_id)
     left join accounts.v_user_enrollments e on e.user_id = $1 and e.course_id = c.course_id
-    left join accounts.v_at_risk_students p on p.need in ('stuck', 'away') and p.course_id = c.course_id
+    left join accounts.v_at_risk_students p on p.risk_type in ('stuck', 'away') and p.course_id = c.course_id
       and p.stepik_user_id = e.stepik_user_id
     cross join lateral (select e.stepik_user_id is not null
         or exists (select from accounts.v_buyers b where b.user_id = $1 and b.course_id = c.course_id) as is_student,
@@ -54,7 +54,7 @@ constexpr db::statement select_recipient{"telegram.select_recipient", R"(
       exists (select from accounts.v_contacts o where o.user_id = $1 and o.course_id = c.course_id) as is_contact) k
     where r.user_id = $1 and (k.is_student or k.has_video or k.is_contact or $4
       or exists (select from accounts.v_emails m where m.user_id = $1 and m.made_by = 'user/' || $3::uuid))
-    order by p.need desc nulls last, k.is_student desc, k.has_video or k.is_contact desc, c.course_id limit 1)"};
+    order by p.risk_type desc nulls last, k.is_student desc, k.has_video or k.is_contact desc, c.course_id limit 1)"};
 
 // Two broadcasts at once must not share the daily limit or a trigger. One lock for all: broadcasts are rare.
 constexpr db::statement lock_addressees{"telegram.lock_addressees",

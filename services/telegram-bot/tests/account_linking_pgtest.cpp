@@ -116,12 +116,12 @@ std::vector<std::string> button_values(const message& m)
     return out;
 }
 
-http::response link_options_response(const nlohmann::json& page, bool by_email, bool by_phone)
+http::response link_options_response(const nlohmann::json& page, bool can_link_by_email, bool can_link_by_phone)
 {
     nlohmann::json out;
     out["url"] = page;
-    out["by_email"] = by_email;
-    out["by_phone"] = by_phone;
+    out["can_link_by_email"] = can_link_by_email;
+    out["can_link_by_phone"] = can_link_by_phone;
     return http::response::json(201, out);
 }
 
@@ -219,7 +219,7 @@ TEST_CASE("a link or a phone number verifies an account, and every rejection say
         CHECK(button_values(question) == list{"link_yes_q1", "link"});
     }
     for (const auto& call : c.requests)
-        CHECK(nlohmann::json::parse(call.body).at("ask") == true);
+        CHECK(nlohmann::json::parse(call.body).at("require_confirmation") == true);
     c.responses["/v1/telegram-links"] = http::response::json(200, {{"first_name", "Vera"}, {"is_new", true}});
     pressed.update.data = "link_yes_q1";
     CHECK(mentions(c.run_handler(show_link_options, pressed).html, "Your account is linked, Vera"));

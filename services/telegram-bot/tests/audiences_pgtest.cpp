@@ -39,7 +39,7 @@ struct webinar_fixture : staff_fixture
       (pg_temp.id('b5'), pg_temp.id('5'), 'Python', 'forever', 'on_sale'),
       (pg_temp.id('b6'), pg_temp.id('6'), 'Go', 'forever', 'on_sale');
     insert into billing.orders (order_id, number, seller_id, product_id, user_id, email, title, term, contents, currency,
-        full_price, total, state, expires_at, paid_at, offers_consent)
+        full_price, total, state, expires_at, paid_at, marketing_consent_text)
       select gen_random_uuid(), row_number() over (), pg_temp.id(course::text), pg_temp.id(product), pg_temp.id(who::text), '', '',
         'forever', jsonb_build_array(jsonb_build_object('course_id', course)), 'RUB', total, total, 'paid', now(), now(), consent
       from (select n, 5, 'b0', 0, case n when 2003 then 'yes' end from generate_series(2001, 2005) n
@@ -135,7 +135,7 @@ TEST_CASE("filters combine, and an offer is emailed only with this seller's cons
         }
         auto offer = co_await reach(did_not_buy, true);
         CHECK(offer == std::pair(1, 2));
-        w.sql("update accounts.users set offers_decided_at = now() where email = '2003@example.org'");
+        w.sql("update accounts.users set marketing_consent_changed_at = now() where email = '2003@example.org'");
         offer = co_await reach(did_not_buy, true);
         CHECK(offer == std::pair(0, 3));
     });

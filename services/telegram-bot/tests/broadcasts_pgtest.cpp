@@ -390,7 +390,7 @@ TEST_CASE("the default message reaches each stuck student by bot or email, in th
     add_stuck_students(w);
     w.sql(R"(
     update accounts.users set first_name = 'Ann', locale = 'en' where telegram_id in (1000, 1001);
-    update accounts.users set offers_consent = 'yes', offers_decided_at = now() where telegram_id = 1001;
+    update accounts.users set marketing_consent_text = 'yes', marketing_consent_changed_at = now() where telegram_id = 1001;
     update accounts.users set muted_topics = '{news}' where telegram_id = 1003;
     update accounts.users set time_zone = 'UTC', quiet_from = (now() at time zone 'UTC' - interval '2 hours')::time,
       quiet_to = (now() at time zone 'UTC' + interval '2 hours')::time where telegram_id = 1005)");
@@ -450,7 +450,7 @@ TEST_CASE("an automated message is sent once for each trigger, within the daily 
     // An author made the accounts 2000 to 2059, and nobody has signed in to them. 2059 was last seen a year ago.
     w.add_students(2000, 2060);
     w.sql(R"(
-    update accounts.users set telegram_id = null, telegram_verified_at = null, stepik_courses = '{5}' where stepik_user_id >= 2000;
+    update accounts.users set telegram_id = null, telegram_verified_at = null, stepik_id_scope_course_ids = '{5}' where stepik_user_id >= 2000;
     update learning.enrollments set last_viewed = now() - interval '15 days' where stepik_user_id >= 2000;
     update learning.enrollments set last_viewed = now() - interval '1 year' where stepik_user_id = 2059;
     insert into accounts.at_risk_students select 'away', 5, n, now() from generate_series(2000, 2059) n)");

@@ -30,7 +30,7 @@ void stub_responses(staff_fixture& w)
         R"({"queues": [{"queue": "boomstream-grant.passes", "dead_letter_count": 2}]})");
     const auto student = nlohmann::json::parse(R"({"id": ")" + staff_anna + R"(", "email": "anna@example.org",
         "first_name": "Anna", "last_name": "<K>", "stepik_user_id": 900, "telegram_id": null, "role": "student",
-        "locale": "ru", "has_boom_code": true, "code_version": 1, "created_at": "2026-01-02T03:04:05Z",
+        "locale": "ru", "has_boom_code": true, "boom_code_version": 1, "created_at": "2026-01-02T03:04:05Z",
         "telegram_username": "", "created_by": null, "courses": [5]})");
     w.responses["GET /v1/users"]["users"] = nlohmann::json::array({student});
     w.responses["GET /v1/users/" + staff_anna] = student;
@@ -49,7 +49,7 @@ void stub_responses(staff_fixture& w)
                 "confirmed_at": null, "revoked_by": "Ivan", "revoke_reason": "cheated & lied"}]},
         "student": {"sentence": "A person has closed this lesson.", "action": "", "link": null, "language": "en"},
         "ops": {"queues": [], "events": [], "course_problems": ["The key is refused."], "provider_problems": []}})");
-    w.responses["POST /v1/grants"] = {{"request_id", request}, {"watch", "/v1/requests/" + request}};
+    w.responses["POST /v1/grants"] = {{"request_id", request}, {"poll_path", "/v1/requests/" + request}};
     w.responses["POST /v1/failures/retry"] =
         nlohmann::json::parse(R"({"requests": [{"user_id": "x", "lesson_id": 1, "request_id": "y"}]})");
     w.responses["GET /v1/requests/" + request] =

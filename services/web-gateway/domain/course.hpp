@@ -22,12 +22,12 @@ struct course : courses::course
     std::string source; // environment, admin
     std::string stepik_client_id;
     bool has_boomstream_key = false;
-    std::optional<int> sweep_seconds{}; // empty: stepik-sync's configured interval
+    std::optional<int> sweep_interval_seconds{}; // empty: stepik-sync's configured interval
     base::time_point connected_at{};
     base::time_point updated_at{};
     std::optional<base::time_point> stepik_keys_updated_at{}; // when entered; empty: before this was stored
     std::optional<base::time_point> boomstream_key_updated_at{}; // the same
-    std::optional<std::string> free_subscription{};              // in which visitors watch free lessons
+    std::optional<std::string> free_lessons_subscription_code{};              // in which visitors watch free lessons
 };
 
 // Settings from a PUT or from the environment. An empty optional keeps the current value (the default for a
@@ -43,7 +43,7 @@ struct course_settings
     std::optional<std::optional<std::string>> default_subscription{};
     std::optional<std::optional<base::time_point>> access_until{};
     std::int64_t students_losing_access = 0; // how many people lose access earlier, as the author was told
-    std::optional<std::optional<int>> sweep_seconds{};
+    std::optional<std::optional<int>> sweep_interval_seconds{};
     std::optional<std::string> contact{}; // in the form of domain/catalog/author_contact.hpp
 };
 

@@ -27,7 +27,7 @@ struct user
     std::string role;
     std::string locale;
     bool has_code = false;
-    int code_version = 1;
+    int boom_code_version = 1;
     base::time_point created_at{};
     std::optional<std::int64_t>
         pending_stepik_user_id{}; // in place of stepik_user_id (storage/accounts/unverified_stepik_ids)

@@ -33,7 +33,7 @@ constexpr db::statement select_missing_steps{"learning.missing_steps", R"(
 constexpr db::statement select_health{"learning.course_health", R"(
     select course_id, ok, coalesce(reasons, to_jsonb(problems), '[]') as problems, token_state,
       can_view_grades, has_learners_group, last_good_sweep_at,
-      last_structure_at, last_error, checked_at, students, pages_done, pages_expected, t.needed_plan
+      structure_synced_at, last_error, checked_at, students, pages_done, pages_expected, t.needed_plan
     from learning.v_course_health left join learning.v_token_courses t using (course_id)
     where $1::bigint is null or course_id = $1)"};
 
@@ -47,7 +47,7 @@ course_health read_health(const pqxx::row& r)
     out.can_view_grades = db::get_optional<bool>(r, "can_view_grades").value_or(false);
     out.has_learners_group = db::get_optional<bool>(r, "has_learners_group").value_or(false);
     out.last_good_sweep_at = db::get_optional<base::time_point>(r, "last_good_sweep_at");
-    out.last_structure_at = db::get_optional<base::time_point>(r, "last_structure_at");
+    out.structure_synced_at = db::get_optional<base::time_point>(r, "structure_synced_at");
     out.last_error = db::get_optional<std::string>(r, "last_error");
     out.checked_at = db::get_optional<base::time_point>(r, "checked_at");
     out.students = db::get_optional<int>(r, "students").value_or(0);

@@ -43,7 +43,7 @@ struct course_health
     bool can_view_grades = false;
     bool has_learners_group = false;
     std::optional<base::time_point> last_good_sweep_at{};
-    std::optional<base::time_point> last_structure_at{};
+    std::optional<base::time_point> structure_synced_at{};
     std::optional<std::string> last_error{};
     std::optional<base::time_point> checked_at{};
     // Set if progress is read with students' own tokens: the plan that includes the gradebook, or empty.

@@ -104,9 +104,9 @@ TEST_CASE("an individual expiry locks unpurchased lessons on every page until it
     c.add_member("clara@example.net", "333333333", R"({"role": "author", "course_id": 5})");
     auto clara = c.signed_in_browser("clara@example.net", "333333333");
     const auto page = "/admin/students/" + c.anna;
-    const auto api = "/v1/users/" + c.anna + "/courses/5/end";
+    const auto api = "/v1/users/" + c.anna + "/courses/5/access-expiry";
     const auto send = [&](const std::string& what, const std::string& day) {
-        return clara.post(page + "/end", {{"csrf", clara.csrf()}, {"course", "5"}, {"access_until", day},
+        return clara.post(page + "/access-expiry", {{"csrf", clara.csrf()}, {"course", "5"}, {"access_until", day},
                                              {"reason", "spring group"}, {"what", what}});
     };
     c.g.sql("update catalog.courses set access_until = '2090-01-01'");
@@ -175,7 +175,7 @@ TEST_CASE("an expiry follows an unverified Stepik ID, in the courses where the I
     const auto first = base::parse_uuid(c.anna).value();
     const auto second = c.add_member("second@example.org", "555555555");
     c.g.sql(R"(
-    update accounts.users set stepik_user_id = 77, stepik_verified_at = null, stepik_courses = '{5}' where first_name = 'Anna';
+    update accounts.users set stepik_user_id = 77, stepik_verified_at = null, stepik_id_scope_course_ids = '{5}' where first_name = 'Anna';
     insert into accounts.student_expiries select id, generate_series(5, 6), '2026-01-05' from accounts.users where stepik_user_id = 77)");
     if (change == "corrected by staff")
         REQUIRE(c.g.call("PATCH", "/v1/users/" + c.anna, R"({"stepik_user_id": 78})").status == 200);
@@ -261,7 +261,7 @@ TEST_CASE("the table of students follows the list's filter, whatever its length"
     select gen_random_uuid(), 's' || n || '@example.org', 1000 + n from generate_series(1, 1100) n;
     insert into fixture.v_enrollments (course_id, stepik_user_id)
     select case when n <= 1000 then 5 else 6 end, 1000 + n from generate_series(1, 1100) n;
-    insert into accounts.at_risk_students (need, course_id, stepik_user_id) values ('stuck', 5, 900))");
+    insert into accounts.at_risk_students (risk_type, course_id, stepik_user_id) values ('stuck', 5, 900))");
     // Without the real table's index and statistics, each student reads all enrollments.
     c.g.sql("create index on fixture.v_enrollments (stepik_user_id); "
             "analyze fixture.v_enrollments, accounts.users");

@@ -279,11 +279,11 @@ TEST_CASE("an author's key sees and changes the author's course and nobody else'
     const auto asked = o.call_with_key(key, "POST", "/v1/grants",
         R"({"user": "boris@example.net", "course": 6, "lesson": 502, "reason": "was ill"})");
     REQUIRE(asked.status == 202);
-    CHECK(o.call_with_key(key, "GET", asked.at("/watch")).status == 200);
+    CHECK(o.call_with_key(key, "GET", asked.at("/poll_path")).status == 200);
     const auto foreign = o.g.call(
         "POST", "/v1/grants", R"({"user": "anna@example.org", "course": 5, "lesson": 501, "reason": "x"})");
     REQUIRE(foreign.status == 202);
-    CHECK(o.call_with_key(key, "GET", foreign.at("/watch")).error_summary() ==
+    CHECK(o.call_with_key(key, "GET", foreign.at("/poll_path")).error_summary() ==
           "404 request_not_found request_id");
     const auto made = o.call_with_key(key, "POST", "/v1/users", R"({"email": "new@example.net"})");
     REQUIRE(made.status == 201);

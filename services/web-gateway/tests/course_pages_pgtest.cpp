@@ -547,7 +547,7 @@ TEST_CASE("the impact of a rule is previewed before it is saved")
     const auto key = o.create_api_key(o.anna, {"read"});
     const auto gains = o.call_with_key(key, "GET", "/v1/courses/5/rule-preview?scope=course&rule=always");
     CHECK(gains.at("/people_count") == "3");
-    CHECK(gains.at("/outsiders") == "1");
+    CHECK(gains.at("/unenrolled_count") == "1");
     CHECK(gains.size("/people") == 2);
     CHECK_FALSE(has(gains.text, "clara@example.net"));
     CHECK(o.call_with_key(key, "GET", "/v1/courses/5/rule-preview?scope=course&rule=after_days")
@@ -611,7 +611,7 @@ TEST_CASE("the course page shows lessons, sync status and request rates, and sav
     const auto settings = [&](const std::string& seconds, const std::string& until,
                               const std::string& people = "0") {
         return o.at.post("/admin/courses/5",
-            {{"csrf", o.csrf}, {"title", "New name"}, {"sweep_seconds", seconds}, {"access_until", until},
+            {{"csrf", o.csrf}, {"title", "New name"}, {"sweep_interval_seconds", seconds}, {"access_until", until},
                 {"paused", "on"}, {"students_losing_access", people}});
     };
     const auto before = o.g.database_snapshot();
@@ -622,7 +622,7 @@ TEST_CASE("the course page shows lessons, sync status and request rates, and sav
     CHECK(asked.contains(
         "1 person has unlocked videos in this course. Their access will expire earlier, on 30 June 2080."));
     CHECK(asked.hidden_field("access_until") == "2080-06-30");
-    CHECK(asked.hidden_field("sweep_seconds") == "30");
+    CHECK(asked.hidden_field("sweep_interval_seconds") == "30");
     CHECK(asked.hidden_field("paused") == "on");
     CHECK(o.g.database_snapshot() == before);
     CHECK(settings("30", "2080-06-30", asked.hidden_field("students_losing_access")).header("Location") ==

@@ -47,7 +47,7 @@ TEST_CASE("a course is connected with encrypted keys that no response and no tab
     running_gateway g;
     const std::string body = R"({"stepik_client_id": "client", "stepik_client_secret": "hush-stepik",
         "boomstream_api_key": "hush-boomstream", "default_subscription": "SBXGROUP", "title": "Основы",
-        "access_until": "2090-01-01T00:00:00+03:00", "sweep_seconds": 60})";
+        "access_until": "2090-01-01T00:00:00+03:00", "sweep_interval_seconds": 60})";
     const auto made = g.call("PUT", "/v1/courses/247644", body);
     REQUIRE(made.status == 201);
     CHECK(made.at("/title") == "Основы");
@@ -55,7 +55,7 @@ TEST_CASE("a course is connected with encrypted keys that no response and no tab
     CHECK(made.at("/source") == "admin");
     CHECK(made.at("/has_boomstream_key") == "true");
     CHECK(made.at("/access_until") == "2089-12-31T21:00:00.000000Z");
-    CHECK(made.at("/sweep_seconds") == "60");
+    CHECK(made.at("/sweep_interval_seconds") == "60");
     CHECK(decrypt_column(g, "stepik_client_secret_ciphertext", "247644") == "hush-stepik");
     CHECK(decrypt_column(g, "boomstream_api_key_ciphertext", "247644") == "hush-boomstream");
     CHECK(g.database_snapshot().find("hush") == std::string::npos);
@@ -83,11 +83,11 @@ TEST_CASE("a course is connected with encrypted keys that no response and no tab
     SECTION("null clears a field")
     {
         const auto changed = g.call("PUT", "/v1/courses/247644",
-            R"({"boomstream_api_key": null, "default_subscription": null, "access_until": null, "sweep_seconds": null})");
+            R"({"boomstream_api_key": null, "default_subscription": null, "access_until": null, "sweep_interval_seconds": null})");
         CHECK(changed.at("/has_boomstream_key") == "false");
         CHECK(changed.at("/default_subscription") == "null");
         CHECK(changed.at("/access_until") == "null");
-        CHECK(changed.at("/sweep_seconds") == "null");
+        CHECK(changed.at("/sweep_interval_seconds") == "null");
         CHECK(decrypt_column(g, "boomstream_api_key_ciphertext", "247644") == "(none)");
         CHECK(g.query_value("select access_until from catalog.v_courses") == "(none)");
     }
@@ -130,8 +130,8 @@ TEST_CASE("a bad field of a course is rejected with the field name and changes n
         {"boomstream_api_key", R"("a\nb")", "400 invalid_value boomstream_api_key"},
         {"default_subscription", R"("a/b")", "400 invalid_value default_subscription"},
         {"access_until", R"("tomorrow")", "400 invalid_value access_until"},
-        {"sweep_seconds", R"(9)", "400 invalid_value sweep_seconds"},
-        {"sweep_seconds", R"("60")", "400 wrong_type sweep_seconds"},
+        {"sweep_interval_seconds", R"(9)", "400 invalid_value sweep_interval_seconds"},
+        {"sweep_interval_seconds", R"("60")", "400 wrong_type sweep_interval_seconds"},
         {"state", R"("gone")", "400 invalid_value state"},
         {"source", R"("environment")", "400 unknown_field source"},
         {"title", "\"" + std::string(201, 'x') + "\"", "400 invalid_value title"},
@@ -224,7 +224,7 @@ TEST_CASE("course details include structure, missing videos, exposed lessons and
         40))");
 
     const auto c = g.call("GET", "/v1/courses/5");
-    CHECK(c.at("/structure_known") == "true");
+    CHECK(c.at("/is_structure_synced") == "true");
     REQUIRE(c.size("/modules") == 2);
     CHECK(c.at("/modules/0/title") == "Basics");
     CHECK(c.size("/modules/0/lessons/0/media") == 2);
@@ -238,7 +238,7 @@ TEST_CASE("course details include structure, missing videos, exposed lessons and
     CHECK(c.at("/lessons_nobody_can_pass/0/lesson_id") == "503");
     REQUIRE(c.size("/subscriptions") == 2);
     CHECK(c.at("/subscriptions/1/subscription_code") == "GROUP");
-    CHECK(c.at("/subscriptions/1/exposed_lessons") == "2");
+    CHECK(c.at("/subscriptions/1/exposed_lesson_count") == "2");
     CHECK(c.size("/rules") == 1);
     CHECK(c.at("/health/problems/0") == "The Stepik secret is wrong.");
     CHECK(c.at("/provider/ok") == "false");
@@ -257,7 +257,7 @@ TEST_CASE("a course reports that it is not synced yet, or has no Boomstream key"
     running_gateway g;
     REQUIRE(g.call("PUT", "/v1/courses/5", keys_of_course()).status == 201);
     const auto c = g.call("GET", "/v1/courses/5");
-    CHECK(c.at("/structure_known") == "false");
+    CHECK(c.at("/is_structure_synced") == "false");
     CHECK(c.at("/health/ok") == "false");
     CHECK(c.size("/health/problems") == 1);
     CHECK(c.at("/provider/ok") == "false");

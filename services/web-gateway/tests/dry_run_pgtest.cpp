@@ -23,7 +23,7 @@ TEST_CASE("a dry run returns the audit rows of a write and changes nothing")
             R"("user": "anna@example.org", "course": 5, "lesson": 501, "reason": "was ill")"},
         {"POST", "/v1/syncs", R"("user": "anna@example.org", "course": 5)"},
         {"POST", "/v1/courses/5/sweeps", R"("reason": "permissions are there now")"},
-        {"PUT", "/v1/boomstream/writes", R"("paused": true, "reason": "they move")"},
+        {"PUT", "/v1/boomstream/write-pause", R"("paused": true, "reason": "they move")"},
     };
     for (const auto& [method, target, body] : writes) {
         INFO(method << " " << target);
@@ -54,7 +54,7 @@ TEST_CASE("an operator views and erases a user's data")
     const auto before = g.database_snapshot();
     const auto tried = g.call("DELETE", path, R"({"dry_run": true, "reason": "asked for it"})");
     CHECK(tried.status == 200);
-    const auto parts = tried.pluck("/held", "part");
+    const auto parts = tried.pluck("/stored_data", "part");
     CHECK(std::find(parts.begin(), parts.end(), "roles") != parts.end());
     CHECK(g.database_snapshot() == before);
 

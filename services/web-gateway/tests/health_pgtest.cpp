@@ -99,10 +99,10 @@ TEST_CASE("the device limit is shown to the student and staff, and one button ra
     const auto given =
         c.call_with_key(key, "POST", "/v1/device-resets", R"({"user": "anna@example.org", "course": 5})");
     CHECK(given.status == 202);
-    CHECK(c.call_with_key(key, "GET", given.at("/watch")).at("/state") == "pending");
+    CHECK(c.call_with_key(key, "GET", given.at("/poll_path")).at("/state") == "pending");
     c.g.sql("insert into fixture.v_buyer_requests values ('" + given.at("/request_id") + "', '" + c.anna +
             "', 5, 'done', 'More devices were allowed.', now())");
-    CHECK(c.call_with_key(key, "GET", given.at("/watch")).at("/state") == "done");
+    CHECK(c.call_with_key(key, "GET", given.at("/poll_path")).at("/state") == "done");
 }
 
 TEST_CASE("operators pause Boomstream updates, and everybody sees when, by whom and why")
@@ -112,15 +112,15 @@ TEST_CASE("operators pause Boomstream updates, and everybody sees when, by whom 
     c.sign_in();
     const std::string pause = R"({"paused": true, "reason": "they move"})";
     const auto key = c.create_api_key(c.anna, {"read", "grants"});
-    CHECK(c.call_with_key(key, "PUT", "/v1/boomstream/writes", pause).error_summary() == "403 forbidden ");
-    CHECK(c.g.call("GET", "/v1/boomstream/writes").at("/paused") == "false");
+    CHECK(c.call_with_key(key, "PUT", "/v1/boomstream/write-pause", pause).error_summary() == "403 forbidden ");
+    CHECK(c.g.call("GET", "/v1/boomstream/write-pause").at("/paused") == "false");
 
     REQUIRE(c.g.call("PUT", "/v1/users/" + c.anna + "/roles", R"({"role": "ops"})").status == 200);
     c.g.sql("insert into fixture.v_waiting_calls values (5, 3, 1, 0)");
     const auto form = [&](const std::string& what) {
         return fields{{"csrf", c.b.csrf()}, {"what", what}, {"reason", "they move"}};
     };
-    CHECK(c.b.post("/admin/problems/writes", form("pause")).header("Location") ==
+    CHECK(c.b.post("/admin/problems/write-pause", form("pause")).header("Location") ==
           "/admin/problems?done=writes");
     CHECK(c.g.last_audit().at("/action") == "boomstream.pause");
     CHECK(c.g.last_audit().at("/reason") == "they move");
@@ -128,17 +128,17 @@ TEST_CASE("operators pause Boomstream updates, and everybody sees when, by whom 
     CHECK(page.contains("paused by anna@example.org ("));
     CHECK(page.contains("): they move"));
     CHECK(page.contains("3 videos are queued for unlocking. 1 other update is pending."));
-    const auto now = c.call_with_key(key, "PUT", "/v1/boomstream/writes", pause); // idempotent
+    const auto now = c.call_with_key(key, "PUT", "/v1/boomstream/write-pause", pause); // idempotent
     CHECK(now.at("/by") == "anna@example.org");
-    CHECK(now.at("/waiting/to_open") == "3");
+    CHECK(now.at("/waiting/unlock_count") == "3");
     CHECK(c.g.count_rows("accounts.audit_log where action = 'boomstream.pause'") == 1);
     // For the student it is a wait, no failure.
     const auto lesson = c.b.get("/lessons/502?course=5");
     CHECK(lesson.contains("unlocking"));
     CHECK(lesson.contains("due to Boomstream maintenance"));
 
-    c.b.post("/admin/problems/writes", form("resume"));
-    CHECK(c.g.call("GET", "/v1/boomstream/writes").at("/paused") == "false");
+    c.b.post("/admin/problems/write-pause", form("resume"));
+    CHECK(c.g.call("GET", "/v1/boomstream/write-pause").at("/paused") == "false");
     CHECK_FALSE(c.b.get("/lessons/502?course=5").contains("due to Boomstream maintenance"));
 }
 
@@ -160,12 +160,12 @@ TEST_CASE("an author can import or ignore external buyers only for their own stu
     CHECK(trouble.contains("still use one shared access code"));
     CHECK(trouble.contains("returned a different access code"));
     CHECK(trouble.contains("Boomstream has 2 buyers created outside Coursegate."));
-    const auto page = c.b.get("/admin/problems/buyers?course=5");
+    const auto page = c.b.get("/admin/problems/external-buyers?course=5");
     CHECK(page.contains("1 of them matches an existing student."));
     CHECK(page.contains("Hello")); // what it opens
 
     const auto csrf = page.hidden_field("csrf");
-    c.b.post("/admin/problems/buyers", {{"csrf", csrf}, {"course", "5"}, {"resolution", "keep"},
+    c.b.post("/admin/problems/external-buyers", {{"csrf", csrf}, {"course", "5"}, {"resolution", "keep"},
                                            {"what", "take"}, {"reason", "paid before"}});
     CHECK(c.g.count_events("buyer_import_requested") == 1); // the other account is none of this author's
     const auto event = c.g.last_event("buyer_import_requested");
@@ -176,7 +176,7 @@ TEST_CASE("an author can import or ignore external buyers only for their own stu
     const auto list = c.call_with_key(key, "GET", "/v1/courses/5/external-buyers");
     CHECK(list.at("/count") == "2");
     CHECK(list.at("/buyers/1/user_id") == "null");
-    const std::string one = "/v1/courses/5/external-buyers";
+    const std::string one = "/v1/courses/5/external-buyers/resolve";
     CHECK(c.call_with_key(key, "POST", one,
                R"({"resolution": "rules", "buyer": "00000000-0000-7000-8000-000000000002", "reason": "x"})")
               .error_summary() == "404 user_not_found buyer");

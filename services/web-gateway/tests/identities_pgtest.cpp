@@ -313,7 +313,7 @@ TEST_CASE("a user without a Stepik account is directed to the linking page")
     REQUIRE(w.g.call("PUT", "/v1/users/" + emil + "/roles", R"({"role": "admin"})").status == 200);
     auto admin = w.new_browser();
     admin.sign_in("emil@example.net", "555555555");
-    const auto site = "/admin/students/" + id + "/site";
+    const auto site = "/admin/students/" + id + "/view-as";
     for (const auto& page : {admin.post(site, {{"csrf", admin.csrf()}}), admin.get(site + "/5/502")}) {
         CHECK(page.contains("Link Stepik in your profile."));
         CHECK_FALSE(page.contains("/profile/identities"));

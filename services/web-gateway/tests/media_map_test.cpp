@@ -135,15 +135,15 @@ TEST_CASE("a group exposes all its lessons, a single one and a group of one expo
     CHECK(uses[0].code == "DEFAULT");
     CHECK(uses[0].is_default);
     CHECK(uses[0].kind == "group");
-    CHECK(uses[0].exposed_lessons == 2);
+    CHECK(uses[0].exposed_lesson_count == 2);
     CHECK(uses[0].videos == 3);
     CHECK(uses[1].code == "LONE");
-    CHECK(uses[1].exposed_lessons == 0);
+    CHECK(uses[1].exposed_lesson_count == 0);
     CHECK(uses[2].code == "NOBODY");
     CHECK(uses[2].lessons.empty());
     CHECK(uses[3].code == "ONE");
     CHECK(uses[3].kind == "single");
-    CHECK(uses[3].exposed_lessons == 0);
+    CHECK(uses[3].exposed_lesson_count == 0);
     for (const auto& u : uses)
         CHECK_FALSE(u.sentence.empty());
 }
@@ -157,5 +157,5 @@ TEST_CASE("a plan that puts more lessons behind one code says so")
         w, plan_media_changes(w, {make_part(1, 1, "AAAAAAAA"), make_part(2, 1, "BBBBBBBB")}));
     REQUIRE(shared.size() == 1);
     CHECK(shared[0].code == "DEFAULT");
-    CHECK(shared[0].exposed_lessons == 2);
+    CHECK(shared[0].exposed_lesson_count == 2);
 }

@@ -261,8 +261,8 @@ TEST_CASE("a subscription's kind is set, and a single one holds many lessons")
     REQUIRE(g.call("PUT", lesson_502,
                  parts_body({with_member(part_body(1, "BBBBBBBB"), "subscription_code", R"("TWO")")}))
                 .status == 200);
-    CHECK(put("TWO", R"({"kind": "group"})").at("/exposed_lessons") == "2");
-    CHECK(put("TWO", R"({"kind": "single"})").at("/exposed_lessons") == "0");
+    CHECK(put("TWO", R"({"kind": "group"})").at("/exposed_lesson_count") == "2");
+    CHECK(put("TWO", R"({"kind": "single"})").at("/exposed_lesson_count") == "0");
 }
 
 TEST_CASE("rules are set, changed and removed for the course, a module and a lesson")

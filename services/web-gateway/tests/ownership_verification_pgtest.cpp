@@ -146,7 +146,7 @@ struct two_authors_fixture : site_with_providers
 };
 
 const std::string veras_ids = R"(, "phone": "79061234567", "stepik_user_id": 900)";
-const std::string shares_phone = R"("phone": "79061234567", "ask": true)";
+const std::string shares_phone = R"("phone": "79061234567", "require_confirmation": true)";
 
 } // namespace
 
@@ -162,7 +162,7 @@ TEST_CASE("author-issued credentials stop working once the owner signs in by any
     const auto saved_token = s.request_email_token(email);
     const auto invitation =
         s.extract_after(s.post_as_bob("/admin/students/" + trap + "/invitation"), "?start=link_", 32);
-    const auto opens_invitation = R"("ask": true, "token": ")" + invitation + "\"";
+    const auto opens_invitation = R"("require_confirmation": true, "token": ")" + invitation + "\"";
 
     auto vera = s.new_browser();
     if (method == "phone" || method == "invitation") {
@@ -379,7 +379,7 @@ TEST_CASE("a Stepik id that an author noted gives no power over the account unti
               (expected ? 200 : 403));
         CHECK(s.post_as_bob("/admin/students/" + id + "/sign-in-link").status == (expected ? 200 : 403));
     };
-    s.g.sql("insert into accounts.lesson_views (course_id, lesson_id, user_id, first_at, last_at, plays)"
+    s.g.sql("insert into accounts.lesson_views (course_id, lesson_id, user_id, first_at, last_at, play_count)"
             " values (6, 501, '" +
             id + "', now(), now(), 1)"); // Bob, with the access code
     auto vera = s.new_browser();
@@ -497,7 +497,7 @@ TEST_CASE("an owner can sign in whether the address is only unverified, verified
     const std::vector<account_case> kinds{
         {"never-came", "", true},
         {"code", "", true},
-        {"shared", ", stepik_user_id = 905, stepik_courses = null", false},
+        {"shared", ", stepik_user_id = 905, stepik_id_scope_course_ids = null", false},
         {"telegram", ", telegram_id = 71, telegram_verified_at = now()" + proved, true},
         {"google-same", ", google_sub = 'g-same', google_email = email" + proved, true},
         {"self-made",

@@ -98,7 +98,7 @@ TEST_CASE(
             {{"csrf", c.b.csrf()}, {"now", now}, {"password", password}, {"again", password}});
     };
     c.g.sql("update accounts.sessions set created_at = now() - interval '11 minutes'");
-    CHECK(set("", "correct horse battery").header("Location") == "/login/again");
+    CHECK(set("", "correct horse battery").header("Location") == "/login/reauthenticate");
     c.g.sql("update accounts.sessions set created_at = now()");
     CHECK(set("", "short").status == 422);
     CHECK(set("", "correct horse battery").header("Location") == "/profile/password?saved=1");

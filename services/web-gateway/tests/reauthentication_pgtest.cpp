@@ -69,30 +69,30 @@ TEST_CASE("sign-in methods cannot be changed without a fresh sign-in")
         INFO(target);
         auto sent = form;
         sent.emplace_back("csrf", csrf);
-        CHECK(c.b.post(target, sent).header("Location") == "/login/again");
+        CHECK(c.b.post(target, sent).header("Location") == "/login/reauthenticate");
     }
     CHECK(c.g.database_snapshot() == before);
-    CHECK(c.b.get("/profile/password").header("Location") == "/login/again"); // before anything is typed
+    CHECK(c.b.get("/profile/password").header("Location") == "/login/reauthenticate"); // before anything is typed
 }
 
 TEST_CASE("a submitted form resumes after reauthentication")
 {
     stale_session_fixture c;
     const auto old_token = c.b.token();
-    REQUIRE(c.b.post("/profile/api-keys", c.key_form()).header("Location") == "/login/again");
-    const auto page = c.b.get("/login/again");
+    REQUIRE(c.b.post("/profile/api-keys", c.key_form()).header("Location") == "/login/reauthenticate");
+    const auto page = c.b.get("/login/reauthenticate");
     CHECK(page.contains("Confirm your identity"));
     const auto wrong =
-        c.b.post("/login/again", {{"csrf", page.hidden_field("csrf")}, {"password", "a wrong one"}});
+        c.b.post("/login/reauthenticate", {{"csrf", page.hidden_field("csrf")}, {"password", "a wrong one"}});
     CHECK(wrong.status == 422);
     CHECK(c.g.count_rows("accounts.sign_in_failures") == 1);
     const auto right =
-        c.b.post("/login/again", {{"csrf", page.hidden_field("csrf")}, {"password", c.password}});
-    CHECK(right.header("Location") == "/login/back");
+        c.b.post("/login/reauthenticate", {{"csrf", page.hidden_field("csrf")}, {"password", c.password}});
+    CHECK(right.header("Location") == "/login/resume");
     CHECK(c.b.token() != old_token);
     CHECK(c.g.count_rows("accounts.sessions") == 1); // a copy of the old cookie no longer works
 
-    const auto back = c.b.get("/login/back");
+    const auto back = c.b.get("/login/resume");
     CHECK(back.contains("action=\"/profile/api-keys\""));
     CHECK(back.contains("value=\"marks &amp; &lt;more&gt;\""));
     const auto made = c.b.post("/profile/api-keys",
@@ -100,21 +100,21 @@ TEST_CASE("a submitted form resumes after reauthentication")
             {"scope-me", back.hidden_field("scope-me")}, {"days", back.hidden_field("days")}});
     CHECK(made.status == 200);
     CHECK(c.g.query_value("select name from accounts.api_keys") == "marks & <more>");
-    CHECK(c.b.get("/login/back").header("Location") == "/dashboard"); // once
+    CHECK(c.b.get("/login/resume").header("Location") == "/dashboard"); // once
 }
 
 TEST_CASE("a saved form is not available to the next user of the same browser")
 {
     stale_session_fixture c;
-    REQUIRE(c.b.post("/profile/api-keys", c.key_form()).header("Location") == "/login/again");
+    REQUIRE(c.b.post("/profile/api-keys", c.key_form()).header("Location") == "/login/reauthenticate");
     REQUIRE(
         c.g.call("POST", "/v1/users", R"({"email": "boris@example.net", "boom_code": "222222222"})").status ==
         201);
-    const auto page = c.b.get("/login?again=1&next=/login/back");
-    REQUIRE(c.b.post("/login", {{"csrf", page.hidden_field("csrf")}, {"next", "/login/back"},
+    const auto page = c.b.get("/login?again=1&next=/login/resume");
+    REQUIRE(c.b.post("/login", {{"csrf", page.hidden_field("csrf")}, {"next", "/login/resume"},
                                    {"email", "boris@example.net"}, {"code", "222222222"}})
-                .header("Location") == "/login/back");
-    CHECK(c.b.get("/login/back").header("Location") == "/dashboard");
+                .header("Location") == "/login/resume");
+    CHECK(c.b.get("/login/resume").header("Location") == "/dashboard");
 }
 
 TEST_CASE("a sign-in method change is reported at once, and changes soon after are batched")

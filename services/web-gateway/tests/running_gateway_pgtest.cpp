@@ -38,7 +38,7 @@ create table fixture.v_lesson_state (course_id bigint, stepik_user_id bigint, le
     steps_passed int, steps_total int, missing_steps bigint[], earliest_passed_at timestamptz, latest_passed_at timestamptz,
     seen_at timestamptz, backfill boolean);
 create table fixture.v_course_health (course_id bigint, ok boolean, problems text[], token_state text,
-    can_view_grades boolean, has_learners_group boolean, last_good_sweep_at timestamptz, last_structure_at timestamptz,
+    can_view_grades boolean, has_learners_group boolean, last_good_sweep_at timestamptz, structure_synced_at timestamptz,
     last_error text, checked_at timestamptz, students int, pages_done int, pages_expected int,
     reasons jsonb, problem_names text[]);
 create table fixture.v_sync_requests (request_id uuid, course_id bigint, stepik_user_id bigint, requested_at timestamptz,
@@ -72,7 +72,7 @@ create table fixture.v_exhausted_activations (user_id uuid, course_id bigint, su
     renew boolean, boom_media text);
 create table fixture.v_audit_findings (course_id bigint, kind text, subscription_code text, buyers int, detail text,
     since timestamptz);
-create table fixture.v_waiting_calls (course_id bigint, to_open int, to_close int, to_change int);
+create table fixture.v_waiting_calls (course_id bigint, unlock_count int, lock_count int, update_count int);
 create table fixture.v_buyer_hashes (user_id uuid, subscription_code text, buyer_id uuid, hash_ciphertext bytea, boom_media text);
 create table fixture.v_media (course_id bigint, boom_media text, seconds int, poster_id uuid);
 create table fixture.v_group_migrations (course_id bigint, students int, waiting int, is_stopped boolean);
@@ -86,7 +86,7 @@ create table fixture.v_covers (course_id bigint, cover_id uuid, cover bytea);
 create table fixture.v_notifications (user_id uuid, course_id bigint, lesson_id bigint, channel text, notified_at timestamptz);
 -- A structure never changes without the time of its reading: stepik-sync writes both in one transaction.
 create function fixture.note_reading() returns trigger language plpgsql as
-    'BEGIN UPDATE fixture.v_course_health SET last_structure_at = clock_timestamp(); RETURN NULL; END';
+    'BEGIN UPDATE fixture.v_course_health SET structure_synced_at = clock_timestamp(); RETURN NULL; END';
 create trigger reading after insert or update or delete on fixture.v_structure execute function fixture.note_reading();
 create trigger reading after insert or update or delete on fixture.v_steps execute function fixture.note_reading();
 )";

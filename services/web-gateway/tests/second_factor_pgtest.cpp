@@ -77,7 +77,7 @@ TEST_CASE("an admin sets up a second factor, and is asked for it at each sign-in
     CHECK(wrong.status == 422);
     CHECK(wrong.contains("Incorrect code."));
     const auto spare = two_factor_fixture::enable_two_factor(emil, phone, wrong);
-    CHECK(emil.get("/login/back").header("Location") == "/admin/students?q=x"); // the original destination
+    CHECK(emil.get("/login/resume").header("Location") == "/admin/students?q=x"); // the original destination
     CHECK(emil.get("/admin/students?q=x").status == 200);
     CHECK(o.g.query_value("select changes->0->>'text' from accounts.security_alerts") ==
           "Two-factor authentication enabled");
@@ -87,8 +87,8 @@ TEST_CASE("an admin sets up a second factor, and is asked for it at each sign-in
     CHECK(again.get("/dashboard").header("Location") == "/login/second-factor");
     CHECK(again.get("/v1/me").status == 403);
     CHECK(two_factor_fixture::submit_code(again, phone.code()).status == 422); // it was used to set it up
-    CHECK(two_factor_fixture::submit_code(again, phone.code(1)).header("Location") == "/login/back");
-    CHECK(again.get("/login/back").header("Location") == "/dashboard");
+    CHECK(two_factor_fixture::submit_code(again, phone.code(1)).header("Location") == "/login/resume");
+    CHECK(again.get("/login/resume").header("Location") == "/dashboard");
     CHECK(again.get("/admin/students").status == 200);
 
     auto third = o.signed_in_browser("emil@example.net");
@@ -142,15 +142,15 @@ TEST_CASE("the bot's token or a stolen Telegram account gives no staff permissio
         const auto csrf = thief.csrf();
         const auto before = o.g.database_snapshot();
         const auto closed = thief.get("/admin/students").header("Location");
-        CHECK(closed == (who == emil ? "/profile/second-factor?for=staff" : "/login/again"));
+        CHECK(closed == (who == emil ? "/profile/second-factor?for=staff" : "/login/reauthenticate"));
         CHECK(thief.post("/profile/second-factor/bot", {{"csrf", csrf}}).header("Location") == closed);
         // Nor may they give themselves another sign-in method, or the factor.
-        CHECK(thief.get("/profile/second-factor").header("Location") == "/login/again");
-        CHECK(thief.get("/login/again").contains("You signed in with Telegram"));
+        CHECK(thief.get("/profile/second-factor").header("Location") == "/login/reauthenticate");
+        CHECK(thief.get("/login/reauthenticate").contains("You signed in with Telegram"));
         CHECK(thief
                   .post("/profile/password",
                       {{"csrf", csrf}, {"password", "a long password"}, {"again", "a long password"}})
-                  .header("Location") == "/login/again");
+                  .header("Location") == "/login/reauthenticate");
         CHECK(thief
                   .post("/admin/students/" + o.anna + "/roles",
                       {{"csrf", csrf}, {"what", "give"}, {"role", "admin"}})

@@ -132,7 +132,7 @@ TEST_CASE("the first browser sets the language and the time zone, until the pers
     CHECK(settings() == "en Europe/Moscow");
 
     // An existing session picks up the time zone at its next hourly update, and when quiet hours are saved.
-    g.sql("update accounts.users set time_zone = 'UTC', time_zone_known = false");
+    g.sql("update accounts.users set time_zone = 'UTC', is_time_zone_known = false");
     b.cookies["zone"] = "../../etc/passwd";
     REQUIRE(
         b.post("/profile/notifications", {{"csrf", b.csrf()}, {"quiet_from", ""}, {"quiet_to", ""}}).status ==

@@ -348,7 +348,7 @@ TEST_CASE("a person merges two accounts after signing in to both, and only then"
         return b.post("/profile/merge", {{"csrf", b.csrf()}, {"from", newer}}).header("Location");
     };
     s.g.sql("update accounts.sessions set created_at = now() - interval '11 minutes'");
-    CHECK(begins() == "/login/again");
+    CHECK(begins() == "/login/reauthenticate");
     s.sign_in("telegram", b, "vera");
     REQUIRE(begins() == "/login?again=1&next=%2Fprofile%2Fmerge");
 

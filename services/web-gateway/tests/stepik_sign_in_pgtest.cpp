@@ -88,36 +88,36 @@ TEST_CASE("\"Confirm your identity\" offers only this account's methods, says wh
         return b.post("/profile/api-keys", {{"csrf", b.csrf()}, {"name", "marks"}}).header("Location");
     };
     grow_old();
-    REQUIRE(make_key() == "/login/again");
-    const auto offer = b.get("/login/again");
+    REQUIRE(make_key() == "/login/reauthenticate");
+    const auto offer = b.get("/login/reauthenticate");
     CHECK(offer.contains("Sign in with Stepik"));
     for (const auto* other : {"Google", "Telegram", "name=\"password\"", "again=1"})
         CHECK_FALSE(offer.contains(other));
 
     // Stepik has another student signed in, who would get an account anywhere else.
-    const auto other = s.sign_in("stepik", b, "901", "/login/back").header("Location");
+    const auto other = s.sign_in("stepik", b, "901", "/login/resume").header("Location");
     CHECK(b.get(other).contains("A different Stepik account is linked to your profile"));
     CHECK(s.session_user_id(b) == id);
     CHECK(s.g.count_rows("accounts.users") == 1);
-    const auto away = b.get("/login/stepik?next=/login/back");
+    const auto away = b.get("/login/stepik?next=/login/resume");
     const auto refused = s.complete_callback("stepik", away, b, "&error=access_denied").header("Location");
     CHECK(b.get(refused).contains("Sign-in with Stepik was cancelled"));
     for (const auto& dead : {s.last_callback, "/login/link?token=" + std::string(64, 'a')}) {
-        REQUIRE(b.get(dead).header("Location") == "/login/back");
-        CHECK(b.get(b.get("/login/back").header("Location")).contains("Sign-in timed out, or the link"));
+        REQUIRE(b.get(dead).header("Location") == "/login/resume");
+        CHECK(b.get(b.get("/login/resume").header("Location")).contains("Sign-in timed out, or the link"));
     }
-    CHECK(s.sign_in("stepik", b, "900", "/login/back").header("Location") == "/login/back");
-    CHECK(b.get("/login/back").contains("value=\"marks\""));
+    CHECK(s.sign_in("stepik", b, "900", "/login/resume").header("Location") == "/login/resume");
+    CHECK(b.get("/login/resume").contains("value=\"marks\""));
 
     // A Stepik ID that staff entered opens nothing.
     s.g.sql("update accounts.users set stepik_verified_at = null");
     grow_old();
-    const auto none = b.get("/login/again");
+    const auto none = b.get("/login/reauthenticate");
     CHECK_FALSE(none.contains("Sign in with"));
     CHECK(none.contains("Ask your course author for a one-time link"));
     s.g.sql("insert into accounts.user_roles (user_id, role, course_id) values ('" + id +
             "', 'author', 5), ('" + s.create_account("boss@example.org") + "', 'admin', null)");
-    CHECK(b.get("/login/again").contains("mailto:boss@example.org"));
+    CHECK(b.get("/login/reauthenticate").contains("mailto:boss@example.org"));
 }
 
 TEST_CASE("a user in no course sees their Stepik identity and what to do")

@@ -331,13 +331,13 @@ TEST_CASE("student details and the access code are changed with a reason")
     CHECK(c.g.count_rows("accounts.sessions where signed_in_by = 'mini_app'") == 0);
 
     const fields form{{"csrf", csrf}, {"once", new_idempotency_key()}, {"reason", "it was seen by others"}};
-    const auto made = c.emil.post(c.anna_page_path("/code"), form);
+    const auto made = c.emil.post(c.anna_page_path("/rotate-code"), form);
     const auto at = made.text.find("class=\"code\">");
     REQUIRE(at != std::string::npos);
     const auto code = made.text.substr(at + 13, 9);
     CHECK(c.b.sign_in("anna@example.com", "123456789").status == 422);
     CHECK(c.b.sign_in("anna@example.com", code).status == 303);
-    CHECK(c.emil.post(c.anna_page_path("/code"), form)
+    CHECK(c.emil.post(c.anna_page_path("/rotate-code"), form)
             .contains(code)); // once more, by a double click: no other code
     CHECK(c.g.count_events("boom_code_rotated") == 1);
 }
@@ -385,8 +385,8 @@ TEST_CASE("an admin gives roles and takes them away with a reason, but never the
 TEST_CASE("staff can view the site as a student, and this is audited")
 {
     students_fixture c;
-    CHECK(c.emil.get(c.anna_page_path("/site")).status == 405);
-    const auto page = c.emil.post(c.anna_page_path("/site"), {{"csrf", c.emil.csrf()}});
+    CHECK(c.emil.get(c.anna_page_path("/view-as")).status == 405);
+    const auto page = c.emil.post(c.anna_page_path("/view-as"), {{"csrf", c.emil.csrf()}});
     CHECK(page.status == 200);
     CHECK(page.contains("You are viewing the site as this student:"));
     CHECK(has(lesson_html(page, 501), "data-state=\"open\""));
@@ -397,13 +397,13 @@ TEST_CASE("staff can view the site as a student, and this is audited")
     CHECK(c.g.last_audit().at("/target") == "user/" + c.anna);
 
     // From there to each lesson, and back.
-    const auto lesson = [&](int id) { return c.anna_page_path("/site/5/" + std::to_string(id)); };
+    const auto lesson = [&](int id) { return c.anna_page_path("/view-as/5/" + std::to_string(id)); };
     CHECK(has(lesson_html(page, 501), "href=\"" + lesson(501) + "\""));
     const auto open = c.emil.get(lesson(501));
     CHECK(open.status == 200);
     CHECK(open.contains("You are viewing the site as this student:"));
     CHECK(open.contains("The student watches the video here."));
-    CHECK(open.contains("action=\"" + c.anna_page_path("/site") + "\""));
+    CHECK(open.contains("action=\"" + c.anna_page_path("/view-as") + "\""));
     CHECK(open.contains("href=\"" + lesson(502) + "\"")); // the next one
     CHECK(c.g.last_audit().at("/action") == "user.impersonate");
     CHECK(c.g.last_audit().at("/target") == "user/" + c.anna + "/course/5/lesson/501");
@@ -414,7 +414,7 @@ TEST_CASE("staff can view the site as a student, and this is audited")
             CHECK_FALSE(seen->contains(part));
     const auto before = c.g.database_snapshot();
     CHECK(c.emil.get(lesson(7)).status == 404);
-    CHECK(c.emil.get(c.anna_page_path("/site/6/501")).status == 404);
+    CHECK(c.emil.get(c.anna_page_path("/view-as/6/501")).status == 404);
     CHECK(c.g.database_snapshot() == before);
 }
 
@@ -429,7 +429,7 @@ TEST_CASE(
     CHECK_FALSE(c.clara.get(c.anna_page_path()).contains("Reset access code"));
     const auto before = c.g.database_snapshot();
     CHECK(c.clara
-              .post(c.anna_page_path("/code"),
+              .post(c.anna_page_path("/rotate-code"),
                   {{"csrf", csrf}, {"once", new_idempotency_key()}, {"reason", "x"}})
               .status == 403);
     CHECK(c.clara
@@ -461,7 +461,7 @@ TEST_CASE(
     CHECK(c.clara.get("/admin/students").contains(path));
     CHECK(c.clara.get(path).contains("Reset access code"));
     const auto made =
-        c.clara.post(path + "/code", {{"csrf", csrf}, {"once", new_idempotency_key()}, {"reason", "lost"}});
+        c.clara.post(path + "/rotate-code", {{"csrf", csrf}, {"once", new_idempotency_key()}, {"reason", "lost"}});
     CHECK(made.status == 200);
     const auto change = [&](const std::string& name, const std::string& value) {
         return c.clara.post(path + "/account", {{"csrf", csrf}, {name, value}, {"reason", "a slip"}}).status;
@@ -483,7 +483,7 @@ TEST_CASE(
     CHECK(c.clara.get(path).contains("The student has already signed in"));
     CHECK_FALSE(c.clara.get(path).contains("name=\"telegram_id\""));
     REQUIRE(c.g.call("PUT", "/v1/users/" + boris + "/roles", R"({"role": "support"})").status == 200);
-    CHECK(c.clara.post(path + "/code", {{"csrf", csrf}, {"once", new_idempotency_key()}, {"reason", "lost"}})
+    CHECK(c.clara.post(path + "/rotate-code", {{"csrf", csrf}, {"once", new_idempotency_key()}, {"reason", "lost"}})
               .status == 403);
 }
 
@@ -493,8 +493,8 @@ TEST_CASE("another course's author sees nothing of a student")
     const auto csrf = c.clara.csrf();
     CHECK_FALSE(c.clara.get("/admin/students?q=anna").contains(">Anna"));
     CHECK(c.clara.get(c.anna_page_path()).status == 404);
-    CHECK(c.clara.post(c.anna_page_path("/site"), {{"csrf", csrf}}).status == 404);
-    CHECK(c.clara.get(c.anna_page_path("/site/5/501")).status == 404);
+    CHECK(c.clara.post(c.anna_page_path("/view-as"), {{"csrf", csrf}}).status == 404);
+    CHECK(c.clara.get(c.anna_page_path("/view-as/5/501")).status == 404);
     const auto before = c.g.database_snapshot();
     for (const auto* course : {"5", "6"})
         CHECK(c.clara

@@ -96,7 +96,7 @@ TEST_CASE("the type of a subscription is read from Boomstream, also after a fail
     c.sync_types();
     CHECK(c.stored_type("SINGLE") == "single");
     CHECK(c.g.count_events("lesson_media_changed") == reported + 1);
-    CHECK(c.g.call("GET", "/v1/courses/5/subscription").at("/exposed_videos") == "0");
+    CHECK(c.g.call("GET", "/v1/courses/5/subscription").at("/exposed_video_count") == "0");
 
     REQUIRE(c.g.call("PUT", "/v1/courses/5/subscriptions/SINGLE", R"({"kind": "group"})").status == 200);
     c.sync_types();

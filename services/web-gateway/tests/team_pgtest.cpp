@@ -84,7 +84,7 @@ TEST_CASE("a link lets one person apply, and permissions begin when the owner co
     CHECK(t.curator.get("/admin").status == 403);
 
     t.g.sql("update accounts.sessions set created_at = now() - interval '1 hour'");
-    CHECK(decide().header("Location") == "/login/again");
+    CHECK(decide().header("Location") == "/login/reauthenticate");
     t.owner.sign_in_by_link(t.clara);
     CHECK(decide().header("Location").ends_with("done=confirm"));
     CHECK(t.g.last_event("notification_requested").at("/data/user_id") == t.olga);

@@ -317,11 +317,11 @@ TEST_CASE("the bot cannot flood a mailbox, registered or not")
 TEST_CASE("a phone number that staff entered and Telegram vouches for is a proof")
 {
     telegram_links_fixture w;
-    CHECK(w.call_as_bot("POST", "/v1/telegram-links/pages", R"({"telegram_id": 42})").at("/by_phone") ==
+    CHECK(w.call_as_bot("POST", "/v1/telegram-links/pages", R"({"telegram_id": 42})").at("/can_link_by_phone") ==
           "false");
     const auto set = w.g.call("PATCH", "/v1/users/" + w.anna, R"({"phone": "+38 (050) 123-45-67"})");
     CHECK(set.at("/phone") == "380501234567");
-    CHECK(w.call_as_bot("POST", "/v1/telegram-links/pages", R"({"telegram_id": 42})").at("/by_phone") ==
+    CHECK(w.call_as_bot("POST", "/v1/telegram-links/pages", R"({"telegram_id": 42})").at("/can_link_by_phone") ==
           "true");
     CHECK(w.g.call("PATCH", "/v1/users/" + w.boris, R"({"phone": "050 123 45 67"})").error_summary() ==
           "400 invalid_value phone");
@@ -355,7 +355,7 @@ TEST_CASE("the site asks the signed-in user to confirm before linking a Telegram
         const auto out = w.call_as_bot("POST", "/v1/telegram-links/pages",
             R"({"telegram_id": )" + std::to_string(telegram_id) + R"(, "username": "ann"})");
         REQUIRE(out.status == 201);
-        CHECK(out.at("/by_email") == "true");
+        CHECK(out.at("/can_link_by_email") == "true");
         return out.at("/path");
     };
     const auto path = made(42);

@@ -20,7 +20,7 @@ TEST_CASE("a user is created with a generated code that is returned once and nev
     CHECK(made.at("/email") == "Anna@Example.org");
     CHECK(made.at("/locale") == "uk");
     CHECK(made.at("/role") == "student");
-    CHECK(made.at("/code_version") == "1");
+    CHECK(made.at("/boom_code_version") == "1");
 
     const auto found = g.call("GET", "/v1/users/" + id);
     CHECK(found.status == 200);
@@ -186,8 +186,8 @@ TEST_CASE("a rotated code is returned once, and announced")
     REQUIRE(rotated.status == 200);
     const auto code = rotated.at("/boom_code");
     CHECK(code != made.at("/boom_code"));
-    CHECK(rotated.at("/code_version") == "2");
-    CHECK(g.query_value("select code_version from accounts.v_users") == "2");
+    CHECK(rotated.at("/boom_code_version") == "2");
+    CHECK(g.query_value("select boom_code_version from accounts.v_users") == "2");
     CHECK(g.last_event("boom_code_rotated").at("/data") == R"({"user_id":")" + id + "\"}");
     CHECK(g.last_audit().at("/action") == "user.rotate_code");
     CHECK(g.last_audit().at("/reason") == "seen in a chat");

@@ -32,7 +32,7 @@ TEST_CASE("a manual grant or revocation is saved, published and can be tracked")
         grant_request_body("ANNA@example.org"), {{"X-Actor", "olga"}});
     REQUIRE(placed.status == 202);
     const auto id = placed.at("/request_id");
-    CHECK(placed.at("/watch") == "/v1/requests/" + id);
+    CHECK(placed.at("/poll_path") == "/v1/requests/" + id);
 
     const auto event = g.last_event(kind == "grant" ? "grant_requested" : "grant_revoke_requested");
     CHECK(event.at("/data") ==

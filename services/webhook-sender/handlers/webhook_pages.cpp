@@ -258,9 +258,9 @@ async::task<http::response> render_webhook(const context& ctx, http::request& re
     if (w.state == "paused")
         data["paused"] = tr.text(say("Paused: new events are queued and will be sent when you resume."));
     data["is_active"] = w.state == "active";
-    if (w.old_secret_until)
+    if (w.old_secret_expires_at)
         data["old_secret"] = tr.text(say("The previous secret remains valid until {day}."),
-            {{"day", tr.format_day(*w.old_secret_until)}});
+            {{"day", tr.format_day(*w.old_secret_expires_at)}});
     for (const auto& [value, name] : std::to_array<std::pair<std::string, std::string_view>>(
              {{"", say("All")}, {"waiting", say("pending")}, {"delivered", say("delivered")},
                  {"abandoned", say("delivery failed")}}))

@@ -65,7 +65,7 @@ constexpr db::statement schedule_first_waiting{"webhooks.arrange_deliveries", R"
 // Picks at random among the webhooks with due deliveries, so that each gets its turn.
 constexpr db::statement lock_ready{"webhooks.lock_with_something_due", R"(
     select w.webhook_id, w.user_id, w.url, w.includes_contact_details, w.failing_since is not null as fails, w.secret_ciphertext,
-      case when w.old_secret_until > now() then w.old_secret_ciphertext end as old_secret_ciphertext
+      case when w.old_secret_expires_at > now() then w.old_secret_ciphertext end as old_secret_ciphertext
     from webhooks.webhooks w where w.state = 'active'
       and exists (select 1 from webhooks.deliveries d where d.webhook_id = w.webhook_id
         and d.state = 'waiting' and d.due_at <= now())

@@ -31,20 +31,20 @@ constexpr db::statement insert_webhook{"webhooks.create_webhook",
 
 constexpr db::statement select_seen{"webhooks.webhooks_of", R"(
     select w.webhook_id, w.url, w.types, w.course_id, w.includes_contact_details, w.state, w.disabled_reason, w.failing_since, w.created_at,
-      case when w.old_secret_until > now() then w.old_secret_until end as old_secret_until,
+      case when w.old_secret_expires_at > now() then w.old_secret_expires_at end as old_secret_expires_at,
       coalesce((select email from accounts.v_notification_settings o where o.user_id = w.user_id), '') as owner
     from webhooks.webhooks w where ($1::boolean or w.user_id = $2) and ($3::uuid is null or w.webhook_id > $3)
     order by w.webhook_id limit $4)"};
 
 constexpr db::statement select_webhook{"webhooks.find_webhook", R"(
     select w.webhook_id, w.url, w.types, w.course_id, w.includes_contact_details, w.state, w.disabled_reason, w.failing_since, w.created_at,
-      case when w.old_secret_until > now() then w.old_secret_until end as old_secret_until,
+      case when w.old_secret_expires_at > now() then w.old_secret_expires_at end as old_secret_expires_at,
       coalesce((select email from accounts.v_notification_settings o where o.user_id = w.user_id), '') as owner
     from webhooks.webhooks w where ($1::boolean or w.user_id = $2) and w.webhook_id = $3)"};
 
 constexpr db::statement lock_one{"webhooks.lock_webhook", R"(
     select w.webhook_id, w.url, w.types, w.course_id, w.includes_contact_details, w.state, w.disabled_reason, w.failing_since, w.created_at,
-      case when w.old_secret_until > now() then w.old_secret_until end as old_secret_until,
+      case when w.old_secret_expires_at > now() then w.old_secret_expires_at end as old_secret_expires_at,
       coalesce((select email from accounts.v_notification_settings o where o.user_id = w.user_id), '') as owner
     from webhooks.webhooks w where ($1::boolean or w.user_id = $2) and w.webhook_id = $3 for update of w)"};
 
@@ -61,7 +61,7 @@ constexpr db::statement select_secret{
 
 constexpr db::statement update_secret{"webhooks.update_secret",
     "update webhooks.webhooks set old_secret_ciphertext = $4,"
-    " old_secret_until = now() + make_interval(hours => $3), secret_ciphertext = $2 where webhook_id = $1"};
+    " old_secret_expires_at = now() + make_interval(hours => $3), secret_ciphertext = $2 where webhook_id = $1"};
 
 constexpr db::statement delete_one{
     "webhooks.delete_webhook", "delete from webhooks.webhooks where webhook_id = $1"};

@@ -35,12 +35,12 @@ struct webhook
     std::string state;                            // active, paused, off
     std::optional<std::string> disabled_reason{}; // gone, failing
     std::optional<base::time_point> failing_since{};
-    std::optional<base::time_point> old_secret_until{};
+    std::optional<base::time_point> old_secret_expires_at{};
     base::time_point created_at{};
 };
 // Its database columns and API response fields.
 BOOST_DESCRIBE_STRUCT(
-    webhook, (), (webhook_id, owner, state, disabled_reason, failing_since, old_secret_until, created_at))
+    webhook, (), (webhook_id, owner, state, disabled_reason, failing_since, old_secret_expires_at, created_at))
 
 owner_rights rights_as_owner(const visitor& who);
 

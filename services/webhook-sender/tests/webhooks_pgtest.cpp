@@ -281,7 +281,7 @@ TEST_CASE(
     CHECK(nlohmann::json::parse(test.body)["type"] == "webhook_test");
     CHECK(signatures_of(test) ==
           std::vector{expected_signature(newer, test), expected_signature(secret, test)});
-    o.sql("update webhooks.webhooks set old_secret_until = now()");
+    o.sql("update webhooks.webhooks set old_secret_expires_at = now()");
     command("test");
     now.run_until([&] { return o.count_deliveries("state = 'delivered'") == 2; });
     CHECK(signatures_of(o.endpoint.requests.back()).size() == 1);
@@ -413,7 +413,7 @@ TEST_CASE("a member's webhook has a preset and contacts of students only, and go
 
     // 900 is a student. 901 is only a guest, 902 has an unverified ID from another author, and 903 has left the site.
     o.sql(R"(
-    insert into accounts.users (id, email, first_name, stepik_user_id, stepik_courses, deleted_at)
+    insert into accounts.users (id, email, first_name, stepik_user_id, stepik_id_scope_course_ids, deleted_at)
     select gen_random_uuid(), n || '@example.net', 'Anna', n, case n when 902 then '{6}'::bigint[] end,
       case n when 903 then now() end from generate_series(900, 903) n;
     insert into learning.enrollments (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep, discovery_source)

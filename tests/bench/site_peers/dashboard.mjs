@@ -61,7 +61,7 @@ async function courseOf(user, c) {
   const seconds = Math.floor((Date.now() - c.last_read_at) / 1000);
   const when = seconds < 10 ? justNow() : seconds < 60 ? secondsAgo({n: seconds}) : minutesAgo({n: Math.floor(seconds / 60)});
   const out = {course_id: c.course_id, title: c.title, last_read_at: c.last_read_at, last_synced_label: (c.ok ? wereRead : areOld)({when}),
-    may_check: true, check: '', access_expiry_label: '', progress: '', passed: 0, passable: 0, open: 0, modules: []};
+    can_refresh_progress: true, check: '', access_expiry_label: '', progress: '', passed: 0, passable: 0, open: 0, modules: []};
   const {rows} = await pool.query({...lessons, values: [c.course_id, user.stepik_user_id, user.id]});
   for (const r of rows) {
     let module = out.modules.at(-1);

@@ -78,7 +78,7 @@ def place(school):
         insert into rewards.certificate_templates (template_id, courses, language, title, text, signer, signer_role)
             values ('{item}', array[{COURSE}], 'en', 'Python', '', '', '');
         insert into telegram.channels (channel_id, bot, chat_id, kind, title) values ('{item}', 'main', -53, 'channel', 'Club');
-        insert into guests.links (link_id, course_id, name, uses) values ('{item}', {COURSE}, '', 100)"""
+        insert into guests.links (link_id, course_id, name, usage_limit) values ('{item}', {COURSE}, '', 100)"""
     )
     ids = {"item": item, "course": COURSE, "show": show["show_id"], "ticket": show["ticket_types"][0]["ticket_type_id"]}
     for daemon in ("rewards", "guest-list"):

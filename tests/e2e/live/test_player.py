@@ -57,7 +57,7 @@ def test_page_of_a_cancelled_ended_or_missed_stream(school):
         "the student is enrolled",
         lambda: world.sql("select from tickets.v_show_insiders where user_id = %s", student["id"]),
     )
-    world.sql("update accounts.users set locale = 'ru', locale_known = true where id = %s", student["id"])
+    world.sql("update accounts.users set locale = 'ru', is_locale_known = true where id = %s", student["id"])
     visitor = world.visitor(student["email"])
     assert "Взять билет" in visitor.get(f"/live/{few['show_id']}")
     world.gateway("POST", f"/v1/shows/{few['show_id']}/cancellation", {"refund": False})

@@ -239,7 +239,7 @@ def test_registration_check_in_and_duplicate_in_the_browser(school):
         entrance=add_entrance(world, show, "Вход"),
     ).split()
     assert world.sql(
-        "select first_name, last_name, offers_consent is not null from accounts.v_names"
+        "select first_name, last_name, marketing_consent_text is not null from accounts.v_names"
         " join billing.orders using (user_id) where user_id = %s",
         newcomer.id,
     ) == [("Мария", "Соколова", True)]

@@ -36,7 +36,7 @@ create table orders (
     billing_cycle_anchor timestamptz, -- when the first of these months began; null: at begins_at
     months int, -- from then to ends_at; null: those of its own term
     source_lesson_id bigint,
-    offers_consent text, -- the label of the consent checkbox; null: no consent
+    marketing_consent_text text, -- the label of the consent checkbox; null: no consent
     quantity int not null default 1 check (quantity between 1 and 10),
     returned int not null default 0, -- items that were refunded one by one
     tracking_tag text not null default '', -- the ?from= tag; empty: none
@@ -68,7 +68,7 @@ create index orders_of_nobody on orders (created_at) where email = '';
 -- For counting a seller's gifts of a day.
 create index orders_given on orders (seller_id, created_at) where granted_free_by is not null;
 create unique index orders_by_seller on orders (seller_id, number desc);
-create index orders_with_consent on orders (user_id) where offers_consent is not null;
+create index orders_with_consent on orders (user_id) where marketing_consent_text is not null;
 create index orders_by_payment on orders (paid_at) where paid_at is not null;
 create index orders_with_seats on orders (product_id) include (user_id, state, unlock_mode, quantity, returned)
     where state in ('open', 'paid') and not has_released_seat;

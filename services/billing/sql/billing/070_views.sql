@@ -73,11 +73,11 @@ create or replace view v_order_emails as select order_id, email from orders wher
 -- Consent counts in the courses of the seller who received it. Courses without a seller share placeholder_seller_id(),
 -- so there it counts in the order's own.
 create or replace view v_offer_consents as
-    select o.user_id, o.created_at as given_at, o.offers_consent as consent_text,
+    select o.user_id, o.created_at as given_at, o.marketing_consent_text as consent_text,
         case when o.seller_id = placeholder_seller_id() then array(select course_id from order_courses c where c.order_id = o.order_id)
             else array(select course_id from seller_courses c where c.seller_id = o.seller_id) end as courses,
         case when o.seller_id = placeholder_seller_id() then o.title else s.name end as seller
-    from orders o join sellers s using (seller_id) where o.offers_consent is not null;
+    from orders o join sellers s using (seller_id) where o.marketing_consent_text is not null;
 
 -- The one definition of revenue and of a paid order, for every report. It has each order that was paid, except gifts.
 -- Amounts are in the currency's minor unit. A refund counts from the decision on, and on the day of its order; surplus

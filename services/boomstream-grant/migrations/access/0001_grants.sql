@@ -87,7 +87,7 @@ create table buyers (
     boom_media text not null,
     state text not null check (state in ('pending', 'requested', 'live', 'closing', 'gone')),
     priority text not null check (priority in ('fresh', 'backfill')),
-    code_version int not null default 0, -- of the code in the box, or of the last one that was rejected
+    boom_code_version int not null default 0, -- of the code in the box, or of the last one that was rejected
     hash_ciphertext bytea, -- encrypted: (access.buyers, hash_ciphertext, buyer_id)
     ends_at timestamptz not null, -- the requested expiry
     end_date timestamptz, -- the expiry that Boomstream returned

@@ -56,9 +56,9 @@ create or replace view v_audit_findings as
 
 -- Pending writes to Boomstream. Excludes old buyers that are kept temporarily beside their replacements.
 create or replace view v_waiting_calls as
-    select course_id, count(*) filter (where state = 'pending')::int as to_open,
-           count(*) filter (where state = 'closing')::int as to_close,
-           count(*) filter (where state = 'live')::int as to_change
+    select course_id, count(*) filter (where state = 'pending')::int as unlock_count,
+           count(*) filter (where state = 'closing')::int as lock_count,
+           count(*) filter (where state = 'live')::int as update_count
     from buyers where due_at is not null and request_deadline is null and (state <> 'closing' or due_at < now() + interval '1 day')
     group by course_id;
 

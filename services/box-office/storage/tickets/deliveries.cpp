@@ -21,7 +21,7 @@ constexpr db::statement requeue_first_delivery{"tickets.requeue_first_delivery",
 // The tickets may not yet have followed a merge of accounts.
 constexpr db::statement select_delivery{"tickets.select_delivery", R"(
     select d.deduplication_key, d.occasion, s.user_id as recipient_id, s.locale, s.time_zone, s.email <> '' as has_email,
-      exists (select from accounts.v_emails e where e.user_id = s.user_id and e.shares_email) as has_other_account,
+      exists (select from accounts.v_emails e where e.user_id = s.user_id and e.has_duplicate_email) as has_other_account,
       array(select ticket_id from tickets.tickets where ticket_id = any (d.ticket_ids) order by ordinal) as ticket_ids, r.owner_id
     from tickets.deliveries d join tickets.tickets t on t.ticket_id = d.ticket_ids[1]
     cross join lateral (select case d.occasion when 'made' then t.buyer_id else t.holder_id end as owner_id) r

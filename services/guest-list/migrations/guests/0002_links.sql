@@ -5,13 +5,13 @@ create table links (
     course_id bigint not null,
     name text not null, -- for the staff alone; may be empty
     made_by uuid, -- the inviter shown on the page; null: an API client or a deleted account
-    uses integer not null, -- maximum number of guests
-    used integer not null default 0, -- includes guests who have left
+    usage_limit integer not null, -- maximum number of guests
+    use_count integer not null default 0, -- includes guests who have left
     expires_at timestamptz, -- when the link expires; null: never
     until timestamptz, -- when its guests' access ends; null: no end date
     closed_at timestamptz,
     created_at timestamptz not null default now(),
-    constraint links_used_within_uses check (used between 0 and uses)
+    constraint links_used_within_uses check (use_count between 0 and usage_limit)
 );
 create index links_by_course on links (course_id);
 create index links_by_maker on links (made_by);

@@ -11,7 +11,7 @@ create or replace function is_revoked_with_creator(l links) returns boolean lang
 create or replace function state_of(l links) returns text language sql stable as $$
     select case when l.closed_at is not null or guests.is_revoked_with_creator(l) then 'closed'
         when least(l.expires_at, l.until) <= now() then 'expired'
-        when l.used >= l.uses then 'used_up' else 'open' end $$;
+        when l.use_count >= l.usage_limit then 'used_up' else 'open' end $$;
 
 -- A removal applies to all accounts of the person. Its row outlives an erased account by a year.
 create or replace function was_removed(link uuid, person uuid) returns boolean language sql stable as $$

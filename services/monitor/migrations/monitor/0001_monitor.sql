@@ -12,8 +12,8 @@ insert into event_log_cursor (xid, seq) values (pg_snapshot_xmin(pg_current_snap
 create table queue_counts (
     queue text not null,
     hour timestamptz not null,
-    received int not null default 0,
-    dropped int not null default 0,
+    received_count int not null default 0,
+    dropped_count int not null default 0,
     primary key (queue, hour)
 );
 

@@ -15,7 +15,7 @@ create or replace view v_course_health as
            coalesce(h.can_view_grades, false) as can_view_grades,
            coalesce(h.has_learners_group, false) as has_learners_group,
            c.good_sweep_ended_at as last_good_sweep_at,
-           c.structure_read_at as last_structure_at,
+           c.structure_read_at as structure_synced_at,
            h.last_error,
            h.checked_at,
            case when s.finished_at is null then greatest(c.students, s.rows_read) else c.students end as students,

@@ -57,7 +57,7 @@ async::task<response> send_support_reply(bot_context& ctx, const update_context&
     gateway_call call;
     call.method = "POST";
     call.path = "/v1/questions/" + id + "/answers";
-    call.body = {{"text", t.update.text}, {"seen", known.at("seen")}};
+    call.body = {{"text", t.update.text}, {"read_message_count", known.at("seen")}};
     call.actor_id = t.account->user_id;
     call.key = t.idempotency_key();
     const auto sent = co_await ctx.gateway.call(std::move(call));

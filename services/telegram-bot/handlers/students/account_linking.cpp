@@ -70,16 +70,16 @@ message already_linked_message(const bot_context& ctx, const update_context& t)
 message link_options_message(const update_context& t, const link_options& there)
 {
     message m;
-    const bool any = !there.page.empty() || there.by_email || there.by_phone;
+    const bool any = !there.page.empty() || there.can_link_by_email || there.can_link_by_phone;
     m.html = t.tr.text(say("Link your account to see your lessons and videos here."));
     if (!there.page.empty()) {
         m.html +=
             "\n\n" + t.tr.text(say("Sign in on the site and confirm that this Telegram account is yours."));
         m.rows.push_back({sign_in_button(t.tr.text(say("Open website")), there.page)});
     }
-    if (there.by_email)
+    if (there.can_link_by_email)
         m.rows.push_back({callback_button(t.tr.text(say("Get a code by email")), "link_email")});
-    if (there.by_phone)
+    if (there.can_link_by_phone)
         m.rows.push_back({callback_button(t.tr.text(say("Share my phone number")), "link_phone")});
     if (!any)
         m.html += "\n\n" + t.tr.text(say("Ask the course author for an invite link to this chat."));

@@ -66,7 +66,7 @@ language sql stable as $$
             when has_mail and n.by_email and n.email <> '' and (not is_offer
                 or p.wants_offers and (k.is_enrolled or k.has_accepted) or exists (select from accounts.v_offer_consents o
                     where o.user_id = r.user_id and r.course_id = any (o.courses)
-                        and o.given_at > coalesce(p.offers_decided_at, '-infinity') offset 0)) then ''
+                        and o.given_at > coalesce(p.marketing_consent_changed_at, '-infinity') offset 0)) then ''
         end,
         (not k.is_enrolled or (n.telegram_id is null
             and exists (select from accounts.v_unverified_stepik_ids s where s.user_id = r.user_id)

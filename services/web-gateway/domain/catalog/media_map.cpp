@@ -23,10 +23,10 @@ std::string describe_subscription(const subscription_use& use)
         return "The subscription type is unknown, so its videos cannot be unlocked.";
     if (use.kind == "single")
         return "Each student has a separate code for each video.";
-    if (use.exposed_lessons == 0)
+    if (use.exposed_lesson_count == 0)
         return "Used by one lesson, so its code unlocks nothing else.";
     return "In Boomstream, the code of a student who passed any one of these " +
-           std::to_string(use.exposed_lessons) +
+           std::to_string(use.exposed_lesson_count) +
            " lessons unlocks the videos of all of them; only the player on this site keeps the others "
            "locked. A subscription of type single prevents that.";
 }
@@ -183,7 +183,7 @@ std::vector<subscription_use> subscription_uses(const media_catalog& media)
         use.code = code;
         use.lessons.assign(lessons[code].begin(), lessons[code].end());
         if (use.kind != "single" && use.lessons.size() > 1)
-            use.exposed_lessons = static_cast<int>(use.lessons.size());
+            use.exposed_lesson_count = static_cast<int>(use.lessons.size());
         use.sentence = describe_subscription(use);
         out.push_back(std::move(use));
     }
@@ -194,7 +194,7 @@ std::vector<subscription_use> subscriptions_exposed_by(const media_catalog& medi
 {
     std::map<std::string, int> before;
     for (const auto& u : subscription_uses(media))
-        before.emplace(u.code, u.exposed_lessons);
+        before.emplace(u.code, u.exposed_lesson_count);
     std::set<lesson_part_key> removed;
     for (const auto& m : plan.to_remove)
         removed.emplace(m.lesson_id, m.part);
@@ -203,7 +203,7 @@ std::vector<subscription_use> subscriptions_exposed_by(const media_catalog& medi
         then.existing, [&](const media_part& m) { return removed.contains({m.lesson_id, m.part}); });
     then.existing.insert(then.existing.end(), plan.to_write.begin(), plan.to_write.end());
     auto out = subscription_uses(then);
-    std::erase_if(out, [&](const subscription_use& u) { return u.exposed_lessons <= before[u.code]; });
+    std::erase_if(out, [&](const subscription_use& u) { return u.exposed_lesson_count <= before[u.code]; });
     return out;
 }
 

@@ -71,7 +71,7 @@ struct subscription_use
     int videos = 0;
     // Lessons whose videos anybody with the subscription's code can open at Boomstream, passed or not: only
     // our own player keeps them closed. 0 for `single` and for groups of one lesson.
-    int exposed_lessons = 0;
+    int exposed_lesson_count = 0;
     std::string sentence; // what that means, for an author
 };
 

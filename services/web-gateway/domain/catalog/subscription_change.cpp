@@ -43,7 +43,7 @@ std::string_view subscription_change_error(
 {
     if (change.kind == "group")
         return group_is_unsuitable;
-    if (change.code == c.free_subscription)
+    if (change.code == c.free_lessons_subscription_code)
         return subscription_is_shared;
     if (change.missing && !change.missing->empty())
         return say("Some course videos are missing from the subscription. Add them in Boomstream, then check "

@@ -77,13 +77,13 @@ nlohmann::json sync_status_json(const page_translator& tr, const pages& site, co
         out["sweep"] = tr.text(
             say("Syncing: page {done} of {all}"), {{"done", tr.number(v.sync_health->pages_done)},
                                                       {"all", tr.number(v.sync_health->pages_expected)}});
-        if (v.sync_health->last_structure_at)
-            out["structure_at"] = tr.time_ago(*v.sync_health->last_structure_at);
+        if (v.sync_health->structure_synced_at)
+            out["structure_at"] = tr.time_ago(*v.sync_health->structure_synced_at);
         if (v.sync_health->last_good_sweep_at)
             out["read_at"] = tr.time_ago(*v.sync_health->last_good_sweep_at);
     }
-    out["pace"] = v.course.sweep_seconds ? tr.plural(say("syncs every {n} second"),
-                                               say("syncs every {n} seconds"), *v.course.sweep_seconds)
+    out["pace"] = v.course.sweep_interval_seconds ? tr.plural(say("syncs every {n} second"),
+                                               say("syncs every {n} seconds"), *v.course.sweep_interval_seconds)
                                          : tr.text(say("syncs at the default interval"));
     if (v.provider) {
         out["budget"] = tr.plural(say("up to {n} Boomstream request per second"),
@@ -311,7 +311,7 @@ async::task<http::response> render_course(
             {"sentence", probe_status_text(tr, v.last_probe)}, {"is_bad", !v.last_probe.summary.is_good()}};
     data["own_title"] = v.course.title;
     data["contact"] = v.course.contact;
-    data["sweep_seconds"] = v.course.sweep_seconds ? std::to_string(*v.course.sweep_seconds) : std::string();
+    data["sweep_interval_seconds"] = v.course.sweep_interval_seconds ? std::to_string(*v.course.sweep_interval_seconds) : std::string();
     data["access_until"] = last_access_day(v.course, who);
     data["wrong"] = wrong;
     co_return render_admin_page(
@@ -335,10 +335,10 @@ async::task<http::response> change_settings(gateway& g, http::request& request, 
     require_can_edit(who, desired.id);
     auto f = submitted_form(request);
     desired.title = validate_line(f.text("title"), "title", 200);
-    const auto seconds = f.text("sweep_seconds");
-    desired.sweep_seconds.emplace();
+    const auto seconds = f.text("sweep_interval_seconds");
+    desired.sweep_interval_seconds.emplace();
     if (!seconds.empty())
-        *desired.sweep_seconds = static_cast<int>(validate_number(seconds, "sweep_seconds", 10, 86400));
+        *desired.sweep_interval_seconds = static_cast<int>(validate_number(seconds, "sweep_interval_seconds", 10, 86400));
     const auto until = f.text("access_until"); // a day, as browsers send it; access lasts to its end
     std::optional<base::time_point> end_of_day;
     if (!until.empty())
@@ -375,7 +375,7 @@ async::task<http::response> change_settings(gateway& g, http::request& request, 
             "{day}."),
         concerned, {{"day", tr.format_day(**desired.access_until)}});
     data["fields"] = nlohmann::json::array({{{"name", "title"}, {"value", *desired.title}},
-        {{"name", "sweep_seconds"}, {"value", seconds}}, {{"name", "access_until"}, {"value", until}},
+        {{"name", "sweep_interval_seconds"}, {"value", seconds}}, {{"name", "access_until"}, {"value", until}},
         {{"name", "paused"}, {"value", desired.state == "paused" ? "on" : ""}},
         {{"name", "students_losing_access"}, {"value", std::to_string(concerned)}}});
     co_return render_admin_page(g, who, courses_path, "confirm_earlier_expiry", std::move(data));

@@ -49,10 +49,10 @@ course_settings parse_course_settings(body_reader body, const http::request& req
         if (*until)
             *desired.access_until = validate_time(**until, "access_until");
     }
-    if (const auto seconds = body.nullable_integer("sweep_seconds")) {
-        desired.sweep_seconds.emplace();
+    if (const auto seconds = body.nullable_integer("sweep_interval_seconds")) {
+        desired.sweep_interval_seconds.emplace();
         if (*seconds)
-            *desired.sweep_seconds = static_cast<int>(validate_range(**seconds, "sweep_seconds", 10, 86400));
+            *desired.sweep_interval_seconds = static_cast<int>(validate_range(**seconds, "sweep_interval_seconds", 10, 86400));
     }
     if (const auto contact = body.nullable_text("contact"))
         desired.contact = validate_contact(contact->value_or(""), "contact");
@@ -125,7 +125,7 @@ nlohmann::json course_details_json(const course_resource& v)
             without_lesson.push_back(json_of(m));
 
     auto out = json_of(v.course);
-    out["structure_known"] = !v.media.structure.empty();
+    out["is_structure_synced"] = !v.media.structure.empty();
     out["modules"] = lessons_by_module(v);
     out["lessons_without_video"] = std::move(without_video);
     out["videos_without_lesson"] = std::move(without_lesson);
@@ -199,7 +199,7 @@ async::task<http::response> request_sweep_route(gateway& g, api_call& c)
     body.reject_unread_fields();
     auto work = [&](db::transaction& tx) {
         request_sweep(tx, c.by, id);
-        return json_response(202, {{"watch", "/v1/courses/" + std::to_string(id) +
+        return json_response(202, {{"poll_path", "/v1/courses/" + std::to_string(id) +
                                                  "/sweeps?since=" + base::to_iso8601(base::now())}});
     };
     co_return co_await write_idempotently(g, c, work);

@@ -91,7 +91,7 @@ nlohmann::json free_lessons_json(const free_lesson_status& status)
     nlohmann::json out;
     out["subscription_code"] = json_of(status.subscription_code);
     out["free_lessons"] = status.ticked;
-    out["playing_lessons"] = status.playing;
+    out["playable_lesson_ids"] = status.playing;
     out["problems"] = nlohmann::json::array();
     for (const auto& p : status.problems)
         out["problems"].push_back({{"lesson_id", p.lesson_id}, {"boom_media", p.boom_media},

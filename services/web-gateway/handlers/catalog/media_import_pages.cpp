@@ -117,7 +117,7 @@ nlohmann::json exposure_warnings(const page_translator& tr, const media_view& v,
                     "others in Boomstream."),
                 say("{n} lessons will share the subscription {code}: anyone who passes one can also watch the "
                     "others in Boomstream."),
-                u.exposed_lessons, {{"code", u.code}})}});
+                u.exposed_lesson_count, {{"code", u.code}})}});
     return out;
 }
 

@@ -31,13 +31,13 @@ std::string subscription_usage_text(const page_translator& tr, const subscriptio
         return tr.text(say("Not used by any lesson."));
     if (u.kind.empty())
         return tr.text(say("The subscription type is unknown, so its videos cannot be unlocked."));
-    if (u.exposed_lessons > 0)
+    if (u.exposed_lesson_count > 0)
         return tr.plural(
             say("One code unlocks all its videos in Boomstream ({n} lesson). Only the player on this site "
                 "keeps a lesson locked until it is passed."),
             say("One code unlocks all its videos in Boomstream ({n} lessons). Only the player on this site "
                 "keeps a lesson locked until it is passed."),
-            u.exposed_lessons);
+            u.exposed_lesson_count);
     return tr.text(u.kind == "single" ? say("Each student has a separate code for each video.")
                                       : say("Used by one lesson, so its code unlocks nothing else."));
 }

@@ -188,9 +188,9 @@ http::response render_rule_impact(gateway& g, const visitor& who, const rules_vi
     data["nobody"] = gains.people_count == 0;
     data["total"] = tr.plural(say("{n} person would get access immediately."),
         say("{n} people would get access immediately."), gains.people_count);
-    if (gains.outsiders > 0)
-        data["outsiders"] = tr.plural(say("{n} of them is not enrolled in this course."),
-            say("{n} of them are not enrolled in this course."), gains.outsiders);
+    if (gains.unenrolled_count > 0)
+        data["unenrolled_count"] = tr.plural(say("{n} of them is not enrolled in this course."),
+            say("{n} of them are not enrolled in this course."), gains.unenrolled_count);
     data["lessons"] = nlohmann::json::array();
     for (const auto& l : v.media.structure)
         if (const auto n = gains.per_lesson.find(l.id); n != gains.per_lesson.end()) {
@@ -342,7 +342,7 @@ async::task<http::response> rule_impact_route(gateway& g, api_call& c)
     const auto gains = co_await g.db.snapshot(body);
     nlohmann::json out;
     out["people_count"] = gains.people_count;
-    out["outsiders"] = gains.outsiders;
+    out["unenrolled_count"] = gains.unenrolled_count;
     out["lessons"] = nlohmann::json::array();
     for (const auto& [lesson_id, people] : gains.per_lesson) {
         nlohmann::json one;

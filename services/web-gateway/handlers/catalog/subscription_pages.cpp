@@ -116,20 +116,20 @@ async::task<nlohmann::json> subscription_page_data(gateway& g, const visitor& wh
     auto data = course_header_json(g, c, "subscription", who);
     data["sentence"] = subscription_summary(tr, status);
     data["lacks_key"] = !c.has_boomstream_key;
-    data["is_exposed"] = status.exposed_videos > 0;
+    data["is_exposed"] = status.exposed_video_count > 0;
     data["migration_stopped"] = status.migration_stopped;
-    data["offers_change"] = status.exposed_videos > 0 || status.unassigned_videos > 0;
+    data["offers_change"] = status.exposed_video_count > 0 || status.videos_without_subscription_count > 0;
     data["default_subscription"] = c.default_subscription.value_or("");
     data["subscription_code"] = "";
-    data["unknown_types"] = nlohmann::json::array();
-    for (const auto& code : status.unknown_types)
-        data["unknown_types"].push_back({{"code", code}});
+    data["subscriptions_of_unknown_kind"] = nlohmann::json::array();
+    for (const auto& code : status.subscriptions_of_unknown_kind)
+        data["subscriptions_of_unknown_kind"].push_back({{"code", code}});
     for (const auto& use : subscription_uses(media))
-        if (!use.kind.empty() && (use.videos > 0 || use.is_default || use.code == c.free_subscription))
+        if (!use.kind.empty() && (use.videos > 0 || use.is_default || use.code == c.free_lessons_subscription_code))
             data["known"]["types"].push_back({{"code", use.code}, {"is_" + use.kind, true}});
-    if (status.former_buyers > 0)
+    if (status.unmigrated_student_count > 0)
         data["former"] = tr.plural(say("The code of {n} student still unlocks the whole subscription."),
-            say("The codes of {n} students still unlock the whole subscription."), status.former_buyers);
+            say("The codes of {n} students still unlock the whole subscription."), status.unmigrated_student_count);
     co_return data;
 }
 
@@ -137,13 +137,13 @@ async::task<nlohmann::json> subscription_page_data(gateway& g, const visitor& wh
 
 std::string subscription_summary(const page_translator& tr, const subscription_status& status)
 {
-    if (!status.unknown_types.empty())
+    if (!status.subscriptions_of_unknown_kind.empty())
         return tr.text(say("Subscription: type unknown"));
-    if (status.unassigned_videos > 0)
+    if (status.videos_without_subscription_count > 0)
         return tr.text(say("Subscription: not set for some videos"));
-    if (status.exposed_videos > 0)
+    if (status.exposed_video_count > 0)
         return tr.plural(say("Subscription: one code unlocks {n} video"),
-            say("Subscription: one code unlocks {n} videos"), status.exposed_videos);
+            say("Subscription: one code unlocks {n} videos"), status.exposed_video_count);
     if (status.migration_stopped)
         return tr.text(say("Subscription: student migration has stopped"));
     return tr.text(say("Subscription: each new code unlocks only one lesson"));
@@ -249,8 +249,8 @@ async::task<http::response> subscription_route(gateway& g, api_call& c)
     auto body = [&](db::transaction& tx) {
         require_course(tx, id, "course_id");
         const auto s = subscription_status_of(tx, id);
-        return nlohmann::json{{"unknown_types", s.unknown_types}, {"unassigned_videos", s.unassigned_videos},
-            {"exposed_videos", s.exposed_videos}, {"former_buyers", s.former_buyers},
+        return nlohmann::json{{"subscriptions_of_unknown_kind", s.subscriptions_of_unknown_kind}, {"videos_without_subscription_count", s.videos_without_subscription_count},
+            {"exposed_video_count", s.exposed_video_count}, {"unmigrated_student_count", s.unmigrated_student_count},
             {"migration_stopped", s.migration_stopped}};
     };
     const auto out = co_await g.db.snapshot(body);

@@ -61,7 +61,7 @@ async::task<http::response> answer_or_close(gateway& g, api_call& c, bool has_te
     const auto id = path_uuid(c.request, "id");
     body_reader body(c.request);
     const auto text = has_text ? std::optional(body.text("text")) : std::nullopt;
-    const auto seen = body.optional_integer("seen", 1, 1000);
+    const auto seen = body.optional_integer("read_message_count", 1, 1000);
     body.reject_unread_fields();
     auto work = [&](db::transaction& tx) {
         answer_question(tx, c.by, c.staff, id, text, seen);

@@ -9,7 +9,7 @@ nlohmann::json json_of(const user& u)
     return {{"id", base::to_string(u.id)}, {"email", u.email}, {"first_name", u.first_name},
         {"last_name", u.last_name}, {"stepik_user_id", json_of(u.entered_stepik_id())},
         {"telegram_id", json_of(u.telegram_id)}, {"phone", json_of(u.phone)}, {"role", u.role},
-        {"locale", u.locale}, {"has_boom_code", u.has_code}, {"code_version", u.code_version},
+        {"locale", u.locale}, {"has_boom_code", u.has_code}, {"boom_code_version", u.boom_code_version},
         {"created_at", base::to_iso8601(u.created_at)}};
 }
 
@@ -18,7 +18,7 @@ nlohmann::json json_of(const course& c)
     return {{"course_id", c.id}, {"title", c.title}, {"state", c.state}, {"source", c.source},
         {"stepik_client_id", c.stepik_client_id}, {"has_boomstream_key", c.has_boomstream_key},
         {"default_subscription", json_of(c.default_subscription)}, {"access_until", json_of(c.access_until)},
-        {"sweep_seconds", json_of(c.sweep_seconds)}, {"contact", json_or_null(c.contact)},
+        {"sweep_interval_seconds", json_of(c.sweep_interval_seconds)}, {"contact", json_or_null(c.contact)},
         {"connected_at", base::to_iso8601(c.connected_at)}, {"updated_at", base::to_iso8601(c.updated_at)}};
 }
 
@@ -60,7 +60,7 @@ nlohmann::json json_of(const subscription_use& u)
 {
     return {{"subscription_code", u.code},
         {"kind", u.kind.empty() ? nlohmann::json() : nlohmann::json(u.kind)}, {"is_default", u.is_default},
-        {"lessons", u.lessons}, {"videos", u.videos}, {"exposed_lessons", u.exposed_lessons},
+        {"lessons", u.lessons}, {"videos", u.videos}, {"exposed_lesson_count", u.exposed_lesson_count},
         {"sentence", u.sentence}};
 }
 

@@ -60,7 +60,7 @@ std::string_view challenge_path(auth_challenge what)
 {
     if (what == auth_challenge::second_factor_code)
         return "/login/second-factor";
-    return what == auth_challenge::second_factor_setup ? staff_factor_setup_path : "/login/again";
+    return what == auth_challenge::second_factor_setup ? staff_factor_setup_path : "/login/reauthenticate";
 }
 
 } // namespace
@@ -116,7 +116,7 @@ async::task<http::response> resume_after_reauth_page(gateway& g, http::request& 
     auto saved_request = decrypt_saved_request(g, request, who);
     if (saved_request.starts_with(awaits_sign_in)) {
         if (needs_fresh_sign_in(who)) // the saved request stays in its cookie for the next try
-            co_return http::response::redirect("/login/again?failed=late");
+            co_return http::response::redirect("/login/reauthenticate?failed=late");
         saved_request.erase(0, 1);
     }
     const auto end = saved_request.find('\n');

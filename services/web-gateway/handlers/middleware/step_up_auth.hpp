@@ -39,12 +39,12 @@ http::response redirect_to_reauth(
     const gateway& g, const http::request& request, const visitor& who, const reauth_required& required);
 
 // Every re-authentication ends at this path.
-inline constexpr const char* resume_path = "/login/back";
+inline constexpr const char* resume_path = "/login/resume";
 // `resume_path`, for a person who comes by a link that names no next page. Empty if this browser was not
 // redirected for proof.
 std::string pending_resume_path(const http::request& request);
 
-// GET /login/back: redirects to the page that the person wanted, or shows a button that sends their form. If the
+// GET /login/resume: redirects to the page that the person wanted, or shows a button that sends their form. If the
 // new sign-in has not happened, leads to the page that says so.
 async::task<http::response> resume_after_reauth_page(gateway& g, http::request& request, const visitor& who);
 

@@ -108,13 +108,13 @@ async::task<http::response> external_buyers_page(gateway& g, http::request& requ
     data["course_title"] = title;
     data["count"] = tr.plural(say("Boomstream has {n} buyer created outside Coursegate."),
         say("Boomstream has {n} buyers created outside Coursegate."), count.all);
-    if (count.matched_students > 0)
+    if (count.matched_student_count > 0)
         data["count"] = data["count"].get<std::string>() + " " +
                         tr.plural(say("{n} of them matches an existing student."),
-                            say("{n} of them match existing students."), count.matched_students);
+                            say("{n} of them match existing students."), count.matched_student_count);
     data["none"] = count.all == 0;
     const bool may = rights_of(who).can_edit(course_id);
-    data["may_take"] = may && count.matched_students > 0;
+    data["may_take"] = may && count.matched_student_count > 0;
     data["may_decide"] = may;
     data["may_leave"] = may && count.ignored < count.all;
     data["rows"] = nlohmann::json::array();
@@ -180,7 +180,7 @@ async::task<http::response> list_external_buyers_route(gateway& g, api_call& c)
     const auto cursor = [&](const external_buyer&) { return std::to_string(skip + limit); };
     auto out = list_response("buyers", found, limit, shape, cursor);
     out["count"] = count.all;
-    out["matched_students"] = count.matched_students;
+    out["matched_student_count"] = count.matched_student_count;
     co_return http::response::json(200, out);
 }
 

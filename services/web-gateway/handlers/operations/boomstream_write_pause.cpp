@@ -40,7 +40,7 @@ nlohmann::json pause_status_json(db::transaction& tx, const staff_rights& may)
     out["by"] = pause ? nlohmann::json(pause->by) : nlohmann::json();
     out["reason"] = pause ? nlohmann::json(pause->reason) : nlohmann::json();
     out["waiting"] = {
-        {"to_open", waiting.to_open}, {"to_close", waiting.to_close}, {"to_change", waiting.to_change}};
+        {"unlock_count", waiting.unlock_count}, {"lock_count", waiting.lock_count}, {"update_count", waiting.update_count}};
     return out;
 }
 
@@ -60,10 +60,10 @@ nlohmann::json write_pause_json(db::transaction& tx, const page_translator& tr, 
         {{"when", tr.format_time(pause->since)}, {"who", name_or_email("", pause->by)},
             {"why", pause->reason}});
     p["waits"] = tr.plural(say("{n} video is queued for unlocking."),
-                     say("{n} videos are queued for unlocking."), waiting.to_open) +
+                     say("{n} videos are queued for unlocking."), waiting.unlock_count) +
                  " " +
                  tr.plural(say("{n} other update is pending."), say("{n} other updates are pending."),
-                     waiting.to_close + waiting.to_change);
+                     waiting.lock_count + waiting.update_count);
     return out;
 }
 

@@ -14,12 +14,12 @@ namespace coursegate::web_gateway {
 // use it.
 nlohmann::json write_pause_json(db::transaction& tx, const page_translator& tr, const staff_rights& may);
 
-// POST /admin/problems/writes
+// POST /admin/problems/write-pause
 async::task<http::response> write_pause_form(gateway& g, http::request& request, const visitor& who);
 
-// GET /v1/boomstream/writes
+// GET /v1/boomstream/write-pause
 async::task<http::response> write_pause_route(gateway& g, api_call& c);
-// PUT /v1/boomstream/writes
+// PUT /v1/boomstream/write-pause
 async::task<http::response> set_write_pause_route(gateway& g, api_call& c);
 
 } // namespace coursegate::web_gateway

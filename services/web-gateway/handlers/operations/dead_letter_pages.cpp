@@ -306,7 +306,7 @@ async::task<http::response> redrive_page(gateway& g, http::request& request, con
     const auto id = path_uuid(request, "redrive_id");
     auto find = [&](db::transaction& tx) { return find_redrive(tx, id); };
     const auto asked = co_await g.db.transact(find);
-    if (!asked || (!rights_of(who).repairs && asked->who != who.name()))
+    if (!asked || (!rights_of(who).repairs && asked->actor != who.name()))
         co_return g.pages.error_page(404, reader_of(who));
     const auto r = co_await load_redrive_result(g, *asked);
 
@@ -333,7 +333,7 @@ async::task<http::response> redrive_page(gateway& g, http::request& request, con
     co_await g.db.snapshot(body);
 
     nlohmann::json data;
-    const auto total = asked->sent.size();
+    const auto total = asked->requeued_message_ids.size();
     const auto over = r.done.size() + r.failed_again.size();
     data["total"] = total;
     data["over"] = over;

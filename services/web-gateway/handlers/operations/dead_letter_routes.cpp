@@ -114,7 +114,7 @@ async::task<http::response> preview_dead_letters_route(gateway& g, api_call& c)
     nlohmann::json out;
     out["found"] = all.size();
     out["already_processed"] = std::count_if(all.begin(), all.end(), [](const auto& m) { return m.is_done; });
-    out["more"] = found.more;
+    out["has_more"] = found.more;
     out["causes"] = failure_causes_json(all);
     out["messages"] = nlohmann::json::array();
     for (std::size_t i = 0; i < std::min(limit, all.size()); ++i)
@@ -140,12 +140,12 @@ async::task<http::response> redrive_route(gateway& g, api_call& c)
     const auto found = co_await search_dead_letters(g, queue, which);
     if (forgets) {
         co_await discard_dead_letters(g, c.by, queue, which, found);
-        co_return http::response::json(200, {{"discarded", found.messages.size()}, {"more", found.more}});
+        co_return http::response::json(200, {{"discarded", found.messages.size()}, {"has_more", found.more}});
     }
     auto work = [&](db::transaction& tx) {
         const auto id = base::to_string(record_redrive(tx, c.by, queue, which, found));
         return json_response(
-            202, {{"redrive_id", id}, {"watch", "/v1/redrives/" + id}, {"more", found.more}});
+            202, {{"redrive_id", id}, {"poll_path", "/v1/redrives/" + id}, {"has_more", found.more}});
     };
     auto out = co_await write_idempotently(g, c, work);
     const auto id = nlohmann::json::parse(out.body).at("redrive_id").get<std::string>();

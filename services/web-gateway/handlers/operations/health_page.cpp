@@ -138,7 +138,7 @@ nlohmann::json failure_group_json(const page_translator& tr, const failure_group
 bool may_open_problem_page(const visitor& who, const staff_problem& f)
 {
     const auto page = f.help_page_path();
-    const auto needed = page.starts_with("/admin/problems/buyers") ? right::owner
+    const auto needed = page.starts_with("/admin/problems/external-buyers") ? right::owner
                         : page.starts_with("/admin/courses/") && std::ranges::count(page, '/') > 3
                             ? right::course
                             : right::member;

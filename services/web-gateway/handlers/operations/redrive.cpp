@@ -71,9 +71,9 @@ base::uuid record_redrive(db::transaction& tx, const actor& by, const std::strin
     redrive r;
     r.id = base::new_uuid();
     r.queue = queue;
-    r.who = by.who;
+    r.actor = by.who;
     for (const auto& m : found.messages)
-        (m.is_done ? r.previously_processed : r.sent).push_back(m.message_id);
+        (m.is_done ? r.previously_processed : r.requeued_message_ids).push_back(m.message_id);
     save_redrive(tx, r);
     auto after = selection_json(which, found);
     after["redrive"] = base::to_string(r.id);
@@ -88,8 +88,8 @@ async::task<void> execute_redrive(gateway& g, base::uuid id)
     const auto r = co_await g.db.transact(body);
     if (!r.previously_processed.empty())
         co_await g.dead_letters.drop(r.queue, r.previously_processed);
-    if (!r.sent.empty())
-        co_await g.dead_letters.redrive(r.queue, r.sent);
+    if (!r.requeued_message_ids.empty())
+        co_await g.dead_letters.redrive(r.queue, r.requeued_message_ids);
 }
 
 async::task<void> discard_dead_letters(
@@ -105,11 +105,11 @@ async::task<void> discard_dead_letters(
 async::task<redrive_result> load_redrive_result(gateway& g, redrive r)
 {
     std::set<std::string> handled;
-    auto body = [&](db::transaction& tx) { handled = handled_after_redrive(tx, r.queue, r.sent); };
+    auto body = [&](db::transaction& tx) { handled = handled_after_redrive(tx, r.queue, r.requeued_message_ids); };
     co_await g.db.transact(body);
 
     dead_letter_filter rest;
-    for (const auto& id : r.sent)
+    for (const auto& id : r.requeued_message_ids)
         if (!handled.contains(id))
             rest.ids.insert(id);
     rest.from = r.at;
@@ -126,7 +126,7 @@ async::task<redrive_result> load_redrive_result(gateway& g, redrive r)
     }
     for (const auto& m : out.failed_again)
         rest.ids.erase(m.message_id);
-    for (const auto& id : r.sent)
+    for (const auto& id : r.requeued_message_ids)
         if (handled.contains(id))
             out.done.push_back(id);
         else if (rest.ids.contains(id))

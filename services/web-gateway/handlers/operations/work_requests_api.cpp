@@ -23,7 +23,7 @@ nlohmann::json accepted_json(const base::uuid& request_id)
     const auto id = base::to_string(request_id);
     nlohmann::json out;
     out["request_id"] = id;
-    out["watch"] = "/v1/requests/" + id;
+    out["poll_path"] = "/v1/requests/" + id;
     return out;
 }
 

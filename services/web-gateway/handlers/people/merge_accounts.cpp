@@ -174,7 +174,7 @@ async::task<http::response> merge_route(gateway& g, api_call& c)
         out["from"] = base::to_string(source);
         out["dry_run"] = is_dry;
         out["merged_fields"] = plan.merged_fields;
-        out["ends"] = plan.dropped_fields;
+        out["dropped_fields"] = plan.dropped_fields;
         out["lessons_unlocked"] = plan.to_unlock.size();
         out["lessons_locked"] = plan.to_lock.size();
         out["sessions_ended"] = plan.sessions;

@@ -29,7 +29,7 @@ nlohmann::json student_expiry_json(
 async::task<void> submit_student_expiry(
     gateway& g, http::request& request, const visitor& who, student_expiry_input& sent);
 
-// GET, PUT and DELETE /v1/users/{id}/courses/{course_id}/end
+// GET, PUT and DELETE /v1/users/{id}/courses/{course_id}/access-expiry
 async::task<http::response> student_expiry_route(gateway& g, api_call& c);
 async::task<http::response> update_student_expiry_route(gateway& g, api_call& c);
 

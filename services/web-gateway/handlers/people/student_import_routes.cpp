@@ -502,8 +502,8 @@ async::task<http::response> import_rows_route(gateway& g, api_call& c)
         out["fills"] = r.fills;
         out["stepik_link_status"] =
             r.stepik_link_status.empty() ? nlohmann::json() : nlohmann::json(r.stepik_link_status);
-        if (!r.access.empty())
-            out["access"] = r.access;
+        if (!r.access_effect.empty())
+            out["access_effect"] = r.access_effect;
         if (!r.identities.empty())
             out["identities"] = r.identities;
         if (r.error) {

@@ -28,9 +28,9 @@ async::task<http::response> add_note_form(gateway& g, http::request& request, co
 async::task<http::response> delete_note_form(gateway& g, http::request& request, const visitor& who);
 // POST /admin/students/{id}/lessons: unlocks or locks the selected ones
 async::task<http::response> student_lessons_form(gateway& g, http::request& request, const visitor& who);
-// POST /admin/students/{id}/code: a new code, shown once
+// POST /admin/students/{id}/rotate-code: a new code, shown once
 async::task<http::response> reset_access_code_form(gateway& g, http::request& request, const visitor& who);
-// POST /admin/students/{id}/end: sets or removes the student's access expiry
+// POST /admin/students/{id}/access-expiry: sets or removes the student's access expiry
 async::task<http::response> student_expiry_form(gateway& g, http::request& request, const visitor& who);
 // POST /admin/students/{id}/account
 async::task<http::response> student_account_form(gateway& g, http::request& request, const visitor& who);
@@ -38,7 +38,7 @@ async::task<http::response> student_account_form(gateway& g, http::request& requ
 async::task<http::response> student_roles_form(gateway& g, http::request& request, const visitor& who);
 // POST /admin/students/{id}/stepik: searches Stepik for the student's email, with the keys of a course
 async::task<http::response> find_on_stepik_form(gateway& g, http::request& request, const visitor& who);
-// POST /admin/students/{id}/site: the student's dashboard, read-only
+// POST /admin/students/{id}/view-as: the student's dashboard, read-only
 async::task<http::response> view_as_student_page(gateway& g, http::request& request, const visitor& who);
 
 } // namespace coursegate::web_gateway

@@ -64,7 +64,7 @@ async::task<http::response> erase_user_route(gateway& g, api_call& c)
             throw invalid("reason",
                 "The reason is retained, so it must not contain the name or email address of the user.");
         nlohmann::json out{{"user_id", base::to_string(id)}, {"dry_run", is_dry}};
-        out["held"] = stored_data_summary(nlohmann::json::parse(export_personal_data(tx, id)));
+        out["stored_data"] = stored_data_summary(nlohmann::json::parse(export_personal_data(tx, id)));
         if (!is_dry) {
             queue_security_alert(tx, id, security_change::changed, say("Your account was deleted"));
             delete_account(tx, c.by, id);

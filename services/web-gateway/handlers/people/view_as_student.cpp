@@ -45,7 +45,7 @@ async::task<http::response> view_as_student_page(gateway& g, http::request& requ
             l.link.clear();
     };
     for (auto& c : course_views.courses) {
-        c.may_check = false;
+        c.can_refresh_progress = false;
         if (c.card)
             show_to_staff(c.card->lesson);
         for (auto& m : c.modules)

@@ -84,7 +84,7 @@ async::task<http::response> unblock_sender_form(gateway& g, http::request& reque
                 unblock_sender(tx, who.user_id, c.sender);
     };
     co_await g.db.transact(body);
-    co_return http::response::redirect("/profile/senders");
+    co_return http::response::redirect("/profile/blocked-senders");
 }
 
 } // namespace coursegate::web_gateway

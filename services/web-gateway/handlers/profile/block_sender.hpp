@@ -10,7 +10,7 @@ namespace coursegate::web_gateway {
 async::task<http::response> block_sender_page(gateway& g, http::request& request);
 async::task<http::response> block_sender_form(gateway& g, http::request& request);
 
-// /profile/senders: the signed-in person sees the blocked senders, and unblocks one.
+// /profile/blocked-senders: the signed-in person sees the blocked senders, and unblocks one.
 async::task<http::response> blocked_senders_page(gateway& g, http::request& request, const visitor& who);
 async::task<http::response> unblock_sender_form(gateway& g, http::request& request, const visitor& who);
 

@@ -69,7 +69,7 @@ http::response existing_account_prompt(
 {
     const auto who = reader_of(request);
     auto data = last_method_json(
-        g, request, with_next_param("/login/add?method=" + std::string(name_of(provider)), next));
+        g, request, with_next_param("/login/add-method?method=" + std::string(name_of(provider)), next));
     data["unknown"] = g.pages.text(who.language, say("This {method} account has not been used here before."),
         {{"method", std::string(title_of(provider))}});
     data["anew"] = with_next_param(provider_sign_in_path(provider, "") + "?anew=1", next);

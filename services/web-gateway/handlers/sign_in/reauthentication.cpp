@@ -124,7 +124,7 @@ http::response reauth_failed_redirect(identity_provider provider, reauth_failure
 {
     const auto failure = reauth_failure_texts.at(static_cast<std::size_t>(why)).first;
     auto out = http::response::redirect(
-        "/login/again?method=" + std::string(name_of(provider)) + "&failed=" + std::string(failure));
+        "/login/reauthenticate?method=" + std::string(name_of(provider)) + "&failed=" + std::string(failure));
     out.headers.set("Cache-Control", "no-store");
     return out;
 }
@@ -211,7 +211,7 @@ async::task<http::response> reauth_email_form(gateway& g, http::request& request
     if (wait)
         co_return with_retry_after(*wait,
             co_await render_reauth_page(g, who, too_many_attempts_message(g, request, *wait), false, 429));
-    co_return http::response::redirect("/login/again?sent=1");
+    co_return http::response::redirect("/login/reauthenticate?sent=1");
 }
 
 } // namespace coursegate::web_gateway

@@ -1,4 +1,4 @@
-// /login/again: a signed-in person authenticates again, by any of their methods, and continues where they were
+// /login/reauthenticate: a signed-in person authenticates again, by any of their methods, and continues where they were
 // (middleware/step_up_auth). Each method starts a new session in place of the old one.
 #pragma once
 
@@ -10,7 +10,7 @@ namespace coursegate::web_gateway {
 async::task<http::response> reauth_page(gateway& g, http::request& request, const visitor& who);
 // With the password.
 async::task<http::response> reauth_password_form(gateway& g, http::request& request, const visitor& who);
-// POST /login/again/email: emails a link to the account's own address.
+// POST /login/reauthenticate/email: emails a link to the account's own address.
 async::task<http::response> reauth_email_form(gateway& g, http::request& request, const visitor& who);
 
 enum class reauth_failure
@@ -20,7 +20,7 @@ enum class reauth_failure
     provider_down,  // the provider is down
     other_account,  // the provider's account is not the linked one
 };
-// Leads back to /login/again, which says why the sign-in through `provider` has failed.
+// Leads back to /login/reauthenticate, which says why the sign-in through `provider` has failed.
 http::response reauth_failed_redirect(identity_provider provider, reauth_failure why);
 
 // A provider has verified `proved`. Starts a new session only if that is the visitor's own linked account: it never

@@ -95,7 +95,7 @@ link_credentials parse_link_credentials(body_reader& body)
     out.code = body.optional_text("code");
     if (const auto question = body.optional_text("question"))
         out.question = validate_uuid(*question, "question");
-    out.needs_confirmation = body.optional_flag("ask").value_or(false);
+    out.needs_confirmation = body.optional_flag("require_confirmation").value_or(false);
     if (out.token.has_value() + out.phone.has_value() + out.code.has_value() + out.question.has_value() != 1)
         throw request_error(error_kind::invalid, slug::missing_field,
             "Provide exactly one of: token, phone, code, question.", "token");
@@ -371,8 +371,8 @@ async::task<http::response> create_telegram_page_route(gateway& g, api_call& c)
         out["path"] = path;
         out["url"] = site.empty() ? nlohmann::json() : nlohmann::json(site + path);
         out["expires_at"] = base::to_iso8601(save_telegram_page_token(tx, telegram, base::sha256(token)));
-        out["by_email"] = g.passwords.can_send_email();
-        out["by_phone"] = any_user_has_phone(tx);
+        out["can_link_by_email"] = g.passwords.can_send_email();
+        out["can_link_by_phone"] = any_user_has_phone(tx);
         return json_response(201, out);
     };
     co_return co_await write_idempotently(g, c, work);

@@ -74,7 +74,7 @@ void write_json(json_writer& out, const course_view& c)
     out.member(
         "last_read_at", c.last_read_at ? std::optional(base::to_iso8601(*c.last_read_at)) : std::nullopt);
     out.member("last_synced_label", c.last_synced_text);
-    out.member("may_check", c.may_check);
+    out.member("can_refresh_progress", c.can_refresh_progress);
     out.member("check", c.check);
     out.member("access_expiry_label", c.end);
     if (c.certificate) {

@@ -225,8 +225,8 @@ public:
             return std::string_view(c_.stepik_link);
         if (name == "fresh")
             return std::string_view(c_.last_synced_text);
-        if (name == "may_check")
-            return c_.may_check;
+        if (name == "can_refresh_progress")
+            return c_.can_refresh_progress;
         if (name == "check")
             return std::string_view(c_.check);
         if (name == "has_lessons")
@@ -319,7 +319,7 @@ private:
 
 std::string lesson_path(const viewed_student& student, std::int64_t course_id, std::int64_t lesson_id)
 {
-    return student.path + "/site/" + std::to_string(course_id) + "/" + std::to_string(lesson_id);
+    return student.path + "/view-as/" + std::to_string(course_id) + "/" + std::to_string(lesson_id);
 }
 
 http::response render_courses(

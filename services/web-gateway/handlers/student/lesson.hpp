@@ -11,7 +11,7 @@ struct viewed_student;
 
 // GET /lessons/{id}, ?course= where several of the student's courses have it.
 async::task<http::response> lesson_page(gateway& g, http::request& request, const visitor& who);
-// GET /admin/students/{id}/site/{course_id}/{lesson_id}: the same page for staff, read-only.
+// GET /admin/students/{id}/view-as/{course_id}/{lesson_id}: the same page for staff, read-only.
 async::task<http::response> lesson_as_student_page(gateway& g, http::request& request, const visitor& who);
 // The page's data, for use in another layout: the lesson, or `courses` to choose from.
 async::task<nlohmann::json> lesson_data(

@@ -48,7 +48,7 @@ async::task<http::response> refresh_progress_route(gateway& g, http::request& re
         const auto asked = refresh_progress(tx, by, who, course_id);
         auto out = json_of(asked.estimate);
         out["request_id"] = base::to_string(asked.request_id);
-        out["watch"] = "/v1/me/dashboard";
+        out["poll_path"] = "/v1/me/dashboard";
         return json_response(202, out);
     };
     co_return co_await write_idempotently(g, request, by, work);

@@ -66,7 +66,7 @@ create table users (
     -- These two stay null: a student's Boomstream codes are in access.buyers.
     boom_code_ciphertext bytea,
     boom_code_hmac bytea,
-    code_version integer not null default 1, -- +1 with each rotation
+    boom_code_version integer not null default 1, -- +1 with each rotation
     stepik_user_id bigint,
     telegram_id bigint,
     google_sub text,
@@ -89,19 +89,19 @@ create table users (
     phone text constraint users_phone_form check (phone ~ '^[1-9][0-9]{7,14}$'),
     stepik_verified_at timestamptz, -- when Stepik verified the ID; null: entered by staff, unverified
     buyer_email text, -- what Boomstream gets; null: the email
-    locale_known boolean not null default false, -- chosen by a user, or reported by a browser
-    time_zone_known boolean not null default false,
+    is_locale_known boolean not null default false, -- chosen by a user, or reported by a browser
+    is_time_zone_known boolean not null default false,
     initial_code_hmac bytea, -- of the account's ID and the code
     initial_code_expires_at timestamptz, -- of a code that others may know, too, such as one from an imported table
     telegram_verified_at timestamptz, -- when Telegram verified the ID; null: entered by staff, unverified
-    stepik_courses bigint[], -- the courses in which the Stepik ID applies; null: all
+    stepik_id_scope_course_ids bigint[], -- the courses in which the Stepik ID applies; null: all
     merged_into uuid, -- the account that this one was merged into
     email_verified_at timestamptz, -- when the owner first verified the address
     email_sign_in_disabled_at timestamptz, -- the owner used another method: email sign-in is disabled until verified
-    shares_email boolean not null default false, -- another account had the address first
+    has_duplicate_email boolean not null default false, -- another account had the address first
     pending_stepik_user_id bigint, -- entered by an author; takes effect once the author's course lists it
-    offers_consent text, -- the consent text that the user accepted; null: no consent
-    offers_decided_at timestamptz, -- when consent was last given or withdrawn
+    marketing_consent_text text, -- the consent text that the user accepted; null: no consent
+    marketing_consent_changed_at timestamptz, -- when consent was last given or withdrawn
     -- What limits per person count. An unverified address that staff entered counts as no mailbox: else an author could
     -- use up its owner's limits, or learn from them what the owner has done.
     mailbox_id uuid not null generated always as (case when email like '%.invalid'
@@ -125,9 +125,9 @@ create index users_by_words on users using gin (search_key gin_trgm_ops);
 -- Used for lookups in the views.
 create index users_by_own_telegram on users ((case when telegram_verified_at is not null then telegram_id end));
 -- Few rows: accounts with an unverified Stepik ID entered by an author.
-create index users_with_noted_courses on users (id) where stepik_courses is not null;
+create index users_with_noted_courses on users (id) where stepik_id_scope_course_ids is not null;
 -- Addresses are unique whatever their case; the spelling of the first who wrote it is kept.
-create unique index users_email_key on users (lower(email)) where not shares_email;
+create unique index users_email_key on users (lower(email)) where not has_duplicate_email;
 create index users_by_email on users (lower(email));
 -- Of two requests of one author at the same moment only one makes an account.
 create unique index users_noted_email_key on users (lower(email), created_by)

@@ -168,7 +168,7 @@ create table pending_stepik_links (
     first_name text not null,
     last_name text not null,
     emails text[] not null, -- that Stepik has verified, the first one first
-    courses bigint[] not null, -- connected here, where Stepik says that they learn
+    enrolled_course_ids bigint[] not null, -- connected here, where Stepik says that they learn
     next text not null,
     expires_at timestamptz not null,
     constraint pending_stepik_links_cookie_hash_size check (octet_length(cookie_hash) = 32)

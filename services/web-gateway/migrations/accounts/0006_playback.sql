@@ -15,7 +15,7 @@ create table play_links (
     used_at timestamptz,
     diagnosis_request_id uuid, -- its player did not start: the request to find out why
     -- The seconds already added to `playback_positions`; a player reports its total since it started.
-    played integer not null default 0,
+    played_seconds integer not null default 0,
     constraint play_links_id_hash_size check (octet_length(id_hash) = 32)
 );
 create unique index play_links_id_hash_key on play_links (id_hash);
@@ -30,7 +30,7 @@ create table lesson_views (
     user_id uuid not null references users on delete cascade,
     first_at timestamptz not null default now(),
     last_at timestamptz not null default now(),
-    plays integer not null default 1,
+    play_count integer not null default 1,
     -- How often each of two accounts had played the lesson when they were merged. Billing shows a seller what was
     -- bought twice only if one of the two purchases was never opened.
     plays_of_kept_account integer not null default 0,
@@ -54,7 +54,7 @@ create table playback_positions (
     lesson_id bigint not null,
     part integer not null,
     position integer not null default 0, -- seconds from the beginning, where the student was last
-    played integer not null default 0, -- seconds, however often
+    played_seconds integer not null default 0, -- seconds, however often
     ended_at timestamptz, -- seen to the end for the first time
     first_at timestamptz not null default now(),
     last_at timestamptz not null default now(),

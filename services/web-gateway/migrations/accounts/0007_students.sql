@@ -43,7 +43,7 @@ create table import_rows (
     fills text[] not null default '{}', -- fields that the account lacks and the table has
     -- Only `coursegate-ctl move-in` gives the next four.
     access_until timestamptz,
-    access text not null default '', -- the expected effect; see domain/people/imported_access.hpp
+    access_effect text not null default '', -- the expected effect; see domain/people/imported_access.hpp
     telegram_id bigint,
     google_sub text,
     primary key (import_id, line),
@@ -68,11 +68,11 @@ create table stepik_matches (
 
 -- Who is stuck, absent or without an account. That is too slow for a page, so the gateway computes it every minute.
 create table at_risk_students (
-    need text not null check (need in ('stuck', 'away', 'no_account')),
+    risk_type text not null check (risk_type in ('stuck', 'away', 'no_account')),
     course_id bigint not null,
     stepik_user_id bigint not null,
     last_viewed timestamptz,
-    primary key (need, course_id, stepik_user_id)
+    primary key (risk_type, course_id, stepik_user_id)
 );
 
 -- One student's access expiry to a course. The reason is in the audit log.
@@ -93,7 +93,7 @@ create table calendar_links (
 
 -- Rows store no address: it is read from the account or the guest at sending time.
 create table invitation_emails (
-    invited_id uuid primary key, -- an imported account, or a guest
+    invitee_id uuid primary key, -- an imported account, or a guest
     import_id uuid, -- null: a guest
     host_id uuid not null, -- who asked for the email
     course_id bigint, -- null: the host has no course, or several

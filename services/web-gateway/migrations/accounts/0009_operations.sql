@@ -13,9 +13,9 @@ create table boomstream_pause (
 create table redrives (
     redrive_id uuid primary key,
     queue text not null,
-    who text not null, -- as the audit log has it
+    actor text not null, -- as the audit log has it
     at timestamptz not null default now(),
-    sent text[] not null, -- IDs of messages
+    requeued_message_ids text[] not null, -- IDs of messages
     previously_processed text[] not null -- already processed: not resent, and no longer dead letters
 );
 create index redrives_by_age on redrives (at);
@@ -23,7 +23,7 @@ create index redrives_by_age on redrives (at);
 -- `coursegate-ctl backup` records its last results here, and the metrics show them.
 create table backups (
     -- proof: a test restore. archive: this row only says that the WAL should be archived; see wal_archive_error().
-    what text primary key check (what in ('backup', 'proof', 'archive')),
+    kind text primary key check (kind in ('backup', 'proof', 'archive')),
     last_attempt_at timestamptz not null default now(),
     succeeded_at timestamptz, -- the last one that did
     problem text not null -- of the last attempt; empty: it succeeded

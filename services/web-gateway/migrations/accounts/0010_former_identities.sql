@@ -18,7 +18,7 @@ create table former_identities (
     identity_hmac bytea not null,
     released_at timestamptz not null default now(),
     inherited_by uuid, -- the last account that got this account's restrictions
-    courses bigint[], -- for an unverified Stepik ID: it passes on the restrictions in these courses, and nothing else
+    restriction_course_ids bigint[], -- for an unverified Stepik ID: it passes on the restrictions in these courses, and nothing else
     primary key (user_id, identity_hmac)
 );
 create index former_identities_by_hmac on former_identities (identity_hmac);

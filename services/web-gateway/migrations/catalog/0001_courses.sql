@@ -10,20 +10,20 @@ create table courses (
     boomstream_api_key_ciphertext bytea, -- bound to (catalog.courses, boomstream_api_key_ciphertext, course_id)
     default_subscription text, -- used where a lesson's media name none
     access_until timestamptz, -- null: never ends
-    sweep_seconds integer, -- null: stepik-sync's default interval
+    sweep_interval_seconds integer, -- null: stepik-sync's default interval
     connected_at timestamptz not null default now(),
     updated_at timestamptz not null default now(),
     stepik_keys_updated_at timestamptz, -- when the keys were entered; they are never shown again
     boomstream_key_updated_at timestamptz,
     media_version bigint not null default 0,
-    announced_expiry timestamptz, -- the expiry for which access_ended was published
+    published_access_expiry timestamptz, -- the expiry for which access_ended was published
     contact text not null default '', -- an email, '@name' at Telegram, or an https address
     checklist_dismissed_at timestamptz, -- null: the setup checklist is shown while a step is left
-    free_subscription text, -- holds the visitors' buyers of free lessons
+    free_lessons_subscription_code text, -- holds the visitors' buyers of free lessons
     constraint courses_id_positive check (course_id > 0),
     constraint courses_state_known check (state in ('connected', 'paused')),
     constraint courses_source_known check (source in ('environment', 'admin')),
-    constraint courses_sweep_sane check (sweep_seconds between 10 and 86400)
+    constraint courses_sweep_sane check (sweep_interval_seconds between 10 and 86400)
 );
 
 -- 'group': one code unlocks every video of the subscription at Boomstream; 'single': each code unlocks one video.

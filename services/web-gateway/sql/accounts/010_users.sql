@@ -94,7 +94,7 @@ end $$;
 create or replace view v_users as
     select id as user_id, coalesce(buyer_email, email) as email, first_name, last_name, stepik_user_id, telegram_id,
         case when deleted_at is null then ''::bytea end as boom_code_ciphertext, -- holds no code; see has_code
-        code_version, locale, created_at, deleted_at is null as has_code
+        boom_code_version, locale, created_at, deleted_at is null as has_code
     from users;
 
 -- Published for notification senders. Deleted users are never notified.
@@ -113,8 +113,8 @@ create or replace view v_students as
 -- Published: the Stepik IDs that count in these courses only. All others count everywhere. A Stepik ID that an author
 -- entered is no proof. It counts only in that author's courses, until Stepik or an admin confirms it.
 create or replace view v_unverified_stepik_ids as
-    select id as user_id, stepik_user_id, stepik_courses as courses
-    from users where stepik_courses is not null and stepik_user_id is not null and deleted_at is null;
+    select id as user_id, stepik_user_id, stepik_id_scope_course_ids as courses
+    from users where stepik_id_scope_course_ids is not null and stepik_user_id is not null and deleted_at is null;
 
 -- Published for limits per person. A mailbox ID is a hash of an address, so erase its copies with the account.
 create or replace view v_mailboxes as select id as user_id, mailbox_id from users;
@@ -132,7 +132,7 @@ create or replace view v_blocked_senders as select user_id, sender from blocked_
 
 -- What telegram-bot needs for broadcasts.
 create or replace view v_readers as
-    select id as user_id, first_name, last_name, offers_consent is not null as wants_offers, offers_decided_at
+    select id as user_id, first_name, last_name, marketing_consent_text is not null as wants_offers, marketing_consent_changed_at
     from users where deleted_at is null;
 
 -- Only accounts that their owners have linked: an ID that staff entered may be somebody else's.

@@ -56,7 +56,7 @@ create or replace function students_in_scope(everybody boolean, courses bigint[]
 language sql stable as $$
     select * from accounts.users u where u.deleted_at is null and (everybody
         or exists (select from learning.v_enrollments e where e.stepik_user_id = u.stepik_user_id
-            and e.course_id = any (courses) and (u.stepik_courses is null or e.course_id = any (u.stepik_courses)))
+            and e.course_id = any (courses) and (u.stepik_id_scope_course_ids is null or e.course_id = any (u.stepik_id_scope_course_ids)))
         or exists (select from accounts.v_contacts c where c.user_id = u.id and c.course_id = any (courses))
         or exists (select from access.v_grants g where g.user_id = u.id and g.course_id = any (courses) and g.entitled_by is null)
         or exists (select from accounts.lesson_views w where w.user_id = u.id and w.course_id = any (courses))
@@ -169,11 +169,11 @@ create or replace function sign_in_link_courses(actor text) returns bigint[] lan
         union select course_id from accounts.v_team_members
         where 'user/' || user_id = actor and 'sign_in_links' = any (permissions)) $$;
 
-create or replace view v_at_risk_students as select need, course_id, stepik_user_id from at_risk_students;
+create or replace view v_at_risk_students as select risk_type, course_id, stepik_user_id from at_risk_students;
 
 create or replace view v_student_expiries as select user_id, course_id, access_until from student_expiries;
 
-create or replace view v_invitation_emails as select invited_id, sent_at from invitation_emails;
+create or replace view v_invitation_emails as select invitee_id, sent_at from invitation_emails;
 
 -- Whether only a Stepik ID entered by an author ties the account's owner to that author's courses. The owner confirms
 -- the ID by verifying it, by buying there, or by watching there after the first proof: before the proof the author
@@ -181,11 +181,11 @@ create or replace view v_invitation_emails as select invited_id, sent_at from in
 -- entering a stranger's address beside a Stepik ID that the author controls.
 create or replace function is_unconfirmed_match(u users) returns boolean language plpgsql stable as $$
 begin
-    if u.stepik_user_id is null or u.stepik_courses is null or u.stepik_verified_at is not null
+    if u.stepik_user_id is null or u.stepik_id_scope_course_ids is null or u.stepik_verified_at is not null
         or (u.google_sub is null and coalesce(u.email_verified_at, u.telegram_verified_at) is null) then
         return false;
     end if;
-    return not exists (select from accounts.lesson_views w where w.user_id = u.id and w.course_id = any (u.stepik_courses)
+    return not exists (select from accounts.lesson_views w where w.user_id = u.id and w.course_id = any (u.stepik_id_scope_course_ids)
             and w.last_at > coalesce(least(u.email_verified_at, u.email_sign_in_disabled_at, u.telegram_verified_at), '-infinity'))
-        and not exists (select from accounts.v_personal_data d where d.user_id = u.id and d.courses && u.stepik_courses);
+        and not exists (select from accounts.v_personal_data d where d.user_id = u.id and d.courses && u.stepik_id_scope_course_ids);
 end $$;

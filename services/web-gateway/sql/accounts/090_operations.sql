@@ -6,7 +6,7 @@
 create or replace function wal_archive_error() returns table (since timestamptz, reason jsonb)
 language plpgsql stable security definer rows 1 set search_path = '' as $$
 begin
-    if not exists (select from accounts.backups where what = 'archive') then
+    if not exists (select from accounts.backups where kind = 'archive') then
         return;
     end if;
     if current_setting('archive_mode') = 'off' or current_setting('archive_timeout') = '0'

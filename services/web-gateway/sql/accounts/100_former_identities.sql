@@ -10,7 +10,7 @@ create or replace function identity_hmacs(u users) returns setof bytea language 
 begin atomic
     select hmac(convert_to(name, 'UTF8'), (select key from identity_key), 'sha256')
     from unnest(array[
-        case when u.stepik_courses is null then 'stepik/' || u.stepik_user_id end,
+        case when u.stepik_id_scope_course_ids is null then 'stepik/' || u.stepik_user_id end,
         case when u.telegram_verified_at is not null then 'telegram/' || u.telegram_id end,
         'mailbox/' || nullif(u.mailbox_id, u.id),
         'google/' || u.google_sub]) as name
@@ -30,8 +30,8 @@ begin
     select new.id, * from (select * from accounts.identity_hmacs(old) except select * from accounts.identity_hmacs(new)) lost
     on conflict (user_id, identity_hmac) do update set released_at = now(), inherited_by = null;
     if new.merged_into is not null then
-        insert into accounts.former_identities as f (user_id, identity_hmac, released_at, courses)
-        select new.merged_into, identity_hmac, released_at, courses from accounts.former_identities where user_id = new.id
+        insert into accounts.former_identities as f (user_id, identity_hmac, released_at, restriction_course_ids)
+        select new.merged_into, identity_hmac, released_at, restriction_course_ids from accounts.former_identities where user_id = new.id
         on conflict (user_id, identity_hmac) do update set released_at = greatest(f.released_at, excluded.released_at);
     end if;
     return null;
@@ -49,7 +49,7 @@ begin
     select * into u from accounts.users where id = person;
     return query select o.id from accounts.users o where o.mailbox_id = u.mailbox_id
     union select f.user_id from accounts.former_identities f
-        where f.courses is null and f.released_at > now() - interval '1 year' and f.identity_hmac = any (array(
+        where f.restriction_course_ids is null and f.released_at > now() - interval '1 year' and f.identity_hmac = any (array(
             select * from accounts.identity_hmacs(u)
             union all select own.identity_hmac from accounts.former_identities own where own.user_id = u.id));
 end $$;

@@ -9,7 +9,7 @@ $$;
 -- Published.
 create or replace view v_courses as
     select course_id, title, state, source, stepik_client_id, stepik_client_secret_ciphertext, boomstream_api_key_ciphertext,
-        default_subscription, access_until, sweep_seconds, connected_at, updated_at
+        default_subscription, access_until, sweep_interval_seconds, connected_at, updated_at
     from courses;
 
 create or replace view v_lesson_media as
@@ -53,13 +53,13 @@ create or replace view used_subscriptions as
     from subscriptions s join courses c using (course_id)
     cross join lateral (select count(*)::int as videos, count(distinct lesson_id)::int as lessons from lesson_media
         where course_id = s.course_id and coalesce(subscription_code, c.default_subscription) = s.subscription_code) m
-    where m.videos > 0 or s.subscription_code in (c.default_subscription, c.free_subscription);
+    where m.videos > 0 or s.subscription_code in (c.default_subscription, c.free_lessons_subscription_code);
 
 -- The visitors' code is public. So it never goes into a group, nor into a subscription that students use.
 create or replace view v_free_lesson_requests as
     select f.course_id, f.lesson_id, f.requested_at, s.subscription_code
     from free_lessons f join courses c using (course_id)
-    join used_subscriptions s on s.course_id = c.course_id and s.subscription_code = c.free_subscription
+    join used_subscriptions s on s.course_id = c.course_id and s.subscription_code = c.free_lessons_subscription_code
     where s.kind = 'single' and s.videos = 0;
 
 -- All problems of web-gateway (libs/faults). Boomstream has a minute to report the type of a subscription.
@@ -75,7 +75,7 @@ create or replace view v_problems as
     select 'email_budget', null, null, min(held_at), count(*), null, null, null from accounts.mail_queue
     where state = 'waiting' and source is not null and quota_charged_at is null and held_at is not null having count(*) > 0
     union all
-    select case what when 'backup' then 'backup' else 'backup_proof' end, null, null, null, null, null, nullif(problem, ''), null
+    select case kind when 'backup' then 'backup' else 'backup_proof' end, null, null, null, null, null, nullif(problem, ''), null
     from accounts.backups where problem <> '' or succeeded_at < now() - interval '26 hours'
     union all
     select 'backup', null, null, since, null, null, null, jsonb_build_array(reason) from accounts.wal_archive_error();

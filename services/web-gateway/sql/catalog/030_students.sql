@@ -8,7 +8,7 @@ create or replace view accounts.v_user_enrollments as
         coalesce(t.until > now(), true) and (e.is_teacher or coalesce(t.since < r.since, r.since is null)) as has_access
     from learning.v_enrollments e
     join accounts.users u on u.stepik_user_id = e.stepik_user_id and u.deleted_at is null
-        and (u.stepik_courses is null or e.course_id = any (u.stepik_courses))
+        and (u.stepik_id_scope_course_ids is null or e.course_id = any (u.stepik_id_scope_course_ids))
     left join courses c on c.course_id = e.course_id
     left join accounts.student_expiries own on own.user_id = u.id and own.course_id = e.course_id
     left join (select course_id, min(since) as since from access.v_reserved_courses group by course_id) r

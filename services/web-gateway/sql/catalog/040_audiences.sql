@@ -92,11 +92,11 @@ begin
     when 'stuck' then
         return query select user_id, course_id from accounts.current_enrollments
             join accounts.at_risk_students using (course_id, stepik_user_id)
-            where course_id = any (in_courses) and need = 'stuck';
+            where course_id = any (in_courses) and risk_type = 'stuck';
     when 'away' then
         return query select user_id, course_id from accounts.current_enrollments e
             join accounts.at_risk_students using (course_id, stepik_user_id)
-            where course_id = any (in_courses) and need = 'away' and not exists (select from accounts.v_user_enrollments o
+            where course_id = any (in_courses) and risk_type = 'away' and not exists (select from accounts.v_user_enrollments o
                 where o.course_id = any (in_courses) and o.stepik_user_id = e.stepik_user_id and o.left_at is null
                     and not o.is_teacher and o.last_viewed >= now() - interval '14 days');
     when 'finishing' then

@@ -34,23 +34,23 @@ constexpr db::statement select_recipient{"accounts.select_recipient", R"(
           and a.after->>'signed_in_by' = 'code')) as is_vouched_for
     from (select) one left join accounts.users u on lower(u.email) = lower($1) and u.deleted_at is null
       and ($2::uuid is null or u.id = $2)
-    order by u.email_verified_at is null, u.shares_email, u.email_sign_in_disabled_at is not null, u.id limit 1)"};
+    order by u.email_verified_at is null, u.has_duplicate_email, u.email_sign_in_disabled_at is not null, u.id limit 1)"};
 
 constexpr db::statement select_firm_holder{"accounts.firm_holder_of_email", R"(
-    select from accounts.users u where lower(email) = lower($1) and not shares_email and id is distinct from $2
+    select from accounts.users u where lower(email) = lower($1) and not has_duplicate_email and id is distinct from $2
       and (email_verified_at is not null or exists (select from accounts.v_roles r where r.user_id = u.id)
         or (email_sign_in_disabled_at is null and not accounts.acts_as_author(created_by))))"};
 
 constexpr db::statement update_released{"accounts.release_email",
-    "update accounts.users set shares_email = true"
-    " where lower(email) = lower($1) and not shares_email and id is distinct from $2 and email_verified_at is null"};
+    "update accounts.users set has_duplicate_email = true"
+    " where lower(email) = lower($1) and not has_duplicate_email and id is distinct from $2 and email_verified_at is null"};
 
 // The first proof's time stays: an ordinary sign-in by email accepts no invitation that was made since.
 constexpr db::statement update_verified{"accounts.prove_email", R"(
     update accounts.users u set email_verified_at = coalesce(email_verified_at, now()), email_sign_in_disabled_at = null,
       notify_by_email = notify_by_email or (email_sign_in_disabled_at is not null and accounts.acts_as_author(created_by)),
-      shares_email = shares_email and exists (select from accounts.users o
-        where lower(o.email) = lower(u.email) and not o.shares_email)
+      has_duplicate_email = has_duplicate_email and exists (select from accounts.users o
+        where lower(o.email) = lower(u.email) and not o.has_duplicate_email)
     where id = $1)"};
 
 // Notifications to an address that an author wrote would tell the author what the owner learns and buys elsewhere.

@@ -55,7 +55,7 @@ constexpr db::statement update_telegram{"accounts.set_telegram",
     "update accounts.users set telegram_id = $2::bigint, telegram_username = $3,"
     " telegram_verified_at = case when $2::bigint is not null then now() end, updated_at = now() where id = $1"};
 constexpr db::statement update_stepik{"accounts.set_stepik",
-    "update accounts.users set stepik_user_id = $2::bigint, stepik_courses = null, pending_stepik_user_id = null,"
+    "update accounts.users set stepik_user_id = $2::bigint, stepik_id_scope_course_ids = null, pending_stepik_user_id = null,"
     " stepik_verified_at = case when $2::bigint is not null then now() end, updated_at = now() where id = $1"};
 
 constexpr db::statement clear_verification{"accounts.clear_verification",

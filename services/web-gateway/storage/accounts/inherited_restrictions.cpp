@@ -12,23 +12,23 @@ constexpr db::statement insert_retained_restrictions{"accounts.retain_restrictio
     select $1::uuid, * from accounts.restrictions_of($1))"};
 
 constexpr db::statement insert_unverified_id{"accounts.insert_unverified_id", R"(
-    insert into accounts.former_identities (user_id, identity_hmac, courses)
-    select id, accounts.unverified_id_hmac(stepik_user_id), coalesce(stepik_courses, array(select course_id from catalog.courses))
+    insert into accounts.former_identities (user_id, identity_hmac, restriction_course_ids)
+    select id, accounts.unverified_id_hmac(stepik_user_id), coalesce(stepik_id_scope_course_ids, array(select course_id from catalog.courses))
     from accounts.users where id = $1 and stepik_user_id is not null and stepik_verified_at is null
       and exists (select from accounts.restrictions_of($1))
-    on conflict (user_id, identity_hmac) do update set released_at = now(), inherited_by = null, courses = excluded.courses)"};
+    on conflict (user_id, identity_hmac) do update set released_at = now(), inherited_by = null, restriction_course_ids = excluded.restriction_course_ids)"};
 
 constexpr db::statement claim_former_accounts{"accounts.claim_former_accounts", R"(
     update accounts.former_identities set inherited_by = $1
     where user_id <> $1 and inherited_by is distinct from $1 and identity_hmac = any (array(
       select h from accounts.users u, accounts.identity_hmacs(u) h where u.id = $1
-      union all select accounts.unverified_id_hmac(stepik_user_id) from accounts.users where id = $1 and stepik_courses is null))
+      union all select accounts.unverified_id_hmac(stepik_user_id) from accounts.users where id = $1 and stepik_id_scope_course_ids is null))
     returning user_id)"};
 
 // Returns the lessons to lock.
 constexpr db::statement copy_restrictions{"accounts.copy_restrictions", R"(
     with inherited as (select r.* from accounts.former_identities f, accounts.restrictions_of(f.user_id) r
-      where f.user_id = any ($2::uuid[]) and f.inherited_by = $1::uuid and (f.courses is null or r.course_id = any (f.courses))
+      where f.user_id = any ($2::uuid[]) and f.inherited_by = $1::uuid and (f.restriction_course_ids is null or r.course_id = any (f.restriction_course_ids))
         and r.course_id in (select course_id from catalog.courses)),
     expiries as (insert into accounts.student_expiries (user_id, course_id, access_until)
       select $1::uuid, course_id, max(access_until) from inherited where lesson_id is null group by course_id

@@ -28,8 +28,8 @@ constexpr db::statement lock_both{"accounts.lock_for_merge",
     "select id from accounts.users where id in ($1, $2) and deleted_at is null order by id for update"};
 
 constexpr db::statement select_credentials{"accounts.select_credentials", R"(
-    select email, email_verified_at, email_sign_in_disabled_at, shares_email, stepik_user_id,
-      stepik_verified_at is not null as is_stepik_verified, stepik_courses, telegram_id,
+    select email, email_verified_at, email_sign_in_disabled_at, has_duplicate_email, stepik_user_id,
+      stepik_verified_at is not null as is_stepik_verified, stepik_id_scope_course_ids, telegram_id,
       telegram_username, telegram_verified_at is not null as is_telegram_verified, google_sub, google_email, phone,
       accounts.has_signed_in(id) as has_come_in, accounts.acts_as_author(created_by) as is_authors,
       array(select r.course_id from accounts.user_roles r where 'user/' || r.user_id = u.created_by and r.role = 'author') as makers_courses,
@@ -57,11 +57,11 @@ constexpr db::statement move_credentials{"accounts.move_credentials", R"(
     update accounts.users set email = coalesce($2, email),
       email_verified_at = case when $2::text is null then email_verified_at else $14 end,
       email_sign_in_disabled_at = case when $2::text is null then email_sign_in_disabled_at else $15 end,
-      shares_email = case when $2::text is null then shares_email else $16 end,
+      has_duplicate_email = case when $2::text is null then has_duplicate_email else $16 end,
       pending_stepik_user_id = case when $3::bigint is null then pending_stepik_user_id end,
       stepik_user_id = coalesce($3::bigint, stepik_user_id),
       stepik_verified_at = case when $3::bigint is null then stepik_verified_at when $4::boolean then now() end,
-      stepik_courses = case when $3::bigint is null then stepik_courses else $12::bigint[] end,
+      stepik_id_scope_course_ids = case when $3::bigint is null then stepik_id_scope_course_ids else $12::bigint[] end,
       telegram_id = coalesce($5::bigint, telegram_id),
       telegram_verified_at = case when $5::bigint is null then telegram_verified_at when $13::boolean then now() end,
       telegram_username = case when $5::bigint is null then telegram_username else $6 end,
@@ -80,28 +80,28 @@ constexpr db::statement move_password{
     "accounts.move_password", "insert into accounts.password_hashes (user_id, hash) values ($1, $2)"};
 
 constexpr db::statement record_own_plays{"accounts.record_own_plays",
-    "update accounts.lesson_views set plays_of_kept_account = plays, plays_of_merged_account = 0 where user_id = $1"};
+    "update accounts.lesson_views set plays_of_kept_account = play_count, plays_of_merged_account = 0 where user_id = $1"};
 
 constexpr db::statement move_watched{"accounts.move_watched", R"(
-    insert into accounts.lesson_views as w (course_id, lesson_id, user_id, first_at, last_at, plays, plays_of_merged_account)
-    select course_id, lesson_id, $1, first_at, last_at, plays, plays from accounts.lesson_views where user_id = $2
+    insert into accounts.lesson_views as w (course_id, lesson_id, user_id, first_at, last_at, play_count, plays_of_merged_account)
+    select course_id, lesson_id, $1, first_at, last_at, play_count, play_count from accounts.lesson_views where user_id = $2
     on conflict (course_id, lesson_id, user_id) do update set first_at = least(w.first_at, excluded.first_at),
-      last_at = greatest(w.last_at, excluded.last_at), plays = w.plays + excluded.plays, plays_of_merged_account = excluded.plays)"};
+      last_at = greatest(w.last_at, excluded.last_at), play_count = w.play_count + excluded.play_count, plays_of_merged_account = excluded.play_count)"};
 
 constexpr db::statement move_watching{"accounts.move_watching", R"(
-    insert into accounts.playback_positions as w (user_id, course_id, lesson_id, part, position, played, ended_at, first_at, last_at)
-    select $1, course_id, lesson_id, part, position, played, ended_at, first_at, last_at from accounts.playback_positions
+    insert into accounts.playback_positions as w (user_id, course_id, lesson_id, part, position, played_seconds, ended_at, first_at, last_at)
+    select $1, course_id, lesson_id, part, position, played_seconds, ended_at, first_at, last_at from accounts.playback_positions
     where user_id = $2
-    on conflict (user_id, course_id, lesson_id, part) do update set played = w.played + excluded.played,
+    on conflict (user_id, course_id, lesson_id, part) do update set played_seconds = w.played_seconds + excluded.played_seconds,
       position = case when excluded.last_at > w.last_at then excluded.position else w.position end,
       ended_at = least(w.ended_at, excluded.ended_at), first_at = least(w.first_at, excluded.first_at),
       last_at = greatest(w.last_at, excluded.last_at))"};
 
 // The later choice counts, so a consent that was withdrawn does not come back with the orders of the other account.
 constexpr db::statement move_offers_choice{"accounts.move_offers_choice", R"(
-    update accounts.users s set offers_consent = l.offers_consent, offers_decided_at = l.offers_decided_at
+    update accounts.users s set marketing_consent_text = l.marketing_consent_text, marketing_consent_changed_at = l.marketing_consent_changed_at
     from accounts.users l where s.id = $1 and l.id = $2
-      and l.offers_decided_at > coalesce(s.offers_decided_at, '-infinity'))"};
+      and l.marketing_consent_changed_at > coalesce(s.marketing_consent_changed_at, '-infinity'))"};
 
 constexpr db::statement move_blocked_senders{"accounts.move_blocked_senders", R"(
     insert into accounts.blocked_senders (user_id, sender, refused_at)
@@ -121,10 +121,10 @@ struct account_credentials
     std::optional<std::string> email{};
     std::optional<base::time_point> email_verified_at{};
     std::optional<base::time_point> email_sign_in_disabled_at{};
-    bool shares_email = false;
+    bool has_duplicate_email = false;
     std::optional<std::int64_t> stepik{};
     bool is_stepik_verified = false;
-    std::optional<std::vector<std::int64_t>> stepik_courses{}; // where an unverified ID counts
+    std::optional<std::vector<std::int64_t>> stepik_id_scope_course_ids{}; // where an unverified ID counts
     std::optional<std::int64_t> telegram{};
     bool is_telegram_verified = false;
     std::string telegram_username;
@@ -139,7 +139,7 @@ struct account_credentials
     bool has_factor = false;
 };
 BOOST_DESCRIBE_STRUCT(account_credentials, (),
-    (email, email_verified_at, email_sign_in_disabled_at, shares_email, is_stepik_verified, stepik_courses,
+    (email, email_verified_at, email_sign_in_disabled_at, has_duplicate_email, is_stepik_verified, stepik_id_scope_course_ids,
         is_telegram_verified, telegram_username, google_email, phone, sessions, has_come_in, is_authors,
         makers_courses, has_factor))
 
@@ -210,7 +210,7 @@ void prevent_author_takeover(merge_plan& p, const account_credentials& here, acc
         end("telegram", theirs.telegram);
     // The Stepik ID moves as an unverified ID entered by the author: its results count, and it signs nobody in.
     if (std::exchange(theirs.is_stepik_verified, false))
-        theirs.stepik_courses = theirs.makers_courses;
+        theirs.stepik_id_scope_course_ids = theirs.makers_courses;
 }
 
 // What moves is left in `theirs`.
@@ -298,8 +298,8 @@ merge_plan merge_accounts(db::transaction& tx, const actor& by, const base::uuid
     tx.exec(record_merged, source, target_id);
     tx.exec(move_credentials, target_id, theirs.email, theirs.stepik, theirs.is_stepik_verified,
         theirs.telegram, theirs.telegram_username, theirs.google, theirs.google_email, theirs.phone,
-        out.source.first_name, out.source.last_name, theirs.stepik_courses, theirs.is_telegram_verified,
-        theirs.email_verified_at, theirs.email_sign_in_disabled_at, theirs.shares_email);
+        out.source.first_name, out.source.last_name, theirs.stepik_id_scope_course_ids, theirs.is_telegram_verified,
+        theirs.email_verified_at, theirs.email_sign_in_disabled_at, theirs.has_duplicate_email);
     if (theirs.password)
         tx.exec(move_password, target_id, *theirs.password);
     if (has_permanent_sign_in_method(tx, target_id))

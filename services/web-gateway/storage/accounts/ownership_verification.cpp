@@ -77,8 +77,8 @@ constexpr db::statement end_keys{"accounts.end_others_keys",
 
 // The holder of a delegated session may be its issuer, who must not get the ID's other courses.
 constexpr db::statement restrict_delegated_stepik_id{"accounts.restrict_delegated_stepik_id", R"(
-    update accounts.users set stepik_courses = accounts.author_course_scope($2), updated_at = now()
-    where id = $1 and stepik_user_id is not null and stepik_courses is null returning stepik_user_id)"};
+    update accounts.users set stepik_id_scope_course_ids = accounts.author_course_scope($2), updated_at = now()
+    where id = $1 and stepik_user_id is not null and stepik_id_scope_course_ids is null returning stepik_user_id)"};
 
 // $2: also the links that the earlier owner made.
 constexpr db::statement end_links{"accounts.end_others_links", R"(

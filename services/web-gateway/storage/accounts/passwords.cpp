@@ -19,7 +19,7 @@ constexpr db::statement select_hash{
 // The newest first: a password that somebody has just set is no guess at an older account's.
 constexpr db::statement select_hashes{"accounts.select_hashes", R"(
     select user_id, hash from (select p.* from accounts.password_hashes p join accounts.users u on u.id = p.user_id
-      where lower(u.email) = lower($1) order by u.shares_email, p.set_at limit $2) p order by set_at desc)"};
+      where lower(u.email) = lower($1) order by u.has_duplicate_email, p.set_at limit $2) p order by set_at desc)"};
 
 constexpr db::statement lock_hash{"accounts.lock_hash",
     "select 1 from accounts.password_hashes where user_id = $1 and hash = $2 for share"};

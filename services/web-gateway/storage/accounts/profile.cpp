@@ -28,24 +28,24 @@ constexpr db::statement select_profile{"accounts.own_profile",
 
 constexpr db::statement update_profile{"accounts.change_own_profile", R"(
     update accounts.users set first_name = $2, last_name = $3, locale = $4, time_zone = $5, updated_at = now(),
-      locale_known = locale_known or locale <> $4, time_zone_known = time_zone_known or time_zone <> $5
+      is_locale_known = is_locale_known or locale <> $4, is_time_zone_known = is_time_zone_known or time_zone <> $5
     where id = $1)"};
 
 constexpr db::statement select_language{
     "accounts.own_language", "select locale from accounts.users where id = $1 for update"};
 
 constexpr db::statement update_language{"accounts.change_own_language",
-    "update accounts.users set locale = $2, locale_known = true, updated_at = now() where id = $1"};
+    "update accounts.users set locale = $2, is_locale_known = true, updated_at = now() where id = $1"};
 
 constexpr db::statement select_notifications{"accounts.select_notifications", R"(
     select notify_by_telegram, notify_by_email, muted_topics, to_char(quiet_from, 'HH24:MI') as quiet_from,
-      to_char(quiet_to, 'HH24:MI') as quiet_to, offers_consent is not null as wants_offers,
+      to_char(quiet_to, 'HH24:MI') as quiet_to, marketing_consent_text is not null as wants_offers,
       array(select distinct seller from accounts.v_offer_consents o
-        where o.user_id = $1 and o.given_at > coalesce(offers_decided_at, '-infinity') order by 1) as sellers
+        where o.user_id = $1 and o.given_at > coalesce(marketing_consent_changed_at, '-infinity') order by 1) as sellers
     from accounts.users where id = $1)"};
 
 constexpr db::statement update_offers{"accounts.decide_on_offers",
-    "update accounts.users set offers_consent = $2, offers_decided_at = now() where id = $1"};
+    "update accounts.users set marketing_consent_text = $2, marketing_consent_changed_at = now() where id = $1"};
 
 constexpr db::statement lock_user{
     "accounts.lock_own_user", "select 1 from accounts.users where id = $1 for update"};
@@ -74,8 +74,8 @@ constexpr db::statement select_all{"accounts.all_about", R"(
               'updated_at', updated_at) from me),
           'notifications', (select jsonb_build_object('by_telegram', notify_by_telegram, 'by_email', notify_by_email,
               'muted_topics', muted_topics,
-              'quiet_from', quiet_from, 'quiet_to', quiet_to, 'offers_consent', offers_consent,
-              'offers_decided_at', offers_decided_at, 'offers_consents_in_orders', (select
+              'quiet_from', quiet_from, 'quiet_to', quiet_to, 'marketing_consent_text', marketing_consent_text,
+              'marketing_consent_changed_at', marketing_consent_changed_at, 'offers_consents_in_orders', (select
                 coalesce(jsonb_agg(to_jsonb(o) - 'user_id' - 'slice'), '[]') from accounts.v_offer_consents o where o.user_id = $1)) from me),
           'roles', (select coalesce(jsonb_agg(jsonb_build_object('role', role, 'course_id', course_id,
                   'given_at', given_at)), '[]') from accounts.user_roles where user_id = $1 and role <> 'member'),
@@ -90,10 +90,10 @@ constexpr db::statement select_all{"accounts.all_about", R"(
           from accounts.api_keys where user_id = $1),
           'enrollments', (select coalesce(jsonb_agg(to_jsonb(e)), '[]') from learning.v_enrollments e
           join me on me.stepik_user_id = e.stepik_user_id
-            and (me.stepik_courses is null or e.course_id = any (me.stepik_courses))),
+            and (me.stepik_id_scope_course_ids is null or e.course_id = any (me.stepik_id_scope_course_ids))),
           'progress', (select coalesce(jsonb_agg(to_jsonb(s)), '[]') from learning.v_lesson_state s
           join me on me.stepik_user_id = s.stepik_user_id
-            and (me.stepik_courses is null or s.course_id = any (me.stepik_courses))),
+            and (me.stepik_id_scope_course_ids is null or s.course_id = any (me.stepik_id_scope_course_ids))),
           'grants', (select coalesce(jsonb_agg(to_jsonb(g) - 'buyer_ref' - 'revoked_by' - 'revoke_reason'), '[]')
           from access.v_grants g where g.user_id = $1),
           'notifications_sent', (select coalesce(jsonb_agg(to_jsonb(n) - 'user_id'), '[]') from telegram.v_notifications n
@@ -137,12 +137,12 @@ constexpr db::statement select_open_lessons{"accounts.lessons_to_close",
 
 constexpr db::statement anonymize_user{"accounts.empty_user", R"(
     update accounts.users set email = 'deleted-' || id || '@deleted.invalid', first_name = '', last_name = '',
-      code_version = code_version + 1, initial_code_hmac = null,
-      initial_code_expires_at = null, telegram_verified_at = null, stepik_courses = null, stepik_user_id = null,
+      boom_code_version = boom_code_version + 1, initial_code_hmac = null,
+      initial_code_expires_at = null, telegram_verified_at = null, stepik_id_scope_course_ids = null, stepik_user_id = null,
       stepik_verified_at = null, buyer_email = null, telegram_id = null, google_sub = null, phone = null, telegram_username = '', google_email = '',
-      role = 'student', email_verified_at = null, email_sign_in_disabled_at = null, shares_email = false, pending_stepik_user_id = null,
+      role = 'student', email_verified_at = null, email_sign_in_disabled_at = null, has_duplicate_email = false, pending_stepik_user_id = null,
       locale = 'ru', time_zone = 'UTC',
-      notify_by_telegram = false, notify_by_email = false, quiet_from = null, quiet_to = null, offers_consent = null,
+      notify_by_telegram = false, notify_by_email = false, quiet_from = null, quiet_to = null, marketing_consent_text = null,
       muted_topics = '{}', updated_at = now(), deleted_at = now() where id = $1)"};
 
 // Text that is stored permanently must not name a person who has left.
@@ -299,7 +299,7 @@ void save_language(
 }
 
 void save_notification_settings(db::transaction& tx, const actor& by, const base::uuid& user_id,
-    const notification_settings& params, const std::string& offers_consent)
+    const notification_settings& params, const std::string& marketing_consent_text)
 {
     lock_user_row(tx, user_id);
     const auto before = load_notification_settings(tx, user_id);
@@ -309,9 +309,9 @@ void save_notification_settings(db::transaction& tx, const actor& by, const base
         params.quiet_to, std::vector(params.muted_topics.begin(), params.muted_topics.end()));
     auto after = audit_json(params);
     if (before.wants_offers != params.wants_offers) {
-        tx.exec(update_offers, user_id, params.wants_offers ? std::optional(offers_consent) : std::nullopt);
+        tx.exec(update_offers, user_id, params.wants_offers ? std::optional(marketing_consent_text) : std::nullopt);
         if (params.wants_offers) // the log keeps the consent text after the consent is withdrawn
-            after["offers_consent"] = offers_consent;
+            after["marketing_consent_text"] = marketing_consent_text;
     }
     write_audit(tx, by, "user.notifications", audit_user_name(user_id), audit_json(before), after);
 }

@@ -48,9 +48,9 @@ void save_profile(
     db::transaction& tx, const actor& by, const base::uuid& user_id, const user_profile& params);
 void save_language(
     db::transaction& tx, const actor& by, const base::uuid& user_id, const std::string& language);
-// `offers_consent`: the marketing consent text as the user saw it; stored if consent is newly given.
+// `marketing_consent_text`: the marketing consent text as the user saw it; stored if consent is newly given.
 void save_notification_settings(db::transaction& tx, const actor& by, const base::uuid& user_id,
-    const notification_settings& params, const std::string& offers_consent = {});
+    const notification_settings& params, const std::string& marketing_consent_text = {});
 
 // All data about the person, as JSON text. It holds no secrets, neither the person's nor ours. Staff notes are left
 // out if staff can be behind `session_id`: they would read those of other courses.

@@ -55,15 +55,15 @@ constexpr db::statement update_seen{"accounts.update_seen", R"(
 
 // Sets only values that nobody has chosen.
 constexpr db::statement init_user_settings{"accounts.init_user_settings", R"(
-    update accounts.users set locale = case when locale_known or $2 = '' then locale else $2 end,
-      locale_known = locale_known or $2 <> '',
-      time_zone = case when time_zone_known or $3 = '' then time_zone else $3 end,
-      time_zone_known = time_zone_known or $3 <> ''
-    where id = $1 and (not locale_known and $2 <> '' or not time_zone_known and $3 <> ''))"};
+    update accounts.users set locale = case when is_locale_known or $2 = '' then locale else $2 end,
+      is_locale_known = is_locale_known or $2 <> '',
+      time_zone = case when is_time_zone_known or $3 = '' then time_zone else $3 end,
+      is_time_zone_known = is_time_zone_known or $3 <> ''
+    where id = $1 and (not is_locale_known and $2 <> '' or not is_time_zone_known and $3 <> ''))"};
 
 constexpr db::statement init_time_zone{"accounts.init_time_zone", R"(
-    update accounts.users set time_zone = $2, time_zone_known = true
-    where id = (select user_id from accounts.sessions where session_id = $1) and not time_zone_known)"};
+    update accounts.users set time_zone = $2, is_time_zone_known = true
+    where id = (select user_id from accounts.sessions where session_id = $1) and not is_time_zone_known)"};
 
 constexpr db::statement select_own_sessions{"accounts.sessions_of", R"(
     select * from accounts.sessions where user_id = $1 and expires_at > now()

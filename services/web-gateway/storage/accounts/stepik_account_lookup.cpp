@@ -26,24 +26,24 @@ constexpr db::statement select_verified{"accounts.is_verified_stepik_account",
 constexpr db::statement select_account{"accounts.account_of_stepik", R"(
     select u.id, u.email, u.stepik_user_id = $1 and u.stepik_verified_at is not null as is_verified,
       lower(u.email) = any ($2::text[]) as has_its_email,
-      u.stepik_courses is not null or u.stepik_user_id is distinct from $1 as is_authors_note,
+      u.stepik_id_scope_course_ids is not null or u.stepik_user_id is distinct from $1 as is_authors_note,
       accounts.has_signed_in(u.id) as has_come_in,
       exists (select from accounts.user_roles r where r.user_id = u.id) as has_role
     from accounts.users u where u.deleted_at is null and (u.stepik_user_id = $1 or lower(u.email) = any ($2::text[])
       or (u.pending_stepik_user_id = $1 and not accounts.has_signed_in(u.id)))
     order by u.stepik_user_id is not distinct from $1 and u.stepik_verified_at is not null desc,
       lower(u.email) = any ($2::text[]) and u.email_verified_at is not null and u.stepik_verified_at is null desc,
-      u.stepik_user_id is distinct from $1, array_position($2::text[], lower(u.email)), u.shares_email, u.id limit 1)"};
+      u.stepik_user_id is distinct from $1, array_position($2::text[], lower(u.email)), u.has_duplicate_email, u.id limit 1)"};
 
 constexpr db::statement claim_account{"accounts.claim_by_stepik", R"(
-    update accounts.users set stepik_user_id = $2, stepik_verified_at = now(), stepik_courses = null,
+    update accounts.users set stepik_user_id = $2, stepik_verified_at = now(), stepik_id_scope_course_ids = null,
       pending_stepik_user_id = null, telegram_id = null, telegram_username = '', telegram_verified_at = null,
       first_name = case when first_name || last_name = '' then $3 else first_name end,
       last_name = case when first_name || last_name = '' then $4 else last_name end, updated_at = now()
     where id = $1)"};
 
 constexpr db::statement prove_account{"accounts.prove_new_stepik",
-    "update accounts.users set stepik_verified_at = now(), stepik_courses = null where id = $1"};
+    "update accounts.users set stepik_verified_at = now(), stepik_id_scope_course_ids = null where id = $1"};
 
 constexpr db::statement select_listed{"accounts.is_listed_on_stepik",
     "select 1 from learning.v_enrollments where stepik_user_id = $1 and left_at is null"
@@ -59,7 +59,7 @@ constexpr db::statement select_unread{"accounts.courses_without_student", R"(
         and e.stepik_user_id = $1 and e.left_at is null))"};
 
 constexpr db::statement insert_proof{"accounts.insert_proof", R"(
-    insert into accounts.pending_stepik_links (cookie_hash, stepik_user_id, first_name, last_name, emails, courses,
+    insert into accounts.pending_stepik_links (cookie_hash, stepik_user_id, first_name, last_name, emails, enrolled_course_ids,
         next, expires_at)
     values ($1, $2, $3, $4, $5, $6, $7, now() + make_interval(mins => $8)))"};
 
@@ -168,7 +168,7 @@ std::optional<stepik_proof> read_stepik_proof(const pqxx::result& rows)
     out.who.first_name = db::get<std::string>(r, "first_name");
     out.who.last_name = db::get<std::string>(r, "last_name");
     out.who.emails = db::get<std::vector<std::string>>(r, "emails");
-    out.who.courses = db::get<std::vector<std::int64_t>>(r, "courses");
+    out.who.courses = db::get<std::vector<std::int64_t>>(r, "enrolled_course_ids");
     out.next = db::get<std::string>(r, "next");
     return out;
 }

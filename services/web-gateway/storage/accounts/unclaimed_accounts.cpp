@@ -31,7 +31,7 @@ constexpr db::statement select_invitations{"accounts.invitations_of_emails", R"(
       and u.deleted_at is null and accounts.acts_as_author(u.created_by) and not accounts.has_signed_in(u.id)
       and not exists (select from accounts.user_roles r where r.user_id = u.id)
       and not exists (select from accounts.users o where lower(o.email) = lower(u.email) and o.id <> $1
-        and not o.shares_email and o.email_verified_at is not null)
+        and not o.has_duplicate_email and o.email_verified_at is not null)
       and (not exists (select from accounts.users o where o.id = $1 and lower(o.email) = lower(u.email)
           and o.email_verified_at < now())
         or exists (select from accounts.students_in_scope(false, accounts.author_course_scope(u.created_by), u.created_by) s
@@ -41,7 +41,7 @@ constexpr db::statement select_invitations{"accounts.invitations_of_emails", R"(
 // A Stepik ID from the author's course would make the owner that author's student, whose access the author may
 // restore.
 constexpr db::statement clear_unverified_id{"accounts.clear_unverified_id",
-    "update accounts.users set stepik_user_id = null, stepik_courses = null"
+    "update accounts.users set stepik_user_id = null, stepik_id_scope_course_ids = null"
     " where id = $1 and stepik_user_id is not null and accounts.has_signed_in($2)"};
 
 } // namespace

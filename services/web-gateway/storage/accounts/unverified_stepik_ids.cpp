@@ -20,7 +20,7 @@ constexpr db::statement select_verdicts{"accounts.select_verdicts", R"(
         else exists (select from accounts.users u where (u.stepik_user_id = n.id or u.pending_stepik_user_id = n.id)
             and u.created_by = $1 and accounts.creator_has_access(u) and u.id is distinct from $3)
           or (l.courses <> '{}' and exists (select from accounts.users u where u.stepik_user_id = n.id
-            and u.id is distinct from $3 and (u.stepik_courses is null or u.stepik_courses && l.courses))) end as is_duplicate,
+            and u.id is distinct from $3 and (u.stepik_id_scope_course_ids is null or u.stepik_id_scope_course_ids && l.courses))) end as is_duplicate,
       w.is_author and (l.courses = '{}'
         or exists (select from accounts.users u where u.stepik_user_id = n.id and u.id is distinct from $3)) as waits
     from writer w cross join unnest($2::bigint[]) as n (id)
@@ -30,7 +30,7 @@ constexpr db::statement select_verdicts{"accounts.select_verdicts", R"(
 // If several authors entered the ID, the oldest entry wins.
 constexpr db::statement update_due{"accounts.count_waiting_stepik_ids", R"(
     update accounts.users u set stepik_user_id = u.pending_stepik_user_id, pending_stepik_user_id = null,
-      stepik_courses = accounts.author_course_scope(u.created_by), updated_at = now()
+      stepik_id_scope_course_ids = accounts.author_course_scope(u.created_by), updated_at = now()
     from (select distinct on (w.pending_stepik_user_id) w.id, w.pending_stepik_user_id from accounts.users w
       join learning.v_enrollments e on e.stepik_user_id = w.pending_stepik_user_id
       join accounts.user_roles r on r.course_id = e.course_id and 'user/' || r.user_id = w.created_by
@@ -43,8 +43,8 @@ constexpr db::statement update_due{"accounts.count_waiting_stepik_ids", R"(
 
 constexpr db::statement select_invited{"accounts.select_invited", R"(
     select distinct o.id, o.email from accounts.users w
-    join accounts.users o on lower(o.email) = lower(w.email) and not o.shares_email and o.email_verified_at is not null
-    where w.shares_email and w.deleted_at is null and accounts.acts_as_author(w.created_by) and not accounts.has_signed_in(w.id)
+    join accounts.users o on lower(o.email) = lower(w.email) and not o.has_duplicate_email and o.email_verified_at is not null
+    where w.has_duplicate_email and w.deleted_at is null and accounts.acts_as_author(w.created_by) and not accounts.has_signed_in(w.id)
       and not exists (select from accounts.user_roles r where r.user_id = w.id)
       and exists (select from accounts.students_in_scope(false, accounts.author_course_scope(w.created_by), w.created_by) s
         where s.id = o.id)

@@ -27,17 +27,17 @@ namespace coursegate::web_gateway {
 
 BOOST_DESCRIBE_STRUCT(user, (),
     (id, email, first_name, last_name, stepik_user_id, telegram_id, phone, role, locale, has_code,
-        code_version, created_at, pending_stepik_user_id))
+        boom_code_version, created_at, pending_stepik_user_id))
 
 namespace {
 
 // $13: the account may share its email with one that its creator does not see.
 constexpr db::statement insert_user{"accounts.insert_user", R"(
     insert into accounts.users (id, email, first_name, last_name, stepik_user_id, locale, created_by, phone,
-        locale_known, initial_code_hmac, initial_code_expires_at, stepik_courses, pending_stepik_user_id, shares_email)
+        is_locale_known, initial_code_hmac, initial_code_expires_at, stepik_id_scope_course_ids, pending_stepik_user_id, has_duplicate_email)
     values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, now() + make_interval(days => $11),
       case when $5::bigint is not null then accounts.author_course_scope($7) end, $12,
-      $13 and exists (select from accounts.users where lower(email) = lower($2) and not shares_email))
+      $13 and exists (select from accounts.users where lower(email) = lower($2) and not has_duplicate_email))
     on conflict do nothing returning *, deleted_at is null as has_code)"};
 
 constexpr db::statement select_user{
@@ -51,7 +51,7 @@ constexpr db::statement select_user_by_email{"accounts.seen_user_by_email", R"(
     select *, deleted_at is null as has_code from accounts.users u
     where lower(email) = lower($4) and id is distinct from $5 and ($1 or 'user/' || id = $3
       or exists (select from accounts.students_in_scope(false, $2, $3) s where s.id = u.id))
-    order by shares_email, email_verified_at is null, id limit 1)"};
+    order by has_duplicate_email, email_verified_at is null, id limit 1)"};
 
 constexpr db::statement select_scope{"accounts.scope_of_actor",
     "select not accounts.is_only_author($1) as everybody, coalesce(accounts.author_course_scope($1), '{}') as courses"};
@@ -68,37 +68,37 @@ constexpr db::statement update_user{"accounts.update_user", R"(
     update accounts.users u set email = $2, first_name = $3, last_name = $4, stepik_user_id = $5, pending_stepik_user_id = $10,
       email_verified_at = case when lower(email) = lower($2) then email_verified_at when $12 then now() end,
       email_sign_in_disabled_at = case when lower(email) = lower($2) then email_sign_in_disabled_at end,
-      shares_email = case when lower(email) = lower($2) then shares_email
-        else $11 and exists (select from accounts.users o where lower(o.email) = lower($2) and not o.shares_email) end,
+      has_duplicate_email = case when lower(email) = lower($2) then has_duplicate_email
+        else $11 and exists (select from accounts.users o where lower(o.email) = lower($2) and not o.has_duplicate_email) end,
       stepik_verified_at = case when stepik_user_id = $5 then stepik_verified_at end,
-      stepik_courses = case when stepik_user_id = $5 then stepik_courses
+      stepik_id_scope_course_ids = case when stepik_user_id = $5 then stepik_id_scope_course_ids
         when $5::bigint is not null then accounts.author_course_scope($9) end,
-      locale_known = locale_known or locale <> $6, locale = $6,
+      is_locale_known = is_locale_known or locale <> $6, locale = $6,
       telegram_username = case when telegram_id is not distinct from $7 then telegram_username else '' end,
       telegram_verified_at = case when telegram_id = $7 then telegram_verified_at end,
       telegram_id = $7, phone = $8, updated_at = now() where id = $1 returning *, deleted_at is null as has_code)"};
 
 constexpr db::statement select_holder{"accounts.holder_of_email",
-    "select from accounts.users where lower(email) = lower($1) and not shares_email and id is distinct from $2"};
+    "select from accounts.users where lower(email) = lower($1) and not has_duplicate_email and id is distinct from $2"};
 
 constexpr db::statement update_code{"accounts.update_code", R"(
-    update accounts.users set code_version = code_version + 1, initial_code_hmac = $2, initial_code_expires_at = null,
+    update accounts.users set boom_code_version = boom_code_version + 1, initial_code_hmac = $2, initial_code_expires_at = null,
       updated_at = now() where id = $1 returning *, deleted_at is null as has_code)"};
 
 constexpr db::statement confirm_stepik_id{"accounts.confirm_stepik_id", R"(
-    update accounts.users set stepik_courses = null, updated_at = now()
-    where id = $1 and stepik_courses is not null and not accounts.acts_as_author($2))"};
+    update accounts.users set stepik_id_scope_course_ids = null, updated_at = now()
+    where id = $1 and stepik_id_scope_course_ids is not null and not accounts.acts_as_author($2))"};
 
 constexpr db::statement restrict_stepik_id{"accounts.restrict_stepik_id", R"(
-    update accounts.users set stepik_courses = accounts.author_course_scope(created_by)
+    update accounts.users set stepik_id_scope_course_ids = accounts.author_course_scope(created_by)
     where id = $1 and stepik_verified_at is null)"};
 
 constexpr db::statement select_counts{"accounts.stepik_counts_in",
-    "select 1 from accounts.users where id = $1 and (stepik_courses is null or $2 = any (stepik_courses))"};
+    "select 1 from accounts.users where id = $1 and (stepik_id_scope_course_ids is null or $2 = any (stepik_id_scope_course_ids))"};
 
 constexpr db::statement extend_stepik_ids{"accounts.widen_stepik_notes",
-    "update accounts.users set stepik_courses = stepik_courses || $2::bigint, updated_at = now()"
-    " where created_by = 'user/' || $1::uuid and stepik_courses is not null and $2 <> all (stepik_courses)"
+    "update accounts.users set stepik_id_scope_course_ids = stepik_id_scope_course_ids || $2::bigint, updated_at = now()"
+    " where created_by = 'user/' || $1::uuid and stepik_id_scope_course_ids is not null and $2 <> all (stepik_id_scope_course_ids)"
     " returning id, stepik_user_id"};
 
 // Somebody who signed in with the old code may be the reason for the rotation.
@@ -119,7 +119,7 @@ nlohmann::json user_audit_json(const user& u)
         {"stepik_user_id", u.entered_stepik_id() ? nlohmann::json(*u.entered_stepik_id()) : nlohmann::json()},
         {"telegram_id", u.telegram_id ? nlohmann::json(*u.telegram_id) : nlohmann::json()},
         {"phone", u.phone ? nlohmann::json(*u.phone) : nlohmann::json()}, {"locale", u.locale},
-        {"code_version", u.code_version}};
+        {"boom_code_version", u.boom_code_version}};
 }
 
 // Nothing if the person is not handed a code.
@@ -313,8 +313,8 @@ created_user rotate_access_code(
     out.user =
         db::read<user>(tx.exec(update_code, id, access_code_hmac_param(keys, id, out.generated_code))[0]);
     const auto ended = static_cast<int>(tx.exec(end_sessions_by_code, id).affected_rows());
-    write_audit(tx, by, "user.rotate_code", audit_user_name(id), {{"code_version", before->code_version}},
-        {{"code_version", out.user.code_version}, {"sessions_ended", ended}});
+    write_audit(tx, by, "user.rotate_code", audit_user_name(id), {{"boom_code_version", before->boom_code_version}},
+        {{"boom_code_version", out.user.boom_code_version}, {"sessions_ended", ended}});
     events::boom_code_rotated rotated;
     rotated.user_id = id;
     outbox::add(tx, service_name, rotated, cause_of(by));

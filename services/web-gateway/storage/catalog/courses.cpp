@@ -15,8 +15,8 @@ namespace coursegate::web_gateway {
 
 BOOST_DESCRIBE_STRUCT(course, (),
     (title, state, default_subscription, access_until, contact, source, stepik_client_id, has_boomstream_key,
-        sweep_seconds, connected_at, updated_at, stepik_keys_updated_at, boomstream_key_updated_at,
-        free_subscription))
+        sweep_interval_seconds, connected_at, updated_at, stepik_keys_updated_at, boomstream_key_updated_at,
+        free_lessons_subscription_code))
 
 namespace {
 
@@ -32,7 +32,7 @@ constexpr db::statement select_course_for_change{"catalog.course_for_change", R"
 
 constexpr db::statement insert_course{"catalog.insert_course", R"(
     insert into catalog.courses (course_id, title, state, source, stepik_client_id, stepik_client_secret_ciphertext,
-        boomstream_api_key_ciphertext, default_subscription, access_until, sweep_seconds, stepik_keys_updated_at,
+        boomstream_api_key_ciphertext, default_subscription, access_until, sweep_interval_seconds, stepik_keys_updated_at,
         boomstream_key_updated_at, contact)
     values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13) on conflict do nothing
     returning *, boomstream_api_key_ciphertext is not null as has_boomstream_key)"};
@@ -41,7 +41,7 @@ constexpr db::statement update_course{"catalog.update_course", R"(
     update catalog.courses set title = $2, state = $3, source = $4, stepik_client_id = $5,
       stepik_client_secret_ciphertext = $6, boomstream_api_key_ciphertext = $7, default_subscription = $8,
       access_until = $9,
-      sweep_seconds = $10, stepik_keys_updated_at = $11, boomstream_key_updated_at = $12, contact = $13, updated_at = now()
+      sweep_interval_seconds = $10, stepik_keys_updated_at = $11, boomstream_key_updated_at = $12, contact = $13, updated_at = now()
     where course_id = $1 returning *, boomstream_api_key_ciphertext is not null as has_boomstream_key)"};
 
 constexpr db::statement count_open{"catalog.people_with_open_videos", R"(
@@ -49,8 +49,8 @@ constexpr db::statement count_open{"catalog.people_with_open_videos", R"(
     where course_id = $1 and g.state = 'confirmed' and coalesce(c.access_until > now(), true))"};
 
 constexpr db::statement claim_expired_courses{"catalog.claim_expired_courses", R"(
-    update catalog.courses set announced_expiry = access_until
-    where access_until <= now() and announced_expiry is distinct from access_until returning course_id, access_until)"};
+    update catalog.courses set published_access_expiry = access_until
+    where access_until <= now() and published_access_expiry is distinct from access_until returning course_id, access_until)"};
 
 constexpr db::statement select_encrypted_keys{"catalog.select_encrypted_keys",
     "select stepik_client_secret_ciphertext, boomstream_api_key_ciphertext from catalog.courses where course_id = $1"};
@@ -109,7 +109,7 @@ nlohmann::json audit_snapshot(const course_with_keys& k)
     const auto& c = k.course;
     nlohmann::json out{{"title", c.title}, {"state", c.state}, {"source", c.source},
         {"stepik_client_id", c.stepik_client_id}};
-    out["sweep_seconds"] = c.sweep_seconds ? nlohmann::json(*c.sweep_seconds) : nlohmann::json();
+    out["sweep_interval_seconds"] = c.sweep_interval_seconds ? nlohmann::json(*c.sweep_interval_seconds) : nlohmann::json();
     out["default_subscription"] =
         c.default_subscription ? nlohmann::json(*c.default_subscription) : nlohmann::json();
     out["access_until"] =
@@ -132,7 +132,7 @@ course_with_keys apply_settings(const base::keyring& keys, const course_with_key
     c.stepik_client_id = desired.stepik_client_id.value_or(c.stepik_client_id);
     c.default_subscription = desired.default_subscription.value_or(c.default_subscription);
     c.access_until = desired.access_until.value_or(c.access_until);
-    c.sweep_seconds = desired.sweep_seconds.value_or(c.sweep_seconds);
+    c.sweep_interval_seconds = desired.sweep_interval_seconds.value_or(c.sweep_interval_seconds);
     c.contact = desired.contact.value_or(c.contact);
     constexpr auto secret_column = "stepik_client_secret_ciphertext";
     constexpr auto key_column = "boomstream_api_key_ciphertext";
@@ -163,7 +163,7 @@ pqxx::result write_course(db::transaction& tx, const db::statement& how, const c
     const auto& c = k.course;
     return tx.exec(how, c.id, c.title, c.state, c.source, c.stepik_client_id,
         db::bytea_param(k.secret_ciphertext), ciphertext_param(k.api_key_box), c.default_subscription,
-        c.access_until, c.sweep_seconds, c.stepik_keys_updated_at, c.boomstream_key_updated_at, c.contact);
+        c.access_until, c.sweep_interval_seconds, c.stepik_keys_updated_at, c.boomstream_key_updated_at, c.contact);
 }
 
 std::string course_audit_target(const course& c)
@@ -199,7 +199,7 @@ void publish_course_connected(db::transaction& tx, const actor& by, const course
 } // namespace
 
 const db::due_condition course_access_has_ended{std::chrono::seconds(1), R"(
-    exists (select from catalog.courses where access_until <= now() and announced_expiry is distinct from access_until))"};
+    exists (select from catalog.courses where access_until <= now() and published_access_expiry is distinct from access_until))"};
 
 put_course_result put_course(db::transaction& tx, const base::keyring& keys, const actor& by,
     const course_settings& desired, const std::string& source, bool dry_run)

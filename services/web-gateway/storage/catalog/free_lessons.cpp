@@ -24,7 +24,7 @@ BOOST_DESCRIBE_STRUCT(free_video, (),
 namespace {
 
 constexpr db::statement select_free_status{"catalog.free_lesson_status", R"(
-    select c.free_subscription as subscription_code,
+    select c.free_lessons_subscription_code as subscription_code,
       array(select lesson_id from catalog.free_lessons where course_id = $1 order by 1) as ticked,
       array(select lesson_id from access.v_free_lessons join catalog.free_lessons using (course_id, lesson_id)
         where course_id = $1 order by 1) as playing
@@ -34,7 +34,7 @@ constexpr db::statement select_free_problems{"access.free_video_problems", R"(
     select lesson_id, boom_media, problem, detail from access.v_free_video_problems where course_id = $1 order by position)"};
 
 constexpr db::statement set_free_subscription{"catalog.set_free_subscription",
-    "update catalog.courses set free_subscription = $2 where course_id = $1"};
+    "update catalog.courses set free_lessons_subscription_code = $2 where course_id = $1"};
 
 constexpr db::statement replace_free{"catalog.replace_free", R"(
     with gone as (delete from catalog.free_lessons where course_id = $1 and lesson_id <> all ($2::bigint[]))

@@ -45,7 +45,7 @@ constexpr db::statement select_lessons_in_subscription{"catalog.lessons_in_subsc
     where course_id = $1 and coalesce(subscription_code, default_subscription) = $2
     union
     select lesson_id from catalog.free_lessons join catalog.courses using (course_id)
-    where course_id = $1 and free_subscription = $2 order by 1)"};
+    where course_id = $1 and free_lessons_subscription_code = $2 order by 1)"};
 
 nlohmann::json audit_snapshot(const std::vector<media_part>& parts)
 {

@@ -17,7 +17,7 @@ constexpr int people_batch_size = 2000;
 
 constexpr db::statement select_people_for_preview{"gains.people", R"(
     with page as (select id, email, first_name, last_name,
-        case when stepik_courses is null or $1 = any (stepik_courses) then stepik_user_id end as stepik_user_id
+        case when stepik_id_scope_course_ids is null or $1 = any (stepik_id_scope_course_ids) then stepik_user_id end as stepik_user_id
       from accounts.users
       where deleted_at is null and ($2::uuid is null or id > $2) order by id limit $3)
     select p.*, e.stepik_user_id is not null and not e.is_teacher as enrolled, e.left_at is not null as has_left,
@@ -99,7 +99,7 @@ rule_impact compute_rule_impact(db::transaction& tx, const course& c, const medi
                 ++out.per_lesson[id];
             const bool outside = is_outside_course(who);
             if (outside)
-                ++out.outsiders;
+                ++out.unenrolled_count;
             if (out.people.size() == limit || (outside && !names_everybody))
                 continue;
             affected_person one;

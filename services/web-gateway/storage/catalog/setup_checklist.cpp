@@ -26,7 +26,7 @@ constexpr db::statement select_steps{"catalog.first_steps", R"(
       from (select course_id, stepik_user_id from learning.v_enrollments where course_id = c.course_id and left_at is null
           and not is_teacher limit $3) e
       left join accounts.users u on u.stepik_user_id = e.stepik_user_id
-        and (u.stepik_courses is null or e.course_id = any (u.stepik_courses))) e
+        and (u.stepik_id_scope_course_ids is null or e.course_id = any (u.stepik_id_scope_course_ids))) e
     where c.checklist_dismissed_at is null and c.course_id = any ($1::bigint[]) order by c.connected_at desc)"};
 
 constexpr db::statement mark_checklist_dismissed{"catalog.mark_checklist_dismissed",

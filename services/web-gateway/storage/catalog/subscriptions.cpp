@@ -10,18 +10,18 @@
 namespace coursegate::web_gateway {
 
 BOOST_DESCRIBE_STRUCT(subscription_status, (),
-    (unknown_types, unassigned_videos, exposed_videos, former_buyers, migration_stopped))
+    (subscriptions_of_unknown_kind, videos_without_subscription_count, exposed_video_count, unmigrated_student_count, migration_stopped))
 
 namespace {
 
 constexpr db::statement select_subscription_status{"catalog.subscription_status", R"(
     select array(select subscription_code from catalog.used_subscriptions where course_id = $1 and kind is null
-        order by 1) as unknown_types,
+        order by 1) as subscriptions_of_unknown_kind,
       (select count(*)::int from catalog.lesson_media where course_id = $1
-        and coalesce(subscription_code, c.default_subscription) is null) as unassigned_videos,
+        and coalesce(subscription_code, c.default_subscription) is null) as videos_without_subscription_count,
       (select coalesce(max(videos), 0) from catalog.used_subscriptions where course_id = $1 and kind = 'group'
-        and lessons > 1) as exposed_videos,
-      coalesce(m.students, 0) as former_buyers, coalesce(m.is_stopped, false) as migration_stopped
+        and lessons > 1) as exposed_video_count,
+      coalesce(m.students, 0) as unmigrated_student_count, coalesce(m.is_stopped, false) as migration_stopped
     from catalog.courses c left join access.v_group_migrations m using (course_id) where c.course_id = $1)"};
 
 constexpr db::statement assign_videos{"catalog.assign_videos", R"(

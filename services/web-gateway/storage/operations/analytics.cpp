@@ -65,7 +65,7 @@ constexpr db::statement select_enrolled{"learning.people_of_course", R"(
     select e.stepik_user_id, null::timestamptz as latest_passed_at, e.date_joined, e.last_viewed, u.id as user_id,
       coalesce(u.email, '') as email, concat_ws(' ', nullif(u.first_name, ''), nullif(u.last_name, '')) as name
     from learning.v_enrollments e left join accounts.users u on u.stepik_user_id = e.stepik_user_id
-      and (u.stepik_courses is null or e.course_id = any (u.stepik_courses))
+      and (u.stepik_id_scope_course_ids is null or e.course_id = any (u.stepik_id_scope_course_ids))
     where e.course_id = $1 and e.left_at is null and not e.is_teacher
       and (not $2::boolean or e.last_viewed > now() - interval '7 days')
       and ($3::bigint is null or e.stepik_user_id > $3) order by e.stepik_user_id limit $4)"};
@@ -76,7 +76,7 @@ constexpr db::statement select_passed{"learning.select_passed", R"(
     from learning.v_lesson_state s
     left join learning.v_enrollments e on e.course_id = s.course_id and e.stepik_user_id = s.stepik_user_id
     left join accounts.users u on u.stepik_user_id = s.stepik_user_id
-      and (u.stepik_courses is null or s.course_id = any (u.stepik_courses))
+      and (u.stepik_id_scope_course_ids is null or s.course_id = any (u.stepik_id_scope_course_ids))
     where s.course_id = $1 and s.lesson_id = $2 and s.passed and e.left_at is null and not coalesce(e.is_teacher, false)
       and ($3::bigint is null or s.stepik_user_id > $3) order by s.stepik_user_id limit $4)"};
 
@@ -86,7 +86,7 @@ constexpr db::statement select_furthest{"learning.furthest_lessons", R"(
       (count(*) filter (where date_joined >= $3))::int as joined_now,
       (count(*) filter (where date_joined >= $2 and date_joined < $3))::int as joined_before
     from accounts.furthest_lessons($1) e left join accounts.users u on u.stepik_user_id = e.stepik_user_id
-      and (u.stepik_courses is null or $1 = any (u.stepik_courses))
+      and (u.stepik_id_scope_course_ids is null or $1 = any (u.stepik_id_scope_course_ids))
     group by 1)"};
 
 } // namespace

@@ -31,7 +31,7 @@ constexpr db::statement select_audit_rows{"accounts.find_audit_rows", R"(
 
 constexpr db::statement select_id{"accounts.id_of_email",
     "select 'user/' || id as target from accounts.users where lower(email) = lower($1)"
-    " order by created_by is distinct from $2, shares_email, id limit 1"}; // $2 has made that one
+    " order by created_by is distinct from $2, has_duplicate_email, id limit 1"}; // $2 has made that one
 
 constexpr db::statement select_emails{
     "accounts.emails_of", "select id::text as id, email from accounts.users where id = any ($1::uuid[])"};

@@ -33,7 +33,7 @@ constexpr db::statement select_external{"access.external_buyers", R"(
     order by u.id is null, lower(f.email), f.subscription_code offset $5 limit $6)"};
 
 constexpr db::statement count_external{"access.count_external_buyers", R"(
-    select count(*)::int as n, count(u.id)::int as matched_students, (count(*) filter (where f.is_ignored))::int as is_ignored
+    select count(*)::int as n, count(u.id)::int as matched_student_count, (count(*) filter (where f.is_ignored))::int as is_ignored
     from access.v_external_buyers f left join accounts.students_in_scope($2, $3, $4) u on lower(u.email) = lower(f.email)
     where f.course_id = $1)"};
 
@@ -65,7 +65,7 @@ external_buyer_counts count_external_buyers(
 {
     const auto r = tx.exec(count_external, course_id, scope.everybody, scope.courses, scope.creator);
     return {
-        db::get<int>(r[0], "n"), db::get<int>(r[0], "matched_students"), db::get<int>(r[0], "is_ignored")};
+        db::get<int>(r[0], "n"), db::get<int>(r[0], "matched_student_count"), db::get<int>(r[0], "is_ignored")};
 }
 
 } // namespace coursegate::web_gateway

@@ -39,7 +39,7 @@ std::vector<external_buyer> external_buyers_of(db::transaction& tx, const studen
 struct external_buyer_counts
 {
     int all = 0;
-    int matched_students = 0;
+    int matched_student_count = 0;
     int ignored = 0;
 };
 external_buyer_counts count_external_buyers(

@@ -19,8 +19,8 @@ constexpr db::statement insert_pause{"accounts.pause_writes",
 constexpr db::statement delete_pause{"accounts.resume_writes", "delete from accounts.boomstream_pause"};
 
 constexpr db::statement count_waiting{"access.count_waiting_writes", R"(
-    select coalesce(sum(to_open), 0)::bigint as to_open, coalesce(sum(to_close), 0)::bigint as to_close,
-      coalesce(sum(to_change), 0)::bigint as to_change
+    select coalesce(sum(unlock_count), 0)::bigint as unlock_count, coalesce(sum(lock_count), 0)::bigint as lock_count,
+      coalesce(sum(update_count), 0)::bigint as update_count
     from access.v_waiting_calls where $1::bigint[] is null or course_id = any ($1))"};
 
 constexpr std::string_view target = "boomstream";
@@ -56,8 +56,8 @@ waiting_writes count_waiting_writes(
     db::transaction& tx, const std::optional<std::vector<std::int64_t>>& courses)
 {
     const auto r = tx.exec(count_waiting, courses);
-    return {db::get<std::int64_t>(r[0], "to_open"), db::get<std::int64_t>(r[0], "to_close"),
-        db::get<std::int64_t>(r[0], "to_change")};
+    return {db::get<std::int64_t>(r[0], "unlock_count"), db::get<std::int64_t>(r[0], "lock_count"),
+        db::get<std::int64_t>(r[0], "update_count")};
 }
 
 } // namespace coursegate::web_gateway

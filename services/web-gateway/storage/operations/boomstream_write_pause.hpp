@@ -32,9 +32,9 @@ void resume_writes(db::transaction& tx, const actor& by);
 // Calls that are still to be made.
 struct waiting_writes
 {
-    std::int64_t to_open = 0;
-    std::int64_t to_close = 0;
-    std::int64_t to_change = 0;
+    std::int64_t unlock_count = 0;
+    std::int64_t lock_count = 0;
+    std::int64_t update_count = 0;
 };
 // No `courses`: all courses.
 waiting_writes count_waiting_writes(

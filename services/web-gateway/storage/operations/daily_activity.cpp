@@ -34,7 +34,7 @@ constexpr db::statement select_latest{"accounts.latest_passes", R"(
         order by stepik_user_id, recorded_at desc, event_id desc) last
       order by recorded_at desc, event_id limit $2) f
     left join accounts.users u on u.stepik_user_id = f.stepik_user_id
-      and (u.stepik_courses is null or f.course_id = any (u.stepik_courses))
+      and (u.stepik_id_scope_course_ids is null or f.course_id = any (u.stepik_id_scope_course_ids))
     left join learning.v_structure s on s.course_id = f.course_id and s.lesson_id = f.lesson_id
     order by f.recorded_at desc, f.event_id)"};
 

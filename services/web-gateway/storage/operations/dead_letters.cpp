@@ -10,7 +10,7 @@
 
 namespace coursegate::web_gateway {
 
-BOOST_DESCRIBE_STRUCT(redrive, (), (queue, who, at, sent, previously_processed))
+BOOST_DESCRIBE_STRUCT(redrive, (), (queue, actor, at, requeued_message_ids, previously_processed))
 
 namespace {
 
@@ -42,10 +42,10 @@ constexpr db::statement select_events{"accounts.select_events", R"(
 
 constexpr db::statement insert_redrive{"accounts.insert_redrive", R"(
     with old as (delete from accounts.redrives where at < now() - interval '30 days')
-    insert into accounts.redrives (redrive_id, queue, who, sent, previously_processed) values ($1, $2, $3, $4, $5))"};
+    insert into accounts.redrives (redrive_id, queue, actor, requeued_message_ids, previously_processed) values ($1, $2, $3, $4, $5))"};
 
 constexpr db::statement select_redrive{"accounts.find_redrive",
-    "select redrive_id, queue, who, at, sent, previously_processed from accounts.redrives where redrive_id = $1"};
+    "select redrive_id, queue, actor, at, requeued_message_ids, previously_processed from accounts.redrives where redrive_id = $1"};
 
 std::string queue_owner(const std::string& queue)
 {
@@ -147,7 +147,7 @@ std::vector<failed_message> load_logged_messages(db::transaction& tx, const std:
 
 void save_redrive(db::transaction& tx, const redrive& r)
 {
-    tx.exec(insert_redrive, r.id, r.queue, r.who, r.sent, r.previously_processed);
+    tx.exec(insert_redrive, r.id, r.queue, r.actor, r.requeued_message_ids, r.previously_processed);
 }
 
 std::optional<redrive> find_redrive(db::transaction& tx, const base::uuid& id)

@@ -53,9 +53,9 @@ struct redrive
 {
     base::uuid id{};
     std::string queue;
-    std::string who; // as the audit log has it
+    std::string actor; // as the audit log has it
     base::time_point at{};
-    std::vector<std::string> sent;                 // ids of messages
+    std::vector<std::string> requeued_message_ids;                 // ids of messages
     std::vector<std::string> previously_processed; // not sent, and no longer dead letters
 };
 // Kept for 30 days; `at` is the database's now.

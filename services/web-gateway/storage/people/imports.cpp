@@ -27,7 +27,7 @@ BOOST_DESCRIBE_STRUCT(import_view, (),
         known, fills, filled, refused, people, linked))
 BOOST_DESCRIBE_STRUCT(new_user, (), (email, first_name, last_name, stepik_user_id, phone, locale))
 BOOST_DESCRIBE_STRUCT(import_row, (),
-    (line, email, first_name, last_name, outcome, fills, stepik_link_status, user_id, access, identities))
+    (line, email, first_name, last_name, outcome, fills, stepik_link_status, user_id, access_effect, identities))
 
 namespace {
 
@@ -51,13 +51,13 @@ constexpr db::statement insert_rows{"accounts.insert_rows", R"(
 
 // As insert_rows. An ID is kept only for a new account, and only if nobody has verified it here.
 constexpr db::statement update_legacy_rows{"accounts.update_legacy_import_rows", R"(
-    update accounts.import_rows r set access_until = nullif(t.access_until, '')::timestamptz, access = t.access,
+    update accounts.import_rows r set access_until = nullif(t.access_until, '')::timestamptz, access_effect = t.access_effect,
       telegram_id = case when r.outcome = 'new' and not exists (select from accounts.users u
         where u.telegram_id = t.telegram_id and u.telegram_verified_at is not null) then nullif(t.telegram_id, 0) end,
       google_sub = case when r.outcome = 'new' and not exists (select from accounts.users u
         where u.google_sub = t.google_sub) then nullif(t.google_sub, '') end
     from unnest($2::bigint[], $3::text[], $4::text[], $5::bigint[], $6::text[])
-      as t (line, access_until, access, telegram_id, google_sub)
+      as t (line, access_until, access_effect, telegram_id, google_sub)
     where r.import_id = $1 and r.line = t.line and r.outcome <> 'refused')"};
 
 constexpr db::statement select_stepik_owners{"accounts.verified_stepik_owners",

@@ -21,7 +21,7 @@ constexpr db::statement select_accounts{"accounts.accounts_with_emails", R"(
     from accounts.users u where lower(u.email) in (select lower(e) from unnest($4::text[]) as e)
       and ($1 or 'user/' || u.id = $3 or ($5 and u.created_by = $3)
         or exists (select from accounts.students_in_scope(false, $2, $3) s where s.id = u.id))
-    order by lower(u.email), not $1 and u.created_by is distinct from $3, u.shares_email, u.id)"};
+    order by lower(u.email), not $1 and u.created_by is distinct from $3, u.has_duplicate_email, u.id)"};
 
 } // namespace
 

@@ -17,12 +17,12 @@ namespace {
 constexpr db::statement insert_invitation_emails{"accounts.insert_invitation_emails", R"(
     with courses as (select $4::bigint as course_id where $4 is not null
       union select course_id from accounts.user_roles where $4 is null and user_id = $2 and role = 'author')
-    insert into accounts.invitation_emails (invited_id, host_id, import_id, course_id, senders)
+    insert into accounts.invitation_emails (invitee_id, host_id, import_id, course_id, senders)
     select id, $2, $3, (select min(course_id) from courses having count(*) = 1),
       array(select 'user/' || $2::uuid union select 'course/' || course_id from courses
         union select 'user/' || user_id from accounts.user_roles join courses using (course_id) where role = 'author')
     from (select distinct unnest($1::uuid[]) as id) invited where not accounts.has_signed_in(id) order by id
-    on conflict (invited_id) do update set import_id = excluded.import_id)"};
+    on conflict (invitee_id) do update set import_id = excluded.import_id)"};
 
 constexpr db::statement count_waiting_invitations{"accounts.count_waiting_invitations",
     "select count(*) as n from accounts.invitation_emails where host_id = $1 and sent_at is null"};
@@ -42,19 +42,19 @@ constexpr db::statement lock_invitation_emails{"accounts.lock_invitation_emails"
 // A guest goes before the rest of an import.
 constexpr db::statement take_invitation_email{"accounts.take_invitation_email", R"(
     with taken as (
-      update accounts.invitation_emails set sent_at = now() where invited_id = (
-        select invited_id from accounts.invitation_emails where sent_at is null and not senders && array(
+      update accounts.invitation_emails set sent_at = now() where invitee_id = (
+        select invitee_id from accounts.invitation_emails where sent_at is null and not senders && array(
           select sender from accounts.invitation_emails, unnest(senders) sender
           where sent_at > now() - interval '1 day' group by sender having count(*) >= $1::int)
-        order by import_id is not null, requested_at, invited_id limit 1)
+        order by import_id is not null, requested_at, invitee_id limit 1)
       returning *)
     select l.token, l.import_id is null as is_guest, coalesce(c.title, '') as course,
       coalesce(trim(h.first_name || ' ' || h.last_name), '') as host, coalesce(u.locale, h.locale, 'en') as language,
       case when h.id is not null then coalesce(lower(coalesce(g.email, u.email)), '') else '' end as email
     from taken l left join accounts.users h on h.id = l.host_id and h.deleted_at is null
     left join catalog.courses c using (course_id)
-    left join accounts.v_pending_invitations g on g.invitation_id = l.invited_id
-    left join accounts.users u on u.id = l.invited_id and u.deleted_at is null and not accounts.has_signed_in(u.id))"};
+    left join accounts.v_pending_invitations g on g.invitation_id = l.invitee_id
+    left join accounts.users u on u.id = l.invitee_id and u.deleted_at is null and not accounts.has_signed_in(u.id))"};
 
 constexpr db::statement admit_invitation_email{"accounts.admit_invitation_email", R"(
     update accounts.invitation_emails l set address_hmac = $3 where token = $1 and $2::text not like '%.invalid'
@@ -64,7 +64,7 @@ constexpr db::statement admit_invitation_email{"accounts.admit_invitation_email"
         where lower(u.email) = $2 and r.sender = any (l.senders)))"};
 
 constexpr db::statement delete_invitation_emails{"accounts.delete_invitation_emails", R"(
-    delete from accounts.invitation_emails where invited_id in (select invited_id from accounts.invitation_emails
+    delete from accounts.invitation_emails where invitee_id in (select invitee_id from accounts.invitation_emails
       where sent_at < now() - interval '365 days' and not is_refused limit $1))"};
 
 void require_queue_capacity(db::transaction& tx, const base::uuid& host_id)

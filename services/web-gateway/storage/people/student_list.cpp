@@ -30,7 +30,7 @@ constexpr db::statement select_people{"accounts.list_people", R"(
         and ($7::uuid[] is null or u.id = any ($7))
       order by u.id desc limit $8) u
     left join lateral (select e.course_id, e.stepik_user_id, e.last_viewed,
-        exists (select from accounts.at_risk_students n where n.need = 'stuck' and n.course_id = e.course_id
+        exists (select from accounts.at_risk_students n where n.risk_type = 'stuck' and n.course_id = e.course_id
           and n.stepik_user_id = e.stepik_user_id offset 0) as is_stuck
       from accounts.v_course_students e where e.course_id = any ($2) and e.user_id = u.id and not e.is_teacher
       order by is_stuck desc, e.last_viewed desc nulls last, e.is_enrolled desc, e.course_id limit 1) c on true
@@ -54,26 +54,26 @@ constexpr db::statement select_without_account{"learning.people_without_account"
     from (select distinct on (e.stepik_user_id) e.stepik_user_id, e.course_id, e.last_viewed
       from accounts.at_risk_students p
       join learning.v_enrollments e on e.course_id = p.course_id and e.stepik_user_id = p.stepik_user_id
-      where p.need = 'no_account' and p.course_id = any ($1::bigint[]) and ($2::bigint is null or p.stepik_user_id > $2)
+      where p.risk_type = 'no_account' and p.course_id = any ($1::bigint[]) and ($2::bigint is null or p.stepik_user_id > $2)
         and not exists (select from accounts.users u where u.stepik_user_id = e.stepik_user_id
-          and u.deleted_at is null and (u.stepik_courses is null or e.course_id = any (u.stepik_courses)))
+          and u.deleted_at is null and (u.stepik_id_scope_course_ids is null or e.course_id = any (u.stepik_id_scope_course_ids)))
       order by e.stepik_user_id, e.last_viewed desc nulls last limit $3) c
     cross join accounts.course_progress(c.course_id, null, c.stepik_user_id) p
     order by c.stepik_user_id)"};
 
 constexpr db::statement select_student_counts{"accounts.count_people", R"(
     select (select count(distinct stepik_user_id)::int from (select stepik_user_id from accounts.at_risk_students
-        where need = 'stuck' and course_id = any ($2::bigint[]) limit $1) x) as stuck,
+        where risk_type = 'stuck' and course_id = any ($2::bigint[]) limit $1) x) as stuck,
       (select count(distinct stepik_user_id)::int from (select stepik_user_id from accounts.at_risk_students
-        where need = 'no_account' and course_id = any ($2) limit $1) x) as without_account,
+        where risk_type = 'no_account' and course_id = any ($2) limit $1) x) as without_account,
       (select count(distinct stepik_user_id)::int from (select stepik_user_id from accounts.at_risk_students p
-        where need = 'away' and course_id = any ($2) and not exists (select from learning.v_enrollments e
+        where risk_type = 'away' and course_id = any ($2) and not exists (select from learning.v_enrollments e
           where e.course_id = any ($2) and e.stepik_user_id = p.stepik_user_id and e.left_at is null and not e.is_teacher
             and e.last_viewed >= now() - interval '14 days') limit $1) x) as away)"};
 
 constexpr db::statement select_stuck{"accounts.stuck_students", R"(
     with stuck as materialized (select p.course_id, p.stepik_user_id, p.last_viewed from accounts.at_risk_students p
-      where p.need = 'stuck' and p.course_id = any ($2::bigint[]))
+      where p.risk_type = 'stuck' and p.course_id = any ($2::bigint[]))
     select (select count(distinct stepik_user_id)::int from stuck) as people, u.id, u.email,
       concat_ws(' ', nullif(u.first_name, ''), nullif(u.last_name, '')) as name, s.course_id, s.last_viewed,
       l.lesson_id, l.module_id, l.lesson_title, l.steps_passed, l.steps_total
@@ -103,21 +103,21 @@ constexpr db::statement store_segments{"accounts.store_segments", R"(
             select count(*) filter (where l.lesson_id in (select lesson_id from lessons)) from learning.v_lesson_state l
             where l.course_id = $1 and l.stepik_user_id = e.stepik_user_id and l.passed)
             then case when e.last_viewed > now() - interval '14 days' then 'stuck' else 'away' end
-        end as need
+        end as risk_type
       from batch e
       left join accounts.users u on u.stepik_user_id = e.stepik_user_id and u.deleted_at is null
-        and (u.stepik_courses is null or e.course_id = any (u.stepik_courses))
+        and (u.stepik_id_scope_course_ids is null or e.course_id = any (u.stepik_id_scope_course_ids))
       left join catalog.courses c on c.course_id = $1
       left join accounts.student_expiries own on own.user_id = u.id and own.course_id = $1
       where e.left_at is null and not e.is_teacher),
     gone as (
       delete from accounts.at_risk_students where course_id = $1 and stepik_user_id > $2
         and coalesce(stepik_user_id <= (select last_id from batch_end), true)
-        and (need, stepik_user_id) not in (select need, stepik_user_id from found where need is not null)),
+        and (risk_type, stepik_user_id) not in (select risk_type, stepik_user_id from found where risk_type is not null)),
     noted as (
-      insert into accounts.at_risk_students as n (need, course_id, stepik_user_id, last_viewed)
-      select need, $1, stepik_user_id, last_viewed from found where need is not null
-      on conflict (need, course_id, stepik_user_id) do update set last_viewed = excluded.last_viewed
+      insert into accounts.at_risk_students as n (risk_type, course_id, stepik_user_id, last_viewed)
+      select risk_type, $1, stepik_user_id, last_viewed from found where risk_type is not null
+      on conflict (risk_type, course_id, stepik_user_id) do update set last_viewed = excluded.last_viewed
         where n.last_viewed is distinct from excluded.last_viewed)
     select last_id from batch_end)",
     db::plan_each_call};

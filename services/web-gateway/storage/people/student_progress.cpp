@@ -21,7 +21,7 @@ constexpr db::statement select_course_progress{"accounts.progress_of_people", R"
       select c.course_id, e.stepik_user_id, coalesce(e.date_joined, e.first_seen_at) as joined_at, e.last_viewed, e.left_at
       from unnest($3::bigint[]) as c (course_id)
       left join learning.v_enrollments e on e.course_id = c.course_id and e.stepik_user_id = p.stepik_user_id
-        and coalesce(e.course_id = any (u.stepik_courses), true) and not e.is_teacher
+        and coalesce(e.course_id = any (u.stepik_id_scope_course_ids), true) and not e.is_teacher
       where e.course_id is not null
         or exists (select from access.v_grants g where g.user_id = p.user_id and g.course_id = c.course_id)
         or exists (select from accounts.v_course_students t

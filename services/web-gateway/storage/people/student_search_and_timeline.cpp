@@ -33,7 +33,7 @@ constexpr db::statement select_matching{"accounts.search_students", R"(
         and ($6::uuid is null or u.id = $6) and ($7::bigint is null or u.stepik_user_id = $7 or (not $1 and u.pending_stepik_user_id = $7))
         and ($8::uuid is null or u.id < $8) order by u.id desc limit $9) u,
       lateral (select array(select e.course_id from learning.v_enrollments e where e.stepik_user_id = u.stepik_user_id
-        and (u.stepik_courses is null or e.course_id = any (u.stepik_courses))
+        and (u.stepik_id_scope_course_ids is null or e.course_id = any (u.stepik_id_scope_course_ids))
         and ($1 or e.course_id = any ($2)) order by 1) as courses) e
     order by u.id desc)",
     db::keep_plan({1, 4, 9})};
@@ -109,7 +109,7 @@ student_record read_student(const pqxx::row& r)
     out.user.role = db::get<std::string>(r, "role");
     out.user.locale = db::get<std::string>(r, "locale");
     out.user.has_code = db::get<bool>(r, "has_code");
-    out.user.code_version = db::get<int>(r, "code_version");
+    out.user.boom_code_version = db::get<int>(r, "boom_code_version");
     out.user.created_at = db::get<base::time_point>(r, "created_at");
     out.has_linked_telegram = db::get<bool>(r, "has_linked_telegram");
     if (!out.is_unconfirmed_match)

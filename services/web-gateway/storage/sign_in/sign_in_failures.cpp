@@ -22,7 +22,7 @@ constexpr db::statement select_state{"accounts.select_state", R"(
       u.google_sub is not null as by_google, u.stepik_verified_at is not null as by_stepik,
       u.telegram_id is not null and u.telegram_verified_at is not null as by_telegram
     from (select) one left join accounts.users u on lower(u.email) = lower($2) and ($5::uuid is null or u.id = $5)
-    order by u.shares_email, u.id limit 1)"};
+    order by u.has_duplicate_email, u.id limit 1)"};
 
 constexpr db::statement insert_failure{"accounts.insert_failure",
     "insert into accounts.sign_in_failures (account_hmac, at) values ($1, statement_timestamp())"};

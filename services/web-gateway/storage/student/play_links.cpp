@@ -40,7 +40,7 @@ constexpr db::statement update_lookup_request{"accounts.update_lookup_request",
 
 constexpr db::statement upsert_watched{"accounts.upsert_watched",
     "insert into accounts.lesson_views as w (course_id, lesson_id, user_id) values ($1, $2, $3)"
-    " on conflict (course_id, lesson_id, user_id) do update set last_at = now(), plays = w.plays + 1"};
+    " on conflict (course_id, lesson_id, user_id) do update set last_at = now(), play_count = w.play_count + 1"};
 
 constexpr db::statement delete_old_play_links{"accounts.purge_play_links",
     "delete from accounts.play_links where link_id in (select link_id from accounts.play_links"

@@ -11,25 +11,25 @@ namespace coursegate::web_gateway {
 namespace {
 
 constexpr db::statement select_players{"accounts.select_players", R"(
-    select l.link_id, l.id_hash, l.user_id, l.course_id, l.lesson_id, l.part, l.played as counted,
-      extract(epoch from now() - l.used_at)::int as lasts, coalesce(w.played, 0) as played,
+    select l.link_id, l.id_hash, l.user_id, l.course_id, l.lesson_id, l.part, l.played_seconds as counted,
+      extract(epoch from now() - l.used_at)::int as lasts, coalesce(w.played_seconds, 0) as played_seconds,
       coalesce(w.position, 0) as position, w.ended_at is not null as to_the_end
     from accounts.play_links l left join accounts.playback_positions w on w.user_id = l.user_id and w.course_id = l.course_id
       and w.lesson_id = l.lesson_id and w.part = l.part
     where l.id_hash = any($1::bytea[]) and l.used_at is not null order by l.link_id for update of l)"};
 
 constexpr db::statement update_players{"accounts.update_players", R"(
-    update accounts.play_links l set played = t.played from unnest($1::uuid[], $2::bigint[]) as t (link_id, played)
+    update accounts.play_links l set played_seconds = t.played_seconds from unnest($1::uuid[], $2::bigint[]) as t (link_id, played_seconds)
     where l.link_id = t.link_id)"};
 
-// Adds the increment of `played`, because another device may be playing the same part.
+// Adds the increment of `played_seconds`, because another device may be playing the same part.
 constexpr db::statement upsert_watching{"accounts.upsert_watching", R"(
-    insert into accounts.playback_positions as w (user_id, course_id, lesson_id, part, position, played, ended_at)
-    select user_id, course_id, lesson_id, part, position, played, case when to_the_end then now() end
+    insert into accounts.playback_positions as w (user_id, course_id, lesson_id, part, position, played_seconds, ended_at)
+    select user_id, course_id, lesson_id, part, position, played_seconds, case when to_the_end then now() end
     from unnest($1::uuid[], $2::bigint[], $3::bigint[], $4::bigint[], $5::bigint[], $6::bigint[], $7::boolean[])
-      as t (user_id, course_id, lesson_id, part, position, played, to_the_end)
+      as t (user_id, course_id, lesson_id, part, position, played_seconds, to_the_end)
     on conflict (user_id, course_id, lesson_id, part) do update set position = excluded.position,
-      played = w.played + excluded.played, ended_at = coalesce(w.ended_at, excluded.ended_at), last_at = now())"};
+      played_seconds = w.played_seconds + excluded.played_seconds, ended_at = coalesce(w.ended_at, excluded.ended_at), last_at = now())"};
 
 using part_key = std::tuple<base::uuid, std::int64_t, std::int64_t, int>; // user, course, lesson, part
 
@@ -85,7 +85,7 @@ void record_heartbeats(db::transaction& tx, const std::vector<heartbeat_report*>
         p.playback.counted = db::get<int>(r, "counted");
         p.playback.elapsed = db::get<int>(r, "lasts");
         auto& part = parts[p.key];
-        part.now.played = part.played_before = db::get<int>(r, "played");
+        part.now.played = part.played_before = db::get<int>(r, "played_seconds");
         part.now.position = db::get<int>(r, "position");
         part.now.to_the_end = db::get<bool>(r, "to_the_end");
         players.emplace(db::get_bytes(r, "id_hash"), p);

@@ -11,7 +11,7 @@ create table webhooks (
     failing_since timestamptz, -- no attempt has succeeded since
     secret_ciphertext bytea not null, -- encrypted
     old_secret_ciphertext bytea, -- signs beside the new one for a while
-    old_secret_until timestamptz,
+    old_secret_expires_at timestamptz,
     created_at timestamptz not null default now(),
     includes_contact_details boolean not null default false,
     is_owned_by_member boolean not null default false, -- its owner was in a team for it when it was last saved

@@ -89,7 +89,7 @@ struct course_view
     bool is_first = false; // first on the page, so its images are visible at once
     std::optional<base::time_point> last_read_at{};
     std::string last_synced_text; // how old the results are
-    bool may_check = false;
+    bool can_refresh_progress = false;
     std::string check; // how the last check went, or how long it takes
     progress_view progress;
     std::string stepik_benefit; // see stepik_benefit_text; empty if the student cannot act on it

@@ -9,7 +9,7 @@ namespace coursegate::stepik_sync {
 namespace {
 
 constexpr db::statement select_course_for_sources{"learning.course_for_sources", R"(
-    select v.state, v.stepik_client_id, v.stepik_client_secret_ciphertext, v.sweep_seconds, v.updated_at
+    select v.state, v.stepik_client_id, v.stepik_client_secret_ciphertext, v.sweep_interval_seconds, v.updated_at
     from (select) as one left join catalog.v_courses v on v.course_id = $1
     where not exists (select from step_readings where course_id = $1 and request_id >= $2))"};
 
