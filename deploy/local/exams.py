@@ -20,7 +20,7 @@ def add_exam(api, course):
             "title": "Python Basics: final exam",
             "minutes": 10,
             "pass_percent": 60,
-            "pause_minutes": 0,
+            "retake_wait_minutes": 0,
         },
     )["exam_id"]
     added = [

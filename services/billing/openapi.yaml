@@ -449,7 +449,7 @@ paths:
                 max_redemptions: 100
                 max_per_person: 1
                 until: null
-                taken: 3
+                redemption_count: 3
                 is_enabled: true
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
@@ -773,7 +773,7 @@ components:
         prices: {type: array, items: {$ref: '#/components/schemas/Money'}}
     PromoCode:
       type: object
-      required: [code_id, seller_id, code, percent, amount_off, product_id, max_redemptions, max_per_person, until, taken, is_enabled]
+      required: [code_id, seller_id, code, percent, amount_off, product_id, max_redemptions, max_per_person, until, redemption_count, is_enabled]
       properties:
         code_id: {type: string, format: uuid}
         seller_id: {type: string, format: uuid}
@@ -784,7 +784,7 @@ components:
         max_redemptions: {type: integer, nullable: true}
         max_per_person: {type: integer}
         until: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/NullableTime'}
-        taken: {type: integer, description: Uses by open or paid orders.}
+        redemption_count: {type: integer, description: Uses by open or paid orders.}
         is_enabled: {type: boolean}
     Order:
       type: object

@@ -71,7 +71,7 @@ paths:
         '409': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/KeyReused'}
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
-  /v1/me/tickets/{id}/offer:
+  /v1/me/tickets/{id}/transfer:
     post:
       tags: [ticket-actions]
       operationId: createTicketTransfer
@@ -256,7 +256,7 @@ paths:
               schema: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/Error'}
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
-  /v1/shows/{id}/requests:
+  /v1/shows/{id}/refund-requests:
     get:
       tags: [ticket-actions]
       operationId: listTicketRefundRequests
@@ -278,7 +278,7 @@ paths:
         '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
-  /v1/shows/{id}/requests/{ticket_id}:
+  /v1/shows/{id}/refund-requests/{ticket_id}:
     post:
       tags: [ticket-actions]
       operationId: resolveTicketRefundRequest
@@ -835,7 +835,7 @@ paths:
                 currency: RUB
                 amount: '1500.00'
                 is_enabled: true
-                holders: 0
+                holder_count: 0
                 missing: ''
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
@@ -941,7 +941,7 @@ components:
         join_url: {type: string, nullable: true, description: 'Of an online or live event, for a valid ticket; also while the recording lasts.'}
     SeasonPass:
       type: object
-      required: [season_id, course_id, title, term, covers, currency, amount, is_enabled, holders, missing]
+      required: [season_id, course_id, title, term, covers, currency, amount, is_enabled, holder_count, missing]
       properties:
         season_id: {type: string, format: uuid}
         course_id: {type: integer, format: int64}
@@ -951,7 +951,7 @@ components:
         currency: {type: string}
         amount: {type: string}
         is_enabled: {type: boolean}
-        holders: {type: integer}
+        holder_count: {type: integer}
         missing: {type: string, description: 'Why nobody can pay: `seller`, `terms` or `payment_method`. Empty: nothing.'}
     OfferedSeasonPass:
       type: object
@@ -1156,13 +1156,13 @@ components:
         url: {type: string, nullable: true, description: 'Null once the entrance has closed, and for a caller who could not create this entrance.'}
     InvalidCheckIn:
       type: object
-      required: [ticket_id, number, name, kind, why, scanned_at, entrance, first_at, first_entrance]
+      required: [ticket_id, number, name, kind, reason, scanned_at, entrance, first_at, first_entrance]
       properties:
         ticket_id: {type: string, format: uuid}
         number: {type: integer}
         name: {type: string, description: Empty for a caller who may not read the holders' names.}
         kind: {type: string}
-        why: {type: string, enum: [duplicate, returned, replaced], description: '`replaced`: the ticket had a newer code.'}
+        reason: {type: string, enum: [duplicate, returned, replaced], description: '`replaced`: the ticket had a newer code.'}
         scanned_at: {type: string, format: date-time}
         entrance: {type: string}
         first_at: {type: string, format: date-time, nullable: true, description: 'For a duplicate, the first check-in.'}

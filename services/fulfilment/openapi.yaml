@@ -344,7 +344,7 @@ paths:
               link_types: [github]
               accepts_file: true
               required_fields: [Group]
-              due_seconds: 86400
+              turnaround_seconds: 86400
       responses:
         '200':
           description: The package.
@@ -465,7 +465,7 @@ paths:
         '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
         '409':
           description: >-
-            `no_submissions_left`: `next_at` is when the next unit becomes available. `too_many_attempts`: three times the daily quota was submitted
+            `no_submissions_left`: `next_submission_at` is when the next unit becomes available. `too_many_attempts`: three times the daily quota was submitted
             today, cancelled ones included. `storage_full`: a storage quota is used up.
           content:
             application/json:
@@ -477,9 +477,9 @@ paths:
                   message: {type: string}
                   submissions_per_day: {type: integer}
                   left: {type: integer}
-                  next_at: {type: string, format: date-time, nullable: true}
+                  next_submission_at: {type: string, format: date-time, nullable: true}
                   until: {type: string, format: date-time, nullable: true}
-              example: {error: no_submissions_left, message: No units are available right now., next_at: '2026-01-02T21:00:00.000000Z'}
+              example: {error: no_submissions_left, message: No units are available right now., next_submission_at: '2026-01-02T21:00:00.000000Z'}
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
   /api/tasks/pending:
@@ -661,11 +661,11 @@ components:
         reply_to: {type: string, format: uuid, nullable: true, description: The earlier task whose result the buyer replies to.}
     Quota:
       type: object
-      required: [submissions_per_day, left, next_at, until]
+      required: [submissions_per_day, left, next_submission_at, until]
       properties:
         submissions_per_day: {type: integer}
         left: {type: integer, description: Units left today.}
-        next_at: {type: string, format: date-time, nullable: true, description: When the next unit becomes available. Null if one is available now or none remain.}
+        next_submission_at: {type: string, format: date-time, nullable: true, description: When the next unit becomes available. Null if one is available now or none remain.}
         until: {type: string, format: date-time, nullable: true, description: When the purchase expires.}
     TaskError:
       type: object
@@ -709,7 +709,7 @@ components:
         category: {type: string, maxLength: 50, description: Workers can filter tasks by category.}
         submissions_per_day: {type: integer, minimum: 1, maximum: 1000, default: 1}
         features: {type: array, items: {type: string}, description: The feature list shown to buyers.}
-        ranges: {type: array, items: {type: string}}
+        size_limits: {type: array, items: {type: string}}
         link_types:
           type: array
           items: {type: string, enum: [t.me, youtube, instagram, tiktok, github, any]}
@@ -720,13 +720,13 @@ components:
         lease_seconds: {type: integer, minimum: 5, default: 3600, description: The lease duration.}
         max_attempts: {type: integer, minimum: 1, maximum: 100, default: 3}
         retry_seconds: {type: integer, minimum: 0, default: 60, description: The delay before a retry. Doubles after each failure.}
-        due_seconds: {type: integer, minimum: 60, nullable: true, description: 'The turnaround time, counted from submission.'}
+        turnaround_seconds: {type: integer, minimum: 60, nullable: true, description: 'The turnaround time, counted from submission.'}
     WorkPackage:
       allOf:
         - {$ref: '#/components/schemas/PackageInput'}
         - type: object
-          required: [package_id, description, category, submissions_per_day, features, ranges, link_types, accepts_file, required_fields, optional_fields,
-            lease_seconds, max_attempts, retry_seconds, due_seconds]
+          required: [package_id, description, category, submissions_per_day, features, size_limits, link_types, accepts_file, required_fields, optional_fields,
+            lease_seconds, max_attempts, retry_seconds, turnaround_seconds]
           properties:
             package_id: {type: string, format: uuid}
     LegacyTask:

@@ -276,7 +276,7 @@ paths:
                 requires_approval: true
                 since: '2026-01-02T03:04:05.678901Z'
                 version: 1
-                stopped_by: null
+                stop_reason: null
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
@@ -352,7 +352,7 @@ paths:
         '409': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/KeyReused'}
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
-  /v1/gifts/watch:
+  /v1/gifts/new-gift-notifications:
     put:
       tags: [gifts]
       operationId: watchGifts
@@ -1071,7 +1071,7 @@ paths:
                 minutes: {type: integer, minimum: 1, maximum: 600}
                 pass_percent: {type: integer, minimum: 1, maximum: 100}
                 attempt_count: {type: integer, minimum: 1, maximum: 100, description: Free attempts per student.}
-                pause_minutes: {type: integer, minimum: 0, maximum: 43200, description: Between two attempts of one person.}
+                retake_wait_minutes: {type: integer, minimum: 0, maximum: 43200, description: Between two attempts of one person.}
             example: {course_id: 247644, title: Final exam}
       responses:
         '201':
@@ -1079,7 +1079,7 @@ paths:
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Exam'}
-              example: {exam_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7ea1, course_id: 247644, title: Final exam, questions_per_attempt: 20, minutes: 30, pass_percent: 70, attempt_count: 3, pause_minutes: 60, question_count: 0}
+              example: {exam_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7ea1, course_id: 247644, title: Final exam, questions_per_attempt: 20, minutes: 30, pass_percent: 70, attempt_count: 3, retake_wait_minutes: 60, question_count: 0}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
@@ -1108,7 +1108,7 @@ paths:
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Exam'}
-              example: {exam_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7ea1, course_id: 247644, title: Final exam, questions_per_attempt: 20, minutes: 30, pass_percent: 70, attempt_count: 3, pause_minutes: 60, question_count: 0, questions: []}
+              example: {exam_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7ea1, course_id: 247644, title: Final exam, questions_per_attempt: 20, minutes: 30, pass_percent: 70, attempt_count: 3, retake_wait_minutes: 60, question_count: 0, questions: []}
         '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
@@ -1138,7 +1138,7 @@ paths:
                 minutes: {type: integer, minimum: 1, maximum: 600}
                 pass_percent: {type: integer, minimum: 1, maximum: 100}
                 attempt_count: {type: integer, minimum: 1, maximum: 100, description: Free attempts per student.}
-                pause_minutes: {type: integer, minimum: 0, maximum: 43200, description: Between two attempts of one person.}
+                retake_wait_minutes: {type: integer, minimum: 0, maximum: 43200, description: Between two attempts of one person.}
             example: {minutes: 30}
       responses:
         '200':
@@ -1146,7 +1146,7 @@ paths:
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Exam'}
-              example: {exam_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7ea1, course_id: 247644, title: Final exam, questions_per_attempt: 20, minutes: 30, pass_percent: 70, attempt_count: 3, pause_minutes: 60, question_count: 0}
+              example: {exam_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7ea1, course_id: 247644, title: Final exam, questions_per_attempt: 20, minutes: 30, pass_percent: 70, attempt_count: 3, retake_wait_minutes: 60, question_count: 0}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
@@ -1317,7 +1317,7 @@ paths:
         '409': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/KeyReused'}
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
-  /v1/exams/{id}/stepik:
+  /v1/exams/{id}/stepik-questions:
     parameters:
       - {name: id, in: path, required: true, schema: {type: string, format: uuid}}
     get:
@@ -1363,7 +1363,7 @@ paths:
         '409': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/KeyReused'}
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
-  /v1/exams/{id}/stepik/import:
+  /v1/exams/{id}/stepik-questions/import:
     parameters:
       - {name: id, in: path, required: true, schema: {type: string, format: uuid}}
     post:
@@ -1553,7 +1553,7 @@ paths:
           content:
             application/json:
               schema: {$ref: '#/components/schemas/OwnLeaderboard'}
-              example: {course_id: 247644, title: Python, points: 70, month_points: 10, is_hidden: true, rank: null, around: [], medals: [First steps]}
+              example: {course_id: 247644, title: Python, points: 70, month_points: 10, is_hidden: true, rank: null, nearby_ranks: [], medals: [First steps]}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
@@ -1584,7 +1584,7 @@ paths:
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
-  /v1/leaderboards/{course_id}:
+  /v1/leaderboards/{course_id}/settings:
     put:
       tags: [leaderboards]
       operationId: updateLeaderboardSettings
@@ -1612,7 +1612,7 @@ paths:
           content:
             application/json:
               schema: {$ref: '#/components/schemas/LeaderboardSettings'}
-              example: {course_id: 247644, title: Python, is_enabled: true, ranked: 0}
+              example: {course_id: 247644, title: Python, is_enabled: true, ranked_student_count: 0}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
@@ -1681,7 +1681,7 @@ components:
         text: {type: string, maxLength: 128}
     GiftRule:
       type: object
-      required: [rule_id, bot, occasion, text, requires_approval, since, version, stopped_by]
+      required: [rule_id, bot, occasion, text, requires_approval, since, version, stop_reason]
       properties:
         rule_id: {type: string, format: uuid}
         bot: {type: string}
@@ -1700,17 +1700,17 @@ components:
         requires_approval: {type: boolean}
         since: {type: string, format: date-time, description: Earlier occasions get nothing.}
         version: {type: integer}
-        stopped_by: {$ref: '#/components/schemas/GiftReason'}
+        stop_reason: {$ref: '#/components/schemas/GiftReason'}
         author_id: {type: string, format: uuid, nullable: true, description: Gets the rule's notifications.}
     GiftBot:
       type: object
-      required: [bot, username, courses, balance, reserve, spent_in_24_hours, max_stars_per_day, notifies_of_new_gifts, catalogue, rules]
+      required: [bot, username, courses, balance, refund_reserve_stars, spent_in_24_hours, max_stars_per_day, notifies_of_new_gifts, catalogue, rules]
       properties:
         bot: {type: string}
         username: {type: string}
         courses: {type: array, items: {type: integer, format: int64}}
         balance: {type: integer, nullable: true, description: 'Null: not known, and nothing is bought.'}
-        reserve: {type: integer, description: What buyers paid in the last 30 days. Automatic rules leave it for refunds.}
+        refund_reserve_stars: {type: integer, description: What buyers paid in the last 30 days. Automatic rules leave it for refunds.}
         spent_in_24_hours: {type: integer, description: Unknown outcomes count.}
         max_stars_per_day: {type: integer, description: The operator's limit.}
         notifies_of_new_gifts: {type: boolean}
@@ -1745,7 +1745,7 @@ components:
         requested_at: {type: string, format: date-time}
     OwnExam:
       type: object
-      required: [exam_id, course_id, title, question_count, minutes, pass_percent, attempts_left, pause_until, blocked_reason, attempts,
+      required: [exam_id, course_id, title, question_count, minutes, pass_percent, attempts_left, retake_available_at, blocked_reason, attempts,
         lessons_to_review]
       properties:
         exam_id: {type: string, format: uuid}
@@ -1755,7 +1755,7 @@ components:
         minutes: {type: integer}
         pass_percent: {type: integer}
         attempts_left: {type: integer, description: Includes granted and purchased attempts.}
-        pause_until: {type: string, format: date-time, nullable: true}
+        retake_available_at: {type: string, format: date-time, nullable: true}
         blocked_reason:
           type: string
           description: Why no attempt can begin now.
@@ -1863,14 +1863,14 @@ components:
         revocation_reason: {type: string, nullable: true}
     OwnCertificate:
       type: object
-      required: [code, template_id, state, version, is_shared, may_correct_name, revoked_at, revocation_reason, issued]
+      required: [code, template_id, state, version, is_shared, can_correct_name, revoked_at, revocation_reason, issued]
       properties:
         code: {type: string}
         template_id: {type: string, format: uuid}
         state: {type: string, enum: [earned, issued, withdrawn]}
         version: {type: integer}
         is_shared: {type: boolean}
-        may_correct_name: {type: boolean}
+        can_correct_name: {type: boolean}
         revoked_at: {type: string, format: date-time, nullable: true}
         revocation_reason: {type: string, nullable: true}
         issued:
@@ -1916,7 +1916,7 @@ components:
         compromised_at: {type: string, format: date-time, nullable: true}
     Exam:
       type: object
-      required: [exam_id, course_id, title, questions_per_attempt, minutes, pass_percent, attempt_count, pause_minutes, question_count]
+      required: [exam_id, course_id, title, questions_per_attempt, minutes, pass_percent, attempt_count, retake_wait_minutes, question_count]
       properties:
         exam_id: {type: string, format: uuid}
         course_id: {type: integer, format: int64}
@@ -1925,7 +1925,7 @@ components:
         minutes: {type: integer, minimum: 1, maximum: 600}
         pass_percent: {type: integer, minimum: 1, maximum: 100}
         attempt_count: {type: integer, minimum: 1, maximum: 100, description: Free attempts per student.}
-        pause_minutes: {type: integer, minimum: 0, maximum: 43200, description: Between two attempts of one person.}
+        retake_wait_minutes: {type: integer, minimum: 0, maximum: 43200, description: Between two attempts of one person.}
         question_count: {type: integer}
         questions: {type: array, description: Only where one exam is read., items: {$ref: '#/components/schemas/ExamQuestion'}}
     ExamOption:
@@ -1985,14 +1985,14 @@ components:
         lesson_id: {$ref: '#/components/schemas/ExamLesson'}
     ExamQuestionResults:
       type: object
-      required: [question_id, text, asked, right, verdict, chosen]
+      required: [question_id, text, asked_count, correct_count, verdict, answer_counts]
       properties:
         question_id: {type: string, format: uuid}
         text: {type: string}
-        asked: {type: integer}
-        right: {type: integer}
+        asked_count: {type: integer}
+        correct_count: {type: integer}
         verdict: {type: string, enum: [wrong_answer_wins, top_scorers_fail, too_hard, too_easy, fine, too_few]}
-        chosen: {type: object, additionalProperties: {type: integer}, description: 'How many chose each option, or typed each frequent wrong answer.'}
+        answer_counts: {type: object, additionalProperties: {type: integer}, description: 'How many chose each option, or typed each frequent wrong answer.'}
     ExamParticipant:
       type: object
       required: [user_id, name, email, attempts, best_percent, is_passed, has_open_attempt, attempts_left, last_started_at]
@@ -2008,7 +2008,7 @@ components:
         last_started_at: {type: string, format: date-time}
     OwnLeaderboard:
       type: object
-      required: [course_id, title, points, month_points, is_hidden, rank, around, medals]
+      required: [course_id, title, points, month_points, is_hidden, rank, nearby_ranks, medals]
       properties:
         course_id: {type: integer, format: int64}
         title: {type: string}
@@ -2016,7 +2016,7 @@ components:
         month_points: {type: integer, description: Months begin at midnight UTC.}
         is_hidden: {type: boolean}
         rank: {type: integer, nullable: true, description: 'Null: hidden, or without points this month.'}
-        around:
+        nearby_ranks:
           type: array
           description: The student, five before and five behind, without names.
           items:
@@ -2029,12 +2029,12 @@ components:
         medals: {type: array, items: {type: string}, description: The titles of the finished modules.}
     LeaderboardSettings:
       type: object
-      required: [course_id, title, is_enabled, ranked]
+      required: [course_id, title, is_enabled, ranked_student_count]
       properties:
         course_id: {type: integer, format: int64}
         title: {type: string}
         is_enabled: {type: boolean}
-        ranked: {type: integer, description: Students ranked this month.}
+        ranked_student_count: {type: integer, description: Students ranked this month.}
   responses:
     CertificateTemplate:
       description: The template, with its forecast.

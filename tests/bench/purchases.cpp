@@ -38,7 +38,7 @@ public:
     {
         payment_response out;
         out.transition = payment_trigger::succeeded;
-        out.object_id = base::to_string(p.payment_id);
+        out.provider_object_id = base::to_string(p.payment_id);
         out.amount = p.amount;
         out.reference = p.reference();
         co_return out;

@@ -43,7 +43,7 @@ await inBrowser('tickets', async ({ signedIn, checkPage }) => {
   await press(anna, 'Запросить возврат');
   await anna.getByText('Мы сообщим ответ продавца').waitFor();
   await seller.goto(`${site}/admin`);
-  await seller.locator('a[href$="/requests"]').click();
+  await seller.locator('a[href$="/refund-requests"]').click();
   await checkPage(seller, 'requests');
   await press(seller, /Вернуть 500/);
   await seller.getByText('Просьб без ответа нет').waitFor();

@@ -26,7 +26,7 @@ def add_rewards(world, user_id):
     their ids."""
     design, rule = str(uuid.uuid4()), str(uuid.uuid4())
     exam, question = add_exam(world.gateway, COURSE)
-    world.gateway("PUT", f"/v1/leaderboards/{COURSE}", {"is_enabled": True})
+    world.gateway("PUT", f"/v1/leaderboards/{COURSE}/settings", {"is_enabled": True})
     world.gateway(
         "PUT",
         f"/v1/certificate-templates/{design}",

@@ -26,7 +26,7 @@ WITHOUT_SAMPLE = (
     r"/play/|^/block-sender|^/(t|calendar|ticket-calendar)/",  # need a token
     r"^/school/|/(signatures|pictures)/|^/events/.*/posters/|/(picture|file|download)$",  # uploaded files
     r"^/certificates/.+/",  # files of a certificate that its holder has shared
-    r"/exams/.*/stepik$",  # needs an import in progress
+    r"/exams/.*/stepik(-questions)?$",  # needs an import in progress
     r"/waitlist$",  # need a product that is sold out
     r"/drafts$",  # needs a language model
     r"/redrives/",  # needs a dead letter

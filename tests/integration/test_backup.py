@@ -108,7 +108,7 @@ def test_restore_repeats_the_cancellation_of_a_subscription(installation):
     )
     wait(1)  # the script compares whole seconds, and refuses a moment in the future
     installation.restore(moment)
-    lost = "select state, lost_cancel_reason, lost_period from billing.subscriptions"
+    lost = "select state, pending_cancel_reason, pending_cancel_period from billing.subscriptions"
     assert sql(lost) == "active||0"
     assert "Subscriptions that stay cancelled: 1" in run(BACKUP, "cancellations")
     assert sql(lost) == "active|buyer|2"

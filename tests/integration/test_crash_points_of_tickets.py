@@ -112,7 +112,7 @@ class TicketCrashRun(CrashRun):
                 ),
                 (n, 2 * n),
             ),
-            "faults of the ledger": (world.sql("select what from billing.ledger_errors"), []),
+            "faults of the ledger": (world.sql("select description from billing.ledger_errors"), []),
         }
         for what, (seen, wanted) in found.items():
             assert seen == wanted, f"{what}: {seen}, not {wanted}"

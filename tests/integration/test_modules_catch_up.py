@@ -43,7 +43,7 @@ def test_modules_catch_up_without_old_notifications_or_false_alarms():
         disable = {"check": False, "env": {"MODULES": ""}}
         eventually(60, "they can be disabled", lambda: world.ctl("migrate", "--dry-run", **disable).returncode == 0, 1)
         add_webhook(school)
-        api("PUT", f"/v1/leaderboards/{COURSE}", {"is_enabled": True})
+        api("PUT", f"/v1/leaderboards/{COURSE}/settings", {"is_enabled": True})
         api(
             "PUT",
             f"/v1/certificate-templates/{uuid.uuid4()}",

@@ -53,7 +53,7 @@ def test_only_staff_pay_with_test_keys(school, provider):
 
     def payments_of(person):
         return world.sql(
-            "select order_id::text, object_id from billing.orders left join billing.payments using (order_id) where user_id = %s",
+            "select order_id::text, provider_object_id from billing.orders left join billing.payments using (order_id) where user_id = %s",
             person["id"],
         )
 

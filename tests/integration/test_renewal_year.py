@@ -166,8 +166,8 @@ class Year:
             assert all(earlier[3] == later[2] for earlier, later in zip(periods, periods[1:])), about
             assert shop.has_access(who) == (who.order not in self.last_periods), about
             payments = self.world.sql(
-                """select object_id, charged_method_token is not null, o.state = 'paid' from billing.payments
-                    join billing.orders o using (order_id) where subscription_id = %s and object_id is not null""",
+                """select provider_object_id, charged_method_token is not null, o.state = 'paid' from billing.payments
+                    join billing.orders o using (order_id) where subscription_id = %s and provider_object_id is not null""",
                 who.order,
             )
             kept = sum(at_providers[payment][1] - at_providers[payment][2] for payment, _, _ in payments)
@@ -178,7 +178,7 @@ class Year:
                 assert at <= self.cancelled_at.get(who.order, at), f"a charge after the cancellation: {about}"
                 if is_ours:
                     assert any(23 * HOUR < at - told < 14 * DAY for told in self.reminded[who.user_id]), about
-        known = {payment for payment, in self.world.sql("select object_id from billing.payments")}
+        known = {payment for payment, in self.world.sql("select provider_object_id from billing.payments")}
         assert at_providers.keys() <= known, "an attempt that only the provider knows"
 
 

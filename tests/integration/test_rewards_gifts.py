@@ -126,7 +126,7 @@ def test_rule_stops_after_a_call_with_unknown_outcome(world, gift_scenario):
     gift_scenario.add_graduates(20)
     world.sql("update rewards.gift_rules set requires_approval = false, author_id = %s", author)
     world.control("PUT", "/telegram/gifts/1", {})  # a change of the list wakes the planner
-    eventually(90, "the rule stops", lambda: gift_scenario.count("rewards.gift_rules", "stopped_by = 'unknown'"))
+    eventually(90, "the rule stops", lambda: gift_scenario.count("rewards.gift_rules", "stop_reason = 'unknown'"))
     eventually(60, "its call is settled", lambda: not gift_scenario.count("rewards.gift_purchases", f"state in {OPEN}"))
     elapsed, calls = world.sql(
         "select extract(epoch from max(r.updated_at) - min(c.requested_at)), count(*) from rewards.gift_rules r"

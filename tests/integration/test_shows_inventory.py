@@ -36,7 +36,7 @@ class SalesSimulation:
     def pick_orders(self, state, what="order_id::text"):
         return self.world.sql(
             f"""select {what} from billing.orders o join billing.payments p using (order_id)
-            where o.state = %s and object_id is not null and (p.state = 'open') = (o.state <> 'paid')
+            where o.state = %s and provider_object_id is not null and (p.state = 'open') = (o.state <> 'paid')
                 order by random() limit 1""",
             state,
         )
@@ -60,7 +60,7 @@ class SalesSimulation:
             ).status >= 500:
                 await asyncio.to_thread(eventually, 120, "billing answers again", self.is_shop_responding)
         elif what < 0.7:
-            for (payment,) in self.pick_orders(rng.choice(("open", "expired")), "object_id"):
+            for (payment,) in self.pick_orders(rng.choice(("open", "expired")), "provider_object_id"):
                 call(world.sandbox_url, "POST", f"/control/payments/{payment}/pay", {})
         elif what < 0.85:
             for (order,) in self.pick_orders("open"):
@@ -101,7 +101,7 @@ def test_stock_matches_orders_and_is_never_oversold():
             "the checker has looked",
             lambda: world.sql("select from billing.ledger_check_cursor where checked_at > %s", now),
         )
-        wrong = world.sql(WRONG) + world.sql("select what from billing.ledger_errors")
+        wrong = world.sql(WRONG) + world.sql("select description from billing.ledger_errors")
         assert not wrong, f"what does not add up: {wrong[:3]}"
         states = dict(world.sql("select state, count(*) from billing.orders group by 1"))
         found, sent_back = world.sql(

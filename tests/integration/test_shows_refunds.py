@@ -31,7 +31,7 @@ def test_cancelled_show_refunds_each_order_once():
                     120,
                     "the provider has the payment",
                     lambda: world.sql(
-                        "select object_id from billing.payments where order_id = %s and object_id is not null", created
+                        "select provider_object_id from billing.payments where order_id = %s and provider_object_id is not null", created
                     ),
                 )
                 world.control("POST", f"/payments/{payment}/pay", {})
@@ -85,5 +85,5 @@ def test_cancelled_show_refunds_each_order_once():
         )
         assert not count("billing.ledger_errors") and not count(
             "billing.stocks where taken <> 0"
-        ), f"faults: {world.sql('select what from billing.ledger_errors')}; stocks: {world.sql('select taken from billing.stocks')}"
+        ), f"faults: {world.sql('select description from billing.ledger_errors')}; stocks: {world.sql('select taken from billing.stocks')}"
         world.assert_no_crashes()

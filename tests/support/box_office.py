@@ -106,7 +106,7 @@ def payment_of(school, order_id):
         120,
         "the provider has the payment",
         lambda: school.world.sql(
-            "select object_id from billing.payments where order_id = %s and object_id is not null", order_id
+            "select provider_object_id from billing.payments where order_id = %s and provider_object_id is not null", order_id
         ),
     )
     return payment
@@ -128,7 +128,7 @@ def pay(school, order_id):
 
     def is_paid():
         for (payment,) in world.sql(
-            "select object_id from billing.payments where order_id = %s and object_id is not null", order_id
+            "select provider_object_id from billing.payments where order_id = %s and provider_object_id is not null", order_id
         ):
             if any(
                 p["payment"] == payment and p["status"] in ("pending", "open")
@@ -184,7 +184,7 @@ def update_show(school, show, **changes):
 
 def receipts_of(school, order_id):
     """What the sandbox's YooKassa has registered for the order's payment, the oldest first: (type, mode, settlement, roubles)."""
-    ((payment,),) = school.world.sql("select object_id from billing.payments where order_id = %s", order_id)
+    ((payment,),) = school.world.sql("select provider_object_id from billing.payments where order_id = %s", order_id)
     key = base64.b64encode(f"{SHOP['shop_id']}:{SHOP['secret']}".encode()).decode()
     request = urllib.request.Request(
         f"{school.world.sandbox_url}/yookassa/v3/receipts?payment_id={payment}",

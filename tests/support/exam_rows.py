@@ -9,7 +9,7 @@ def add_exam(world, questions, title="Final exam", attempt_count=2):
     """`questions`: (kind, text, right answers, wrong options). The pass mark is 75 %. Returns the exam's id."""
     exam = str(uuid.uuid4())
     world.sql(
-        "insert into rewards.exams (exam_id, course_id, title, questions_per_attempt, minutes, pass_percent, attempt_count, pause_minutes) "
+        "insert into rewards.exams (exam_id, course_id, title, questions_per_attempt, minutes, pass_percent, attempt_count, retake_wait_minutes) "
         "values (%s, %s, %s, %s, 30, 75, %s, 0)",
         exam,
         COURSE,

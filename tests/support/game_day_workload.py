@@ -28,7 +28,7 @@ class Workload:
             120,
             "the provider knows the payment",
             lambda: self.world.sql(
-                "select object_id from billing.payments where order_id = %s and object_id is not null",
+                "select provider_object_id from billing.payments where order_id = %s and provider_object_id is not null",
                 self.ticket_orders[-1],
             ),
         )

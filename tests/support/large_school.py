@@ -109,7 +109,7 @@ class LargeSchool:
         go_live(school, show, "over")
 
         ids["exam"], ids["exam_question"] = add_exam(api, COURSE)
-        api("PUT", f"/v1/leaderboards/{COURSE}", {"is_enabled": True})
+        api("PUT", f"/v1/leaderboards/{COURSE}/settings", {"is_enabled": True})
         api(
             "PUT",
             f"/v1/certificate-templates/{ids['design']}",

@@ -52,7 +52,7 @@ insert into billing.orders (order_id, number, seller_id, product_id, user_id, em
 insert into billing.order_goods (order_id, item_id, course_id)
   select new_id, item_id, course_id from sales join billing.order_goods on order_id = sample;
 insert into billing.order_courses (order_id, course_id, user_id) select new_id, %(course)s, user_id from sales;
-insert into billing.payments (payment_id, order_id, account_id, currency, amount, state, provider_idempotency_key, object_id, created_at,
+insert into billing.payments (payment_id, order_id, account_id, currency, amount, state, provider_idempotency_key, provider_object_id, created_at,
     succeeded_at)
   select new_id, new_id, account_id, currency, amount, state, new_id, new_id, at, at
     from sales join billing.payments on order_id = sample;

@@ -119,7 +119,7 @@ class PurchaseScenario:
             self.refund_through_api(order, kopecks - there)
         if there:
             (payment,) = self.world.sql(
-                "select object_id from billing.payments where order_id = %s and state = 'succeeded'", order
+                "select provider_object_id from billing.payments where order_id = %s and state = 'succeeded'", order
             )[0]
             self.world.control("POST", f"/payments/{payment}/refund", {"amount": f"{there // 100}.{there % 100:02}"})
         self.returned[order] = kopecks
@@ -167,11 +167,11 @@ class PurchaseScenario:
             for p in world.control("GET", "/payments")["payments"]
         }
         ours = {
-            object_id: (order, state, amount, returned)
-            for object_id, order, state, amount, returned in world.sql(
+            provider_object_id: (order, state, amount, returned)
+            for provider_object_id, order, state, amount, returned in world.sql(
                 """
-            select object_id, order_id::text, state, amount, (select coalesce(sum(r.amount), 0)::bigint from billing.refunds r
-              where r.payment_id = p.payment_id and r.state = 'returned') from billing.payments p where object_id is not null"""
+            select provider_object_id, order_id::text, state, amount, (select coalesce(sum(r.amount), 0)::bigint from billing.refunds r
+              where r.payment_id = p.payment_id and r.state = 'returned') from billing.payments p where provider_object_id is not null"""
             )
         }
         if theirs.keys() != ours.keys():
@@ -210,8 +210,8 @@ class PurchaseScenario:
                 "select last_entry_id >= (select max(entry_id) from billing.ledger) from billing.ledger_check_cursor"
             )[0][0],
         )
-        wrong = world.sql("select what from billing.ledger_errors") + world.sql(
-            "select kind || ' ' || object_id from billing.discrepancies"
+        wrong = world.sql("select description from billing.ledger_errors") + world.sql(
+            "select kind || ' ' || provider_object_id from billing.discrepancies"
         )
         if wrong:
             raise Failed(f"what does not add up: {wrong[:3]}")

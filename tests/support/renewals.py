@@ -35,7 +35,7 @@ NEXT_RETRY = """
         union all select now() from billing.outbox
         union all select now() from telegram.outbox
         union all select now() from telegram.star_payments where charge_id not in (
-            select object_id from billing.payments where object_id is not null)) work"""
+            select provider_object_id from billing.payments where provider_object_id is not null)) work"""
 
 
 @dataclasses.dataclass
@@ -191,7 +191,7 @@ class RenewalShop:
     def pay(self, who, order):
         """Pays on the provider's page, without waiting for the result."""
         waiting = (
-            "select object_id, pay_url from billing.payments where order_id = %s and state = 'open' and pay_url <> ''"
+            "select provider_object_id, pay_url from billing.payments where order_id = %s and state = 'open' and pay_url <> ''"
         )
         payment, url = eventually(120, "the payment page is ready", lambda: self.world.sql(waiting, order))[0]
         if who.provider == "stars":
@@ -242,7 +242,7 @@ class RenewalShop:
 
     def latest_payment(self, who):
         """Its ID at the provider."""
-        paid = "select object_id from billing.payments where order_id = %s and state = 'succeeded'"
+        paid = "select provider_object_id from billing.payments where order_id = %s and state = 'succeeded'"
         return self.world.sql(paid, self.periods(who)[-1][0])[0][0]
 
     # ---- what we and the providers have recorded -------------------------------------------------
@@ -311,7 +311,7 @@ class RenewalShop:
         self.reconcile()
         theirs = {payment: row[:3] for payment, row in self.provider_payments().items() if row[1]}
         ours = self.world.sql(
-            """select object_id, currency, amount, (select coalesce(sum(amount), 0)::bigint from billing.refunds r
+            """select provider_object_id, currency, amount, (select coalesce(sum(amount), 0)::bigint from billing.refunds r
                 where r.payment_id = p.payment_id and state = 'returned') from billing.payments p where state = 'succeeded'
                 and account_id not in (select account_id from billing.provider_accounts where provider = 'transfer')"""
         )
@@ -323,8 +323,8 @@ class RenewalShop:
             where account = 'provider' and transaction_key similar to '%/(received|returned)' group by 1"""
         assert dict(self.world.sql(booked)) == dict(balances)
         assert self.world.sql("select sum(amount) from billing.ledger where account = 'buyer'")[0][0] == 0
-        assert self.world.sql("select kind, object_id from billing.discrepancies") == []
-        assert self.world.sql("select what from billing.ledger_errors") == []
+        assert self.world.sql("select kind, provider_object_id from billing.discrepancies") == []
+        assert self.world.sql("select description from billing.ledger_errors") == []
         self.world.assert_no_dead_letters()
 
     # ---- backups ---------------------------------------------------------------------------------

@@ -143,7 +143,7 @@ def add_draft(school):
 
 def add_rewards(school):
     api, design = school.world.gateway, {"courses": [COURSE], "signer": "Boris", "is_enabled": True}
-    api("PUT", f"/v1/leaderboards/{COURSE}", {"is_enabled": True})
+    api("PUT", f"/v1/leaderboards/{COURSE}/settings", {"is_enabled": True})
     api("PUT", f"/v1/certificate-templates/{uuid.uuid4()}", design)
     api("PUT", f"/v1/certificate-templates/{uuid.uuid4()}", {**design, "exam_id": add_exam(api, COURSE)[0]})
     eventually(60, "a certificate is issued", lambda: api("GET", "/v1/certificates?state=issued")["certificates"])

@@ -218,7 +218,7 @@ def add_rewards(system):
             "is_enabled": True,
         },
     )
-    api("PUT", f"/v1/leaderboards/{recovery.COURSE}", {"is_enabled": True})
+    api("PUT", f"/v1/leaderboards/{recovery.COURSE}/settings", {"is_enabled": True})
     system.control("PUT", "telegram/balance", {"stars": 210})
     system.control(
         "POST", "telegram/send", {"user": GRADUATE_IN_TELEGRAM, "text": "/start"}

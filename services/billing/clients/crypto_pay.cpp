@@ -41,7 +41,7 @@ payment_response parse_invoice(const nlohmann::json& i)
         out.is_known = false;
         return out;
     }
-    out.object_id = fields::json_text(i, "invoice_id");
+    out.provider_object_id = fields::json_text(i, "invoice_id");
     out.pay_url = fields::json_safe_url(i, "bot_invoice_url");
     out.amount = fields::parse_amount(fields::json_text(i, "amount"), fields::json_text(i, "asset"));
     out.reference = fields::json_text(i, "payload");
@@ -76,7 +76,7 @@ refund_response completed_refund(const nlohmann::json& transfer)
 {
     refund_response out;
     out.transition = refund_trigger::returned;
-    out.object_id = fields::json_text(transfer, "transfer_id");
+    out.provider_object_id = fields::json_text(transfer, "transfer_id");
     return out;
 }
 
@@ -153,11 +153,11 @@ async::task<payment_response> crypto_pay::create_payment(const provider_account&
 
 async::task<payment_response> crypto_pay::fetch_payment(const provider_account& a, const payment_request& p)
 {
-    nlohmann::json wanted{{"invoice_ids", p.object_id}};
+    nlohmann::json wanted{{"invoice_ids", p.provider_object_id}};
     const auto got = co_await call_api(a, "getInvoices", std::move(wanted));
     if (got.is_ok())
         for (const auto& one : fields::json_member(got.body, "items"))
-            if (fields::json_text(one, "invoice_id") == p.object_id)
+            if (fields::json_text(one, "invoice_id") == p.provider_object_id)
                 co_return parse_invoice(one);
     co_return unknown_outcome_response<payment_response>(got);
 }
@@ -217,7 +217,7 @@ std::optional<webhook_event> crypto_pay::parse_webhook(
     webhook_event out;
     if (fields::json_text(body, "update_type") == "invoice_paid") {
         const auto& invoice = fields::json_member(body, "payload");
-        out.object_id = fields::json_text(invoice, "invoice_id");
+        out.provider_object_id = fields::json_text(invoice, "invoice_id");
         out.reference = fields::json_text(invoice, "payload");
     }
     return out;

@@ -65,7 +65,7 @@ struct payment_request
     base::uuid provider_idempotency_key{};
     base::time_point first_asked_at{}; // with this key
     bool is_retry = false;             // a retry: an earlier call with this key has an unknown outcome
-    std::string object_id;             // the provider's id; empty until the provider has responded
+    std::string provider_object_id;             // the provider's id; empty until the provider has responded
     money amount;
     std::string title; // the product title
     int quantity = 1;  // the number of items that `amount` pays for
@@ -102,7 +102,7 @@ struct payment_response
     bool is_known =
         true; // false: the call's outcome is unknown, and of the fields below only `last_error` counts
     std::optional<payment_trigger> transition{}; // nothing: no change
-    std::string object_id{};
+    std::string provider_object_id{};
     std::string pay_url{};              // where the buyer pays, or
     std::string payment_instructions{}; // what the buyer reads instead: bank account details
     std::optional<money> amount{};      // the provider's figure; compared with ours before we credit anything
@@ -126,7 +126,7 @@ struct refund_request
     base::uuid provider_idempotency_key{};
     base::time_point first_asked_at{};
     bool is_retry = false;
-    std::string object_id;
+    std::string provider_object_id;
     money amount;
     int quantity = 1; // the number of items that `amount` refunds
     std::string reason;
@@ -138,7 +138,7 @@ struct refund_response
 {
     bool is_known = true;
     std::optional<refund_trigger> transition{};
-    std::string object_id{};
+    std::string provider_object_id{};
     std::string detail{}; // "by_hand": the provider can't refund automatically
     std::string last_error{};
     std::optional<base::time_point> next_poll_at{};
@@ -149,7 +149,7 @@ struct receipt_response
 {
     bool is_known = true;   // false: the provider has not finished, or the call's outcome is unknown
     bool is_issued = false; // false, if known: the seller has to issue the receipt
-    std::string object_id{};
+    std::string provider_object_id{};
     std::string detail{};
     std::string last_error{};
     std::optional<base::time_point> next_poll_at{};
@@ -158,7 +158,7 @@ struct receipt_response
 // One payment of the provider's own list.
 struct provider_payment
 {
-    std::string object_id;
+    std::string provider_object_id;
     std::string reference; // empty: we did not create this payment
     payment_state state = payment_state::open;
     std::optional<money> amount{};
@@ -167,7 +167,7 @@ struct provider_payment
 };
 struct provider_refund
 {
-    std::string object_id;
+    std::string provider_object_id;
     std::string payment_object_id;
     std::optional<money> amount{};
     base::time_point at{};
@@ -175,7 +175,7 @@ struct provider_refund
 };
 struct provider_dispute
 {
-    std::string object_id;
+    std::string provider_object_id;
     std::string payment_object_id;
     std::optional<money> amount{};
     dispute_state state = dispute_state::opened;
@@ -201,7 +201,7 @@ struct webhook_request
 // believe anything.
 struct webhook_event
 {
-    std::string object_id{}; // the provider's payment id; empty: the webhook is irrelevant to us
+    std::string provider_object_id{}; // the provider's payment id; empty: the webhook is irrelevant to us
     std::string reference{}; // of the payment, where the webhook has it
     std::string refund_id{}; // the provider's id of the refund or dispute, if the webhook is about either
 };
@@ -248,7 +248,7 @@ public:
     }
 
     // The completed refunds and the disputes of one paid payment, started by anyone. Of `p`, only
-    // payment_id and object_id are set. Throws base::dependency_down.
+    // payment_id and provider_object_id are set. Throws base::dependency_down.
     virtual async::task<transaction_page> list_reversals(const provider_account&, const payment_request&)
     {
         transaction_page none; // a provider without refunds of its own
@@ -264,7 +264,7 @@ public:
 
     // The status of the receipt of the payment or refund with this id at the provider; `pending` if the call fails.
     virtual async::task<receipt_status> fetch_receipt_status(
-        const provider_account&, std::string /*object_id*/, bool /*is_refund*/)
+        const provider_account&, std::string /*provider_object_id*/, bool /*is_refund*/)
     {
         co_return receipt_status::fine; // a provider that makes no receipts
     }

@@ -242,14 +242,14 @@ async::task<bool> stripe::release_saved_method(const provider_account& a, std::s
 
 async::task<payment_response> stripe::fetch_payment(const provider_account& a, const payment_request& p)
 {
-    if (p.object_id.starts_with("pi_"))
-        co_return co_await fetch_intent(a, p.object_id);
-    auto path = "/checkout/sessions/" + base::percent_encode(p.object_id) +
+    if (p.provider_object_id.starts_with("pi_"))
+        co_return co_await fetch_intent(a, p.provider_object_id);
+    auto path = "/checkout/sessions/" + base::percent_encode(p.provider_object_id) +
                 "?expand%5B0%5D=payment_intent.latest_charge.balance_transaction";
     const auto got = co_await get(a, std::move(path));
     if (p.should_close && got.is_ok() && fields::json_text(got.body, "status") == "open") {
         // Stripe refuses if the buyer has paid meanwhile. Then, or after a crash, the next poll gets the result.
-        auto expire = "/checkout/sessions/" + base::percent_encode(p.object_id) + "/expire";
+        auto expire = "/checkout/sessions/" + base::percent_encode(p.provider_object_id) + "/expire";
         const auto closed = co_await post(a, std::move(expire), std::string(), base::new_uuid());
         if (closed.is_ok())
             co_return stripe_objects::parse_checkout_session(closed.body);
@@ -276,8 +276,8 @@ async::task<payment_response> stripe::find_in_stripe_list(
 
 async::task<refund_response> stripe::refund(const provider_account& a, const refund_request& r)
 {
-    if (!r.object_id.empty()) {
-        auto path = "/refunds/" + base::percent_encode(r.object_id);
+    if (!r.provider_object_id.empty()) {
+        auto path = "/refunds/" + base::percent_encode(r.provider_object_id);
         const auto got = co_await get(a, std::move(path));
         co_return got.is_ok() ? stripe_objects::parse_stripe_refund(got.body)
                               : unknown_outcome_response<refund_response>(got);
@@ -293,7 +293,7 @@ async::task<refund_response> stripe::refund(const provider_account& a, const ref
     if (!is_refused && !(got.status == 500 && r.is_retry))
         co_return unknown_outcome_response<refund_response>(got);
     auto found = co_await find_in_stripe_list(a, r, got.problem);
-    if (!found.is_known || !found.object_id.empty())
+    if (!found.is_known || !found.provider_object_id.empty())
         co_return found;
     if (!is_refused) // Stripe may still complete the call that it failed with 500
         co_return unknown_outcome_response<refund_response>(got);
@@ -305,7 +305,7 @@ async::task<refund_response> stripe::refund(const provider_account& a, const ref
 async::task<refund_response> stripe::find_in_stripe_list(
     const provider_account& a, const refund_request& r, std::string why)
 {
-    auto path = "/refunds?payment_intent=" + base::percent_encode(r.payment.object_id);
+    auto path = "/refunds?payment_intent=" + base::percent_encode(r.payment.provider_object_id);
     const auto got = co_await get_all_pages(a, std::move(path));
     const bool is_unknown_there =
         is_final_rejection(got) && !got.is_auth_error(); // the key is another account's now
@@ -328,7 +328,7 @@ async::task<transaction_page> stripe::list_reversals(const provider_account& a, 
     static constexpr std::array lists{"/refunds", "/disputes"};
     transaction_page out;
     for (const auto* what : lists) {
-        auto path = what + ("?payment_intent=" + base::percent_encode(p.object_id));
+        auto path = what + ("?payment_intent=" + base::percent_encode(p.provider_object_id));
         const auto got = co_await get_all_pages(a, std::move(path));
         if (is_final_rejection(got) && !got.is_auth_error()) // the key is another account's now
             continue;
@@ -352,13 +352,13 @@ std::optional<webhook_event> stripe::parse_webhook(const provider_account& a, co
     const auto& object = fields::json_member(fields::json_member(body, "data"), "object");
     webhook_event out;
     if (event.starts_with("checkout.session.")) {
-        out.object_id = fields::json_text(object, "id");
+        out.provider_object_id = fields::json_text(object, "id");
         out.reference = fields::json_text(object, "client_reference_id");
     }
     else if (event.starts_with("refund.") || event.starts_with("charge.refund") ||
              event.starts_with("charge.dispute."))
     {
-        out.object_id = fields::json_text(object, "payment_intent");
+        out.provider_object_id = fields::json_text(object, "payment_intent");
         out.refund_id = fields::json_text(object, "id");
     }
     return out;

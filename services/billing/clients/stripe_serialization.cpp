@@ -126,7 +126,7 @@ payment_response parse_renewal_intent(const nlohmann::json& intent)
 {
     payment_response out;
     const auto status = fields::json_text(intent, "status");
-    out.object_id = fields::json_text(intent, "id");
+    out.provider_object_id = fields::json_text(intent, "id");
     out.is_test = fields::json_member(intent, "livemode") == false;
     out.amount = parse_cents(intent, "amount");
     out.reference = fields::json_text(fields::json_member(intent, "metadata"), "reference");
@@ -152,7 +152,7 @@ payment_response parse_renewal_intent(const nlohmann::json& intent)
 
 std::string stripe_refund_body(const refund_request& r)
 {
-    return url_encode_form({{"payment_intent", r.payment.object_id},
+    return url_encode_form({{"payment_intent", r.payment.provider_object_id},
         {"amount", std::to_string(r.amount.parts)}, {"metadata[refund]", base::to_string(r.refund_id)}});
 }
 
@@ -162,15 +162,15 @@ payment_response parse_checkout_session(const nlohmann::json& session)
     const auto status = fields::json_text(session, "status");
     const auto& intent = fields::json_member(session, "payment_intent");
     const auto intent_status = fields::json_text(intent, "status");
-    out.object_id = fields::json_text(session, "id");
+    out.provider_object_id = fields::json_text(session, "id");
     out.pay_url = fields::json_safe_url(session, "url");
     out.is_test = fields::json_member(session, "livemode") == false;
     out.amount = parse_cents(session, "amount_total");
     out.reference = fields::json_text(session, "client_reference_id");
     if (fields::json_text(session, "payment_status") == "paid") {
         out.transition = payment_trigger::succeeded;
-        out.object_id = payment_intent_id(session);
-        out.is_known = !out.object_id.empty();
+        out.provider_object_id = payment_intent_id(session);
+        out.is_known = !out.provider_object_id.empty();
         out.fee = parse_fee(intent, out.amount);
         const auto customer = fields::json_text(intent, "customer");
         const auto method = fields::json_text(intent, "payment_method");
@@ -199,7 +199,7 @@ refund_response parse_stripe_refund(const nlohmann::json& refund)
 {
     refund_response out;
     const auto status = fields::json_text(refund, "status");
-    out.object_id = fields::json_text(refund, "id");
+    out.provider_object_id = fields::json_text(refund, "id");
     out.detail = fields::json_text(refund, "failure_reason");
     if (status == "succeeded")
         out.transition = refund_trigger::returned;

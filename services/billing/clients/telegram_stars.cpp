@@ -22,7 +22,7 @@ payment_response succeeded_response(const star_charge& c)
 {
     payment_response out;
     out.transition = payment_trigger::succeeded;
-    out.object_id = c.charge_id;
+    out.provider_object_id = c.charge_id;
     out.amount = money{c.stars, currency::stars};
     out.reference = c.reference;
     out.saved_method = c.charge_id; // it counts only if the invoice was for a subscription
@@ -115,7 +115,7 @@ async::task<refund_response> stars::refund(const provider_account&, const refund
     const auto charge = co_await db_.transact(body);
     if (charge && charge->returned_at) {
         out.transition = refund_trigger::returned;
-        out.object_id = charge->charge_id;
+        out.provider_object_id = charge->charge_id;
     }
     else if (!charge || charge->refused_request == r.provider_idempotency_key) {
         out.transition = refund_trigger::refused;

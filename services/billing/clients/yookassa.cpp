@@ -75,7 +75,7 @@ payment_response parse_payment(const provider_account& a, const nlohmann::json& 
         out.is_known = false;
         return out;
     }
-    out.object_id = fields::json_text(p, "id");
+    out.provider_object_id = fields::json_text(p, "id");
     out.pay_url = fields::json_safe_url(fields::json_member(p, "confirmation"), "confirmation_url");
     out.amount = parse_amount_object(p);
     out.reference = fields::json_text(fields::json_member(p, "metadata"), "reference");
@@ -97,7 +97,7 @@ refund_response parse_refund(const provider_account& a, const nlohmann::json& r)
 {
     refund_response out;
     const auto status = fields::json_text(r, "status");
-    out.object_id = fields::json_text(r, "id");
+    out.provider_object_id = fields::json_text(r, "id");
     out.detail = cancellation_reason(r);
     out.receipt = receipt_status_of(a, r);
     if (status == "succeeded")
@@ -172,7 +172,7 @@ std::string refund_description(const refund_request& r)
 // wrong mode.
 std::string create_refund_body(const provider_account& a, const refund_request& r)
 {
-    nlohmann::json out{{"payment_id", r.payment.object_id}, {"amount", amount_json(r.amount)},
+    nlohmann::json out{{"payment_id", r.payment.provider_object_id}, {"amount", amount_json(r.amount)},
         {"description", refund_description(r)}};
     if (a.mode.issues_receipts &&
         (r.amount != r.payment.amount || (r.is_after_final_receipt && !r.payment.email.empty())))
@@ -183,7 +183,7 @@ std::string create_refund_body(const provider_account& a, const refund_request& 
 std::string final_receipt_body(const provider_account& a, const payment_request& p)
 {
     auto out = fiscal_receipt_json(a, p, p.amount, p.quantity);
-    out.update({{"type", "payment"}, {"payment_id", p.object_id}, {"send", true}});
+    out.update({{"type", "payment"}, {"payment_id", p.provider_object_id}, {"send", true}});
     out["settlements"].push_back({{"type", "prepayment"}, {"amount", amount_json(p.amount)}});
     return fields::serialize_json(out);
 }
@@ -200,7 +200,7 @@ receipt_response parse_final_receipt(const nlohmann::json& r)
 {
     receipt_response out;
     const auto status = fields::json_text(r, "status");
-    out.object_id = fields::json_text(r, "id");
+    out.provider_object_id = fields::json_text(r, "id");
     out.is_issued = status == "succeeded";
     out.is_known = out.is_issued || status == "canceled";
     out.detail = out.is_issued ? "" : status;
@@ -367,7 +367,7 @@ async::task<payment_response> yookassa::charge_saved_method(
 
 async::task<payment_response> yookassa::fetch_payment(const provider_account& a, const payment_request& p)
 {
-    auto path = "/payments/" + base::percent_encode(p.object_id);
+    auto path = "/payments/" + base::percent_encode(p.provider_object_id);
     const auto got = co_await get(a, std::move(path));
     co_return got.is_ok() ? parse_payment(a, got.body) : unknown_outcome_response<payment_response>(got);
 }
@@ -404,8 +404,8 @@ async::task<payment_response> yookassa::find_in_yookassa_list(
 
 async::task<refund_response> yookassa::refund(const provider_account& a, const refund_request& r)
 {
-    if (!r.object_id.empty()) {
-        auto path = "/refunds/" + base::percent_encode(r.object_id);
+    if (!r.provider_object_id.empty()) {
+        auto path = "/refunds/" + base::percent_encode(r.provider_object_id);
         const auto got = co_await get(a, std::move(path));
         co_return got.is_ok() ? parse_refund(a, got.body) : unknown_outcome_response<refund_response>(got);
     }
@@ -430,7 +430,7 @@ async::task<refund_response> yookassa::refund(const provider_account& a, const r
 async::task<refund_response> yookassa::handle_refund_rejection(
     const provider_account& a, const refund_request& r, std::string why)
 {
-    auto path = "/payments/" + base::percent_encode(r.payment.object_id);
+    auto path = "/payments/" + base::percent_encode(r.payment.provider_object_id);
     const auto got = co_await get(a, std::move(path));
     const bool is_unknown_there =
         got.is_rejected() && !got.is_auth_error(); // the account now points to another shop
@@ -447,7 +447,7 @@ async::task<refund_response> yookassa::handle_refund_rejection(
 async::task<refund_response> yookassa::find_in_yookassa_list(
     const provider_account& a, const refund_request& r)
 {
-    auto path = "/refunds?limit=100&payment_id=" + base::percent_encode(r.payment.object_id);
+    auto path = "/refunds?limit=100&payment_id=" + base::percent_encode(r.payment.provider_object_id);
     const auto got = co_await get(a, std::move(path));
     if (!got.is_ok())
         co_return unknown_outcome_response<refund_response>(got);
@@ -467,7 +467,7 @@ async::task<receipt_response> yookassa::issue_final_receipt(
 {
     receipt_response by_hand;
     if (p.is_retry) {
-        auto path = "/receipts?limit=100&payment_id=" + base::percent_encode(p.object_id);
+        auto path = "/receipts?limit=100&payment_id=" + base::percent_encode(p.provider_object_id);
         const auto known = co_await get(a, std::move(path));
         if (!known.is_ok() && (!known.is_rejected() || known.is_auth_error()))
             co_return unknown_outcome_response<receipt_response>(known);
@@ -488,9 +488,9 @@ async::task<receipt_response> yookassa::issue_final_receipt(
 }
 
 async::task<receipt_status> yookassa::fetch_receipt_status(
-    const provider_account& a, std::string object_id, bool is_refund)
+    const provider_account& a, std::string provider_object_id, bool is_refund)
 {
-    auto path = (is_refund ? "/refunds/" : "/payments/") + base::percent_encode(object_id);
+    auto path = (is_refund ? "/refunds/" : "/payments/") + base::percent_encode(provider_object_id);
     const auto got = co_await get(a, std::move(path));
     co_return got.is_ok() ? receipt_status_of(a, got.body) : receipt_status::pending;
 }
@@ -501,7 +501,7 @@ async::task<transaction_page> yookassa::list_reversals(const provider_account& a
     transaction_page out;
     std::string cursor;
     do {
-        auto path = "/refunds?limit=100&payment_id=" + base::percent_encode(p.object_id);
+        auto path = "/refunds?limit=100&payment_id=" + base::percent_encode(p.provider_object_id);
         if (!cursor.empty())
             path += "&cursor=" + base::percent_encode(cursor);
         const auto got = co_await get(a, std::move(path));
@@ -528,16 +528,16 @@ std::optional<webhook_event> yookassa::parse_webhook(const provider_account&, co
     const auto& object = fields::json_member(body, "object");
     webhook_event out;
     if (event.starts_with("payment.")) {
-        out.object_id = fields::json_text(object, "id");
+        out.provider_object_id = fields::json_text(object, "id");
         out.reference = fields::json_text(fields::json_member(object, "metadata"), "reference");
     }
     else if (event.starts_with("refund.")) {
-        out.object_id = fields::json_text(object, "payment_id");
+        out.provider_object_id = fields::json_text(object, "payment_id");
         out.refund_id = fields::json_text(object, "id");
     }
     else
         return out; // an event that does not concern us
-    return out.object_id.empty() ? std::nullopt : std::optional(out);
+    return out.provider_object_id.empty() ? std::nullopt : std::optional(out);
 }
 
 // Payments first, and then refunds: `from` is "payments <cursor>" or "refunds <cursor>".

@@ -41,7 +41,7 @@ public:
     async::task<receipt_response> issue_final_receipt(
         const provider_account& a, const payment_request& p) override;
     async::task<receipt_status> fetch_receipt_status(
-        const provider_account& a, std::string object_id, bool is_refund) override;
+        const provider_account& a, std::string provider_object_id, bool is_refund) override;
     std::optional<webhook_event> parse_webhook(
         const provider_account& a, const webhook_request& n) const override;
     async::task<transaction_page> list_transactions(

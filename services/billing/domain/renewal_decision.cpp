@@ -74,7 +74,7 @@ renewal_step decide_payment(const renewal_state& s)
         return cancel_for(*s.lost_cancellation);
     if (s.is_replaced)
         return cancel_for(cancel_reason::replaced);
-    if (!s.is_reminded && !s.is_past_due &&
+    if (!s.is_renewal_reminder_sent && !s.is_past_due &&
         s.now < remind_at) // until then a seller may withdraw a product for a while
         return wait_until(remind_at);
     if (s.have_goods_ended || s.is_order_cancelled)
@@ -89,7 +89,7 @@ renewal_step decide_payment(const renewal_state& s)
         return decide_past_due(s);
     if (s.charge != charge_status::none)
         return {renewal_action::begin_grace};
-    if (!s.is_reminded && !(s.is_charged_by_provider && s.now >= s.renews_at))
+    if (!s.is_renewal_reminder_sent && !(s.is_charged_by_provider && s.now >= s.renews_at))
         return {renewal_action::remind};
     return s.is_charged_by_provider ? decide_provider_charge(s) : decide_own_charge(s);
 }

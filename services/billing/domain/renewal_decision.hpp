@@ -61,7 +61,7 @@ struct renewal_state
     base::time_point access_until{}; // the end of the paid period, or of its extension
     bool is_yearly = false;
     bool is_charged_by_provider = false; // Stars
-    bool is_reminded = false;
+    bool is_renewal_reminder_sent = false;
     charge_status charge = charge_status::none;
     bool is_past_due = false;
     int grace_days_left = 0;     // while it is past due

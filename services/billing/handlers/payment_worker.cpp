@@ -104,7 +104,7 @@ async::task<void> payment_worker::poll_payment(payment_ptr p)
         co_return;
     }
     payment_response response;
-    if (!p->request.object_id.empty())
+    if (!p->request.provider_object_id.empty())
         response = co_await by->fetch_payment(p->account, p->request);
     else if (!p->request.saved_method.empty())
         response = co_await charge_once(*by, p);
@@ -312,7 +312,7 @@ async::task<void> payment_worker::poll_receipt_status(std::shared_ptr<const rece
     auto status = receipt_status::pending;
     if (auto* by = provider_by_name(due->account.provider))
         status = co_await by->fetch_receipt_status(
-            due->account, due->receipt.object_id, due->receipt.is_for_refund());
+            due->account, due->receipt.provider_object_id, due->receipt.is_for_refund());
     auto body = [&](db::transaction& tx) { save_receipt_status(tx, due->receipt.receipt_id, status); };
     co_await db_.transact(body);
 }
@@ -386,7 +386,7 @@ async::task<std::chrono::microseconds> payment_worker::reconcile_payments()
             const auto from = page.next;
             page = co_await by->list_transactions(due->account, due->since, from);
             for (const auto& p : page.payments)
-                paid->push_back(p.object_id);
+                paid->push_back(p.provider_object_id);
             auto body = [&](db::transaction& tx) { reconcile_transaction_page(tx, *due, page); };
             co_await db_.transact(body);
         } while (!page.next.empty());

@@ -16,7 +16,7 @@
 
 namespace coursegate::billing {
 
-BOOST_DESCRIBE_STRUCT(discrepancy, (), (discrepancy_id, provider, object_id, order_id, found_at))
+BOOST_DESCRIBE_STRUCT(discrepancy, (), (discrepancy_id, provider, provider_object_id, order_id, found_at))
 
 namespace {
 
@@ -29,9 +29,9 @@ constexpr base::enum_names<resolution, 3> resolution_names{
     {{{resolution::credit, "credit"}, {resolution::refund, "refund"}, {resolution::fine, "fine"}}}};
 
 constexpr db::statement insert_discrepancy{"billing.add_difference", R"(
-    insert into billing.discrepancies (discrepancy_id, kind, account_id, object_id, payment_id, order_id,
+    insert into billing.discrepancies (discrepancy_id, kind, account_id, provider_object_id, payment_id, order_id,
       our_amount, our_currency, provider_amount, provider_currency)
-    values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10) on conflict (account_id, object_id, kind) do nothing)"};
+    values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10) on conflict (account_id, provider_object_id, kind) do nothing)"};
 
 constexpr db::statement select_discrepancies{"billing.differences_of", R"(
     select d.*, a.seller_id, a.provider, o.number from billing.discrepancies d
@@ -40,7 +40,7 @@ constexpr db::statement select_discrepancies{"billing.differences_of", R"(
 
 constexpr db::statement lock_discrepancy{"billing.lock_difference", R"(
     select d.*, a.seller_id, a.provider, o.number,
-      (select p.object_id from billing.payments p where p.payment_id = d.payment_id) as payment_object_id
+      (select p.provider_object_id from billing.payments p where p.payment_id = d.payment_id) as payment_object_id
     from billing.discrepancies d
     join billing.provider_accounts a using (account_id) left join billing.orders o using (order_id)
     where d.discrepancy_id = $1 and d.settled_at is null for update of d)"};
@@ -50,7 +50,7 @@ constexpr db::statement update_settled{"billing.settle_difference",
 
 // Marks the payment as succeeded, with the provider's amount and currency.
 constexpr db::statement update_corrected{"billing.correct_payment",
-    "update billing.payments set state = $6, amount = $2, currency = $3, object_id = $4, detail = '',"
+    "update billing.payments set state = $6, amount = $2, currency = $3, provider_object_id = $4, detail = '',"
     " succeeded_at = now(), next_check_at = null where payment_id = $1 and state = any ($5) returning payment_id"};
 
 // `can_be_booked` is false for money in another currency, because the ledger keeps each order in one
@@ -83,7 +83,7 @@ void credit_provider_amount(db::transaction& tx, const pqxx::row& r, const discr
     const auto& theirs = d.theirs.value();
     const auto [from, to] = transition_for(payment_trigger::succeeded);
     const auto changed = tx.exec(
-        update_corrected, payment_id, theirs.parts, to_string(theirs.currency), d.object_id, from, to);
+        update_corrected, payment_id, theirs.parts, to_string(theirs.currency), d.provider_object_id, from, to);
     if (changed.empty())
         throw site::request_error(site::error_kind::conflict, site::slug::outdated,
             "This payment has already been credited. To return it, refund the order.", "remedy");
@@ -96,7 +96,7 @@ void accept_external_refund(
     db::transaction& tx, const site::actor& by, const pqxx::row& r, const discrepancy& d)
 {
     const auto account_id = db::get<base::uuid>(r, "account_id");
-    const provider_refund f{d.object_id, db::get<std::string>(r, "payment_object_id"), d.theirs};
+    const provider_refund f{d.provider_object_id, db::get<std::string>(r, "payment_object_id"), d.theirs};
     if (!record_external_refund(tx, account_id, f, site::cause_of(by)))
         schedule_reversals_poll(tx, account_id, f.payment_object_id);
 }
@@ -110,7 +110,7 @@ void apply_resolution(
         return accept_external_refund(tx, by, r, d);
     if (d.kind == discrepancy_kind::unknown)
         return credit_untracked_payment(tx,
-            {d.order_id.value(), db::get<base::uuid>(r, "account_id"), d.object_id, d.theirs.value()},
+            {d.order_id.value(), db::get<base::uuid>(r, "account_id"), d.provider_object_id, d.theirs.value()},
             site::cause_of(by));
     credit_provider_amount(tx, r, d);
     if (how == resolution::refund)
@@ -158,7 +158,7 @@ void resolve_discrepancy(
     const auto what = d.order_number ? "order/" + std::to_string(*d.order_number) : "account/" + d.provider;
     site::write_audit(tx, service, by, "discrepancy.resolve",
         seller_audit_target(tx, db::get<base::uuid>(found[0], "seller_id"), what), nullptr,
-        {{"kind", to_string(d.kind)}, {"remedy", to_string(how)}, {"object", d.object_id}});
+        {{"kind", to_string(d.kind)}, {"remedy", to_string(how)}, {"object", d.provider_object_id}});
 }
 
 void record_discrepancy(db::transaction& tx, const new_discrepancy& f)
@@ -169,7 +169,7 @@ void record_discrepancy(db::transaction& tx, const new_discrepancy& f)
     const auto code = [](const std::optional<money>& m) {
         return m ? db::param(to_string(m->currency)) : db::param(nullptr);
     };
-    tx.exec(insert_discrepancy, base::new_uuid(), to_string(f.kind), f.account_id, f.object_id, f.payment_id,
+    tx.exec(insert_discrepancy, base::new_uuid(), to_string(f.kind), f.account_id, f.provider_object_id, f.payment_id,
         f.order_id, parts(f.ours), code(f.ours), parts(f.theirs), code(f.theirs));
 }
 

@@ -41,7 +41,7 @@ struct discrepancy
     base::uuid discrepancy_id{};
     discrepancy_kind kind = discrepancy_kind::amount_mismatch;
     std::string provider;
-    std::string object_id;                // the provider's id
+    std::string provider_object_id;                // the provider's id
     std::optional<base::uuid> order_id{}; // ours
     std::optional<std::int64_t> order_number{};
     std::optional<money> ours{};
@@ -61,7 +61,7 @@ struct new_discrepancy
 {
     discrepancy_kind kind = discrepancy_kind::amount_mismatch;
     base::uuid account_id{};
-    std::string object_id;
+    std::string provider_object_id;
     std::optional<base::uuid> payment_id{};
     std::optional<base::uuid> order_id{};
     std::optional<money> ours{};

@@ -44,26 +44,26 @@ constexpr db::statement update_dispute{"billing.close_dispute",
 
 constexpr db::statement select_reported{"billing.payment_of_reported_dispute", R"(
     select payment_id, order_id from billing.payments p
-    where account_id = $1 and object_id = $2 and state = 'succeeded' and not exists (select from billing.disputes d
-      where d.payment_id = p.payment_id and d.object_id = $3 and d.state in ($4, 'won', 'lost')))"};
+    where account_id = $1 and provider_object_id = $2 and state = 'succeeded' and not exists (select from billing.disputes d
+      where d.payment_id = p.payment_id and d.provider_object_id = $3 and d.state in ($4, 'won', 'lost')))"};
 
 // Takes over staff's record of the same dispute. A booked amount stays as it is.
 constexpr db::statement adopt_dispute{"billing.adopt_dispute", R"(
-    update billing.disputes set object_id = $2, amount = case when state = 'opened' then $3 else amount end
+    update billing.disputes set provider_object_id = $2, amount = case when state = 'opened' then $3 else amount end
     where dispute_id = (select dispute_id from billing.disputes
-        where payment_id = $1 and object_id is null and state in ('opened', 'lost', $4) order by opened_at limit 1)
-      and not exists (select from billing.disputes where payment_id = $1 and object_id = $2))"};
+        where payment_id = $1 and provider_object_id is null and state in ('opened', 'lost', $4) order by opened_at limit 1)
+      and not exists (select from billing.disputes where payment_id = $1 and provider_object_id = $2))"};
 
 constexpr db::statement upsert_reported{"billing.upsert_reported", R"(
-    insert into billing.disputes (dispute_id, payment_id, object_id, amount, note) values (gen_random_uuid(), $1, $2, $3, $4)
-    on conflict (payment_id, object_id) do update set object_id = excluded.object_id returning dispute_id)"};
+    insert into billing.disputes (dispute_id, payment_id, provider_object_id, amount, note) values (gen_random_uuid(), $1, $2, $3, $4)
+    on conflict (payment_id, provider_object_id) do update set provider_object_id = excluded.provider_object_id returning dispute_id)"};
 
 dispute read_dispute(const pqxx::row& r)
 {
     auto out = db::read<dispute>(r);
     out.amount = read_money(r, "amount", "currency").value();
     out.state = parse_dispute_state(db::get<std::string>(r, "state"));
-    out.is_reported = !r["object_id"].is_null();
+    out.is_reported = !r["provider_object_id"].is_null();
     return out;
 }
 
@@ -145,18 +145,18 @@ void record_provider_dispute(
 {
     const auto state = to_string(listed.state);
     const auto found =
-        tx.exec(select_reported, account_id, listed.payment_object_id, listed.object_id, state);
+        tx.exec(select_reported, account_id, listed.payment_object_id, listed.provider_object_id, state);
     if (found.empty())
         return;
     const auto payment_id = db::get<base::uuid>(found[0], "payment_id");
     const auto o = load_order_for_update(tx, db::get<base::uuid>(found[0], "order_id"));
     cancel_subscription_of(tx, o, cancel_reason::dispute);
     if (!listed.amount || listed.amount->parts <= 0 || listed.amount->currency != o.total.currency)
-        return record_discrepancy(tx, {discrepancy_kind::refunded_at_provider, account_id, listed.object_id,
+        return record_discrepancy(tx, {discrepancy_kind::refunded_at_provider, account_id, listed.provider_object_id,
                                           payment_id, o.order_id, o.total, listed.amount});
-    tx.exec(adopt_dispute, payment_id, listed.object_id, listed.amount->parts, state);
+    tx.exec(adopt_dispute, payment_id, listed.provider_object_id, listed.amount->parts, state);
     const auto noted =
-        tx.exec(upsert_reported, payment_id, listed.object_id, listed.amount->parts, listed.reason);
+        tx.exec(upsert_reported, payment_id, listed.provider_object_id, listed.amount->parts, listed.reason);
     if (listed.state != dispute_state::opened)
         apply_dispute_outcome(tx, o, tx.exec(select_dispute, db::get<base::uuid>(noted[0], "dispute_id"))[0],
             listed.state == dispute_state::won ? dispute_outcome::won : dispute_outcome::lost, {});

@@ -46,7 +46,7 @@ constexpr db::statement select_landing{"billing.story_of", R"(
       where not s.is_removed order by s.course_id, s.module_position, s.lesson_position limit 1) f on true)"};
 
 constexpr db::statement select_allowances{"billing.allowances_of", R"(
-    select g.title, a.submissions_per_day::int, ceil(a.due_seconds / 3600.0)::int as due_hours
+    select g.title, a.submissions_per_day::int, ceil(a.turnaround_seconds / 3600.0)::int as due_hours
     from billing.product_contents c join billing.v_goods g using (item_id)
     join billing.v_goods_allowances a using (item_id)
     where c.product_id = $1 order by g.title)"};

@@ -48,8 +48,8 @@ constexpr db::statement compare_orders{"billing.compare_with_ledger", R"(
 
 constexpr db::statement write_imbalances{"billing.write_imbalances", R"(
     with good as (delete from billing.ledger_errors where order_id <> all ($1))
-    insert into billing.ledger_errors as f (order_id, what) select * from unnest($1::uuid[], $2::text[])
-    on conflict (order_id) do update set what = excluded.what where f.what <> excluded.what)"};
+    insert into billing.ledger_errors as f (order_id, description) select * from unnest($1::uuid[], $2::text[])
+    on conflict (order_id) do update set description = excluded.description where f.description <> excluded.description)"};
 
 constexpr db::statement count_imbalances{
     "billing.count_imbalances", "select count(*) as faults from billing.ledger_errors"};

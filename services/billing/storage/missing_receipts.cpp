@@ -11,7 +11,7 @@ constexpr base::enum_names<receipt_status, 3> receipt_statuses{{{{receipt_status
     {receipt_status::canceled, "canceled"}, {receipt_status::not_requested, "not_requested"}}}};
 
 constexpr db::statement insert_missing_receipt{"billing.track_receipt", R"(
-    insert into billing.missing_receipts (receipt_id, payment_id, object_id, amount, status)
+    insert into billing.missing_receipts (receipt_id, payment_id, provider_object_id, amount, status)
     values ($1, $2, $3, $4, $5) on conflict do nothing)"};
 
 constexpr db::statement claim_pending_receipts{"billing.claim_pending_receipts", R"(
@@ -37,7 +37,7 @@ constexpr db::statement select_missing_receipts{"billing.missing_receipts_of", R
 fiscal_receipt read_fiscal_receipt(const pqxx::row& r)
 {
     return {db::get<base::uuid>(r, "receipt_id"), db::get<base::uuid>(r, "payment_id"),
-        db::get<std::string>(r, "object_id"), read_money(r, "amount", "currency").value(),
+        db::get<std::string>(r, "provider_object_id"), read_money(r, "amount", "currency").value(),
         receipt_statuses.find(db::get<std::string>(r, "status")).value()};
 }
 
@@ -48,8 +48,8 @@ const db::due_condition receipt_check_is_due{std::chrono::seconds(2),
 
 void track_missing_receipt(db::transaction& tx, const fiscal_receipt& r)
 {
-    if (r.status != receipt_status::fine && !r.object_id.empty())
-        tx.exec(insert_missing_receipt, r.receipt_id, r.payment_id, r.object_id, r.amount.parts,
+    if (r.status != receipt_status::fine && !r.provider_object_id.empty())
+        tx.exec(insert_missing_receipt, r.receipt_id, r.payment_id, r.provider_object_id, r.amount.parts,
             receipt_statuses.name_of(r.status));
 }
 

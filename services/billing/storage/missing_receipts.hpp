@@ -19,7 +19,7 @@ struct fiscal_receipt
 {
     base::uuid receipt_id{}; // the id of the payment or of the refund
     base::uuid payment_id{};
-    std::string object_id; // the provider's id of the payment or of the refund
+    std::string provider_object_id; // the provider's id of the payment or of the refund
     money amount;
     receipt_status status = receipt_status::pending;
 

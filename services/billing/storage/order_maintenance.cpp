@@ -27,9 +27,9 @@ constexpr db::statement select_partly_paid{
     "billing.partly_paid_orders", "select distinct order_id from billing.ledger where order_id = any ($1)"};
 
 constexpr db::statement mark_reminded{"billing.orders_to_remind_of", R"(
-    update billing.orders o set reminded = true where order_id = any (array(
+    update billing.orders o set is_expiry_reminder_sent = true where order_id = any (array(
         select order_id from billing.orders
-        where state = 'paid' and term in ('month', 'year') and not reminded and ends_at < now() + interval '3 days'
+        where state = 'paid' and term in ('month', 'year') and not is_expiry_reminder_sent and ends_at < now() + interval '3 days'
         order by ends_at limit $1 for no key update skip locked))
     returning o.*, (select code from billing.promo_codes where code_id = o.code_id),
       (o.contents -> 0 ->> 'course_id')::bigint as first_course,

@@ -74,7 +74,7 @@ constexpr db::statement select_offer{"billing.product_to_order", R"(
 constexpr db::statement select_usable_code{"billing.code_to_use", R"(
     select c.code_id, coalesce(c.percent, 0) as percent, c.amount, c.currency,
       c.is_enabled and coalesce(c.until > now(), true) as counts, coalesce(c.product_id = $1, true) as is_for_it,
-      c.max_redemptions - c.taken + uses.replaced + case when c.taken >= c.max_redemptions then (
+      c.max_redemptions - c.redemption_count + uses.replaced + case when c.redemption_count >= c.max_redemptions then (
         select count(*) from billing.stale_code_holds h where h.code_id = c.code_id and h.user_id <> $2
           and h.unpaid_orders > (select count(*) from billing.orders_of_person($2) where code_id = c.code_id and paid_at is null))
         else 0 end as left_over,
@@ -87,7 +87,7 @@ constexpr db::statement select_usable_code{"billing.code_to_use", R"(
     where p.product_id = $1 and c.code = $3)"};
 
 constexpr db::statement select_is_full{"billing.is_code_full",
-    "select from billing.promo_codes where code_id = $1 and taken >= max_redemptions"};
+    "select from billing.promo_codes where code_id = $1 and redemption_count >= max_redemptions"};
 
 // Ends the payment window of one order that has held a use for too long; expire_orders() closes that order. Only a
 // buyer with fewer unpaid orders takes a use over, so hoarders can't take it back. The code is locked already, and
@@ -115,7 +115,7 @@ constexpr db::statement insert_order{"billing.insert_order", R"(
     on conflict (order_id) do nothing)"};
 
 constexpr db::statement claim_code_use{
-    "billing.claim_code_use", "update billing.promo_codes set taken = taken + 1 where code_id = $1"};
+    "billing.claim_code_use", "update billing.promo_codes set redemption_count = redemption_count + 1 where code_id = $1"};
 
 // An address that another author entered may lead to that author. The account that the giver created for the person
 // takes priority: it reveals nothing to the giver, and the gift follows when the person verifies the address.

@@ -48,8 +48,8 @@ constexpr db::statement select_settlement_input{"billing.order_to_settle", R"(
     from billing.orders o, billing.order_balance(o.order_id) where order_id = $1)"};
 
 constexpr db::statement reclaim_code_use{"billing.reclaim_code_use", R"(
-    with taken as (update billing.promo_codes c set taken = taken + 1 from billing.orders o
-        where o.order_id = $1 and c.code_id = o.code_id and (max_redemptions is null or taken < max_redemptions)
+    with taken as (update billing.promo_codes c set redemption_count = redemption_count + 1 from billing.orders o
+        where o.order_id = $1 and c.code_id = o.code_id and (max_redemptions is null or redemption_count < max_redemptions)
           and (select count(*) from billing.orders_of_person(o.user_id) u where u.code_id = c.code_id and u.reserves_promo_code)
             < max_per_person
         returning o.order_id)

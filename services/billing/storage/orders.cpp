@@ -49,7 +49,7 @@ constexpr db::statement search_sold{"billing.search_orders", R"(
         or order_id in (select p.order_id from billing.payments p
           join billing.provider_accounts a using (account_id) left join billing.refunds r using (payment_id)
           where a.seller_id = $1
-            and ($2 in (p.object_id, r.object_id) or p.payment_id = any ($7) or r.refund_id = any ($7))))
+            and ($2 in (p.provider_object_id, r.provider_object_id) or p.payment_id = any ($7) or r.refund_id = any ($7))))
       and ($3::text is null or state = $3) and ($4::bigint = 0 or number < $4) and ($9::uuid is null or product_id = $9)
     order by number desc limit $5)",
     db::plan_each_call}; // for search_matches()
@@ -70,7 +70,7 @@ constexpr db::statement update_expiry{"billing.wait_for_money",
 
 constexpr db::statement free_uses{"billing.release_uses", R"(
     with freed as (update billing.orders set reserves_promo_code = false where order_id = any ($1) and reserves_promo_code returning code_id)
-    update billing.promo_codes c set taken = taken - f.uses
+    update billing.promo_codes c set redemption_count = redemption_count - f.uses
     from (select code_id, count(*) as uses from freed group by code_id) f where c.code_id = f.code_id)"};
 
 constexpr db::statement select_locale{"billing.locale_of_user",

@@ -27,7 +27,7 @@ constexpr db::statement lease_due_payments{"billing.lease_due_payments", R"(
           requested_at = coalesce(p.requested_at, now()), poll_count = p.poll_count + 1, has_new_webhook = false,
           next_check_at = now() + interval '45 seconds', claimed_until = now() + interval '45 seconds'
         from due where p.payment_id = due.payment_id returning p.*, due.again)
-    select t.payment_id, t.provider_idempotency_key, t.requested_at, t.again, coalesce(t.object_id, '') as object_id, t.amount,
+    select t.payment_id, t.provider_idempotency_key, t.requested_at, t.again, coalesce(t.provider_object_id, '') as provider_object_id, t.amount,
       case when t.amount = o.total then o.quantity else 1 end as unit_count,
       t.currency, t.poll_count, o.title, o.number, o.order_id, o.user_id, o.email, o.expires_at, n.telegram_id, a.*,
       o.holds_seats and o.state <> 'open' as is_to_close, t.is_prepayment, t.is_test as is_test_payment,
@@ -45,7 +45,7 @@ constexpr db::statement lease_one_payment{"billing.lease_one_payment", R"(
           requested_at = coalesce(p.requested_at, now()), poll_count = p.poll_count + 1, has_new_webhook = false,
           next_check_at = now() + interval '45 seconds', claimed_until = now() + interval '45 seconds'
         from due where p.payment_id = due.payment_id returning p.*, due.again)
-    select t.payment_id, t.provider_idempotency_key, t.requested_at, t.again, coalesce(t.object_id, '') as object_id, t.amount,
+    select t.payment_id, t.provider_idempotency_key, t.requested_at, t.again, coalesce(t.provider_object_id, '') as provider_object_id, t.amount,
       case when t.amount = o.total then o.quantity else 1 end as unit_count,
       t.currency, t.poll_count, o.title, o.number, o.order_id, o.user_id, o.email, o.expires_at, n.telegram_id, a.*,
       o.holds_seats and o.state <> 'open' as is_to_close, t.is_prepayment, t.is_test as is_test_payment,
@@ -67,13 +67,13 @@ constexpr db::statement update_unknown_outcome{"billing.update_unknown_outcome",
 constexpr db::statement update_from_response{"billing.update_from_response", R"(
     update billing.payments set claimed_until = now() + interval '1 second',
       next_check_at = case when has_new_webhook then now() + interval '1 second' else $2::timestamptz end,
-      state = $3, object_id = coalesce(nullif($4, ''), object_id), pay_url = coalesce(nullif($5, ''), pay_url),
+      state = $3, provider_object_id = coalesce(nullif($4, ''), provider_object_id), pay_url = coalesce(nullif($5, ''), pay_url),
       payment_instructions = coalesce(nullif($6, ''), payment_instructions), detail = $7
     where payment_id = $1)"};
 
 constexpr db::statement update_succeeded{"billing.update_succeeded",
     "update billing.payments set next_check_at = null, state = 'succeeded', detail = '', succeeded_at = now(),"
-    " object_id = coalesce(nullif($2, ''), object_id) where payment_id = $1"};
+    " provider_object_id = coalesce(nullif($2, ''), provider_object_id) where payment_id = $1"};
 
 constexpr db::statement update_is_test{
     "billing.update_is_test", "update billing.payments set is_test = $2 where payment_id = $1"};
@@ -91,19 +91,19 @@ constexpr db::statement schedule_payment{"billing.schedule_payment", R"(
 
 constexpr db::statement schedule_object{"billing.schedule_object", R"(
     update billing.payments set has_new_webhook = true, poll_count = 0, next_check_at = greatest(now(), claimed_until)
-    where account_id = $1 and state <> 'succeeded' and (object_id = $2 or payment_id = $3))"};
+    where account_id = $1 and state <> 'succeeded' and (provider_object_id = $2 or payment_id = $3))"};
 
 constexpr db::statement schedule_refunds{"billing.schedule_refunds", R"(
     update billing.refunds set has_new_webhook = true, poll_count = 0, next_check_at = greatest(now(), claimed_until)
     where state = 'sent'
-      and payment_id in (select payment_id from billing.payments where account_id = $1 and object_id = $2))"};
+      and payment_id in (select payment_id from billing.payments where account_id = $1 and provider_object_id = $2))"};
 
 constexpr db::statement insert_found{"billing.credit_found_payment", R"(
     insert into billing.payments
-      (payment_id, order_id, account_id, currency, amount, state, provider_idempotency_key, object_id, succeeded_at, is_test, created_at)
+      (payment_id, order_id, account_id, currency, amount, state, provider_idempotency_key, provider_object_id, succeeded_at, is_test, created_at)
     values ($1, $2, $3, $4, $5, 'succeeded', $1, $6, now(), (select is_test from billing.provider_accounts where account_id = $3),
       coalesce($7, now()))
-    on conflict (account_id, object_id) do nothing
+    on conflict (account_id, provider_object_id) do nothing
     returning payment_id)"};
 
 constexpr db::statement select_account{"billing.account_of_found_payment",
@@ -120,7 +120,7 @@ due_payment read_due_payment(const pqxx::row& r, const base::keyring& keys)
     p.provider_idempotency_key = db::get<base::uuid>(r, "provider_idempotency_key");
     p.first_asked_at = db::get<base::time_point>(r, "requested_at");
     p.is_retry = db::get<bool>(r, "again");
-    p.object_id = db::get<std::string>(r, "object_id");
+    p.provider_object_id = db::get<std::string>(r, "provider_object_id");
     p.amount = read_money(r, "amount", "currency").value();
     p.quantity = db::get<int>(r, "unit_count");
     p.is_prepayment = db::get<bool>(r, "is_prepayment");
@@ -164,12 +164,12 @@ std::optional<discrepancy_kind> detect_discrepancy(const payment_request& p, con
 void credit_payment(db::transaction& tx, const due_payment& p, const payment_response& a)
 {
     const auto& asked = p.request;
-    tx.exec(update_succeeded, asked.payment_id, a.object_id);
+    tx.exec(update_succeeded, asked.payment_id, a.provider_object_id);
     const ledger_order of{asked.order_id, p.account.seller_id};
     post_to_ledger(tx, of, p.account.provider, payment_entries(asked.payment_id, asked.amount));
     if (a.fee)
         post_to_ledger(tx, of, p.account.provider, fee_entries(asked.payment_id, *a.fee));
-    track_missing_receipt(tx, {asked.payment_id, asked.payment_id, a.object_id, asked.amount, a.receipt});
+    track_missing_receipt(tx, {asked.payment_id, asked.payment_id, a.provider_object_id, asked.amount, a.receipt});
     if (asked.saves_method)
         add_saved_method(tx, asked.payment_id, a.saved_method);
     settle_order(tx, asked.order_id);
@@ -229,18 +229,18 @@ void record_provider_response(db::transaction& tx, const due_payment& p, const p
         tx.exec(update_unknown_outcome, asked.payment_id, next_poll_time(p, a));
     else if (before != payment_state::succeeded && !record_and_check_test_mode(tx, p, a))
         tx.exec(update_from_response, asked.payment_id, nullptr, to_string(payment_state::failed),
-            a.object_id, "", "", "test_mode");
+            a.provider_object_id, "", "", "test_mode");
     else if (now != payment_state::succeeded) {
         const bool is_over = now == payment_state::cancelled || now == payment_state::failed;
         tx.exec(update_from_response, asked.payment_id, is_over ? std::nullopt : next_poll_time(p, a),
-            to_string(now), a.object_id, a.pay_url, a.payment_instructions, a.detail);
+            to_string(now), a.provider_object_id, a.pay_url, a.payment_instructions, a.detail);
         if (is_over && !asked.saved_method.empty())
             wake_subscription_of(tx, asked.order_id);
     }
     else if (before == payment_state::succeeded)
         return;
     else if (const auto kind = detect_discrepancy(asked, a)) {
-        record_discrepancy(tx, {*kind, p.account.account_id, a.object_id, asked.payment_id, asked.order_id,
+        record_discrepancy(tx, {*kind, p.account.account_id, a.provider_object_id, asked.payment_id, asked.order_id,
                                    asked.amount, a.amount});
         tx.exec(update_unknown_outcome, asked.payment_id, nullptr);
     }
@@ -256,13 +256,13 @@ void schedule_payment_poll(db::transaction& tx, const base::uuid& payment_id)
 
 void schedule_payment_poll(db::transaction& tx, const base::uuid& account_id, const webhook_event& n)
 {
-    if (n.object_id.empty())
+    if (n.provider_object_id.empty())
         return;
     // Also after a refund's webhook, because the payment's own webhook may have been lost.
-    tx.exec(schedule_object, account_id, n.object_id, payment_id_from_reference(n.reference));
+    tx.exec(schedule_object, account_id, n.provider_object_id, payment_id_from_reference(n.reference));
     if (!n.refund_id.empty()) {
-        tx.exec(schedule_refunds, account_id, n.object_id);
-        schedule_reversals_poll(tx, account_id, n.object_id);
+        tx.exec(schedule_refunds, account_id, n.provider_object_id);
+        schedule_reversals_poll(tx, account_id, n.provider_object_id);
     }
     tx.wake_after_commit(std::string(payments_topic));
 }
@@ -271,7 +271,7 @@ void credit_untracked_payment(db::transaction& tx, const untracked_payment& f, c
 {
     const auto id = base::new_uuid();
     const auto made = tx.exec(insert_found, id, f.order_id, f.account_id, to_string(f.amount.currency),
-        f.amount.parts, f.object_id, f.paid_at);
+        f.amount.parts, f.provider_object_id, f.paid_at);
     if (made.empty())
         return;
     const auto a = tx.exec(select_account, f.account_id)[0];

@@ -45,7 +45,7 @@ constexpr db::statement select_waiting{"billing.payment_that_waits", R"(
     order by p.created_at desc limit 1)"};
 
 constexpr db::statement reselect_payment{"billing.reselect_payment", R"(
-    update billing.payments set chosen_at = now()
+    update billing.payments set reselected_at = now()
     where payment_id = (select payment_id from billing.payments where payment_id = $1 for no key update skip locked))"};
 
 // The caller calls the provider at once. If the caller crashes first, the payment worker takes the payment
@@ -83,7 +83,7 @@ constexpr db::statement select_payment{"billing.payment", R"(
 
 constexpr db::statement select_payments{"billing.payments_of", R"(
     select p.*, a.provider from billing.payments p join billing.provider_accounts a using (account_id)
-    where p.order_id = $1 order by coalesce(p.chosen_at, p.created_at) desc, p.payment_id desc)"};
+    where p.order_id = $1 order by coalesce(p.reselected_at, p.created_at) desc, p.payment_id desc)"};
 
 constexpr db::statement select_pending_payments{"billing.select_awaited", R"(
     select p.*, a.provider, o.number, o.email, o.title

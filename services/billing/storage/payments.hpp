@@ -124,7 +124,7 @@ struct untracked_payment
 {
     base::uuid order_id{};
     base::uuid account_id{};
-    std::string object_id;
+    std::string provider_object_id;
     money amount;
     std::optional<base::time_point> paid_at{}; // by the provider's clock; nothing: now
     std::string saved_method{};

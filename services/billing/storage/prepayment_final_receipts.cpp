@@ -32,13 +32,13 @@ constexpr db::statement lease_final_receipts{"billing.lease_final_receipts", R"(
         where payment_id = any (array(select payment_id from billing.final_receipts where next_check_at <= now()
           order by next_check_at limit $1 for no key update skip locked))
         returning *)
-    select t.payment_id, t.amount, t.poll_count, p.currency, coalesce(p.object_id, '') as object_id, o.title, o.email, a.*,
+    select t.payment_id, t.amount, t.poll_count, p.currency, coalesce(p.provider_object_id, '') as provider_object_id, o.title, o.email, a.*,
       case when t.amount * o.quantity = o.total * (o.quantity - o.returned) then o.quantity - o.returned else 1 end as unit_count
     from taken t join billing.payments p using (payment_id) join billing.provider_accounts a using (account_id)
     join billing.orders o using (order_id))"};
 
 constexpr db::statement update_final_receipt{"billing.update_final_receipt", R"(
-    update billing.final_receipts set state = $2, next_check_at = $3, object_id = coalesce(nullif($4, ''), object_id), detail = $5,
+    update billing.final_receipts set state = $2, next_check_at = $3, provider_object_id = coalesce(nullif($4, ''), provider_object_id), detail = $5,
       due_at = case when $2 = 'manual' then now() else due_at end
     where payment_id = $1 and state = 'due')"};
 
@@ -68,7 +68,7 @@ std::vector<due_receipt> claim_due_receipts(db::transaction& tx, const base::key
         auto& p = one.payment;
         p.payment_id = db::get<base::uuid>(r, "payment_id");
         p.is_retry = one.poll_count > 1;
-        p.object_id = db::get<std::string>(r, "object_id");
+        p.provider_object_id = db::get<std::string>(r, "provider_object_id");
         p.amount = read_money(r, "amount", "currency").value();
         p.quantity = db::get<int>(r, "unit_count");
         p.title = db::get<std::string>(r, "title");
@@ -85,7 +85,7 @@ void record_provider_response(db::transaction& tx, const due_receipt& r, const r
     if (!a.is_known)
         next = a.next_poll_at.value_or(base::now() + next_poll_delay(r.poll_count, false));
     const std::string state = !a.is_known ? "due" : a.is_issued ? "issued" : "manual";
-    tx.exec(update_final_receipt, r.payment.payment_id, state, next, a.object_id, a.detail);
+    tx.exec(update_final_receipt, r.payment.payment_id, state, next, a.provider_object_id, a.detail);
 }
 
 std::vector<final_receipt> final_receipts_of(db::transaction& tx, const base::uuid& order_id)

@@ -105,12 +105,12 @@ struct promo_code
     std::optional<int> max_redemptions{};
     int max_per_person = 1;
     std::optional<base::time_point> until{};
-    int taken = 0;
+    int redemption_count = 0;
     bool is_enabled = true;
 };
 // Its columns, and members of the API's response.
 BOOST_DESCRIBE_STRUCT(promo_code, (),
-    (code_id, seller_id, code, product_id, max_redemptions, max_per_person, until, taken, is_enabled))
+    (code_id, seller_id, code, product_id, max_redemptions, max_per_person, until, redemption_count, is_enabled))
 
 std::vector<promo_code> list_promo_codes(
     db::transaction& tx, const base::uuid& seller_id); // the newest first

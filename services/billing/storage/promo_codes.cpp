@@ -64,10 +64,10 @@ promo_code validate_promo_code(db::transaction& tx, promo_code c)
         throw validation_error(c.amount_off ? "amount_off.amount" : "percent",
             c.amount_off ? say("Enter a discount amount greater than 0.")
                          : say("Enter a discount percentage from 1 to 100."));
-    if (c.max_redemptions && (*c.max_redemptions < 1 || *c.max_redemptions < c.taken))
+    if (c.max_redemptions && (*c.max_redemptions < 1 || *c.max_redemptions < c.redemption_count))
         throw validation_error("max_redemptions",
             say("The usage limit must be at least 1 and no lower than the current number of uses ({n})."),
-            {{"n", std::to_string(c.taken)}});
+            {{"n", std::to_string(c.redemption_count)}});
     if (c.max_per_person < 1)
         throw validation_error("max_per_person", say("The usage limit per buyer must be at least 1."));
     if (c.product_id) {
@@ -126,7 +126,7 @@ void save_promo_code(db::transaction& tx, const site::actor& by, const promo_cod
     if (!before)
         check_promo_code_quota(tx, params.seller_id);
     auto entered = params;
-    entered.taken = before ? before->taken : 0;
+    entered.redemption_count = before ? before->redemption_count : 0;
     const auto c = validate_promo_code(tx, std::move(entered));
     if (c.until && *c.until <= base::now() && !(before && before->until == c.until))
         throw validation_error("until", say("The end date of a promo code cannot be in the past."));

@@ -17,14 +17,14 @@ namespace {
 constexpr db::statement schedule_reversals{"billing.schedule_reversals", R"(
     update billing.payments set reversal_poll_count = 0,
       next_reversal_check_at = case when next_reversal_check_at is null then now() else least(next_reversal_check_at, now() + interval '1 second') end
-    where account_id = $1 and object_id = $2)"};
+    where account_id = $1 and provider_object_id = $2)"};
 
 constexpr db::statement lease_reversals{"billing.lease_reversals", R"(
     with due as (select payment_id from billing.payments where next_reversal_check_at <= now() and state = 'succeeded'
         order by next_reversal_check_at limit $1 for no key update skip locked),
       taken as (update billing.payments p set next_reversal_check_at = now() + interval '45 seconds', reversal_poll_count = reversal_poll_count + 1
         from due where p.payment_id = due.payment_id returning p.*)
-    select t.payment_id, t.object_id, t.next_reversal_check_at, t.reversal_poll_count, a.*
+    select t.payment_id, t.provider_object_id, t.next_reversal_check_at, t.reversal_poll_count, a.*
     from taken t join billing.provider_accounts a using (account_id))"};
 
 constexpr db::statement select_next_reversals{"billing.next_due_reversals",
@@ -37,27 +37,27 @@ constexpr db::statement select_refunded{"billing.refunded_payment", R"(
     select p.payment_id, p.order_id, p.state, a.provider, r.is_known, r.is_ours, r.is_in_progress,
       p.amount - r.amount as left_of_it
     from billing.payments p join billing.provider_accounts a using (account_id), lateral (
-      select coalesce(sum(amount), 0)::bigint as amount, count(*) filter (where object_id = $3) > 0 as is_known,
+      select coalesce(sum(amount), 0)::bigint as amount, count(*) filter (where provider_object_id = $3) > 0 as is_known,
         count(*) filter (where state in ('decided', 'sent') and refund_id = $4) > 0 as is_ours,
         count(*) filter (where state in ('decided', 'sent')) > 0 as is_in_progress
       from billing.refunds where payment_id = p.payment_id) r
-    where p.account_id = $1 and p.object_id = $2)"};
+    where p.account_id = $1 and p.provider_object_id = $2)"};
 
 // Refunds that staff have to send manually, or say that they have sent.
 constexpr db::statement lock_manual_refunds{"billing.lock_manual_refunds", R"(
     select refund_id, amount, state = 'stuck' as is_stuck from billing.refunds
-    where payment_id = $1 and (state = 'stuck' or (state = 'returned' and object_id is null))
+    where payment_id = $1 and (state = 'stuck' or (state = 'returned' and provider_object_id is null))
     order by decided_at, refund_id for update)"};
 
 constexpr db::statement link_manual_refund{"billing.link_manual_refund",
-    "update billing.refunds set object_id = $2, state = 'returned', returned_at = coalesce(returned_at, now()),"
+    "update billing.refunds set provider_object_id = $2, state = 'returned', returned_at = coalesce(returned_at, now()),"
     " next_check_at = null where refund_id = $1"};
 
 constexpr db::statement reduce_stuck{
     "billing.reduce_stuck_refund", "update billing.refunds set amount = amount - $2 where refund_id = $1"};
 
 constexpr db::statement insert_external_refund{"billing.add_refund_succeeded_there", R"(
-    insert into billing.refunds (refund_id, payment_id, amount, state, decided_by, reason, provider_idempotency_key, object_id, returned_at)
+    insert into billing.refunds (refund_id, payment_id, amount, state, decided_by, reason, provider_idempotency_key, provider_object_id, returned_at)
     values ($1, $2, $3, 'returned', $4, '', $1, $5, now()))"};
 
 constexpr db::statement select_fully_refunded{"billing.is_all_back", R"(
@@ -71,7 +71,7 @@ struct external_refund
     order of;
     base::uuid payment_id{};
     std::string provider;
-    std::string object_id;
+    std::string provider_object_id;
     std::int64_t parts = 0;
     std::int64_t left = 0; // of the payment, after all refunds that we know
 };
@@ -80,7 +80,7 @@ void mark_refund_sent(
     db::transaction& tx, const external_refund& f, const pqxx::row& ours, const events::cause& because)
 {
     const auto id = db::get<base::uuid>(ours, "refund_id");
-    tx.exec(link_manual_refund, id, f.object_id);
+    tx.exec(link_manual_refund, id, f.provider_object_id);
     if (!db::get<bool>(ours, "is_stuck"))
         return;
     post_to_ledger(tx, {f.of.order_id, f.of.seller_id}, f.provider,
@@ -115,7 +115,7 @@ void post_external_refund_to_ledger(
     if (parts == 0)
         return;
     const auto id = base::new_uuid();
-    tx.exec(insert_external_refund, id, f.payment_id, parts, decided_by_provider, f.object_id);
+    tx.exec(insert_external_refund, id, f.payment_id, parts, decided_by_provider, f.provider_object_id);
     const ledger_order of{f.of.order_id, f.of.seller_id};
     if (unowed > 0 && (f.of.state == order_state::paid || f.of.state == order_state::refunded))
         post_to_ledger(tx, of, f.provider, refund_owed_entries(id, {unowed, f.of.total.currency}));
@@ -127,9 +127,9 @@ void post_external_refund_to_ledger(
 
 } // namespace
 
-void schedule_reversals_poll(db::transaction& tx, const base::uuid& account_id, const std::string& object_id)
+void schedule_reversals_poll(db::transaction& tx, const base::uuid& account_id, const std::string& provider_object_id)
 {
-    if (tx.exec(schedule_reversals, account_id, object_id).affected_rows() > 0)
+    if (tx.exec(schedule_reversals, account_id, provider_object_id).affected_rows() > 0)
         tx.wake_after_commit(std::string(reversals_topic));
 }
 
@@ -140,7 +140,7 @@ std::vector<due_reversals> claim_due_reversals(db::transaction& tx, const base::
         auto& one = out.emplace_back();
         one.account = read_provider_account(r, keys);
         one.payment.payment_id = db::get<base::uuid>(r, "payment_id");
-        one.payment.object_id = db::get<std::string>(r, "object_id");
+        one.payment.provider_object_id = db::get<std::string>(r, "provider_object_id");
         one.lease = db::get<base::time_point>(r, "next_reversal_check_at");
         one.poll_count = db::get<int>(r, "reversal_poll_count");
     }
@@ -174,7 +174,7 @@ bool record_external_refund(
     db::transaction& tx, const base::uuid& account_id, const provider_refund& f, const events::cause& because)
 {
     const auto read = [&] {
-        return tx.exec(select_refunded, account_id, f.payment_object_id, f.object_id, f.refund_id);
+        return tx.exec(select_refunded, account_id, f.payment_object_id, f.provider_object_id, f.refund_id);
     };
     const auto before = read();
     if (before.empty() || db::get<bool>(before[0], "is_known")) // empty: the seller's other business
@@ -188,12 +188,12 @@ bool record_external_refund(
         return true;
     found.payment_id = db::get<base::uuid>(r, "payment_id");
     if (!f.amount || f.amount->parts <= 0 || f.amount->currency != found.of.total.currency) {
-        record_discrepancy(tx, {discrepancy_kind::refunded_at_provider, account_id, f.object_id,
+        record_discrepancy(tx, {discrepancy_kind::refunded_at_provider, account_id, f.provider_object_id,
                                    found.payment_id, found.of.order_id, found.of.total, f.amount});
         return true;
     }
     found.provider = db::get<std::string>(r, "provider");
-    found.object_id = f.object_id;
+    found.provider_object_id = f.provider_object_id;
     found.parts = f.amount->parts;
     found.left = db::get<std::int64_t>(r, "left_of_it");
     if (db::get<bool>(r, "is_ours") || (found.parts > found.left && db::get<bool>(r, "is_in_progress")))

@@ -23,12 +23,12 @@ namespace coursegate::billing {
 inline constexpr std::string_view reversals_topic = "billing.reversals";
 
 // Makes the reversals of the payment with this provider's id due, as soon as the payment is credited.
-void schedule_reversals_poll(db::transaction& tx, const base::uuid& account_id, const std::string& object_id);
+void schedule_reversals_poll(db::transaction& tx, const base::uuid& account_id, const std::string& provider_object_id);
 
 struct due_reversals
 {
     provider_account account;
-    payment_request payment;  // only payment_id and object_id are set
+    payment_request payment;  // only payment_id and provider_object_id are set
     base::time_point lease{}; // its end
     int poll_count = 0;
 };

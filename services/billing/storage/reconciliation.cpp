@@ -28,8 +28,8 @@ constexpr db::statement claim_reconciliation{"billing.claim_reconciliation", R"(
     returning *, coalesce(reconciled_until, created_at) - interval '3 days' as since)"};
 
 constexpr db::statement select_known{"billing.known_payments", R"(
-    select payment_id, order_id, coalesce(object_id, '') as object_id, state, amount, currency from billing.payments
-    where account_id = $1 and (object_id = any ($2) or payment_id = any ($3)))"};
+    select payment_id, order_id, coalesce(provider_object_id, '') as provider_object_id, state, amount, currency from billing.payments
+    where account_id = $1 and (provider_object_id = any ($2) or payment_id = any ($3)))"};
 
 constexpr db::statement select_known_orders{
     "billing.known_orders", "select order_id from billing.orders where order_id = $1 and seller_id = $2"};
@@ -38,8 +38,8 @@ constexpr db::statement select_known_orders{
 // may have succeeded after the list was read. Test keys and live keys have separate lists. After a restore, a
 // renewal may be older at the provider than its row is.
 constexpr db::statement select_missing_at_provider{"billing.payments_not_there", R"(
-    select payment_id, order_id, object_id, amount, p.currency from billing.payments p join billing.orders o using (order_id)
-    where account_id = $1 and p.state = 'succeeded' and object_id is not null and not object_id = any ($3)
+    select payment_id, order_id, provider_object_id, amount, p.currency from billing.payments p join billing.orders o using (order_id)
+    where account_id = $1 and p.state = 'succeeded' and provider_object_id is not null and not provider_object_id = any ($3)
       and least(p.created_at, o.begins_at) > $2::timestamptz + interval '1 day'
       and succeeded_at < now() - interval '1 hour' and p.is_test = $4)"};
 
@@ -58,7 +58,7 @@ struct known_payment
 {
     base::uuid payment_id{};
     base::uuid order_id{};
-    std::string object_id;
+    std::string provider_object_id;
     payment_state state = payment_state::open;
     std::optional<money> amount{};
 };
@@ -70,17 +70,17 @@ std::map<std::string, known_payment> load_known_payments(
     std::vector<std::string> objects;
     std::vector<base::uuid> ids;
     for (const auto& p : listed) {
-        objects.push_back(p.object_id);
+        objects.push_back(p.provider_object_id);
         if (const auto id = payment_id_from_reference(p.reference))
             ids.push_back(*id);
     }
     std::map<std::string, known_payment> out;
     for (const auto& r : tx.exec(select_known, account_id, objects, ids)) {
         const known_payment one{db::get<base::uuid>(r, "payment_id"), db::get<base::uuid>(r, "order_id"),
-            db::get<std::string>(r, "object_id"), parse_payment_state(db::get<std::string>(r, "state")),
+            db::get<std::string>(r, "provider_object_id"), parse_payment_state(db::get<std::string>(r, "state")),
             read_money(r, "amount", "currency")};
         out.emplace(base::to_string(one.payment_id), one);
-        out.emplace(one.object_id, one);
+        out.emplace(one.provider_object_id, one);
     }
     return out;
 }
@@ -94,11 +94,11 @@ void handle_unknown_payment(db::transaction& tx, const provider_account& a, cons
     if (!order_id)
         return;
     if (a.provider == "stars" && payment_id) // the bot's event about this charge is still on its way
-        record_star_charge(tx, {*payment_id, p.object_id}, {});
+        record_star_charge(tx, {*payment_id, p.provider_object_id}, {});
     else if (!restore_renewal_payment(tx, a, *order_id, p) &&
              !tx.exec(select_known_orders, *order_id, a.seller_id).empty())
         record_discrepancy(
-            tx, {discrepancy_kind::unknown, a.account_id, p.object_id, {}, order_id, {}, p.amount});
+            tx, {discrepancy_kind::unknown, a.account_id, p.provider_object_id, {}, order_id, {}, p.amount});
 }
 
 } // namespace
@@ -126,20 +126,20 @@ void reconcile_transaction_page(
     const auto known = load_known_payments(tx, c.account.account_id, page.payments);
     for (const auto& p : page.payments) {
         const auto id = payment_id_from_reference(p.reference);
-        auto ours = known.find(p.object_id);
+        auto ours = known.find(p.provider_object_id);
         if (ours == known.end() && id)
             ours = known.find(base::to_string(*id));
         // The same reference with another id: the order was paid twice.
-        const bool is_another = ours != known.end() && !ours->second.object_id.empty() &&
-                                ours->second.object_id != p.object_id &&
-                                ours->second.object_id != p.unpaid_id;
+        const bool is_another = ours != known.end() && !ours->second.provider_object_id.empty() &&
+                                ours->second.provider_object_id != p.provider_object_id &&
+                                ours->second.provider_object_id != p.unpaid_id;
         if (ours == known.end() || is_another)
             handle_unknown_payment(tx, c.account, p);
         else if (ours->second.state != payment_state::succeeded)
             schedule_payment_poll(tx, ours->second.payment_id);
         else if (ours->second.amount != p.amount)
             record_discrepancy(
-                tx, {discrepancy_kind::amount_mismatch, c.account.account_id, p.object_id,
+                tx, {discrepancy_kind::amount_mismatch, c.account.account_id, p.provider_object_id,
                         ours->second.payment_id, ours->second.order_id, ours->second.amount, p.amount});
     }
     for (const auto& f : page.refunds)
@@ -157,7 +157,7 @@ void finish_reconciliation(
                              ? tx.exec(select_missing_at_provider, id, c.since, *paid, c.account.mode.is_test)
                              : pqxx::result();
     for (const auto& r : missing)
-        record_discrepancy(tx, {discrepancy_kind::not_paid, id, db::get<std::string>(r, "object_id"),
+        record_discrepancy(tx, {discrepancy_kind::not_paid, id, db::get<std::string>(r, "provider_object_id"),
                                    db::get<base::uuid>(r, "payment_id"), db::get<base::uuid>(r, "order_id"),
                                    read_money(r, "amount", "currency"), {}});
     tx.exec(update_reconciled, id);

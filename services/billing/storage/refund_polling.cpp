@@ -17,9 +17,9 @@ constexpr db::statement lease_refunds{"billing.lease_refunds", R"(
           requested_at = coalesce(r.requested_at, now()), poll_count = r.poll_count + 1, has_new_webhook = false,
           next_check_at = now() + interval '45 seconds', claimed_until = now() + interval '45 seconds'
         from due where r.refund_id = due.refund_id returning r.*, due.again)
-    select t.refund_id, t.provider_idempotency_key, t.requested_at, t.again, coalesce(t.object_id, '') as object_id, t.poll_count,
+    select t.refund_id, t.provider_idempotency_key, t.requested_at, t.again, coalesce(t.provider_object_id, '') as provider_object_id, t.poll_count,
       t.amount, coalesce(t.unit_count, 1) as unit_count, t.reason, p.payment_id, p.currency, p.amount as payment_amount,
-      coalesce(p.object_id, '') as payment_object_id, o.title, o.number, o.order_id, o.user_id, o.email,
+      coalesce(p.provider_object_id, '') as payment_object_id, o.title, o.number, o.order_id, o.user_id, o.email,
       p.is_prepayment, exists (select from billing.final_receipts s where s.payment_id = p.payment_id
         and s.state <> 'waiting' and t.refund_id <> all (s.earlier_refund_ids)) as is_after_second_receipt,
       n.telegram_id, a.*
@@ -30,7 +30,7 @@ constexpr db::statement lock_state{
     "billing.lock_refund_state", "select state from billing.refunds where refund_id = $1 for update"};
 
 constexpr db::statement update_refund{"billing.update_refund", R"(
-    update billing.refunds set state = $3, object_id = coalesce(nullif($4, ''), object_id), detail = $5,
+    update billing.refunds set state = $3, provider_object_id = coalesce(nullif($4, ''), provider_object_id), detail = $5,
       next_check_at = case when $2::timestamptz is null then null when has_new_webhook then now() + interval '1 second' else $2 end,
       claimed_until = now() + interval '1 second', returned_at = case when $3 = 'returned' then now() end
     where refund_id = $1)"};
@@ -45,13 +45,13 @@ due_refund read_due_refund(const pqxx::row& r, const base::keyring& keys)
     one.provider_idempotency_key = db::get<base::uuid>(r, "provider_idempotency_key");
     one.first_asked_at = db::get<base::time_point>(r, "requested_at");
     one.is_retry = db::get<bool>(r, "again");
-    one.object_id = db::get<std::string>(r, "object_id");
+    one.provider_object_id = db::get<std::string>(r, "provider_object_id");
     one.amount = read_money(r, "amount", "currency").value();
     one.quantity = db::get<int>(r, "unit_count");
     one.reason = db::get<std::string>(r, "reason");
     auto& p = one.payment;
     p.payment_id = db::get<base::uuid>(r, "payment_id");
-    p.object_id = db::get<std::string>(r, "payment_object_id");
+    p.provider_object_id = db::get<std::string>(r, "payment_object_id");
     p.amount = read_money(r, "payment_amount", "currency").value();
     one.is_after_final_receipt = db::get<bool>(r, "is_after_second_receipt");
     p.is_prepayment = db::get<bool>(r, "is_prepayment") && !one.is_after_final_receipt;
@@ -92,15 +92,15 @@ void record_provider_response(db::transaction& tx, const due_refund& r, const re
         if (next == base::time_point::max())
             next.reset();
     }
-    tx.exec(update_refund, id, next, to_string(now), a.object_id, a.detail);
+    tx.exec(update_refund, id, next, to_string(now), a.provider_object_id, a.detail);
     // The provider may have refused because of a refund in its dashboard, of which we have not heard.
-    if (now == refund_state::stuck || (now == refund_state::returned && a.object_id.empty()))
-        schedule_reversals_poll(tx, r.account.account_id, r.request.payment.object_id);
+    if (now == refund_state::stuck || (now == refund_state::returned && a.provider_object_id.empty()))
+        schedule_reversals_poll(tx, r.account.account_id, r.request.payment.provider_object_id);
     if (now != refund_state::returned)
         return;
     post_to_ledger(tx, {r.request.payment.order_id, r.account.seller_id}, r.account.provider,
         refund_sent_entries(id, r.request.amount));
-    track_missing_receipt(tx, {id, r.request.payment.payment_id, a.object_id, r.request.amount, a.receipt});
+    track_missing_receipt(tx, {id, r.request.payment.payment_id, a.provider_object_id, r.request.amount, a.receipt});
     notify_refund_completed(tx, id);
 }
 

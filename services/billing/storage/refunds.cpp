@@ -61,11 +61,11 @@ constexpr db::statement lock_refund{"billing.lock_refund", R"(
     where r.refund_id = $1 for update of r)"};
 
 constexpr db::statement update_sent_manually{"billing.update_sent_manually",
-    "update billing.refunds set state = $3, returned_at = now(), detail = $2, next_check_at = null, object_id = null"
+    "update billing.refunds set state = $3, returned_at = now(), detail = $2, next_check_at = null, provider_object_id = null"
     " where refund_id = $1"};
 
 constexpr db::statement update_for_retry{"billing.update_for_retry",
-    "update billing.refunds set state = $3, provider_idempotency_key = $2, requested_at = null, object_id = null,"
+    "update billing.refunds set state = $3, provider_idempotency_key = $2, requested_at = null, provider_object_id = null,"
     " detail = '', poll_count = 0, next_check_at = now() where refund_id = $1"};
 
 refund read_refund(const pqxx::row& r)

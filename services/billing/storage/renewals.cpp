@@ -12,7 +12,7 @@
 namespace coursegate::billing {
 
 BOOST_DESCRIBE_STRUCT(renewal_state, (),
-    (now, renews_at, access_until, is_yearly, is_charged_by_provider, is_reminded, is_past_due,
+    (now, renews_at, access_until, is_yearly, is_charged_by_provider, is_renewal_reminder_sent, is_past_due,
         grace_days_left, retry_at, have_goods_ended, is_paused, is_replaced, is_order_cancelled,
         is_order_expired))
 
@@ -31,7 +31,7 @@ constexpr db::statement lease_subscriptions{"billing.lease_due_subscriptions", R
 constexpr db::statement update_term_end{"billing.follow_term_end", R"(
     update billing.subscriptions s set paid_until = n.paid_until,
       renews_at = case when o.currency = 'XTR' then s.renews_at else n.paid_until - make_interval(hours => $2) end,
-      is_reminded = s.is_reminded and o.currency = 'XTR'
+      is_renewal_reminder_sent = s.is_renewal_reminder_sent and o.currency = 'XTR'
     from billing.orders o, billing.next_period(o) n
     where s.subscription_id = $1 and o.subscription_id = $1 and o.period = s.period and n.paid_until <> s.paid_until
       and not exists (select from billing.orders where subscription_id = $1 and period = s.period + 1))"};
@@ -40,7 +40,7 @@ constexpr db::statement update_term_end{"billing.follow_term_end", R"(
 // credited. If the list cannot be read, we stop waiting after a whole period.
 constexpr db::statement select_renewal_state{"billing.renewal_state", R"(
     select now() as now, s.renews_at, greatest(s.paid_until, o.grace_until) as access_until, o.term = 'year' as is_yearly,
-      o.currency = 'XTR' as is_charged_by_provider, s.is_reminded, s.state = 'past_due' as is_past_due, s.grace_days_left,
+      o.currency = 'XTR' as is_charged_by_provider, s.is_renewal_reminder_sent, s.state = 'past_due' as is_past_due, s.grace_days_left,
       coalesce(s.retry_at, now()) as retry_at, billing.have_goods_ended(o, n.ends_at) as have_goods_ended,
       (select is_paused from billing.product_goods(o.product_id)) or a.is_test <> p.is_test as is_paused,
       not exists (select from billing.unowned_contents(o.user_id, o.contents, null, o.progress_gated_course_ids))
@@ -50,14 +50,14 @@ constexpr db::statement select_renewal_state{"billing.renewal_state", R"(
             and (t.created_at, t.subscription_id) > (s.created_at, s.subscription_id)) as is_replaced,
       coalesce(due.state = 'cancelled', false) as is_order_cancelled,
       coalesce(due.state = 'expired', false) as is_order_expired,
-      coalesce(s.lost_cancel_reason, (select 'erasure' from accounts.v_closed_accounts
-        where user_id = o.user_id and merged_into is null)) as lost_cancel_reason,
+      coalesce(s.pending_cancel_reason, (select 'erasure' from accounts.v_closed_accounts
+        where user_id = o.user_id and merged_into is null)) as pending_cancel_reason,
       charge.state as charge_state, charge.detail as charge_detail,
       case when o.currency = 'XTR' then now() > s.renews_at + interval '30 days' or exists (
         select from telegram.v_star_payments f join telegram.v_bots b on b.name = f.bot
-        where f.charge_id = p.object_id and b.star_transactions_read_at > s.renews_at + interval '2 hours' and not exists (
+        where f.charge_id = p.provider_object_id and b.star_transactions_read_at > s.renews_at + interval '2 hours' and not exists (
           select from telegram.v_star_payments c where c.payment_id = f.payment_id and not exists (
-            select from billing.payments k where k.account_id = p.account_id and k.object_id = c.charge_id)))
+            select from billing.payments k where k.account_id = p.account_id and k.provider_object_id = c.charge_id)))
         else false end as has_missed_stars
     from billing.subscriptions s
     join billing.orders o on o.subscription_id = s.subscription_id and o.period = s.period
@@ -69,7 +69,7 @@ constexpr db::statement select_renewal_state{"billing.renewal_state", R"(
     where s.subscription_id = $1)"};
 
 constexpr db::statement update_reminded{"billing.update_reminded", R"(
-    update billing.subscriptions set is_reminded = true, renews_at = greatest(renews_at, $2::timestamptz)
+    update billing.subscriptions set is_renewal_reminder_sent = true, renews_at = greatest(renews_at, $2::timestamptz)
     where subscription_id = $1)"};
 
 constexpr db::statement update_grace{"billing.update_grace", R"(
@@ -90,7 +90,7 @@ constexpr db::statement insert_renewal_order{"billing.open_next_period", R"(
       case when has_grown then today.contents else o.contents end, case when has_grown then mode.unlock_mode else o.unlock_mode end,
       case when has_grown then mode.progress_gated_course_ids else o.progress_gated_course_ids end,
       n.begins_at, n.ends_at, n.billing_cycle_anchor, n.months, n.ends_at,
-      case when s.state <> 'cancelled' then 'open' when s.period < s.lost_period then 'expired' else 'cancelled' end
+      case when s.state <> 'cancelled' then 'open' when s.period < s.pending_cancel_period then 'expired' else 'cancelled' end
     from billing.subscriptions s join billing.orders o on o.subscription_id = s.subscription_id and o.period = s.period,
       billing.next_period(o) n, billing.product_unlock_mode(o.product_id) mode,
       billing.current_contents(o.product_id) as today(contents),
@@ -115,7 +115,7 @@ constexpr db::statement insert_charge{"billing.charge_saved_method", R"(
 
 constexpr db::statement select_chargeable{"billing.may_charge", R"(
     select from billing.payments p join billing.orders o using (order_id) join billing.subscriptions s using (subscription_id)
-    where p.payment_id = $1 and o.state = 'open' and o.ends_at > now() and s.lost_cancel_reason is null
+    where p.payment_id = $1 and o.state = 'open' and o.ends_at > now() and s.pending_cancel_reason is null
       and not exists (select from accounts.v_closed_accounts where user_id = o.user_id and merged_into is null))"};
 
 constexpr db::statement update_woken{"billing.wake_subscription", R"(
@@ -124,10 +124,10 @@ constexpr db::statement update_woken{"billing.wake_subscription", R"(
 
 constexpr db::statement cancel_expired_period{"billing.cancel_expired_period", R"(
     update billing.orders o set state = $3 from billing.subscriptions s
-    where o.order_id = $1 and o.state = any ($2) and s.subscription_id = o.subscription_id and o.period > s.lost_period)"};
+    where o.order_id = $1 and o.state = any ($2) and s.subscription_id = o.subscription_id and o.period > s.pending_cancel_period)"};
 
 constexpr db::statement select_credited{
-    "billing.is_charge_credited", "select from billing.payments where account_id = $1 and object_id = $2"};
+    "billing.is_charge_credited", "select from billing.payments where account_id = $1 and provider_object_id = $2"};
 
 constexpr db::statement select_subscription_of_period{"billing.subscription_of_period", R"(
     select subscription_id, true as has_order from billing.orders where order_id = $1 and seller_id = $2 and period > 1
@@ -136,13 +136,13 @@ constexpr db::statement select_subscription_of_period{"billing.subscription_of_p
     where o.seller_id = $2 and billing.renewal_order_id(s.subscription_id, s.period + 1) = $1 limit 1)"};
 
 constexpr db::statement insert_lost_payment{"billing.restore_renewal_payment", R"(
-    insert into billing.payments (payment_id, provider_idempotency_key, order_id, account_id, currency, amount, state, object_id, next_check_at,
+    insert into billing.payments (payment_id, provider_idempotency_key, order_id, account_id, currency, amount, state, provider_object_id, next_check_at,
       is_test, saves_method)
     select $1, $1, order_id, $3, currency, $5, 'open', $4, now(), $7, true from billing.orders
     where order_id = $2 and currency = $6 on conflict do nothing)"};
 
 constexpr db::statement select_same_payment{"billing.is_same_payment",
-    "select from billing.payments where payment_id = $1 and coalesce(object_id = $2, true)"};
+    "select from billing.payments where payment_id = $1 and coalesce(provider_object_id = $2, true)"};
 
 // Returns the ID of the next period's order, which it creates if need be.
 base::uuid open_next_period(db::transaction& tx, const base::uuid& subscription_id)
@@ -162,7 +162,7 @@ renewal_state load_renewal_state(db::transaction& tx, const base::uuid& subscrip
     tx.exec(update_term_end, subscription_id, charge_lead_time.count());
     const auto r = tx.exec(select_renewal_state, subscription_id).at(0);
     auto out = db::read<renewal_state>(r);
-    if (const auto why = db::get_optional<std::string>(r, "lost_cancel_reason"))
+    if (const auto why = db::get_optional<std::string>(r, "pending_cancel_reason"))
         out.lost_cancellation = parse_cancel_reason(*why);
     const auto charge = db::get_optional<std::string>(r, "charge_state");
     if (charge == "cancelled" || charge == "failed")
@@ -246,7 +246,7 @@ void credit_provider_renewal(db::transaction& tx, const base::uuid& subscription
     const events::cause& because)
 {
     auto s = load_subscription_for_update(tx, subscription_id);
-    if (!tx.exec(select_credited, charge.account_id, charge.object_id).empty())
+    if (!tx.exec(select_credited, charge.account_id, charge.provider_object_id).empty())
         return;
     if (!s.is_cancelled()) { // we may have been down when the subscription should have ended
         const auto step = decide_renewal(load_renewal_state(tx, subscription_id));
@@ -276,10 +276,10 @@ bool restore_renewal_payment(db::transaction& tx, const provider_account& a, con
         open_next_period(tx, subscription_id);
     tx.wake_after_commit(std::string(payments_topic));
     const auto stored = tx.exec(insert_lost_payment, *payment_id, order_id, a.account_id,
-        listed.unpaid_id.empty() ? listed.object_id : listed.unpaid_id, listed.amount->parts,
+        listed.unpaid_id.empty() ? listed.provider_object_id : listed.unpaid_id, listed.amount->parts,
         to_string(listed.amount->currency), a.mode.is_test);
     // The subscription's own attempt may have been stored since the caller looked.
-    return stored.affected_rows() > 0 || !tx.exec(select_same_payment, *payment_id, listed.object_id).empty();
+    return stored.affected_rows() > 0 || !tx.exec(select_same_payment, *payment_id, listed.provider_object_id).empty();
 }
 
 } // namespace coursegate::billing

@@ -41,7 +41,7 @@ constexpr db::statement select_currencies{"billing.currencies_of", R"(
     group by 1 order by sum(times) desc, 1)"};
 
 constexpr db::statement select_imbalances{"billing.unowned_money", R"(
-    select o.order_id, o.number, f.what from billing.ledger_errors f join billing.orders o using (order_id)
+    select o.order_id, o.number, f.description from billing.ledger_errors f join billing.orders o using (order_id)
     where o.seller_id = $1 order by o.number)"};
 
 currency read_currency(const pqxx::row& r)
@@ -94,7 +94,7 @@ std::vector<ledger_imbalance> list_ledger_imbalances(db::transaction& tx, const 
     std::vector<ledger_imbalance> out;
     for (const auto& r : tx.exec(select_imbalances, seller_id))
         out.push_back({db::get<base::uuid>(r, "order_id"), db::get<std::int64_t>(r, "number"),
-            db::get<std::string>(r, "what")});
+            db::get<std::string>(r, "description")});
     return out;
 }
 

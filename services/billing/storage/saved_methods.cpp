@@ -29,7 +29,7 @@ constexpr db::statement forget_charged_method{"billing.forget_charged_method", R
     update billing.payments p set charged_method_token = ''
     from billing.saved_methods m join billing.payments saved using (payment_id) join billing.orders first using (order_id)
       join billing.orders o using (subscription_id)
-    where m.payment_id = $1 and p.order_id = o.order_id and p.charged_method_token = m.token and p.object_id is not null)"};
+    where m.payment_id = $1 and p.order_id = o.order_id and p.charged_method_token = m.token and p.provider_object_id is not null)"};
 
 constexpr db::statement delete_method{
     "billing.delete_saved_method", "delete from billing.saved_methods where payment_id = $1"};

@@ -61,9 +61,9 @@ constexpr db::statement select_cancelled_in_telegram{"billing.subscription_cance
     where i.payment_id = $1 and i.cancelled_at is not null and used.order_id = o.order_id)"};
 
 constexpr db::statement select_star_refunds{"billing.star_refunds_of_invoice", R"(
-    select p.account_id, p.object_id from telegram.v_star_payments s
+    select p.account_id, p.provider_object_id from telegram.v_star_payments s
       join billing.payments i on i.payment_id = s.payment_id
-      join billing.payments p on p.account_id = i.account_id and p.object_id = s.charge_id
+      join billing.payments p on p.account_id = i.account_id and p.provider_object_id = s.charge_id
     where s.payment_id = $1)"};
 
 star_charge read_star_charge(const pqxx::row& r)
@@ -105,7 +105,7 @@ void request_star_invoice(db::transaction& tx, const std::string& bot, const pay
 
 std::optional<star_charge> find_star_charge(db::transaction& tx, const payment_request& p)
 {
-    const auto rows = tx.exec(select_star_charge, p.payment_id, p.object_id);
+    const auto rows = tx.exec(select_star_charge, p.payment_id, p.provider_object_id);
     return rows.empty() ? std::nullopt : std::optional(read_star_charge(rows[0]));
 }
 
@@ -160,8 +160,8 @@ void schedule_stars_poll(db::transaction& tx, const base::uuid& payment_id)
     schedule_payment_poll(tx, payment_id);
     for (const auto& r : tx.exec(select_star_refunds, payment_id)) {
         webhook_event event;
-        event.object_id = db::get<std::string>(r, "object_id");
-        event.refund_id = event.object_id;
+        event.provider_object_id = db::get<std::string>(r, "provider_object_id");
+        event.refund_id = event.provider_object_id;
         schedule_payment_poll(tx, db::get<base::uuid>(r, "account_id"), event);
     }
     for (const auto& r : tx.exec(select_cancelled_in_telegram, payment_id))

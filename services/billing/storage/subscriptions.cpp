@@ -36,20 +36,20 @@ constexpr db::statement select_paid_period{"billing.paid_period", R"(
     select coalesce(o.subscription_id, o.order_id) as subscription_id, coalesce(o.period, 1) as period, o.ends_at,
       (select m.payment_id from billing.payments p join billing.saved_methods m using (payment_id)
        where p.order_id = $1 and m.detach_attempt_count = 0 order by p.succeeded_at limit 1 for update of m) as payment_id,
-      (select min(s.paid_at) from billing.payments p join telegram.v_star_payments s on s.charge_id = p.object_id
+      (select min(s.paid_at) from billing.payments p join telegram.v_star_payments s on s.charge_id = p.provider_object_id
        where p.order_id = $1 and p.currency = 'XTR') as stars_paid_at
     from billing.orders o where order_id = $1)"};
 
 // The buyer may have cancelled in Telegram before we credited the first payment.
 constexpr db::statement insert_subscription{"billing.begin_subscription", R"(
     with first as (update billing.orders set subscription_id = order_id, period = 1 where order_id = $1)
-    insert into billing.subscriptions (subscription_id, payment_id, paid_until, renews_at, due_at, lost_cancel_reason)
+    insert into billing.subscriptions (subscription_id, payment_id, paid_until, renews_at, due_at, pending_cancel_reason)
     values ($1, $2, $3, $4, now(),
       (select 'buyer' from telegram.v_star_invoices where payment_id = $2 and cancelled_at is not null)))"};
 
 constexpr db::statement update_period{"billing.advance_subscription", R"(
     update billing.subscriptions set state = 'active', period = $2, payment_id = coalesce($3, payment_id), paid_until = $4,
-      renews_at = $5, is_reminded = false, grace_days_left = 0, retry_at = null, due_at = now()
+      renews_at = $5, is_renewal_reminder_sent = false, grace_days_left = 0, retry_at = null, due_at = now()
     where subscription_id = $1)"};
 
 constexpr db::statement select_method_payment{"billing.method_of_subscription",
@@ -57,7 +57,7 @@ constexpr db::statement select_method_payment{"billing.method_of_subscription",
 
 constexpr db::statement update_cancelled{"billing.cancel_subscription", R"(
     update billing.subscriptions set state = 'cancelled', cancel_reason = $2, cancelled_at = now(), due_at = null
-    where subscription_id = $1 returning payment_id, period < lost_period as has_lost_payment)"};
+    where subscription_id = $1 returning payment_id, period < pending_cancel_period as has_lost_payment)"};
 
 constexpr db::statement close_unpaid_period{"billing.close_unpaid_period", R"(
     update billing.orders set state = $3, expires_at = least(expires_at, now())

@@ -50,7 +50,7 @@ TEST_CASE("a paid order grants access once, and placing it again is idempotent")
     const auto o = s.try_place_order(params).order;
     CHECK(o.total == money{90000, currency::rub});
     CHECK(s.try_place_order(params).order.number == o.number);
-    CHECK(s.query_value("select taken from billing.promo_codes where code = 'TEN'") == "1");
+    CHECK(s.query_value("select redemption_count from billing.promo_codes where code = 'TEN'") == "1");
     CHECK(s.query_value(lessons) == "(none)");
 
     s.pay_in_full(o);
@@ -135,7 +135,7 @@ TEST_CASE("a purchase expires the buyer's other orders for it, and nobody else's
     s.credit_test_payment(begun.order_id, 100, "a part");
     s.pay_in_full(module);
     CHECK(s.current_order_state(lesson) == order_state::expired);
-    CHECK(s.query_value("select taken from billing.promo_codes where code = 'LAST'") == "0");
+    CHECK(s.query_value("select redemption_count from billing.promo_codes where code = 'LAST'") == "0");
     CHECK(s.current_order_state(others) == order_state::open);
     CHECK(s.current_order_state(week) == order_state::open); // of another module
     s.pay_in_full(s.place_order_or_throw(anna, "course"));
@@ -278,7 +278,7 @@ TEST_CASE("a refund revokes access immediately, whenever the money arrives")
     s.transact([&](db::transaction& tx) { return issue_refund(tx, staff_actor(), rest).size(); });
     CHECK(s.query_value(lessons) == "(none)");
     CHECK(s.current_order_state(o) == order_state::refunded);
-    CHECK(s.query_value("select taken from billing.promo_codes where code = 'TEN'") == "0");
+    CHECK(s.query_value("select redemption_count from billing.promo_codes where code = 'TEN'") == "0");
     CHECK(s.transact(check_ledger_balances) == 0);
 }
 
@@ -380,7 +380,7 @@ TEST_CASE("the ledger check reports a payment without entries, and clears the re
         shop_fixture::uuid_text(o.order_id) + "', '" + shop_fixture::uuid_text(s.account) +
         "', 'RUB', 500, 'succeeded', gen_random_uuid())");
     CHECK(s.transact(check_ledger_balances) == 1);
-    CHECK(s.query_value("select what from billing.ledger_errors") ==
+    CHECK(s.query_value("select description from billing.ledger_errors") ==
           "order " + std::to_string(o.number) + ", payments: 0.00 RUB in the ledger, 5.00 RUB recorded");
     s.sql("delete from billing.payments");
     CHECK(s.transact(check_ledger_balances) == 0);
@@ -421,7 +421,7 @@ std::map<std::optional<order_error>, int> place_orders_concurrently(
 }
 
 const std::string uses_taken_and_held =
-    "select sum(taken) || ' ' || (select count(*) from billing.orders where reserves_promo_code) from billing.promo_codes";
+    "select sum(redemption_count) || ' ' || (select count(*) from billing.orders where reserves_promo_code) from billing.promo_codes";
 
 } // namespace
 

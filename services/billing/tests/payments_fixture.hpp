@@ -68,7 +68,7 @@ public:
     ~payments_fixture()
     {
         testkit::run(loop, [this] { return pool.transact(check_ledger_balances); });
-        CHECK(query_value("select string_agg(what, '; ') from billing.ledger_errors") ==
+        CHECK(query_value("select string_agg(description, '; ') from billing.ledger_errors") ==
               "(none)"); // whatever has happened
         testkit::run(loop, [this]() -> async::task<void> {
             co_await server.stop();
@@ -135,7 +135,7 @@ public:
     {
         const auto p = add_payment(order_id, method);
         poll_payment_once(p);
-        return query_value("select object_id from billing.payments where payment_id = '" +
+        return query_value("select provider_object_id from billing.payments where payment_id = '" +
                            base::to_string(p.payment_id) + "'");
     }
 

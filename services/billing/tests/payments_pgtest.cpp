@@ -109,7 +109,7 @@ TEST_CASE("Stripe: a call that always returns 500 creates one session and one re
         t.reconcile_payments();
     }
     CHECK(t.query_order_state(id) == "paid");
-    CHECK(t.query_value("select object_id from billing.payments") == intent);
+    CHECK(t.query_value("select provider_object_id from billing.payments") == intent);
     CHECK(t.query_value("select count(*) from billing.discrepancies") == "0");
 
     t.stripe_api.broken_calls = 1;

@@ -25,7 +25,7 @@ TEST_CASE("Crypto Pay's signature is verified against the raw body")
     CHECK_FALSE(received(body)); // not signed
     h.set("crypto-pay-api-signature", "0572d420109ee169481976fca18c6abdc29a877d117d9ab0c688ef96afc07827");
     REQUIRE(received(body));
-    CHECK(received(body)->object_id == "7");
+    CHECK(received(body)->provider_object_id == "7");
     CHECK_FALSE(received(body + " "));
     CHECK_FALSE(received(""));
 }

@@ -73,13 +73,13 @@ public:
     void check_invariants()
     {
         s_.transact(check_ledger_balances);
-        CHECK(s_.query_value("select string_agg(what, '; ') from billing.ledger_errors") == "(none)");
+        CHECK(s_.query_value("select string_agg(description, '; ') from billing.ledger_errors") == "(none)");
         // By what the test itself has paid in and got back.
         CHECK(query_number("select sum(amount) from billing.ledger where account = 'provider'") ==
               arrived_ - returned_ - lost_);
         CHECK(query_number("select sum(amount) from billing.ledger") == 0);
         CHECK(has_no_rows(
-            "select from billing.promo_codes c where taken > max_redemptions or taken <>"
+            "select from billing.promo_codes c where redemption_count > max_redemptions or redemption_count <>"
             " (select count(*) from billing.orders o where o.code_id = c.code_id and reserves_promo_code)"));
         CHECK(has_no_rows(
             "select from billing.orders o join billing.promo_codes c using (code_id) where reserves_promo_code"
@@ -161,7 +161,7 @@ private:
     void check_seat_counts()
     {
         s_.transact(check_ledger_balances);
-        CHECK(s_.query_value("select string_agg(what, '; ') from billing.ledger_errors") == "(none)");
+        CHECK(s_.query_value("select string_agg(description, '; ') from billing.ledger_errors") == "(none)");
         CHECK(has_no_rows(R"(
             with live as (select * from billing.orders where state in ('open', 'paid') and not has_released_seat)
             select from billing.v_stocks s where taken is distinct from coalesce(

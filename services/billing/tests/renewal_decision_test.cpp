@@ -17,7 +17,7 @@ renewal_state subscription_at(base::duration from_renewal)
     s.now = renewal_day + from_renewal;
     s.renews_at = renewal_day;
     s.access_until = renewal_day + 240h;
-    s.is_reminded = from_renewal > -72h;
+    s.is_renewal_reminder_sent = from_renewal > -72h;
     return s;
 }
 
@@ -54,7 +54,7 @@ TEST_CASE("a reminder comes before every charge, a week ahead for a year")
     CHECK(decide_renewal(s).action == renewal_action::remind);
     s = subscription_at(100h);
     CHECK(decide_renewal(s).action == renewal_action::charge);
-    s.is_reminded = false;
+    s.is_renewal_reminder_sent = false;
     CHECK(decide_renewal(s).action == renewal_action::remind);
 }
 

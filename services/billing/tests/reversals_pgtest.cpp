@@ -73,7 +73,7 @@ struct reversals_fixture : tests::payments_fixture
         return query_value(
             "select coalesce(sum(r.amount), 0) from billing.refunds r join billing.payments p using (payment_id)"
             " where r.state = '" +
-            in_state + "' and p.object_id = '" + s.object + "'");
+            in_state + "' and p.provider_object_id = '" + s.object + "'");
     }
 
     const std::string by;

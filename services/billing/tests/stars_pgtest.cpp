@@ -89,7 +89,7 @@ TEST_CASE("a Stars invoice that is paid twice grants access, and the second paym
     CHECK(t.ledger_balance("provider", "XTR") == "500");
 
     t.sql(
-        "update telegram.star_payments set returned_at = now() where charge_id = (select p.object_id from billing.payments p"
+        "update telegram.star_payments set returned_at = now() where charge_id = (select p.provider_object_id from billing.payments p"
         " join billing.refunds using (payment_id))");
     t.transact([&](db::transaction& tx) { schedule_stars_poll(tx, p.payment_id); });
     t.run_worker_until([&] { return t.query_value("select state from billing.refunds") == "returned"; });

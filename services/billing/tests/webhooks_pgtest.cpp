@@ -71,7 +71,7 @@ void deliver_random_webhooks(const std::string& provider, currency c, int webhoo
             "select count(*) from billing.ledger where transaction_key like 'payment/%/received' and account = 'buyer'") ==
         expected);
     for (const auto& id : paid)
-        CHECK(t.query_value("select state from billing.payments where object_id = '" + id + "'") ==
+        CHECK(t.query_value("select state from billing.payments where provider_object_id = '" + id + "'") ==
               "succeeded");
     CHECK(t.ledger_balance("buyer", code) == "0");
     CHECK(t.query_value("select coalesce(sum(amount), 0)::text from billing.ledger") == "0");

@@ -108,7 +108,7 @@ quota compute_quota(
         out.left += left;
     }
     if (!out.next_order_id && again != end_of_time)
-        out.next_at = again;
+        out.next_submission_at = again;
     if (ends_last != end_of_time && ends_last != base::time_point::min())
         out.until = ends_last;
     return out;
@@ -123,7 +123,7 @@ quota cap_by_attempts_left(quota q, int attempts_left, const buyer_day& day)
         q.is_out_of_attempts = true;
         q.next_order_id.reset();
         if (!q.until || day.ends_at < *q.until)
-            q.next_at = day.ends_at;
+            q.next_submission_at = day.ends_at;
     }
     return q;
 }

@@ -57,7 +57,7 @@ package validate_input(package p)
     p.category = site::validate_line(p.category, "category", 50);
     site::validate_range(p.submissions_per_day, "submissions_per_day", 1, 1000);
     p.features = validate_lines(std::move(p.features), "features");
-    p.ranges = validate_lines(std::move(p.ranges), "ranges");
+    p.size_limits = validate_lines(std::move(p.size_limits), "size_limits");
     if (p.fields.size() > max_lines)
         throw site::invalid("fields", "A package can have up to 20 fields.");
     std::set<std::string> names;
@@ -71,7 +71,7 @@ package validate_input(package p)
     site::validate_range(p.max_attempts, "max_attempts", 1, 100);
     validate_duration(p.retry_delay, "retry_seconds", 0s, 24h);
     if (p.due)
-        validate_duration(*p.due, "due_seconds", 1min, 365 * 24h);
+        validate_duration(*p.due, "turnaround_seconds", 1min, 365 * 24h);
     return p;
 }
 

@@ -32,7 +32,7 @@ struct package
     std::string category; // workers can filter by category
     int submissions_per_day = 1;
     std::vector<std::string> features{}; // lines that buyers read
-    std::vector<std::string> ranges{};
+    std::vector<std::string> size_limits{};
 
     std::vector<link_type> link_types{}; // allowed kinds of link; empty: the form asks for no link
     bool accepts_file = false;           // instead of the link, or in addition

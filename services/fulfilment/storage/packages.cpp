@@ -43,14 +43,14 @@ constexpr db::statement select_free_package{"fulfilment.select_free_package", R"
     where item_id = $1 and (total = 0 or is_complimentary) and coalesce(until > now(), true) limit 1)"};
 
 constexpr db::statement upsert_package{"fulfilment.save_package", R"(
-    insert into fulfilment.packages (package_id, course_id, title, description, category, submissions_per_day, features, ranges, link_types,
-      accepts_file, fields, lease_seconds, max_attempts, retry_seconds, due_seconds)
+    insert into fulfilment.packages (package_id, course_id, title, description, category, submissions_per_day, features, size_limits, link_types,
+      accepts_file, fields, lease_seconds, max_attempts, retry_seconds, turnaround_seconds)
     values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15)
     on conflict (package_id) do update set title = excluded.title, description = excluded.description, category = excluded.category,
-      submissions_per_day = excluded.submissions_per_day, features = excluded.features, ranges = excluded.ranges,
+      submissions_per_day = excluded.submissions_per_day, features = excluded.features, size_limits = excluded.size_limits,
       link_types = excluded.link_types, accepts_file = excluded.accepts_file, fields = excluded.fields,
       lease_seconds = excluded.lease_seconds, max_attempts = excluded.max_attempts, retry_seconds = excluded.retry_seconds,
-      due_seconds = excluded.due_seconds)"};
+      turnaround_seconds = excluded.turnaround_seconds)"};
 
 nlohmann::json custom_fields_json(const package& p)
 {
@@ -72,11 +72,11 @@ std::vector<std::string> link_type_strings(const package& p)
 nlohmann::json package_audit_json(const package& p)
 {
     nlohmann::json out{{"title", p.title}, {"description", p.description}, {"category", p.category},
-        {"submissions_per_day", p.submissions_per_day}, {"features", p.features}, {"ranges", p.ranges},
+        {"submissions_per_day", p.submissions_per_day}, {"features", p.features}, {"size_limits", p.size_limits},
         {"link_types", link_type_strings(p)}, {"accepts_file", p.accepts_file},
         {"fields", custom_fields_json(p)}, {"lease_seconds", p.lease.count()},
         {"max_attempts", p.max_attempts}, {"retry_seconds", p.retry_delay.count()}};
-    out["due_seconds"] = p.due ? nlohmann::json(p.due->count()) : nlohmann::json();
+    out["turnaround_seconds"] = p.due ? nlohmann::json(p.due->count()) : nlohmann::json();
     return out;
 }
 
@@ -111,7 +111,7 @@ package read_package(const pqxx::row& r)
         out.fields.push_back({f.at("name").get<std::string>(), f.at("required").get<bool>()});
     out.lease = std::chrono::seconds(db::get<int>(r, "lease_seconds"));
     out.retry_delay = std::chrono::seconds(db::get<int>(r, "retry_seconds"));
-    if (const auto due = db::get_optional<int>(r, "due_seconds"))
+    if (const auto due = db::get_optional<int>(r, "turnaround_seconds"))
         out.due = std::chrono::seconds(*due);
     return out;
 }
@@ -161,7 +161,7 @@ package save_package(db::transaction& tx, const site::actor& by, const site::vis
         return p;
     const auto due = p.due ? std::optional(p.due->count()) : std::nullopt;
     tx.exec(upsert_package, p.package_id, p.course_id, p.title, p.description, p.category,
-        p.submissions_per_day, p.features, p.ranges, link_type_strings(p), p.accepts_file,
+        p.submissions_per_day, p.features, p.size_limits, link_type_strings(p), p.accepts_file,
         custom_fields_json(p).dump(), p.lease.count(), p.max_attempts, p.retry_delay.count(), due);
     site::write_audit(tx, service, by, found.empty() ? "package.create" : "package.change",
         "course/" + std::to_string(p.course_id) + "/package/" + base::to_string(p.package_id), before, after);

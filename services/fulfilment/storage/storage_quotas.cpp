@@ -17,7 +17,7 @@ constexpr db::statement select_stored{"fulfilment.stored_bytes", R"(
       select p.course_id, s.* from fulfilment.packages p join (
         select t.package_id, t.user_id, octet_length(f.content)::bigint as bytes
         from fulfilment.files f join fulfilment.tasks t using (task_id) where $3
-        union all select package_id, null, bytes from fulfilment.text_sizes) s using (package_id)),
+        union all select package_id, null, bytes from fulfilment.package_storage_usage) s using (package_id)),
     courses as (select course_id, sum(bytes) as bytes from stored group by course_id),
     own as (select course_id from fulfilment.packages where package_id = $2)
     select coalesce(sum(bytes) filter (
@@ -35,7 +35,7 @@ constexpr db::statement lock_uploads{
 
 // 500 and 200 bytes stand for a row and its index entries, so that empty tasks and results count too.
 constexpr db::statement update_text_sizes{"fulfilment.measure_texts", R"(
-    insert into fulfilment.text_sizes as s (package_id, bytes)
+    insert into fulfilment.package_storage_usage as s (package_id, bytes)
     select package_id, sum(bytes) from (
       select package_id, 500 + octet_length(address) + octet_length(comment) + pg_column_size(fields) as bytes
       from fulfilment.tasks
@@ -46,7 +46,7 @@ constexpr db::statement update_text_sizes{"fulfilment.measure_texts", R"(
 
 constexpr db::statement select_stored_totals{"fulfilment.stored_totals", R"(
     select (select coalesce(sum(octet_length(content)), 0) from fulfilment.files)::bigint as files,
-      (select coalesce(sum(bytes), 0) from fulfilment.text_sizes)::bigint as texts)"};
+      (select coalesce(sum(bytes), 0) from fulfilment.package_storage_usage)::bigint as texts)"};
 
 void check_storage_quota(db::transaction& tx, const storage_limits& limits, const base::uuid& user_id,
     const base::uuid& package_id, bool counts_files, std::int64_t more_bytes)

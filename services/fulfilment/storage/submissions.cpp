@@ -29,16 +29,16 @@ constexpr db::statement select_items{"fulfilment.bought_packages", R"(
     select distinct item_id from billing.v_bought_goods where user_id = $1 and (until is null or until > $2))"};
 
 constexpr db::statement select_day{"fulfilment.buyer_day",
-    "select day::text as day, ends_at from fulfilment.buyer_days where user_id = $1 and package_id = $2"};
+    "select day::text as day, ends_at from fulfilment.quota_days where user_id = $1 and package_id = $2"};
 
 // Locks the row of this buyer and package. The next transaction waits here, and then sees the unit that this
 // transaction has used.
 constexpr db::statement lock_day{"fulfilment.lock_buyer_day", R"(
-    insert into fulfilment.buyer_days as d (user_id, package_id) values ($1, $2)
+    insert into fulfilment.quota_days as d (user_id, package_id) values ($1, $2)
     on conflict (user_id, package_id) do update set day = d.day returning day::text as day, ends_at)"};
 
 constexpr db::statement update_day{"fulfilment.begin_buyer_day",
-    "update fulfilment.buyer_days set day = $3::date, ends_at = $4 where user_id = $1 and package_id = $2"};
+    "update fulfilment.quota_days set day = $3::date, ends_at = $4 where user_id = $1 and package_id = $2"};
 
 constexpr db::statement select_purchases{"fulfilment.purchases", R"(
     select g.order_id, g.since, g.until, used.that_day, used.in_all from billing.v_bought_goods g

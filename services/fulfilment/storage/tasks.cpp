@@ -73,7 +73,7 @@ constexpr db::statement clear_task_texts{"fulfilment.clear_task_texts", R"(
     update fulfilment.lease_results set result = '' where result <> '' and task_id in (select task_id from left_behind))"};
 
 constexpr db::statement delete_days{
-    "fulfilment.delete_days", "delete from fulfilment.buyer_days where user_id = $1"};
+    "fulfilment.delete_days", "delete from fulfilment.quota_days where user_id = $1"};
 
 constexpr db::statement delete_worker{
     "fulfilment.delete_worker", "update fulfilment.workers set user_id = null, name = '' where user_id = $1"};
@@ -82,10 +82,10 @@ constexpr db::statement update_tasks_owner{
     "fulfilment.update_tasks_owner", "update fulfilment.tasks set user_id = $2 where user_id = $1"};
 
 constexpr db::statement update_days_owner{"fulfilment.move_days", R"(
-    with gone as (delete from fulfilment.buyer_days where user_id = $1 returning package_id, day, ends_at)
-    insert into fulfilment.buyer_days (user_id, package_id, day, ends_at) select $2, package_id, day, ends_at from gone
-    on conflict (user_id, package_id) do update set day = greatest(buyer_days.day, excluded.day),
-      ends_at = greatest(buyer_days.ends_at, excluded.ends_at))"};
+    with gone as (delete from fulfilment.quota_days where user_id = $1 returning package_id, day, ends_at)
+    insert into fulfilment.quota_days (user_id, package_id, day, ends_at) select $2, package_id, day, ends_at from gone
+    on conflict (user_id, package_id) do update set day = greatest(quota_days.day, excluded.day),
+      ends_at = greatest(quota_days.ends_at, excluded.ends_at))"};
 
 constexpr db::statement update_worker_owner{
     "fulfilment.move_worker", "update fulfilment.workers set user_id = $2 where user_id = $1"};

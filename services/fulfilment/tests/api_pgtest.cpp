@@ -269,6 +269,6 @@ TEST_CASE("a buyer's API client uses units, and sees when the next one is availa
     CHECK(use(nothing, 201)["left"] == 1);
     CHECK(w.call_api(who, "GET", "/v1/me/packages", "/v1/me/packages", 200)["packages"][0]["left"] == 1);
     use(nothing, 201);
-    CHECK(use(nothing, 409)["next_at"].is_string());
+    CHECK(use(nothing, 409)["next_submission_at"].is_string());
     CHECK(w.call_api(who, "GET", "/v1/me/submissions", "/v1/me/submissions", 200)["tasks"].size() == 2);
 }

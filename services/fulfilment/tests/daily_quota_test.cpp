@@ -96,7 +96,7 @@ TEST_CASE("units come back at the buyer's midnight, on days with 23 and 25 hours
     }));
     greedy_buyer anna(2, {make_purchase("2026-01-01T00:00:00Z", "")});
     CHECK(anna.use_all_units(parse_time(now), "Europe/Berlin") == 2);
-    CHECK(anna.quota_at(parse_time(now), "Europe/Berlin").next_at == parse_time(again));
+    CHECK(anna.quota_at(parse_time(now), "Europe/Berlin").next_submission_at == parse_time(again));
     CHECK(anna.use_all_units(parse_time(again) - 1s, "Europe/Berlin") == 0);
     CHECK(anna.use_all_units(parse_time(again), "Europe/Berlin") == 2);
 }
@@ -134,10 +134,10 @@ TEST_CASE("before a package begins the buyer reads when, and after its end there
     greedy_buyer anna(1, {later});
     const auto before = anna.quota_at(parse_time("2026-12-20T00:00:00Z"), "UTC");
     CHECK(before.left == 0);
-    CHECK(before.next_at == later.since);
+    CHECK(before.next_submission_at == later.since);
     CHECK(anna.use_all_units(parse_time("2026-12-24T11:00:00Z"), "UTC") == 1);
-    CHECK_FALSE(anna.quota_at(parse_time("2026-12-24T12:00:00Z"), "UTC").next_at); // one day is one unit
-    CHECK_FALSE(anna.quota_at(parse_time("2026-12-26T00:00:00Z"), "UTC").next_at);
+    CHECK_FALSE(anna.quota_at(parse_time("2026-12-24T12:00:00Z"), "UTC").next_submission_at); // one day is one unit
+    CHECK_FALSE(anna.quota_at(parse_time("2026-12-26T00:00:00Z"), "UTC").next_submission_at);
 }
 
 TEST_CASE("a new time zone brings no unit before the day that was begun is over")
@@ -146,7 +146,7 @@ TEST_CASE("a new time zone brings no unit before the day that was begun is over"
     const auto now = parse_time("2026-12-21T21:30:00Z"); // 22:30 in Berlin, 00:30 the next day in Moscow
     CHECK(anna.use_all_units(now, "Europe/Berlin") == 2);
     CHECK(anna.use_all_units(now, "Europe/Moscow") == 0);
-    CHECK(anna.quota_at(now, "Europe/Moscow").next_at == parse_time("2026-12-21T23:00:00Z"));
+    CHECK(anna.quota_at(now, "Europe/Moscow").next_submission_at == parse_time("2026-12-21T23:00:00Z"));
     CHECK(anna.use_all_units(parse_time("2026-12-21T23:00:00Z"), "Europe/Moscow") == 2); // the 22nd
     CHECK(anna.use_all_units(parse_time("2026-12-22T21:00:00Z"), "America/New_York") == 0);
     CHECK(anna.use_all_units(parse_time("2026-12-23T04:59:00Z"), "America/New_York") ==

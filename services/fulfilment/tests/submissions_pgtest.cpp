@@ -36,7 +36,7 @@ TEST_CASE(
                 };
                 const auto used = co_await pool.transact(body);
                 made += used.created ? 1 : 0;
-                notified += !used.created && used.left.next_at > base::now() ? 1 : 0;
+                notified += !used.created && used.left.next_submission_at > base::now() ? 1 : 0;
             });
         co_await attempts.close(false);
         co_await pool.stop();
@@ -91,9 +91,9 @@ TEST_CASE("a package that was not bought or has expired can't be used")
     w.sell_package(anna, "now() - interval '3 days'", "now() - interval '1 day'");
     const auto late = w.submit_homework(anna);
     CHECK_FALSE(late.created);
-    CHECK_FALSE(late.left.next_at);
+    CHECK_FALSE(late.left.next_submission_at);
     w.sell_package(anna, "now() + interval '2 days'", "now() + interval '3 days'");
-    CHECK(w.submit_homework(anna).left.next_at > base::now() + std::chrono::hours(47));
+    CHECK(w.submit_homework(anna).left.next_submission_at > base::now() + std::chrono::hours(47));
     const auto held = w.transact([&](db::transaction& tx) { return list_owned_packages(tx, anna); });
     REQUIRE(held.size() == 1);
     CHECK(held[0].what.title == "Reviews");

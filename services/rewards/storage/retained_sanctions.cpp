@@ -6,7 +6,7 @@ namespace coursegate::rewards {
 namespace {
 
 constexpr db::statement insert_retained_attempts{"rewards.retain_attempts", R"(
-    insert into rewards.retained_attempts (user_id, exam_id, used, submitted_at)
+    insert into rewards.retained_attempts (user_id, exam_id, used_attempt_count, submitted_at)
     select user_id, exam_id, greatest(0, count(*) filter (where s.order_id is null) - coalesce(g.attempt_count, 0)),
         max(coalesce(s.submitted_at, now()))
     from rewards.exam_attempts s left join rewards.extra_attempts g using (user_id, exam_id)

@@ -190,7 +190,7 @@ TEST_CASE("a certificate waits for all courses, the exam and the purchase; only 
     issuing_fixture s;
     const auto exam = s.sql_quoted(base::new_uuid());
     s.sql(
-        "insert into rewards.exams (exam_id, course_id, title, questions_per_attempt, minutes, pass_percent, attempt_count, pause_minutes)"
+        "insert into rewards.exams (exam_id, course_id, title, questions_per_attempt, minutes, pass_percent, attempt_count, retake_wait_minutes)"
         " values (" +
         exam + ", 5, 'Final', 4, 10, 70, 3, 0)");
     const auto id = s.add_template("courses = '{5,6}', is_sold = true, exam_id = " + exam);

@@ -102,7 +102,7 @@ TEST_CASE_METHOD(
     school, "a student sees the remaining requirements, with one button for the next step", "[holder]")
 {
     const auto exam = base::new_uuid();
-    sql("insert into rewards.exams (exam_id, course_id, title, questions_per_attempt, minutes, pass_percent, attempt_count, pause_minutes)"
+    sql("insert into rewards.exams (exam_id, course_id, title, questions_per_attempt, minutes, pass_percent, attempt_count, retake_wait_minutes)"
         " values (" +
         sql_quoted(exam) + ", 5, 'Final', 1, 10, 50, 3, 0)");
     const auto template_id = add_template("is_sold = true, courses = '{5,6}', exam_id = " + sql_quoted(exam));
@@ -140,7 +140,7 @@ TEST_CASE_METHOD(
     const auto own = by_api();
     CHECK(own["unearned"].empty());
     CHECK(own["certificates"][0]["issued"]["name"] == "Anna Li");
-    CHECK(own["certificates"][0]["may_correct_name"] == true);
+    CHECK(own["certificates"][0]["can_correct_name"] == true);
 
     sql("update rewards.certificate_templates set courses = '{5}', is_sold = false");
     const auto nameless = add_student("", "");

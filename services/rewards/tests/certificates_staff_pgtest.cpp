@@ -173,7 +173,7 @@ TEST_CASE("the staff find, correct and revoke the certificates of their own cour
     const auto own = "/v1/certificate-templates/" + base::to_string(base::new_uuid());
     s.call_api(rival, "PUT", own, 404, R"({"courses": [5, 6], "dry_run": true})");
     s.sql(
-        "insert into rewards.exams (exam_id, course_id, title, questions_per_attempt, minutes, pass_percent, attempt_count, pause_minutes)"
+        "insert into rewards.exams (exam_id, course_id, title, questions_per_attempt, minutes, pass_percent, attempt_count, retake_wait_minutes)"
         " values ('" +
         s.id + "', 5, 'Final', 1, 1, 1, 1, 0)");
     CHECK(s.call_api(rival, "PUT", own, 400, R"({"courses": [6], "exam_id": ")" + s.id + "\"}")["field"] ==

@@ -21,7 +21,7 @@ class attempt_fixture : public tests::school
 public:
     attempt_fixture()
     {
-        sql("insert into rewards.exams (exam_id, course_id, title, questions_per_attempt, minutes, pass_percent, attempt_count, pause_minutes)"
+        sql("insert into rewards.exams (exam_id, course_id, title, questions_per_attempt, minutes, pass_percent, attempt_count, retake_wait_minutes)"
             " values (" +
             sql_quoted(exam_id) +
             ", 5, 'Final', 5, 10, 100, 1, 60);"
@@ -291,7 +291,7 @@ TEST_CASE("the home page offers an exam only while it can be taken", "[library]"
     h.call_api(h.anna, "POST", first + "/submit");
     const auto order = h.add_paid_order(h.anna, h.exam_id);
     CHECK(offers() == 0);
-    h.sql("update rewards.exams set pause_minutes = 0");
+    h.sql("update rewards.exams set retake_wait_minutes = 0");
     CHECK(offers() == 1);
     h.refund_order(h.anna, order);
     CHECK(offers() == 0);

@@ -48,7 +48,7 @@ TEST_CASE("the planner names each reason with the values that it compared, at th
     };
     // clang-format off
     const row table[]{
-        {[](planner_fixture& g) { g.r.stopped_by = "unknown"; }, {"rule_stopped"}},
+        {[](planner_fixture& g) { g.r.stop_reason = "unknown"; }, {"rule_stopped"}},
         {[](planner_fixture& g) { g.o.at = g.r.since; }, {}},
         {[](planner_fixture& g) { g.o.at = g.r.since - 1us; }, {"before_rule"}},
         {[](planner_fixture& g) { g.r.requires_approval = false; g.o.failed_at = noon - 24h; }, {}},

@@ -243,18 +243,18 @@ TEST_CASE("an automatic rule gives one gift at a time, keeps the reserve, and st
     s.run_gift_worker();
     s.set_pending_purchase_outcomes("unknown", "unknown");
     CHECK(s.count_rows("gift_purchases") == 4);
-    CHECK(s.count_rows("gift_rules where stopped_by = 'unknown'") == 1);
+    CHECK(s.count_rows("gift_rules where stop_reason = 'unknown'") == 1);
     automatic("2");
     s.sql("update telegram.bots set courses = '{5,6}' where name = 'own'");
     s.run_gift_worker();
     CHECK(s.count_rows("gift_purchases") == 4);
-    CHECK(s.count_rows("gift_rules where stopped_by = 'not_your_stars'") == 1);
+    CHECK(s.count_rows("gift_rules where stop_reason = 'not_your_stars'") == 1);
 
     // A request that never reaches the bot does not stay in progress, and is not made again.
     s.sql("delete from telegram.gift_calls; update rewards.gift_purchases set state = 'requested',"
           " requested_at = now() - interval '49 hours' where state = 'unknown'");
     s.run_gift_worker();
-    CHECK(s.count_rows("gift_purchases where state = 'not_completed' and holds_trigger") == 1);
+    CHECK(s.count_rows("gift_purchases where state = 'not_completed' and blocks_repeat_gift") == 1);
 }
 
 TEST_CASE("a gift counts as new only once: not in the first catalog, after a failed fetch, or when it is "
@@ -266,7 +266,7 @@ TEST_CASE("a gift counts as new only once: not in the first catalog, after a fai
     CHECK_THAT(saved.text, Contains(R"("requires_approval":true)") && Contains("@school"));
     s.set_catalog({{"1", 15}, {"3", 99}});
     CHECK(s.count_notifications("New Telegram gift") == 0);
-    s.gateway.post(s.clara, "/admin/gifts/watch", {{"bot", "own"}, {"is_enabled", "on"}});
+    s.gateway.post(s.clara, "/admin/gifts/new-gift-notifications", {{"bot", "own"}, {"is_enabled", "on"}});
     s.sql("update telegram.gift_lists set gifts = null");
     s.run_gift_worker();
     for (int pass = 0; pass < 2; ++pass)

@@ -23,7 +23,7 @@ class leaderboard_fixture : public tests::school
 public:
     leaderboard_fixture()
     {
-        sql("insert into rewards.exams (exam_id, course_id, title, questions_per_attempt, minutes, pass_percent, attempt_count, pause_minutes)"
+        sql("insert into rewards.exams (exam_id, course_id, title, questions_per_attempt, minutes, pass_percent, attempt_count, retake_wait_minutes)"
             " values (gen_random_uuid(), 5, 'Final', 1, 1, 50, 1, 0)");
     }
     void insert_finished_attempt(const tests::student& who, bool is_passed, const std::string& at = "now()")
@@ -133,7 +133,7 @@ TEST_CASE("a student sees points, rank and anonymous neighbours, and can opt out
     CHECK(s.query_number("select count(*) from accounts.v_library_items where kind = 'leaderboard'") == 13);
     CHECK_THAT(s.gateway.get(s.clara, "/admin/rewards/leaderboards").text,
         Catch::Contains("13 students ranked this month"));
-    const auto around = s.ranks_of(me)[0]["around"];
+    const auto around = s.ranks_of(me)[0]["nearby_ranks"];
     REQUIRE(around.size() == 11);
     CHECK(around[0] == nlohmann::json{{"rank", 2}, {"points", 10}, {"is_me", false}});
     CHECK(around[5] == nlohmann::json{{"rank", 7}, {"points", 10}, {"is_me", true}});
@@ -144,14 +144,14 @@ TEST_CASE("a student sees points, rank and anonymous neighbours, and can opt out
     s.insert_finished_attempt(all[13], true);
     s.refresh_scores();
     CHECK(
-        s.ranks_of(all[13])[0]["around"][0] == nlohmann::json{{"rank", 1}, {"points", 60}, {"is_me", true}});
+        s.ranks_of(all[13])[0]["nearby_ranks"][0] == nlohmann::json{{"rank", 1}, {"points", 60}, {"is_me", true}});
     CHECK(s.ranks_of(me)[0]["rank"] == 8);
 
     CHECK(s.gateway.call(all[13], "PUT", "/v1/me/leaderboards/5", R"({"is_hidden": true})").status == 200);
     CHECK(s.ranks_of(me)[0]["rank"] == 7);
     for (const auto& who : all)
         CHECK(s.ranks_of(who).dump().find(R"("points":60})") == std::string::npos);
-    CHECK(s.ranks_of(all[13])[0]["around"].empty());
+    CHECK(s.ranks_of(all[13])[0]["nearby_ranks"].empty());
     s.transact([&](db::transaction& tx) {
         merge_leaderboard_data(tx, all[13].user_id, all[0].user_id);
         delete_leaderboard_data(tx, all[13].user_id);
@@ -170,7 +170,7 @@ TEST_CASE("a student sees points, rank and anonymous neighbours, and can opt out
     CHECK(mine["rank"].is_null());
     CHECK(mine["medals"] == nlohmann::json{"Module 1"});
 
-    CHECK(s.gateway.call(s.clara, "PUT", "/v1/leaderboards/5", R"({"is_enabled": false})").status == 200);
+    CHECK(s.gateway.call(s.clara, "PUT", "/v1/leaderboards/5/settings", R"({"is_enabled": false})").status == 200);
     CHECK(s.query_number("select count(*) from rewards.leaderboard_entries") == 0);
 }
 

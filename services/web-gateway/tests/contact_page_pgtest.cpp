@@ -46,7 +46,7 @@ struct contact_fixture : classroom
     insert into telegram.channels (channel_id, bot, chat_id, kind, title, course_id) select id, 'main', -course, 'channel', title, course from fixture.shops;
     insert into rewards.certificate_templates (template_id, courses, language, title, text, signer, signer_role)
       select id, array[course], 'en', title, '', '', '' from fixture.shops;
-    insert into rewards.exams (exam_id, course_id, title, questions_per_attempt, minutes, pass_percent, attempt_count, pause_minutes)
+    insert into rewards.exams (exam_id, course_id, title, questions_per_attempt, minutes, pass_percent, attempt_count, retake_wait_minutes)
       select id, course, title, 1, 1, 1, 1, 0 from fixture.shops;
     insert into rewards.gift_bots (bot, courses) select 'bot' || course, array[course] from fixture.shops;
     insert into telegram.broadcasts (broadcast_id, bot, course_id, audience, body, written_by, chat_id, state, started_at)

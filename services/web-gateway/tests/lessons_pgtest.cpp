@@ -114,12 +114,12 @@ TEST_CASE("the lesson page has the lesson list, the next video and the homework"
     CHECK_FALSE(c.b.get("/lessons/502").contains("loops.py"));
 
     c.g.sql(
-        "insert into fulfilment.buyer_days select user_id, item_id, current_date, now() + interval '1 hour' from fixture.v_bought_goods;"
+        "insert into fulfilment.quota_days select user_id, item_id, current_date, now() + interval '1 hour' from fixture.v_bought_goods;"
         "insert into fulfilment.tasks (task_id, package_id, order_id, user_id, day)"
         " select gen_random_uuid(), item_id, order_id, user_id, current_date from fixture.v_bought_goods");
     CHECK(c.b.get("/lessons/501").contains("You have reached the daily limit."));
     CHECK_FALSE(c.b.get("/lessons/501").contains("href=\"/homework?package="));
-    c.g.sql("update fulfilment.buyer_days set ends_at = now()");
+    c.g.sql("update fulfilment.quota_days set ends_at = now()");
     CHECK(c.b.get("/lessons/501").contains("Submit homework"));
 
     c.g.sql("update fixture.v_bought_goods set until = now()"); // the answer stays

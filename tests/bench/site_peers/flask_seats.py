@@ -86,7 +86,7 @@ def order(product):
     created = create_provider_payment(sale)
     with connection, connection.cursor() as db:
         db.execute(
-            "update billing.payments set state = 'open', object_id = %s, pay_url = %s where payment_id = %s",
+            "update billing.payments set state = 'open', provider_object_id = %s, pay_url = %s where payment_id = %s",
             (created["id"], created["confirmation"]["confirmation_url"], sale["payment"]),
         )
     return redirect(f"/purchases/{sale['order']}?pay=1", 303)

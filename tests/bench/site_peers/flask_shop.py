@@ -20,7 +20,7 @@ select p.seller_id, p.title, p.term, r.amount, a.account_id,
  where p.product_id = %s and p.state = 'on_sale' and r.currency = 'RUB'"""
 
 CODE = """
-select code_id, percent, max_redemptions, max_per_person, taken from billing.promo_codes
+select code_id, percent, max_redemptions, max_per_person, redemption_count from billing.promo_codes
  where seller_id = %s and code = %s and is_enabled and coalesce(until > now(), true) for update"""
 
 USES = "select count(*) as uses from billing.orders where code_id = %s and user_id = %s and reserves_promo_code"
@@ -34,7 +34,7 @@ PAYMENT = """
 insert into billing.payments (payment_id, order_id, account_id, currency, amount, state, provider_idempotency_key, requested_at)
 values (%s, %s, %s, 'RUB', %s, 'requested', %s, now())"""
 
-PAID = "update billing.payments set state = 'succeeded', object_id = %s, succeeded_at = now() where payment_id = %s and state <> 'succeeded'"
+PAID = "update billing.payments set state = 'succeeded', provider_object_id = %s, succeeded_at = now() where payment_id = %s and state <> 'succeeded'"
 
 LEDGER = """
 insert into billing.ledger (transaction_key, account, seller_id, provider, currency, amount, order_id)
@@ -63,7 +63,7 @@ def buy():
         code = db.fetchone()
         db.execute(USES, (code["code_id"], buyer))
         if db.fetchone()["uses"] >= code["max_per_person"] or (
-            code["max_redemptions"] and code["taken"] >= code["max_redemptions"]
+            code["max_redemptions"] and code["redemption_count"] >= code["max_redemptions"]
         ):
             return jsonify(error="refused"), 409
         total = product["amount"] * (100 - code["percent"]) // 100
@@ -84,7 +84,7 @@ def buy():
             ),
         )
         number = db.fetchone()["number"]
-        db.execute("update billing.promo_codes set taken = taken + 1 where code_id = %s", (code["code_id"],))
+        db.execute("update billing.promo_codes set redemption_count = redemption_count + 1 where code_id = %s", (code["code_id"],))
         db.execute(PAYMENT, (payment, order, product["account_id"], total, uuid.uuid4()))
     with connection, connection.cursor() as db:
         db.execute(PAID, (str(payment), payment))

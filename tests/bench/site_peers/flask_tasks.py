@@ -16,7 +16,7 @@ psycopg2.extras.register_uuid()
 connection, buyers = None, itertools.count(os.getpid())
 
 BUYER = """
-insert into fulfilment.buyer_days as d (user_id, package_id) values (%s, %s)
+insert into fulfilment.quota_days as d (user_id, package_id) values (%s, %s)
 on conflict (user_id, package_id) do update set day = d.day returning day"""
 
 BOUGHT = """
@@ -28,7 +28,7 @@ USED = "select count(*) as used from fulfilment.tasks where order_id = %s and pa
 TASK = """
 insert into fulfilment.tasks (task_id, package_id, order_id, user_id, day) values (%s, %s, %s, %s, %s) returning number"""
 
-DAY = "update fulfilment.buyer_days set day = %s, ends_at = now() + interval '1 day' where user_id = %s and package_id = %s"
+DAY = "update fulfilment.quota_days set day = %s, ends_at = now() + interval '1 day' where user_id = %s and package_id = %s"
 
 LEASE = """
 update fulfilment.tasks t set state = 'leased', token = nextval('fulfilment.lease_tokens'), worker_id = %s, leased_at = now(),

@@ -73,7 +73,7 @@ def place(school):
     """A live show, and an exam, a design, a channel and a guest link that share the ID `item`."""
     show, item = add_live_show(school, ticket_types=(("Эфир", "0", None),)), uuid.uuid4()
     school.world.sql(
-        f"""insert into rewards.exams (exam_id, course_id, title, questions_per_attempt, minutes, pass_percent, attempt_count, pause_minutes)
+        f"""insert into rewards.exams (exam_id, course_id, title, questions_per_attempt, minutes, pass_percent, attempt_count, retake_wait_minutes)
             values ('{item}', {COURSE}, 'Exam', 1, 1, 50, 1, 0);
         insert into rewards.certificate_templates (template_id, courses, language, title, text, signer, signer_role)
             values ('{item}', array[{COURSE}], 'en', 'Python', '', '', '');

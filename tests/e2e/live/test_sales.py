@@ -353,7 +353,7 @@ def refund_and_check_totals(e, anna, boris, by_card):
         e.item,
     )
     assert earned == [("RUB", 7000), ("USD", 250), ("USDT", 2600000), ("XTR", 50)], earned
-    assert not world.sql("select what from billing.ledger_errors")
+    assert not world.sql("select description from billing.ledger_errors")
     assert re.search(
         r"data-thanked.*: 4</dt><dd><strong>70\s₽ \+ 2,50\s\$ \+ 2,6\sUSDT \+ 50\s★",
         e.seller.get(f"/admin/events/{e.id}/live"),

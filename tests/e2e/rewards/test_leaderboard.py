@@ -38,4 +38,4 @@ def test_leaderboard_hides_names_and_follows_passes(school):
     eventually(120, "the last pass is counted", scores_are_current)
     world.sql("truncate rewards.leaderboard_entries")
     eventually(120, "the emptied cache is full again", scores_are_current)
-    world.gateway("PUT", f"/v1/leaderboards/{COURSE}", {"is_enabled": False})
+    world.gateway("PUT", f"/v1/leaderboards/{COURSE}/settings", {"is_enabled": False})

@@ -39,7 +39,7 @@ class Group:
         return order
 
     def payment(self, order):
-        return self.one("select max(object_id) from billing.payments where order_id = %s", order)
+        return self.one("select max(provider_object_id) from billing.payments where order_id = %s", order)
 
     def one(self, query, *values):
         return self.world.sql(query, *values)[0][0]
@@ -86,7 +86,7 @@ def test_checker_reports_a_wrong_seat_counter(school):
     eventually(
         120,
         "the checker names the wrong counter",
-        lambda: world.sql("select from billing.ledger_errors where what like '%7 counted, 1 in orders'"),
+        lambda: world.sql("select from billing.ledger_errors where description like '%7 counted, 1 in orders'"),
     )
     world.sql("delete from billing.stocks where %s = any (sources)", watched)  # as the runbook says
     assert g.seats_left(watched) == 9

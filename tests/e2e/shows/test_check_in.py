@@ -105,7 +105,7 @@ def test_two_phones_scan_online_and_offline(school, show, codes):
         ticket_number(codes["twice"]),
         {"Главный вход", "Двор"},
     ), double
-    assert [(one["number"], one["why"]) for one in report["invalid"]] == [
+    assert [(one["number"], one["reason"]) for one in report["invalid"]] == [
         (ticket_number(codes["returned_later"]), "returned")
     ], report
     assert (report["checked_in"], sum(quarter["checked_in"] for quarter in report["by_time"])) == (8, 8), report

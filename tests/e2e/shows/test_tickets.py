@@ -176,8 +176,8 @@ def test_transfer_refund_and_account_merge_by_the_api(school, show):
         personal_api_client(world, friend),
     )
     world.sql(SCAN, scanned, scanned)
-    assert annas("POST", f"tickets/{scanned}/offer")[0] == 409
-    secret = {"secret": annas("POST", f"tickets/{handed}/offer")[1]["secret"]}
+    assert annas("POST", f"tickets/{scanned}/transfer")[0] == 409
+    secret = {"secret": annas("POST", f"tickets/{handed}/transfer")[1]["secret"]}
     assert [api("POST", "accepted-tickets", secret)[0] for api in (annas, friends, friends)] == [409, 200, 404]
     assert annas("PUT", f"tickets/{named}/name", {"name": "x" * 101})[0] == 400
     assert annas("PUT", f"tickets/{named}/name", {"name": "Борис Орлов"})[1]["name"] == "Борис Орлов"
@@ -194,7 +194,7 @@ def test_transfer_refund_and_account_merge_by_the_api(school, show):
     read = {"currency": "RUB", "amount": "500.00", "needs_approval": False}
     assert annas("POST", f"tickets/{asked}/return", read)[0] == 409
     assert annas("POST", f"tickets/{asked}/return", {**read, "needs_approval": True})[1]["request"] == "requested"
-    requests = f"/v1/shows/{show['show_id']}/requests"
+    requests = f"/v1/shows/{show['show_id']}/refund-requests"
     assert [r["ticket_id"] for r in world.gateway("GET", requests)["requests"]] == [asked]
     for status in (204, 409):
         world.gateway("POST", f"{requests}/{asked}", {"is_granted": False}, expect=(status,))

@@ -69,13 +69,13 @@ create table promo_codes (
     max_redemptions int check (max_redemptions > 0), -- null: unlimited
     max_per_person int not null default 1 check (max_per_person > 0),
     until timestamptz,
-    taken int not null default 0 check (taken >= 0), -- by orders that are open or paid
+    redemption_count int not null default 0 check (redemption_count >= 0), -- by orders that are open or paid
     is_enabled boolean not null default true,
     created_at timestamptz not null default now(),
     unique (seller_id, code),
     check ((percent is null) <> (amount is null)),
     check ((amount is null) = (currency is null)),
-    constraint promo_codes_sold_out check (taken <= max_redemptions)
+    constraint promo_codes_sold_out check (redemption_count <= max_redemptions)
 );
 
 -- Sellers see how many visitors of a product bought it. The rows identify nobody.

@@ -20,7 +20,7 @@ create table orders (
     full_price bigint not null check (full_price >= 0),
     total bigint not null check (total between 0 and full_price),
     code_id uuid references promo_codes,
-    reserves_promo_code boolean not null default false, -- counted in codes.taken
+    reserves_promo_code boolean not null default false, -- counted in codes.redemption_count
     granted_free_by text, -- who granted it for free; null: it was sold
     state text not null default 'open' check (state in ('open', 'paid', 'expired', 'cancelled', 'refunded')),
     created_at timestamptz not null default now(),
@@ -28,7 +28,7 @@ create table orders (
     paid_at timestamptz,
     begins_at timestamptz, -- the start of access
     ends_at timestamptz, -- null: never
-    reminded boolean not null default false, -- the expiry reminder was sent
+    is_expiry_reminder_sent boolean not null default false, -- the expiry reminder was sent
     -- with progress_gated_course_ids: what product_unlock_mode() said when the order was placed
     unlock_mode text not null default 'no_videos' check (unlock_mode in ('no_videos', 'immediate', 'on_progress', 'mixed')),
     progress_gated_course_ids bigint[] not null default '{}',
@@ -61,7 +61,7 @@ create index orders_by_mailbox on orders (mailbox_id, created_at desc);
 create index orders_with_network on orders (seller_id) where network is not null;
 create index orders_to_expire on orders (expires_at) where state = 'open';
 create index orders_to_remind_of on orders (ends_at)
-    where state = 'paid' and term in ('month', 'year') and not reminded;
+    where state = 'paid' and term in ('month', 'year') and not is_expiry_reminder_sent;
 create index orders_with_code on orders (code_id, user_id) where reserves_promo_code;
 create index orders_with_modules on orders using gin (contents jsonb_path_ops) where contents @? '$[*].module_id';
 create index orders_of_nobody on orders (created_at) where email = '';

@@ -5,7 +5,7 @@
 -- Imbalances found by the ledger check; empty if everything balances.
 create table ledger_errors (
     order_id uuid primary key,
-    what text not null,
+    description text not null,
     found_at timestamptz not null default now()
 );
 
@@ -56,7 +56,7 @@ create table payments (
         check (state in ('pending', 'requested', 'open', 'succeeded', 'cancelled', 'failed')),
     provider_idempotency_key uuid not null, -- the idempotency key
     requested_at timestamptz, -- the first call with this key
-    object_id text, -- the provider's
+    provider_object_id text, -- the provider's
     pay_url text not null default '',
     payment_instructions text not null default '', -- payment instructions, instead of a URL
     detail text not null default '', -- the provider's reason for a cancellation or failure
@@ -68,12 +68,12 @@ create table payments (
     succeeded_at timestamptz,
     next_reversal_check_at timestamptz, -- the next poll for refunds and disputes; null: wait for a webhook
     reversal_poll_count int not null default 0,
-    chosen_at timestamptz, -- when the buyer chose this payment again; null: never
+    reselected_at timestamptz, -- when the buyer chose this payment again; null: never
     is_prepayment boolean not null default false, -- as stated on the payment's receipt
     is_test boolean not null default false, -- stays when the account gets other keys
     saves_method boolean not null default false, -- asks the provider for a token that pays the renewals
     charged_method_token text, -- the token that this payment charges; empty: forgotten since; null: the buyer pays
-    unique (account_id, object_id) -- credited once
+    unique (account_id, provider_object_id) -- credited once
 );
 create index payments_by_order on payments (order_id);
 create index payments_to_look_at on payments (next_check_at) where next_check_at is not null;
@@ -88,7 +88,7 @@ create table refunds (
     reason text not null, -- an internal note
     provider_idempotency_key uuid not null,
     requested_at timestamptz,
-    object_id text,
+    provider_object_id text,
     detail text not null default '', -- the provider's reason for the delay, or the proof of a manual refund
     next_check_at timestamptz, -- these as above
     poll_count int not null default 0,
@@ -110,8 +110,8 @@ create table disputes (
     note text not null default '',
     opened_at timestamptz not null default now(),
     closed_at timestamptz,
-    object_id text, -- the provider's; null: staff have recorded the dispute
-    constraint disputes_once unique (payment_id, object_id)
+    provider_object_id text, -- the provider's; null: staff have recorded the dispute
+    constraint disputes_once unique (payment_id, provider_object_id)
 );
 create index disputes_by_payment on disputes (payment_id);
 
@@ -120,7 +120,7 @@ create table discrepancies (
     discrepancy_id uuid primary key,
     kind text not null check (kind in ('amount_mismatch', 'order_mismatch', 'unknown', 'not_paid', 'refunded_at_provider')),
     account_id uuid not null references provider_accounts,
-    object_id text not null,
+    provider_object_id text not null,
     payment_id uuid references payments,
     order_id uuid references orders,
     our_amount bigint,
@@ -131,7 +131,7 @@ create table discrepancies (
     settled_at timestamptz,
     settled_by text,
     remedy text check (remedy in ('credit', 'refund', 'fine')),
-    unique (account_id, object_id, kind)
+    unique (account_id, provider_object_id, kind)
 );
 create index discrepancies_to_settle on discrepancies (account_id) where settled_at is null;
 
@@ -170,7 +170,7 @@ create table final_receipts (
     due_at timestamptz,
     next_check_at timestamptz, -- when the provider is asked next
     poll_count int not null default 0,
-    object_id text, -- the provider's
+    provider_object_id text, -- the provider's
     detail text not null default '' -- why the provider has rejected
 );
 create index final_receipts_that_wait on final_receipts (product_id) where state = 'waiting';
@@ -181,7 +181,7 @@ create index final_receipts_by_hand on final_receipts (due_at) where state = 'ma
 create table missing_receipts (
     receipt_id uuid primary key, -- the id of the payment or of the refund
     payment_id uuid not null references payments on delete cascade,
-    object_id text not null, -- the provider's id of the payment or of the refund
+    provider_object_id text not null, -- the provider's id of the payment or of the refund
     amount bigint not null,
     status text not null check (status in ('pending', 'canceled', 'not_requested')),
     since timestamptz not null default now(), -- it has this status
@@ -209,7 +209,7 @@ create table subscriptions (
     period int not null default 1, -- the last one that was paid
     paid_until timestamptz not null, -- the end of the term that `renews_at` was planned for
     renews_at timestamptz not null, -- when billing or Telegram charges next
-    is_reminded boolean not null default false, -- of that charge
+    is_renewal_reminder_sent boolean not null default false, -- of that charge
     -- Grace is counted in steps of a day rather than by a deadline, so that an outage uses none of it.
     grace_days_left int not null default 0,
     retry_at timestamptz, -- the next such step
@@ -218,8 +218,8 @@ create table subscriptions (
     cancelled_at timestamptz,
     cancel_reason text check (cancel_reason in
         ('buyer', 'seller', 'refund', 'dispute', 'erasure', 'goods_ended', 'replaced', 'payment_failed', 'method_revoked')),
-    lost_cancel_reason text, -- of a cancellation that billing has yet to carry out; see cancel_after_restore()
-    lost_period int not null default 0, -- a payment for a period up to this one came before that cancellation
+    pending_cancel_reason text, -- of a cancellation that billing has yet to carry out; see cancel_after_restore()
+    pending_cancel_period int not null default 0, -- a payment for a period up to this one came before that cancellation
     check ((state = 'cancelled') = (cancel_reason is not null))
 );
 create index subscriptions_due on subscriptions (due_at) where due_at is not null;

@@ -11,5 +11,5 @@ create index orders_by_email_part on orders using gin (email_search_key(email) g
 create index orders_by_number_text on orders ((number::text));
 create index orders_by_product on orders (product_id, number desc);
 create index orders_by_code on orders (code_id, number desc) where code_id is not null;
-create index payments_by_object on payments (object_id) where object_id is not null;
-create index refunds_by_object on refunds (object_id) where object_id is not null;
+create index payments_by_object on payments (provider_object_id) where provider_object_id is not null;
+create index refunds_by_object on refunds (provider_object_id) where provider_object_id is not null;

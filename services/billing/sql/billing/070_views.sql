@@ -183,7 +183,7 @@ create or replace view v_storefront as
 -- discount now.
 create or replace view v_promo_codes as
     select code_id, seller_id, code, percent, amount, currency, product_id, until, created_at,
-        is_enabled and coalesce(until > now(), true) and coalesce(taken < max_redemptions, true) as is_usable
+        is_enabled and coalesce(until > now(), true) and coalesce(redemption_count < max_redemptions, true) as is_usable
     from promo_codes;
 
 -- Also of products that are not on sale. Amounts are in minor units.

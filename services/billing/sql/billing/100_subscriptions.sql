@@ -90,5 +90,5 @@ create or replace trigger wake_subscriptions after update of state, user_id on o
 -- saved card, so nothing else would stop the next charge. billing does the rest, and until then charges nothing.
 -- `paid_period` was the last one paid before the cancellation; reconciliation finds its payment again.
 create or replace function cancel_after_restore(subscription uuid, reason text, paid_period int) returns void language sql as $$
-    update billing.subscriptions set lost_cancel_reason = reason, lost_period = paid_period, due_at = now()
+    update billing.subscriptions set pending_cancel_reason = reason, pending_cancel_period = paid_period, due_at = now()
     where subscription_id = subscription and state <> 'cancelled' $$;

@@ -29,12 +29,12 @@ create or replace view v_search_results (kind, courses, title, path, note, user_
         from promo_codes c
         cross join lateral (select * from searchable_orders where code_id = c.code_id order by number desc limit 201) o
         union all
-        select 'payment', courses, title, path, note, user_id, p.object_id, p.created_at, p.currency, p.amount,
-            null, p.payment_id, p.object_id, null
+        select 'payment', courses, title, path, note, user_id, p.provider_object_id, p.created_at, p.currency, p.amount,
+            null, p.payment_id, p.provider_object_id, null
         from payments p join searchable_orders using (order_id)
         union all
-        select 'payment', courses, title, path, 'refund' as note, user_id, r.object_id, r.decided_at, p.currency, r.amount,
-            null, r.refund_id, r.object_id, null
+        select 'payment', courses, title, path, 'refund' as note, user_id, r.provider_object_id, r.decided_at, p.currency, r.amount,
+            null, r.refund_id, r.provider_object_id, null
         from refunds r join payments p using (payment_id) join searchable_orders using (order_id)
         union all
         select 'product', courses, title, '/admin/sales/products/' || product_id, null, null, null, null, null, null,

@@ -23,7 +23,7 @@ struct season_pass
     std::int64_t amount = 0; // in minor currency units
     bool is_enabled = true;  // false: no longer sold; its holders keep it
     // Read only.
-    std::int64_t holders = 0;
+    std::int64_t holder_count = 0;
     std::string missing{}; // why nobody can pay: see billing.v_listed_products
 };
 

@@ -88,7 +88,7 @@ events::notification_requested refund_requested_notification(const ticket& t, co
         "tickets/" + base::to_string(t.order_id) + "/asked-back",
         say("An attendee requested a ticket refund"), say("“{title}”, ticket {number}"));
     n.topic = events::topics::account;
-    n.set_link("/admin/events/" + base::to_string(t.show_id) + "/requests", say("View request"));
+    n.set_link("/admin/events/" + base::to_string(t.show_id) + "/refund-requests", say("View request"));
     return n;
 }
 

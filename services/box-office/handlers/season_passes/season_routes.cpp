@@ -79,7 +79,7 @@ async::task<http::response> render_seasons(
         is_sent_new = is_sent_new && stored.season_id != sent.season_id;
         data["season_passes"].push_back(season_form_data(stored, sent, error));
         data["season_passes"].back().update(
-            {{"saved_title", s.title}, {"is_sold", s.is_enabled}, {"holders", std::to_string(s.holders)},
+            {{"saved_title", s.title}, {"is_sold", s.is_enabled}, {"holders", std::to_string(s.holder_count)},
                 {"price", base::format_money(price_of_season(s), who.language)},
                 {"course_title", site::find_course_title(courses, s.course_id)},
                 {"may_change", rights.can_edit(s.course_id)}, {"lacks_" + s.missing, s.is_enabled}});

@@ -76,7 +76,7 @@ async::task<http::response> handle_refund_decision(
     if (!error.empty())
         co_return co_await render_refund_requests(ctx, request, who, error);
     co_return http::response::redirect(
-        "/admin/events/" + base::to_string(site::path_uuid(request, "id")) + "/requests");
+        "/admin/events/" + base::to_string(site::path_uuid(request, "id")) + "/refund-requests");
 }
 
 async::task<http::response> list_refund_requests_route(
@@ -116,10 +116,10 @@ std::vector<site::inner_route> refund_request_routes(const context& ctx)
 {
     const auto by = site::with_context(ctx);
     return {
-        {"GET", "/admin/events/{id}/requests", by(refund_requests_page)},
-        {"POST", "/admin/events/{id}/requests/{ticket_id}", by(handle_refund_decision)},
-        {"GET", "/v1/shows/{id}/requests", by(list_refund_requests_route)},
-        {"POST", "/v1/shows/{id}/requests/{ticket_id}", by(decide_refund_request_route)},
+        {"GET", "/admin/events/{id}/refund-requests", by(refund_requests_page)},
+        {"POST", "/admin/events/{id}/refund-requests/{ticket_id}", by(handle_refund_decision)},
+        {"GET", "/v1/shows/{id}/refund-requests", by(list_refund_requests_route)},
+        {"POST", "/v1/shows/{id}/refund-requests/{ticket_id}", by(decide_refund_request_route)},
     };
 }
 

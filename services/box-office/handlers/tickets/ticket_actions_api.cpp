@@ -146,8 +146,8 @@ std::vector<site::inner_route> ticket_api_routes(const context& ctx)
 {
     const auto by = site::with_context(ctx);
     return {
-        {"POST", "/v1/me/tickets/{id}/offer", by(create_transfer_route)},
-        {"DELETE", "/v1/me/tickets/{id}/offer", by(cancel_transfer_route)},
+        {"POST", "/v1/me/tickets/{id}/transfer", by(create_transfer_route)},
+        {"DELETE", "/v1/me/tickets/{id}/transfer", by(cancel_transfer_route)},
         {"PUT", "/v1/me/tickets/{id}/name", by(set_attendee_name_route)},
         {"GET", "/v1/me/tickets/{id}/return", by(get_refund_terms_route)},
         {"POST", "/v1/me/tickets/{id}/return", by(return_ticket_route)},

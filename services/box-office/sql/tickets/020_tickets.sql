@@ -146,7 +146,7 @@ create or replace view tickets_problems as
 
 create or replace view tickets_today as
     select 'ticket_asked_back' as kind, array[course_id] as courses, requested_at as since,
-        '/admin/events/' || show_id || '/requests' as path, null::text as currency, null::bigint as amount
+        '/admin/events/' || show_id || '/refund-requests' as path, null::text as currency, null::bigint as amount
     from ticket_requests;
 
 -- The buyer of a ticket that somebody else holds learns nothing about that person. A buyer's `courses` are in

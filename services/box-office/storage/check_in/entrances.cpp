@@ -57,14 +57,14 @@ constexpr db::statement count_by_quarter_hour{"entrances.count_by_time", R"(
     from tickets.entries where show_id = $1 and ordinal = 1 group by 1 order by 1)"};
 
 constexpr db::statement select_invalid_entries{"entrances.wrong_entries", R"(
-    select t.ticket_id, t.number, k.title as kind, w.why, e.scanned_at, e.entrance, f.first_at, f.first_entrance,
+    select t.ticket_id, t.number, k.title as kind, w.reason, e.scanned_at, e.entrance, f.first_at, f.first_entrance,
       case when $2 then t.name else '' end as name
     from tickets.entries e
     join tickets.ticket_names t using (ticket_id)
     join tickets.ticket_types k using (ticket_type_id)
     join lateral (values ('duplicate', e.ordinal > 1), ('returned', t.state = 'returned'), ('replaced', e.rejection_reason = 'replaced'))
-      w (why, holds) on w.holds
-    left join lateral (select e.first_at, e.first_entrance) f on w.why = 'duplicate'
+      w (reason, holds) on w.holds
+    left join lateral (select e.first_at, e.first_entrance) f on w.reason = 'duplicate'
     where e.show_id = $1 order by e.scanned_at, e.scan_id)"};
 
 std::string entrance_audit_target(const show& s, const base::uuid& entrance_id)
@@ -135,7 +135,7 @@ check_in_report load_check_in_report(db::transaction& tx, const base::uuid& show
     for (const auto& one : out.by_entrance)
         out.checked_in += one.checked_in;
     for (auto& one : db::read_all<invalid_entry>(tx.exec(select_invalid_entries, show_id, with_names)))
-        (one.why == "duplicate" ? out.duplicates : out.invalid).push_back(std::move(one));
+        (one.reason == "duplicate" ? out.duplicates : out.invalid).push_back(std::move(one));
     return out;
 }
 

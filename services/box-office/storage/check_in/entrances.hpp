@@ -69,14 +69,14 @@ struct invalid_entry
     int number = 0;
     std::string name; // empty: the reader may not know it, or there is none
     std::string kind;
-    std::string why; // double, returned, replaced
+    std::string reason; // double, returned, replaced
     base::time_point scanned_at{};
     std::string entrance;
     std::optional<base::time_point> first_at{}; // of a duplicate: the ticket's first entry of that day
     std::optional<std::string> first_entrance{};
 };
 BOOST_DESCRIBE_STRUCT(
-    invalid_entry, (), (ticket_id, number, name, kind, why, scanned_at, entrance, first_at, first_entrance))
+    invalid_entry, (), (ticket_id, number, name, kind, reason, scanned_at, entrance, first_at, first_entrance))
 
 struct check_in_report
 {

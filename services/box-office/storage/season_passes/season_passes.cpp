@@ -19,7 +19,7 @@ constexpr std::int64_t max_seasons_per_course = 20; // docs/reference/storage.md
 
 constexpr db::statement select_seasons{"tickets.seasons_of", R"(
     select ticket_type_id as season_id, course_id, title, season as term, season_scope as covers, currency, amount, is_enabled,
-        (select count(distinct user_id) from billing.v_bought_goods where item_id = k.ticket_type_id and until > now()) as holders,
+        (select count(distinct user_id) from billing.v_bought_goods where item_id = k.ticket_type_id and until > now()) as holder_count,
         coalesce((select missing from billing.v_listed_products where item_id = k.ticket_type_id), '') as missing
     from tickets.ticket_types k
     where season is not null and ($1::bigint[] is null or course_id = any ($1)) and ticket_type_id = coalesce($2, ticket_type_id)
@@ -78,7 +78,7 @@ void validate_new_season(db::transaction& tx, const season_pass& s)
 nlohmann::json season_audit_json(const season_pass& s)
 {
     auto out = site::json_of(s);
-    out.erase("holders");
+    out.erase("holder_count");
     out.erase("missing");
     return out;
 }

@@ -18,7 +18,7 @@
 namespace coursegate::box_office {
 
 BOOST_DESCRIBE_STRUCT(season_pass, (),
-    (season_id, course_id, title, term, covers, currency, amount, is_enabled, holders, missing))
+    (season_id, course_id, title, term, covers, currency, amount, is_enabled, holder_count, missing))
 
 // nullopt: of all courses.
 std::vector<season_pass> list_season_passes(

@@ -15,7 +15,7 @@ namespace {
 
 nlohmann::json quota_json(const quota& q)
 {
-    return {{"submissions_per_day", q.a_day}, {"left", q.left}, {"next_at", json_of(q.next_at)},
+    return {{"submissions_per_day", q.a_day}, {"left", q.left}, {"next_submission_at", json_of(q.next_submission_at)},
         {"until", json_of(q.until)}};
 }
 

@@ -12,7 +12,7 @@ nlohmann::json json_of(const package& p)
 {
     auto out = site::json_of(p);
     out.update({{"lease_seconds", json_of(p.lease)}, {"retry_seconds", json_of(p.retry_delay)},
-        {"due_seconds", json_of(p.due)}, {"link_types", json_of(p.link_types)}});
+        {"turnaround_seconds", json_of(p.due)}, {"link_types", json_of(p.link_types)}});
     out["required_fields"] = out["optional_fields"] = nlohmann::json::array();
     for (const auto& f : p.fields)
         out[f.is_required ? "required_fields" : "optional_fields"].push_back(f.name);
@@ -58,7 +58,7 @@ package parse_package_body(site::body_reader& body)
     out.submissions_per_day =
         body.optional_integer("submissions_per_day", 0, many).value_or(out.submissions_per_day);
     out.features = body.optional_texts("features").value_or(std::vector<std::string>());
-    out.ranges = body.optional_texts("ranges").value_or(std::vector<std::string>());
+    out.size_limits = body.optional_texts("size_limits").value_or(std::vector<std::string>());
     for (const auto& word : body.optional_texts("link_types").value_or(std::vector<std::string>())) {
         const auto kind = parse_link_type(word);
         if (!kind)
@@ -76,7 +76,7 @@ package parse_package_body(site::body_reader& body)
     out.max_attempts = body.optional_integer("max_attempts", 0, many).value_or(out.max_attempts);
     out.retry_delay = std::chrono::seconds(
         body.optional_integer("retry_seconds", 0, many).value_or(out.retry_delay.count()));
-    if (const auto due = body.optional_integer("due_seconds"))
+    if (const auto due = body.optional_integer("turnaround_seconds"))
         out.due = std::chrono::seconds(*due);
     return out;
 }

@@ -151,10 +151,10 @@ nlohmann::json selected_package_json(
     const auto& p = h.what;
     out["about_html"] = site::markdown_to_html(p.description, 3);
     auto details = p.features;
-    details.insert(details.end(), p.ranges.begin(), p.ranges.end());
+    details.insert(details.end(), p.size_limits.begin(), p.size_limits.end());
     out["details"] = details;
     out["has_details"] = !out["details"].empty();
-    out["is_over"] = h.left.left == 0 && !h.left.next_at;
+    out["is_over"] = h.left.left == 0 && !h.left.next_submission_at;
     out["action"] = path_of_packages() + "/" + base::to_string(p.package_id);
     out["once"] = base::to_string(base::new_uuid());
     out["accepts_file"] = p.accepts_file;

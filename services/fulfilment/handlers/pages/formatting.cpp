@@ -34,14 +34,14 @@ std::string format_quota(const site::page_translator& tr, const quota& q)
     constexpr auto max_day_length = 25h; // when clocks are put back
     if (q.left > 0)
         return tr.plural(say("Submissions left today: {n}"), say("Submissions left today: {n}"), q.left);
-    if (!q.next_at)
+    if (!q.next_submission_at)
         return tr.text(say("You have used all submissions in this package. Buy it again to continue."));
-    const auto wait = *q.next_at - tr.now();
+    const auto wait = *q.next_submission_at - tr.now();
     if (q.is_out_of_attempts)
         return tr.text(say("You have withdrawn too many submissions today. Try again in {time}"),
             {{"time", format_wait_time(tr, wait)}});
     if (wait > max_day_length)
-        return tr.text(say("Starts on {day}"), {{"day", tr.format_day(*q.next_at)}});
+        return tr.text(say("Starts on {day}"), {{"day", tr.format_day(*q.next_submission_at)}});
     return tr.text(say("You have reached your daily limit. You can submit again in {time}"),
         {{"time", format_wait_time(tr, wait)}});
 }

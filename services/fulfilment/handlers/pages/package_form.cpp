@@ -30,7 +30,7 @@ constexpr std::string_view packages_tab = "/packages";
 using package_fields = std::map<std::string, std::string>;
 
 constexpr std::array<std::string_view, 12> package_inputs{"course", "title", "description",
-    "submissions_per_day", "due_hours", "needed_fields", "other_fields", "features", "ranges", "category",
+    "submissions_per_day", "due_hours", "needed_fields", "other_fields", "features", "size_limits", "category",
     "lease_minutes", "max_attempts"};
 
 // An error in one of these inputs is shown beside the input.
@@ -74,7 +74,7 @@ package_fields to_form_fields(const package& p)
 {
     package_fields out{{"course", std::to_string(p.course_id)}, {"title", p.title},
         {"description", p.description}, {"submissions_per_day", std::to_string(p.submissions_per_day)},
-        {"category", p.category}, {"features", join_lines(p.features)}, {"ranges", join_lines(p.ranges)},
+        {"category", p.category}, {"features", join_lines(p.features)}, {"size_limits", join_lines(p.size_limits)},
         {"lease_minutes", std::to_string(std::chrono::ceil<std::chrono::minutes>(p.lease).count())},
         {"max_attempts", std::to_string(p.max_attempts)}};
     if (p.due)
@@ -123,7 +123,7 @@ package parse_package_fields(package p, const package_fields& entered)
     p.category = entered.at("category");
     p.submissions_per_day = parse_number_field(entered, "submissions_per_day", 1, 1000);
     p.features = non_empty_lines(entered.at("features"));
-    p.ranges = non_empty_lines(entered.at("ranges"));
+    p.size_limits = non_empty_lines(entered.at("size_limits"));
     p.lease = std::chrono::minutes(parse_number_field(entered, "lease_minutes", 1, 7 * 24 * 60));
     p.max_attempts = parse_number_field(entered, "max_attempts", 1, 100);
     p.due.reset();

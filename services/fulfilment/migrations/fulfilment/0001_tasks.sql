@@ -9,7 +9,7 @@ create table packages (
     category text not null default '',
     submissions_per_day int not null check (submissions_per_day > 0),
     features text[] not null default '{}', -- lines that the author writes, as buyers read them
-    ranges text[] not null default '{}', -- the same: "5 to 20 pages"
+    size_limits text[] not null default '{}', -- the same: "5 to 20 pages"
     link_types text[] not null default '{}', -- allowed link types; empty: no link is requested
     accepts_file boolean not null default false,
     fields jsonb not null default '[]', -- custom fields: [{"name": "Group", "required": true}]
@@ -17,14 +17,14 @@ create table packages (
     max_attempts int not null check (max_attempts > 0),
     -- the delay after the first failed attempt; doubles each time
     retry_seconds int not null check (retry_seconds >= 0),
-    due_seconds int check (due_seconds > 0), -- after the unit was used; null: nothing was promised
+    turnaround_seconds int check (turnaround_seconds > 0), -- after the unit was used; null: nothing was promised
     created_at timestamptz not null default now()
 );
 create index packages_by_course on packages (course_id);
 
 -- The day on which a buyer last used a unit, as it was at that time. Using a unit locks the row, which serializes
 -- submissions.
-create table buyer_days (
+create table quota_days (
     user_id uuid not null,
     package_id uuid not null references packages,
     day date,
@@ -94,7 +94,7 @@ create table workers (
 );
 
 -- Storage is limited. Files are summed on upload; texts are too many for that, so a timer measures them.
-create table text_sizes (
+create table package_storage_usage (
     package_id uuid primary key references packages on delete cascade,
     bytes bigint not null -- of the package's tasks and results, rows included
 );

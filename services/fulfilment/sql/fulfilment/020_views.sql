@@ -25,7 +25,7 @@ create or replace view v_lesson_tasks as
     where t.state <> 'cancelled' and o.lesson_id is not null;
 
 -- Buyers read before they pay how much a package gives a day, and how soon the feedback comes.
-create or replace view v_allowances as select package_id as item_id, submissions_per_day, due_seconds from packages;
+create or replace view v_allowances as select package_id as item_id, submissions_per_day, turnaround_seconds from packages;
 
 -- Published for billing: a purchase whose attempt is used has no button for a refund.
 create or replace view v_submissions as
@@ -40,7 +40,7 @@ create or replace view v_today as
 -- For the lesson page. `is_used_today`: the day's units are used up. Only /homework shows rarer reasons for having none.
 create or replace view v_current_packages as
     select b.user_id, b.course_id, p.title, '/homework?package=' || p.package_id as path,
-        exists (select from buyer_days d join tasks t using (user_id, package_id, day)
+        exists (select from quota_days d join tasks t using (user_id, package_id, day)
             where d.user_id = b.user_id and d.package_id = p.package_id and t.order_id = b.order_id
                 and d.ends_at > now() and t.state <> 'cancelled'
             group by d.ends_at having count(*) >= p.submissions_per_day) as is_used_today

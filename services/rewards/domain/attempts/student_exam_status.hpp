@@ -73,7 +73,7 @@ struct exam_taker
     bool has_finished = false; // the courses of a template that is enabled and names the exam
     bool is_staff = false;     // may try the exam at any time, and the result does not count
     int attempts_left = 0;
-    std::optional<base::time_point> pause_until{};  // in the future
+    std::optional<base::time_point> retake_available_at{};  // in the future
     std::vector<exam_attempt> attempts{};           // the newest first
     std::vector<lesson_result> lessons_to_review{}; // if the newest attempt failed
 
@@ -98,7 +98,7 @@ struct exam_taker
             return is_offered ? courses_unfinished : not_offered;
         if (attempts_left == 0)
             return no_attempts_left;
-        return pause_until ? pause : none;
+        return retake_available_at ? pause : none;
     }
 };
 

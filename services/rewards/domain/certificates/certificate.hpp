@@ -26,7 +26,7 @@ struct certificate
     std::optional<base::time_point> issued_at{};
     int version = 0;
     std::optional<std::string> name{};
-    bool is_corrected = false;
+    bool is_name_corrected = false;
     std::optional<base::uuid> order_id{};
     std::optional<base::time_point> shared_at{};
     std::optional<base::time_point> revoked_at{};

@@ -19,7 +19,7 @@ struct exam
     int minutes = 30;
     int pass_percent = 70;
     int attempt_count = 3;  // free attempts per student
-    int pause_minutes = 60; // between two attempts of one person
+    int retake_wait_minutes = 60; // between two attempts of one person
     int question_count = 0; // no setting: how many questions the exam has
 
     // The questions in one attempt. With 0 nobody can take the exam.

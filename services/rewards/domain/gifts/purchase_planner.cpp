@@ -83,7 +83,7 @@ std::optional<reason> check_budget(
 
 std::optional<reason> check_occasion_eligible(const bot_snapshot& w, const rule& r, const occasion& o)
 {
-    if (r.stopped_by)
+    if (r.stop_reason)
         return reason{"rule_stopped"};
     if (o.at < r.since)
         return reason{"before_rule"};

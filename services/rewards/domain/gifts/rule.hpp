@@ -48,7 +48,7 @@ struct rule
     bool requires_approval = true;
     base::time_point since{}; // earlier occasions get nothing
     int version = 1;
-    std::optional<std::string> stopped_by{}; // a reason code
+    std::optional<std::string> stop_reason{}; // a reason code
     std::optional<base::uuid> author_id{};
 };
 

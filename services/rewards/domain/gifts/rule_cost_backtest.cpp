@@ -83,7 +83,7 @@ backtest run_backtest(rule r, std::vector<occasion> occasions, const std::vector
 {
     const auto from = now - thirty_days;
     r.since = from;
-    r.stopped_by.reset();
+    r.stop_reason.reset();
     std::erase_if(occasions, [from](const occasion& o) { return o.at < from; });
     std::sort(occasions.begin(), occasions.end(),
         [](const occasion& a, const occasion& b) { return std::tie(a.at, a.id) < std::tie(b.at, b.id); });

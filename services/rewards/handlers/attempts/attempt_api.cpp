@@ -29,7 +29,7 @@ nlohmann::json student_exam_or_question_json(const exam_taker& t)
     return {{"exam_id", site::json_of(t.settings.exam_id)}, {"course_id", t.settings.course_id},
         {"title", t.settings.title}, {"question_count", t.settings.attempt_size()},
         {"minutes", t.settings.minutes}, {"pass_percent", t.settings.pass_percent},
-        {"attempts_left", t.attempts_left}, {"pause_until", site::json_of(t.pause_until)},
+        {"attempts_left", t.attempts_left}, {"retake_available_at", site::json_of(t.retake_available_at)},
         {"blocked_reason", to_string(t.start_blocker())}, {"attempts", site::json_of(t.attempts)},
         {"lessons_to_review", lessons}};
 }

@@ -235,8 +235,8 @@ async::task<http::response> exam_statistics_route(
         out["questions"] = nlohmann::json::array();
         for (const auto& q : list_assessed_questions(tx, e.exam_id))
             out["questions"].push_back({{"question_id", site::json_of(q.content.question_id)},
-                {"text", q.content.text}, {"asked", q.results.asked}, {"right", q.results.right},
-                {"verdict", to_string(q.verdict)}, {"chosen", q.results.chosen}});
+                {"text", q.content.text}, {"asked_count", q.results.asked}, {"correct_count", q.results.right},
+                {"verdict", to_string(q.verdict)}, {"answer_counts", q.results.chosen}});
         return out;
     });
 }
@@ -286,9 +286,9 @@ std::vector<site::inner_route> exam_author_api_routes(const context& ctx)
         {"PUT", "/v1/exams/{id}/questions/{question}", by(save_question_route)},
         {"DELETE", "/v1/exams/{id}/questions/{question}", by(delete_question_route)},
         {"POST", "/v1/exams/{id}/imports", by(import_questions_route)},
-        {"GET", "/v1/exams/{id}/stepik", by(list_stepik_steps_route)},
-        {"POST", "/v1/exams/{id}/stepik", by(request_stepik_steps_route)},
-        {"POST", "/v1/exams/{id}/stepik/import", by(import_steps_route)},
+        {"GET", "/v1/exams/{id}/stepik-questions", by(list_stepik_steps_route)},
+        {"POST", "/v1/exams/{id}/stepik-questions", by(request_stepik_steps_route)},
+        {"POST", "/v1/exams/{id}/stepik-questions/import", by(import_steps_route)},
         {"GET", "/v1/exams/{id}/statistics", by(exam_statistics_route)},
         {"GET", "/v1/exams/{id}/participants", by(exam_results_route)},
         {"POST", "/v1/exams/{id}/participants/{user}/extra-attempts", by(grant_attempt_route)},

@@ -179,7 +179,7 @@ void add_gift_plan_data(
     for (const auto& r : s.rules)
         data["rules"].push_back(
             {{"rule_path", admin_page_path(r)}, {"label", format_gift_label(tr, r, s.snapshot.catalog)},
-                {"state", rule_status_text(tr, r)}, {"is_stopped", r.stopped_by.has_value()}});
+                {"state", rule_status_text(tr, r)}, {"is_stopped", r.stop_reason.has_value()}});
     data["has_rules"] = !s.rules.empty();
 }
 
@@ -315,7 +315,7 @@ std::vector<site::inner_route> gift_page_routes(const context& ctx)
     return {
         {"GET", "/admin/gifts", by(gifts_page)},
         {"POST", "/admin/gifts", by(handle_send_gifts)},
-        {"POST", "/admin/gifts/watch", by(handle_watch_new_gifts)},
+        {"POST", "/admin/gifts/new-gift-notifications", by(handle_watch_new_gifts)},
         {"GET", "/admin/gifts/history", by(gift_history_page)},
         {"GET", "/admin/gifts/stickers/{hash}", by(serve_sticker)},
     };

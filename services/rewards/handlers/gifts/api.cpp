@@ -52,7 +52,7 @@ nlohmann::json skip_reason_json(const std::optional<reason>& why)
 nlohmann::json rule_json(const rule& r)
 {
     auto out = site::json_of(r);
-    out["stopped_by"] = r.stopped_by ? skip_reason_json(reason{*r.stopped_by}) : nullptr;
+    out["stop_reason"] = r.stop_reason ? skip_reason_json(reason{*r.stop_reason}) : nullptr;
     return out;
 }
 
@@ -95,7 +95,7 @@ api_response list_bots_route(const context& ctx, http::request& request, const v
             for (const auto& r : s.rules)
                 rules.push_back(rule_json(r));
             out["bots"].push_back({{"bot", b.name}, {"username", b.username}, {"courses", b.courses},
-                {"balance", site::json_of(s.snapshot.balance)}, {"reserve", s.snapshot.reserve},
+                {"balance", site::json_of(s.snapshot.balance)}, {"refund_reserve_stars", s.snapshot.reserve},
                 {"spent_in_24_hours", s.spent.stars_spent_by_bot(s.snapshot.now - one_day)},
                 {"max_stars_per_day", s.snapshot.max_stars_per_day},
                 {"notifies_of_new_gifts", std::ranges::count(list_catalog_watchers(tx, b), who.user_id) > 0},
@@ -262,7 +262,7 @@ std::vector<site::inner_route> api_routes(const context& ctx)
         {"PUT", "/v1/gifts/rules/{id}", by(save_rule_route)},
         {"DELETE", "/v1/gifts/rules/{id}", by(delete_rule_route)},
         {"POST", "/v1/gifts/backtests", by(backtest_rule_route)},
-        {"PUT", "/v1/gifts/watch", by(watch_new_gifts_route)},
+        {"PUT", "/v1/gifts/new-gift-notifications", by(watch_new_gifts_route)},
     };
 }
 

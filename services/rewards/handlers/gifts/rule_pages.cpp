@@ -154,8 +154,8 @@ void add_saved_rule_data(nlohmann::json& data, const site::page_translator& tr, 
     data["has_reasons"] = !data["reasons"].empty();
     data["heading"] = format_gift_label(tr, r, s.snapshot.catalog);
     data["saved"] = {{"state", rule_status_text(tr, r)}, {"version", r.version},
-        {"is_stopped", r.stopped_by.has_value()}, {"can_be_automatic", r.stopped_by || r.requires_approval},
-        {"can_ask", r.stopped_by || !r.requires_approval},
+        {"is_stopped", r.stop_reason.has_value()}, {"can_be_automatic", r.stop_reason || r.requires_approval},
+        {"can_ask", r.stop_reason || !r.requires_approval},
         {"spent", tr.number(s.spent.stars_spent_by_rule(r.rule_id, base::time_point::min()))}};
 }
 

@@ -87,9 +87,9 @@ async::task<http::response> leaderboard_settings_page(const context& ctx, http::
     nlohmann::json data{{"tab", staff_tabs_data(who, "leaderboards")}, {"none", found.empty()}};
     for (const auto& s : found) {
         auto one = site::json_of(s);
-        if (s.ranked > 0)
+        if (s.ranked_student_count > 0)
             one["how_many"] = tr.plural(
-                say("{n} student ranked this month"), say("{n} students ranked this month"), s.ranked);
+                say("{n} student ranked this month"), say("{n} students ranked this month"), s.ranked_student_count);
         data["courses"].push_back(std::move(one));
     }
     auto part = ctx.pages.render_content("leaderboard_settings", data, reader_of(who));
@@ -161,7 +161,7 @@ std::vector<site::inner_route> leaderboard_routes(const context& ctx)
         {"GET", "/v1/me/leaderboards", by(own_ranks_route)},
         {"PUT", "/v1/me/leaderboards/{course_id}", by(leaderboard_opt_out_route)},
         {"GET", "/v1/leaderboards", by(leaderboard_settings_route)},
-        {"PUT", "/v1/leaderboards/{course_id}", by(toggle_leaderboard_route)},
+        {"PUT", "/v1/leaderboards/{course_id}/settings", by(toggle_leaderboard_route)},
     };
 }
 

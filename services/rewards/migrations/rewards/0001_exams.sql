@@ -9,7 +9,7 @@ create table exams (
     minutes integer not null check (minutes > 0),
     pass_percent integer not null check (pass_percent between 1 and 100),
     attempt_count integer not null check (attempt_count > 0), -- free attempts per student
-    pause_minutes integer not null check (pause_minutes >= 0), -- between two attempts of one person
+    retake_wait_minutes integer not null check (retake_wait_minutes >= 0), -- between two attempts of one person
     created_at timestamptz not null default now()
 );
 create index exams_by_course on exams (course_id);
@@ -80,7 +80,7 @@ create table extra_attempts (
 create table retained_attempts (
     user_id uuid not null,
     exam_id uuid not null references exams on delete cascade,
-    used integer not null,
+    used_attempt_count integer not null,
     submitted_at timestamptz not null, -- of the last attempt, for the pause
     primary key (user_id, exam_id)
 );

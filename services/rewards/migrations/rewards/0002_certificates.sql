@@ -38,7 +38,7 @@ create table certificates (
     version integer not null default 0, -- the newest row of `certificate_versions`; 0: none yet
     name text, -- as typed for this certificate; null: the account's
     name_search_key text generated always as (accounts.search_key(name)) stored,
-    is_corrected boolean not null default false, -- the holder has used the one correction
+    is_name_corrected boolean not null default false, -- the holder has used the one correction
     order_id uuid, -- the purchase that it was issued for; null: it was free
     shared_at timestamptz, -- null: the page is private
     revoked_at timestamptz,

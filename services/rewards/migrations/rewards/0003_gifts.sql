@@ -56,7 +56,7 @@ create table gift_rules (
     requires_approval boolean not null default true,
     since timestamptz not null default now(),
     version integer not null default 1,
-    stopped_by text,
+    stop_reason text,
     author_id uuid, -- who changed the rule last, and gets its notifications
     updated_at timestamptz not null default now(), -- rejections in a row are counted from here
     low_balance_since timestamptz, -- the author has been notified that the Stars run out
@@ -74,7 +74,7 @@ create table gift_purchases (
     new_gift_id text,
     triggered_at timestamptz not null,
     channel text, -- the recipient; null: the person
-    holds_trigger boolean not null default true, -- false after a failure that allows another attempt
+    blocks_repeat_gift boolean not null default true, -- false after a failure that allows another attempt
     gift_id text not null,
     emoji text not null,
     stars bigint not null,
@@ -85,7 +85,7 @@ create table gift_purchases (
     answered_at timestamptz
 );
 create unique index gift_purchases_once on gift_purchases (user_id, courses, new_gift_id, channel) nulls not distinct
-    where holds_trigger and (user_id is not null or new_gift_id is not null);
+    where blocks_repeat_gift and (user_id is not null or new_gift_id is not null);
 create index gift_purchases_by_bot on gift_purchases (bot, purchase_id);
 create index gift_purchases_by_user on gift_purchases (user_id);
 create index gift_purchases_by_person on gift_purchases (coalesce(user_id, erased_user_id));

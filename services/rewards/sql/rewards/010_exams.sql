@@ -11,7 +11,7 @@ $$;
 create or replace function free_attempts_left(exam uuid, person uuid) returns integer language sql stable as $$
     select greatest(0, e.attempt_count
         + (select coalesce(sum(g.attempt_count), 0)::integer from rewards.extra_attempts g where g.exam_id = exam and g.user_id = any (p.ids))
-        - (select coalesce(sum(r.used), 0)::integer from rewards.retained_attempts r where r.exam_id = exam and r.user_id = any (p.ids))
+        - (select coalesce(sum(r.used_attempt_count), 0)::integer from rewards.retained_attempts r where r.exam_id = exam and r.user_id = any (p.ids))
         - (select count(*)::integer from rewards.exam_attempts s
         where s.exam_id = exam and s.order_id is null and not s.is_preview and (s.user_id = any (p.ids)
             or s.stepik_user_id = (select a.stepik_user_id from accounts.v_students a where a.user_id = person))))

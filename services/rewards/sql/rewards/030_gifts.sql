@@ -17,4 +17,4 @@ create or replace view gifts_today as
     select 'gift_news', courses, approval_pending_since, '/admin/gifts?bot=' || bot, 'XTR', unnest(pending_new_gift_prices) from gift_bots
     union all
     select 'gift_rules', b.courses, r.updated_at, '/admin/gifts/rules/' || r.rule_id, null, null
-    from gift_rules r join gift_bots b using (bot) where r.stopped_by is not null;
+    from gift_rules r join gift_bots b using (bot) where r.stop_reason is not null;

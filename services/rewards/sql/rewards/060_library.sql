@@ -44,7 +44,7 @@ create or replace view v_home_items as
     cross join lateral (select count(submitted_at) as used, max(submitted_at) as last_at, bool_or(is_passed) as is_passed
         from exam_attempts s where s.user_id = c.user_id and s.exam_id = e.exam_id and not s.is_preview) s
     where c.state = 'earned' and d.is_enabled and s.is_passed is not true
-        and (s.used = 0 or s.last_at + make_interval(mins => e.pause_minutes) <= now() or g.given_at > s.last_at)
+        and (s.used = 0 or s.last_at + make_interval(mins => e.retake_wait_minutes) <= now() or g.given_at > s.last_at)
         and s.used < e.attempt_count + coalesce(g.attempt_count, 0) + (select coalesce(sum(b.quantity - b.returned), 0)
             from accounts.v_bought_goods b where b.user_id = c.user_id and b.item_id = e.exam_id);
 

@@ -34,7 +34,7 @@ constexpr db::statement select_taker{"rewards.select_taker", R"(
             where s.exam_id = $1 and s.user_id = any (array(select other_id from accounts.v_same_person where user_id = $2))
                 and s.submitted_at + make_interval(mins => $3) > now()
                 and not exists (select from rewards.extra_attempts g
-                    where g.exam_id = $1 and g.user_id = $2 and g.given_at > s.submitted_at)) as pause_until)"};
+                    where g.exam_id = $1 and g.user_id = $2 and g.given_at > s.submitted_at)) as retake_available_at)"};
 
 constexpr db::statement select_taker_attempts{"rewards.select_taker_attempts", R"(
     select * from rewards.timed_attempts where exam_id = $1 and user_id = $2
@@ -174,11 +174,11 @@ exam_taker load_exam_taker(db::transaction& tx, const site::visitor& who, const 
     if (!out.attempts.empty() && !out.attempts.front().is_passed.value_or(true))
         out.lessons_to_review = choose_lessons_to_review(db::read_all<lesson_result>(
             tx.exec(select_lesson_results, out.attempts.front().attempt_id, out.settings.course_id)));
-    const auto facts = tx.exec(select_taker, exam_id, who.user_id, out.settings.pause_minutes);
+    const auto facts = tx.exec(select_taker, exam_id, who.user_id, out.settings.retake_wait_minutes);
     out.is_offered = db::get<bool>(facts[0], "is_offered");
     out.has_finished = db::get<bool>(facts[0], "has_finished");
     out.attempts_left = db::get<int>(facts[0], "attempts_left");
-    out.pause_until = db::get_optional<base::time_point>(facts[0], "pause_until");
+    out.retake_available_at = db::get_optional<base::time_point>(facts[0], "retake_available_at");
     out.is_staff = !out.has_finished && rights_of(who, site::right::course).can_edit(out.settings.course_id);
     if (!out.is_offered && !out.is_staff && out.attempts.empty())
         throw site::not_found("Exam not found.", "id");

@@ -18,7 +18,7 @@ namespace coursegate::rewards {
 
 BOOST_DESCRIBE_STRUCT(certificate, (),
     (certificate_id, template_id, user_id, code, state, missing, earned_at, is_past_graduate, issued_at,
-        version, name, is_corrected, order_id, shared_at, revoked_at, revoked_by, revocation_reason))
+        version, name, is_name_corrected, order_id, shared_at, revoked_at, revoked_by, revocation_reason))
 
 namespace {
 
@@ -47,7 +47,7 @@ constexpr db::statement update_certificate_shared{"rewards.share_certificate",
     "update rewards.certificates set shared_at = case when $2 then now() end where certificate_id = $1"};
 
 constexpr db::statement update_certificate_name{"rewards.name_certificate",
-    "update rewards.certificates set name = $2, is_corrected = is_corrected or $3 where certificate_id = $1"};
+    "update rewards.certificates set name = $2, is_name_corrected = is_name_corrected or $3 where certificate_id = $1"};
 
 certificate certificate_from_row(const pqxx::row& row)
 {
@@ -174,7 +174,7 @@ certificate set_holder_name(db::transaction& tx, const signing_context& signing,
     const bool is_holders_correction = c.newest && who == name_editor::holder;
     if (c.revoked_at)
         throw certificate_conflict_error(say("The name on a revoked certificate cannot be changed."), "name");
-    if (is_holders_correction && c.is_corrected)
+    if (is_holders_correction && c.is_name_corrected)
         throw certificate_conflict_error(
             say("You have already corrected the name once. To change it again, contact the course author."),
             "name");

@@ -27,11 +27,11 @@ constexpr db::statement lock_exam_to_delete{
     "rewards.lock_exam_to_delete", "select from rewards.exams where exam_id = $1 for update"};
 
 constexpr db::statement insert_exam{"rewards.make_exam", R"(
-    insert into rewards.exams (exam_id, course_id, title, questions_per_attempt, minutes, pass_percent, attempt_count, pause_minutes)
+    insert into rewards.exams (exam_id, course_id, title, questions_per_attempt, minutes, pass_percent, attempt_count, retake_wait_minutes)
     select $1, course_id, $3, $4, $5, $6, $7, $8 from catalog.v_course_titles where course_id = $2)"};
 
 constexpr db::statement update_exam{"rewards.change_exam", R"(
-    update rewards.exams set title = $2, questions_per_attempt = $3, minutes = $4, pass_percent = $5, attempt_count = $6, pause_minutes = $7
+    update rewards.exams set title = $2, questions_per_attempt = $3, minutes = $4, pass_percent = $5, attempt_count = $6, retake_wait_minutes = $7
     where exam_id = $1)"};
 
 constexpr db::statement select_exam_use{"rewards.exam_use", R"(
@@ -109,7 +109,7 @@ exam create_exam(db::transaction& tx, const site::actor& by, exam desired)
     desired.exam_id = base::new_uuid();
     const auto made =
         tx.exec(insert_exam, desired.exam_id, desired.course_id, desired.title, desired.questions_per_attempt,
-            desired.minutes, desired.pass_percent, desired.attempt_count, desired.pause_minutes);
+            desired.minutes, desired.pass_percent, desired.attempt_count, desired.retake_wait_minutes);
     if (made.affected_rows() == 0)
         throw site::request_error(site::error_kind::not_found, site::slug::course_not_found,
             "Course " + std::to_string(desired.course_id) + " is not connected.", "course_id");
@@ -129,7 +129,7 @@ void update_exam_settings(
     if (desired.attempt_count > e.attempt_count)
         authorize_free_attempts(tx, who, e);
     tx.exec(update_exam, e.exam_id, desired.title, desired.questions_per_attempt, desired.minutes,
-        desired.pass_percent, desired.attempt_count, desired.pause_minutes);
+        desired.pass_percent, desired.attempt_count, desired.retake_wait_minutes);
     if (const auto before = site::json_of(e), after = site::json_of(desired); before != after)
         audit_exam(tx, by, "exam.change", e, before, after);
 }

@@ -34,7 +34,7 @@ struct exam_setting
 inline constexpr std::array<exam_setting, 5> exam_settings{
     {{"questions_per_attempt", &exam::questions_per_attempt, 1, 100}, {"minutes", &exam::minutes, 1, 600},
         {"pass_percent", &exam::pass_percent, 1, 100}, {"attempt_count", &exam::attempt_count, 1, 100},
-        {"pause_minutes", &exam::pause_minutes, 0, 30 * 24 * 60}}};
+        {"retake_wait_minutes", &exam::retake_wait_minutes, 0, 30 * 24 * 60}}};
 
 // not_found for an exam of a course that the staff member does not see.
 exam load_viewable_exam(db::transaction& tx, const site::staff_rights& rights, const base::uuid& exam_id);

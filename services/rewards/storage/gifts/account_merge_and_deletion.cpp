@@ -15,8 +15,8 @@ constexpr db::statement move_gifts{"gifts.join_accounts", R"(
     watchers as (
         insert into rewards.gift_watchers (bot, user_id) select bot, $2 from rewards.gift_watchers where user_id = $1
         on conflict do nothing)
-    update rewards.gift_purchases p set user_id = $2, holds_trigger = holds_trigger and not exists (
-        select from rewards.gift_purchases o where o.user_id = $2 and o.holds_trigger and o.courses = p.courses
+    update rewards.gift_purchases p set user_id = $2, blocks_repeat_gift = blocks_repeat_gift and not exists (
+        select from rewards.gift_purchases o where o.user_id = $2 and o.blocks_repeat_gift and o.courses = p.courses
             and o.channel is not distinct from p.channel)
     where user_id = $1)"};
 

@@ -69,7 +69,7 @@ constexpr db::statement select_occasions{"gifts.occasions", R"(
     select o.*, coalesce(p.closed_for, '{}') as closed_for, p.failed_at
     from occasions o, lateral (
         select array_agg(coalesce(p.channel, '')) filter (
-                where p.holds_trigger or p.state in ('requested', 'unknown', 'done')) as closed_for,
+                where p.blocks_repeat_gift or p.state in ('requested', 'unknown', 'done')) as closed_for,
             max(p.answered_at) filter (where p.state in ('refused', 'not_completed')) as failed_at
         from (select * from rewards.gift_purchases where coalesce(user_id, erased_user_id) = any (array(
                 select other_id from accounts.v_same_person where user_id = o.user_id))

@@ -41,7 +41,7 @@ constexpr db::statement update_outcomes{"gifts.update_outcomes", R"(
     update rewards.gift_purchases p set state = c.state, stars = c.stars, detail = c.detail,
         reason = case when c.state <> 'done' then nullif(c.reason, '') end,
         answered_at = coalesce(c.settled_at, now()),
-        holds_trigger = p.holds_trigger
+        blocks_repeat_gift = p.blocks_repeat_gift
             and (c.state in ('done', 'unknown') or c.reason in ('receiver_declines', 'not_in_their_country'))
     from telegram.v_gift_calls c, rewards.gift_purchases old
     where p.bot = $1 and c.purchase_id = p.purchase_id and old.purchase_id = p.purchase_id

@@ -12,7 +12,7 @@ BOOST_DESCRIBE_STRUCT(gift, (), (gift_id, emoji, stars, remaining, total))
 BOOST_DESCRIBE_STRUCT(rule, (),
     (rule_id, bot, occasion, course_id, gift_id, min_price_stars, max_price_stars, min_supply, max_supply,
         channel, text, max_stars_per_day, max_gifts_per_person, max_total_stars, requires_approval, since,
-        version, stopped_by, author_id))
+        version, stop_reason, author_id))
 BOOST_DESCRIBE_STRUCT(
     catalog_change, (), (change_id, seen_at, is_listed, is_new, gift_id, emoji, stars, remaining, total))
 

@@ -29,8 +29,8 @@ constexpr db::statement select_third_refusal{"gifts.third_refusal", R"(
     having count(*) filter (where state in ('refused', 'not_completed')) = 3)"};
 
 constexpr db::statement update_stopped{"gifts.stop_rule", R"(
-    update rewards.gift_rules set stopped_by = $2, updated_at = now()
-    where rule_id = $1 and stopped_by is null returning author_id)"};
+    update rewards.gift_rules set stop_reason = $2, updated_at = now()
+    where rule_id = $1 and stop_reason is null returning author_id)"};
 
 constexpr db::statement select_busy_rules{"gifts.busy_rules", R"(
     select distinct rule_id from rewards.gift_purchases where bot = $1 and state = 'requested' and rule_id is not null)"};
@@ -81,7 +81,7 @@ void stop_failing_rules(db::transaction& tx, const bot& b)
             stop_rule(tx, b, *o.rule_id, *code);
     }
     for (const auto& r : list_rules(tx, b))
-        if (!r.requires_approval && !r.stopped_by && !may_spend_stars(tx, r.author_id.value(), b))
+        if (!r.requires_approval && !r.stop_reason && !may_spend_stars(tx, r.author_id.value(), b))
             stop_rule(tx, b, r.rule_id, "not_your_stars");
 }
 
@@ -102,7 +102,7 @@ void notify_low_balance(db::transaction& tx, const bot& b, const planner_input& 
     for (const auto& r : s.rules) {
         const auto left = spendable_stars(s.snapshot, s.spent, r);
         const auto cheapest = cheapest_matching_gift(r, s.snapshot.catalog);
-        if (!left || !cheapest || !r.author_id || r.stopped_by)
+        if (!left || !cheapest || !r.author_id || r.stop_reason)
             continue;
         // Open purchases may be counted twice for a moment, so they neither begin nor end the warning.
         const bool is_low = *left < low_balance_gift_count * cheapest->stars;

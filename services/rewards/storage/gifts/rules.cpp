@@ -30,13 +30,13 @@ constexpr db::statement upsert_rule{"gifts.save_rule", R"(
     values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15)
     on conflict (rule_id) do update set occasion = $3, course_id = $4, gift_id = $5, min_price_stars = $6, max_price_stars = $7,
         min_supply = $8, max_supply = $9, channel = $10, text = $11, max_stars_per_day = $12, max_gifts_per_person = $13,
-        max_total_stars = $14, author_id = coalesce($15, r.author_id), requires_approval = true, stopped_by = null,
+        max_total_stars = $14, author_id = coalesce($15, r.author_id), requires_approval = true, stop_reason = null,
         version = r.version + 1, updated_at = now()
     where r.bot = $2
     returning *)"};
 
 constexpr db::statement update_asking{"gifts.update_asking", R"(
-    update rewards.gift_rules set requires_approval = $2, author_id = $3, stopped_by = null, updated_at = now()
+    update rewards.gift_rules set requires_approval = $2, author_id = $3, stop_reason = null, updated_at = now()
     where rule_id = $1 returning *)"};
 
 constexpr db::statement remove_rule{"gifts.delete_rule", "delete from rewards.gift_rules where rule_id = $1"};

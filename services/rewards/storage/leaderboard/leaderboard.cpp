@@ -15,7 +15,7 @@ namespace coursegate::rewards {
 namespace {
 
 constexpr db::statement count_ranked{"leaderboards.count_ranked", R"(
-    select (select count(*) from rewards.month_ranking($1)) as ranked from rewards.ranked_courses where course_id = $1)"};
+    select (select count(*) from rewards.month_ranking($1)) as ranked_student_count from rewards.ranked_courses where course_id = $1)"};
 
 constexpr db::statement insert_ranked_course{"leaderboards.switch_on",
     "insert into rewards.ranked_courses (course_id) values ($1) on conflict do nothing"};
@@ -63,7 +63,7 @@ std::vector<leaderboard_setting> list_leaderboard_settings(
     for (const auto& c : site::course_titles(tx, only)) {
         const auto found = tx.exec(count_ranked, c.course_id);
         out.push_back({c.course_id, c.title, !found.empty(),
-            found.empty() ? 0 : db::get<std::int64_t>(found[0], "ranked")});
+            found.empty() ? 0 : db::get<std::int64_t>(found[0], "ranked_student_count")});
     }
     return out;
 }
@@ -89,9 +89,9 @@ std::vector<student_rank> list_student_ranks(db::transaction& tx, const base::uu
         student_rank one{db::get<std::int64_t>(r, "course_id"), db::get<std::string>(r, "title"),
             db::get<int>(r, "points"), db::get<int>(r, "month_points"), db::get<bool>(r, "is_hidden")};
         one.medals = db::get<std::vector<std::string>>(r, "medals");
-        one.around = db::read_all<leaderboard_row>(
+        one.nearby_ranks = db::read_all<leaderboard_row>(
             tx.exec(select_nearby_ranks, one.course_id, db::get<std::int64_t>(r, "stepik_user_id")));
-        for (const auto& line : one.around)
+        for (const auto& line : one.nearby_ranks)
             if (line.is_me)
                 one.rank = line.rank;
         out.push_back(std::move(one));

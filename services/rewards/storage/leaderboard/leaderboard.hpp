@@ -20,9 +20,9 @@ struct leaderboard_setting
     std::int64_t course_id = 0;
     std::string title;
     bool is_enabled = false;
-    std::int64_t ranked = 0; // students with a rank this month
+    std::int64_t ranked_student_count = 0; // students with a rank this month
 };
-BOOST_DESCRIBE_STRUCT(leaderboard_setting, (), (course_id, title, is_enabled, ranked))
+BOOST_DESCRIBE_STRUCT(leaderboard_setting, (), (course_id, title, is_enabled, ranked_student_count))
 
 // One for each course of `only` (nullopt: all courses), by title.
 std::vector<leaderboard_setting> list_leaderboard_settings(
@@ -49,11 +49,11 @@ struct student_rank
     int month_points = 0; // months begin at midnight UTC
     bool is_hidden = false;
     std::optional<std::int64_t> rank{};    // nullopt: hidden, or without points this month
-    std::vector<leaderboard_row> around{}; // the student, five before and five behind; empty without a rank
+    std::vector<leaderboard_row> nearby_ranks{}; // the student, five before and five behind; empty without a rank
     std::vector<std::string> medals{};     // the titles of the finished modules
 };
 BOOST_DESCRIBE_STRUCT(
-    student_rank, (), (course_id, title, points, month_points, is_hidden, rank, around, medals))
+    student_rank, (), (course_id, title, points, month_points, is_hidden, rank, nearby_ranks, medals))
 
 // One for each course with a leaderboard in which the person takes part, by title.
 std::vector<student_rank> list_student_ranks(db::transaction& tx, const base::uuid& user_id);
