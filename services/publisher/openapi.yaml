@@ -64,7 +64,7 @@ paths:
                 late_policy: {type: string, enum: [send, skip, ask]}
                 ad_label: {type: string, maxLength: 200, description: 'Ad disclosure, added as the last line.'}
                 has_poster: {type: boolean}
-                is_trusted: {type: boolean, description: Publish an unedited template without reapproval if its facts change.}
+                skips_reapproval: {type: boolean, description: Publish an unedited template without reapproval if its facts change.}
                 approve: {type: boolean, description: Approves in the same transaction; a rejected approval saves nothing.}
                 facts_digest: {type: string, description: The value last read. Approval is rejected if the facts have changed since.}
                 confirms_warnings: {type: boolean, description: Required to approve a text with warnings (`warnings`).}
@@ -126,7 +126,7 @@ paths:
                 late_policy: {type: string, enum: [send, skip, ask]}
                 ad_label: {type: string, maxLength: 200, description: 'Ad disclosure, added as the last line.'}
                 has_poster: {type: boolean}
-                is_trusted: {type: boolean, description: Publish an unedited template without reapproval if its facts change.}
+                skips_reapproval: {type: boolean, description: Publish an unedited template without reapproval if its facts change.}
                 approve: {type: boolean, description: Approves in the same transaction; a rejected approval saves nothing.}
                 facts_digest: {type: string, description: The value last read. Approval is rejected if the facts have changed since.}
                 confirms_warnings: {type: boolean, description: Required to approve a text with warnings (`warnings`).}
@@ -401,7 +401,7 @@ paths:
                 properties:
                   results: {type: array, items: {$ref: '#/components/schemas/PostResult'}}
                   next_cursor: {type: string, nullable: true}
-              example: {results: [{post_id: 01900000-0000-7000-8000-000000000037, clicks: 40, orders: 2, registrations: 0, money: [{currency: RUB, amount: '3000.00'}], comparison: null, links: [{code: c3f2a8c7e6b10, variant: 1, platform: vk, channel_id: null, clicks: 40, orders: 2, registrations: 0, money: [{currency: RUB, amount: '3000.00'}]}]}], next_cursor: null}
+              example: {results: [{post_id: 01900000-0000-7000-8000-000000000037, clicks: 40, orders: 2, registrations: 0, money: [{currency: RUB, amount: '3000.00'}], comparison: null, links: [{code: c3f2a8c7e6b10, text_variant_number: 1, platform: vk, channel_id: null, clicks: 40, orders: 2, registrations: 0, money: [{currency: RUB, amount: '3000.00'}]}]}], next_cursor: null}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
@@ -422,14 +422,14 @@ paths:
           content:
             application/json:
               schema: {$ref: '#/components/schemas/PostResult'}
-              example: {post_id: 01900000-0000-7000-8000-000000000037, clicks: 40, orders: 2, registrations: 0, money: [{currency: RUB, amount: '3000.00'}], comparison: null, links: [{code: c3f2a8c7e6b10, variant: 1, platform: vk, channel_id: null, clicks: 40, orders: 2, registrations: 0, money: [{currency: RUB, amount: '3000.00'}]}], hours: [{hour: '2030-01-10T10:00:00.000000Z', clicks: 40}]}
+              example: {post_id: 01900000-0000-7000-8000-000000000037, clicks: 40, orders: 2, registrations: 0, money: [{currency: RUB, amount: '3000.00'}], comparison: null, links: [{code: c3f2a8c7e6b10, text_variant_number: 1, platform: vk, channel_id: null, clicks: 40, orders: 2, registrations: 0, money: [{currency: RUB, amount: '3000.00'}]}], hours: [{hour: '2030-01-10T10:00:00.000000Z', clicks: 40}]}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
         '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
-  /v1/posts/{id}/plain-texts:
+  /v1/posts/{id}/text-exports:
     post:
       tags: [posts]
       operationId: copyPostText
@@ -451,7 +451,7 @@ paths:
               additionalProperties: false
               properties:
                 platform: {type: string, enum: [max, vk, other]}
-                variant: {type: integer, minimum: 1, maximum: 2, default: 1, description: The text variant.}
+                text_variant_number: {type: integer, minimum: 1, maximum: 2, default: 1, description: The text variant.}
             example: {platform: vk}
       responses:
         '200':
@@ -460,14 +460,14 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [platform, variant, code, link, text]
+                required: [platform, text_variant_number, code, link, text]
                 properties:
                   platform: {type: string}
-                  variant: {type: integer}
+                  text_variant_number: {type: integer}
                   code: {type: string}
                   link: {type: string}
                   text: {type: string}
-              example: {platform: vk, variant: 1, code: c3f2a8c7e6b10, link: 'https://school.example/p/c3f2a8c7e6b10', text: 'Algebra: https://school.example/p/c3f2a8c7e6b10'}
+              example: {platform: vk, text_variant_number: 1, code: c3f2a8c7e6b10, link: 'https://school.example/p/c3f2a8c7e6b10', text: 'Algebra: https://school.example/p/c3f2a8c7e6b10'}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
@@ -600,7 +600,7 @@ paths:
               additionalProperties: false
               properties:
                 revision: {type: integer, description: The post revision last read.}
-                variant: {type: integer, minimum: 1, maximum: 2, default: 1, description: The text variant to replace.}
+                text_variant_number: {type: integer, minimum: 1, maximum: 2, default: 1, description: The text variant to replace.}
             example: {revision: 1}
       responses:
         '200':
@@ -660,7 +660,7 @@ components:
       content:
         application/json:
           schema: {$ref: '#/components/schemas/Post'}
-          example: {post_id: 01900000-0000-7000-8000-000000000037, course_id: 67, subject_kind: course, subject_id: '67', subject_title: Algebra, locale: en, time_zone: UTC, texts: ['{{title}}: {{link}}'], ad_label: '', has_poster: true, is_trusted: false, send_at: '2030-01-10T10:00:00.000000Z', late_policy: send, state: draft, status: draft, hold_reason: null, revision: 1, approved_at: null, path: /admin/posts/01900000-0000-7000-8000-000000000037, placements: [], similar_posts: [], facts_digest: 0123456789ab, previews: [{html: 'Algebra: https://school.example/p/xxxxxxxxxxxx', length: 46, errors: [], warnings: []}]}
+          example: {post_id: 01900000-0000-7000-8000-000000000037, course_id: 67, subject_kind: course, subject_id: '67', subject_title: Algebra, locale: en, time_zone: UTC, texts: ['{{title}}: {{link}}'], ad_label: '', has_poster: true, skips_reapproval: false, send_at: '2030-01-10T10:00:00.000000Z', late_policy: send, state: draft, status: draft, hold_reason: null, revision: 1, approved_at: null, path: /admin/posts/01900000-0000-7000-8000-000000000037, placements: [], similar_posts: [], facts_digest: 0123456789ab, previews: [{html: 'Algebra: https://school.example/p/xxxxxxxxxxxx', length: 46, errors: [], warnings: []}]}
     DraftConflict:
       description: A limit is reached, or the post is published or cancelled.
       content:
@@ -692,7 +692,7 @@ components:
       items: {type: object, required: [rule, found, message], properties: {rule: {type: string}, found: {type: string}, message: {type: string}}}
     Post:
       type: object
-      required: [post_id, course_id, subject_kind, subject_id, subject_title, locale, time_zone, texts, ad_label, has_poster, is_trusted, send_at, late_policy, state, status, hold_reason, revision, approved_at, path, placements, similar_posts, facts_digest, previews]
+      required: [post_id, course_id, subject_kind, subject_id, subject_title, locale, time_zone, texts, ad_label, has_poster, skips_reapproval, send_at, late_policy, state, status, hold_reason, revision, approved_at, path, placements, similar_posts, facts_digest, previews]
       properties:
         post_id: {type: string, format: uuid}
         course_id: {type: integer}
@@ -704,7 +704,7 @@ components:
         texts: {type: array, items: {type: string}}
         ad_label: {type: string}
         has_poster: {type: boolean}
-        is_trusted: {type: boolean}
+        skips_reapproval: {type: boolean}
         send_at: {type: string, format: date-time}
         late_policy: {type: string, enum: [send, skip, ask]}
         state: {type: string, enum: [draft, approved, held, done, cancelled]}
@@ -717,11 +717,11 @@ components:
           type: array
           items:
             type: object
-            required: [placement_id, channel_id, variant, code, state, reason, sent_at, url]
+            required: [placement_id, channel_id, text_variant_number, code, state, reason, sent_at, url]
             properties:
               placement_id: {type: string, format: uuid}
               channel_id: {type: string, format: uuid}
-              variant: {type: integer, description: 'The text variant, 1 or 2.'}
+              text_variant_number: {type: integer, description: 'The text variant, 1 or 2.'}
               code: {type: string, description: The post's link there is /p/<code>.}
               state: {type: string}
               reason: {type: string}
@@ -784,10 +784,10 @@ components:
           description: One for each channel that the post has reached, and one for each copied text.
           items:
             type: object
-            required: [code, variant, platform, channel_id, clicks, orders, registrations, money]
+            required: [code, text_variant_number, platform, channel_id, clicks, orders, registrations, money]
             properties:
               code: {type: string}
-              variant: {type: integer}
+              text_variant_number: {type: integer}
               platform: {type: string, enum: [telegram, max, vk, other]}
               channel_id: {type: string, format: uuid, nullable: true}
               clicks: {type: integer}
@@ -800,23 +800,23 @@ components:
           description: >-
             Over all posts with the same subject and the same two texts; null unless both texts are published. A difference may
             come from the channels' audiences, too.
-          required: [better, texts]
+          required: [winning_variant_number, texts]
           properties:
-            better: {type: integer, nullable: true, description: 'The variant with the higher conversion rate. Null: not enough data.'}
+            winning_variant_number: {type: integer, nullable: true, description: 'The variant with the higher conversion rate. Null: not enough data.'}
             texts:
               type: array
               items:
                 type: object
-                required: [variant, clicks, orders, registrations, buyers, money, low, high]
+                required: [text_variant_number, clicks, orders, registrations, buyers, money, conversion_rate_low, conversion_rate_high]
                 properties:
-                  variant: {type: integer}
+                  text_variant_number: {type: integer}
                   clicks: {type: integer}
                   orders: {type: integer}
                   registrations: {type: integer}
                   buyers: {type: integer}
                   money: {$ref: '#/components/schemas/PostRevenue'}
-                  low: {type: number, description: 'With `high`, the 95% confidence interval of buyers per click.'}
-                  high: {type: number}
+                  conversion_rate_low: {type: number, description: 'With `conversion_rate_high`, the 95% confidence interval of buyers per click.'}
+                  conversion_rate_high: {type: number}
         hours:
           type: array
           description: Only for one post. The hours of the last 90 days that have clicks.

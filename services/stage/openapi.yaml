@@ -751,22 +751,22 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [audience, peak, revenue_totals, minutes, offers, stars, comments]
+                required: [audience, peak_viewer_count, revenue_totals, minutes, offers, stars, comments]
                 properties:
                   audience:
                     type: object
-                    required: [admitted, watched, watched_live, watched_recording, live_seconds, recording_seconds, offer_viewer_count, bought, viewers_now]
+                    required: [eligible_viewer_count, total_viewer_count, live_viewer_count, recording_viewer_count, live_seconds, recording_seconds, offer_viewer_count, buyer_count, viewers_now]
                     properties:
-                      admitted: {type: integer, description: 'People who may watch, or have watched.'}
-                      watched: {type: integer}
-                      watched_live: {type: integer}
-                      watched_recording: {type: integer}
+                      eligible_viewer_count: {type: integer, description: 'People who may watch, or have watched.'}
+                      total_viewer_count: {type: integer}
+                      live_viewer_count: {type: integer}
+                      recording_viewer_count: {type: integer}
                       live_seconds: {type: integer}
                       recording_seconds: {type: integer}
                       offer_viewer_count: {type: integer}
-                      bought: {type: integer, description: Viewers who have bought an offered product through its card.}
+                      buyer_count: {type: integer, description: Viewers who have bought an offered product through its card.}
                       viewers_now: {type: integer}
-                  peak: {type: integer, description: Peak viewers per minute.}
+                  peak_viewer_count: {type: integer, description: Peak viewers per minute.}
                   revenue_totals: {$ref: '#/components/schemas/StreamRevenue'}
                   minutes:
                     type: array
@@ -930,8 +930,8 @@ components:
               version: {type: string, format: uuid, nullable: true, description: Changes when the recording is reprocessed.}
               seconds: {type: integer}
               bytes: {type: integer, format: int64}
-              skipped_segments: {type: integer, description: Segments that were empty or damaged.}
-              reencoded_segments: {type: integer, description: Segments with a different resolution or codec.}
+              skipped_segment_count: {type: integer, description: Segments that were empty or damaged.}
+              reencoded_segment_count: {type: integer, description: Segments with a different resolution or codec.}
               paused_seconds: {type: integer, description: How long the stream ran while the disk was full.}
               watched_until: {type: string, format: date-time, nullable: true, description: When the last viewer's access expires.}
               delete_at: {type: string, format: date-time, nullable: true}

@@ -66,14 +66,14 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [title, course_id, inside, asking, held, unknown, members, next_cursor]
+                required: [title, course_id, identified_member_count, join_request_count, pending_removal_count, unidentified_member_count, members, next_cursor]
                 properties:
                   title: {type: string}
                   course_id: {type: integer, format: int64}
-                  inside: {type: integer, description: Known members.}
-                  asking: {type: integer, description: Pending join requests.}
-                  held: {type: integer, description: Removals awaiting approval.}
-                  unknown: {type: integer, nullable: true, description: 'Unidentified members, updated hourly.'}
+                  identified_member_count: {type: integer, description: Known members.}
+                  join_request_count: {type: integer, description: Pending join requests.}
+                  pending_removal_count: {type: integer, description: Removals awaiting approval.}
+                  unidentified_member_count: {type: integer, nullable: true, description: 'Unidentified members, updated hourly.'}
                   members:
                     type: array
                     items:
@@ -89,7 +89,7 @@ paths:
                         is_held: {type: boolean}
                         checked_at: {type: string, format: date-time, nullable: true}
                   next_cursor: {type: string, nullable: true}
-              example: {title: Club, course_id: 247644, inside: 0, asking: 0, held: 0, unknown: 12, members: [], next_cursor: null}
+              example: {title: Club, course_id: 247644, identified_member_count: 0, join_request_count: 0, pending_removal_count: 0, unidentified_member_count: 12, members: [], next_cursor: null}
         '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
@@ -197,7 +197,7 @@ paths:
                 state: sending
                 send_at: null
                 has_lost_permissions: false
-                recipients: 1
+                recipient_count: 1
                 outcomes: {by_telegram: 0, by_email: 0, unreachable: 0, limited: 0, failed: 0}
                 created_at: '2026-01-02T03:04:05.678901Z'
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
@@ -263,9 +263,9 @@ paths:
                 allOf:
                   - $ref: '#/components/schemas/Broadcast'
                   - type: object
-                    required: [readers, next_cursor]
+                    required: [recipients, next_cursor]
                     properties:
-                      readers:
+                      recipients:
                         type: array
                         items:
                           type: object
@@ -285,10 +285,10 @@ paths:
                 state: sending
                 send_at: null
                 has_lost_permissions: false
-                recipients: 1
+                recipient_count: 1
                 outcomes: {by_telegram: 0, by_email: 0, unreachable: 0, limited: 0, failed: 0}
                 created_at: '2026-01-02T03:04:05.678901Z'
-                readers: [{user_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e8f, outcome: waiting}]
+                recipients: [{user_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e8f, outcome: waiting}]
                 next_cursor: null
         '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
@@ -327,7 +327,7 @@ paths:
                 state: stopping
                 send_at: null
                 has_lost_permissions: false
-                recipients: 1
+                recipient_count: 1
                 outcomes: {by_telegram: 0, by_email: 0, unreachable: 0, limited: 0, failed: 0}
                 created_at: '2026-01-02T03:04:05.678901Z'
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
@@ -451,7 +451,7 @@ paths:
                 bot_status: administrator
                 missing_permissions: []
                 is_sellable: true
-                with_course: true
+                is_included_with_course: true
                 show_ids: []
                 buyers: 0
         '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
@@ -481,9 +481,9 @@ paths:
               additionalProperties: false
               properties:
                 course_id: {type: integer, format: int64}
-                with_course: {type: boolean}
+                is_included_with_course: {type: boolean}
                 show_ids: {type: array, items: {type: string, format: uuid}, description: Upcoming events of the course.}
-            example: {with_course: true}
+            example: {is_included_with_course: true}
       responses:
         '200': *channel
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
@@ -515,7 +515,7 @@ components:
   schemas:
     Channel:
       type: object
-      required: [channel_id, bot, kind, title, username, course_id, bot_status, missing_permissions, is_sellable, with_course, show_ids, buyers]
+      required: [channel_id, bot, kind, title, username, course_id, bot_status, missing_permissions, is_sellable, is_included_with_course, show_ids, buyers]
       properties:
         channel_id: {type: string, format: uuid, description: Also the `item_id` in a product.}
         bot: {type: string, description: The bot's name in the settings.}
@@ -529,7 +529,7 @@ components:
           description: '`held`: the bot is inactive because it was re-added by someone without the sales permission.'
         missing_permissions: {type: array, items: {type: string, enum: [post, invite, restrict]}}
         is_sellable: {type: boolean, description: The channel can be sold now. Products of this channel alone pause while it is false.}
-        with_course: {type: boolean, description: Students in the course have access.}
+        is_included_with_course: {type: boolean, description: Students in the course have access.}
         show_ids: {type: array, items: {type: string, format: uuid}, description: Attendees of these events have access.}
         buyers: {type: integer, description: Buyers and ticket holders whose access has not expired.}
     MessageText:
@@ -572,7 +572,7 @@ components:
         is_offer: {$ref: '#/components/schemas/IsOffer'}
     Broadcast:
       type: object
-      required: [broadcast_id, course_ids, audience, subject, text, is_offer, is_automatic, state, recipients, outcomes, created_at]
+      required: [broadcast_id, course_ids, audience, subject, text, is_offer, is_automatic, state, recipient_count, outcomes, created_at]
       properties:
         broadcast_id: {type: string, format: uuid}
         course_ids: {type: array, items: {type: integer, format: int64}}
@@ -584,7 +584,7 @@ components:
         state: {type: string, enum: [scheduled, accepted, sending, stopping, done, stopped]}
         send_at: {type: string, format: date-time, nullable: true}
         has_lost_permissions: {type: boolean, description: It was stopped because its author may no longer message this audience.}
-        recipients: {type: integer}
+        recipient_count: {type: integer}
         outcomes: {$ref: '#/components/schemas/Reach'}
         created_at: {type: string, format: date-time}
     AutomatedMessageInput:

@@ -98,7 +98,7 @@ def test_members_match_entitlements_despite_kills():
         eventually(
             600,
             "the bot has nothing left to do",
-            lambda: not world.sql("select from telegram.channel_members where due_at is not null or is_leaving")
+            lambda: not world.sql("select from telegram.channel_members where due_at is not null or is_being_removed")
             and all(any("were removed" in m["text"] for m in phone.messages()) for phone in lose),
             0.5,
         )

@@ -56,7 +56,7 @@ class PostCrashRun(CrashRun):
         # Each followed product makes the comparison of facts rarer, and each second of waiting adds idle calls to
         # the points.
         self.world.sql(
-            "update posts.placements set auto_update_until = null where last_facts #>> '{prices,RUB}' = '70000'"
+            "update posts.placements set auto_update_until = null where latest_subject_facts #>> '{prices,RUB}' = '70000'"
         )
         if self.product:
             put_product(self.school, self.product, "700")
@@ -68,7 +68,7 @@ class PostCrashRun(CrashRun):
     def settled(self):
         return not self.world.sql(
             "select 1 from posts.placements where state <> 'sent' or is_pending"
-            " or post_id <> %s and last_facts #>> '{prices,RUB}' <> '70000'",
+            " or post_id <> %s and latest_subject_facts #>> '{prices,RUB}' <> '70000'",
             self.post,
         )
 

@@ -124,7 +124,7 @@ def send_broadcast(school, audience):
     api("POST", "/v1/broadcast-previews", request)
     broadcast = api("POST", "/v1/broadcasts", request)["broadcast_id"]
     path = f"/v1/broadcasts/{broadcast}"
-    recipients = eventually(60, "the recipients are chosen", lambda: api("GET", path)["recipients"], every=0.2)
+    recipients = eventually(60, "the recipients are chosen", lambda: api("GET", path)["recipient_count"], every=0.2)
     api("POST", f"{path}/stop", {})
     eventually(120, "the broadcast has stopped", lambda: api("GET", path)["state"] == "stopped", every=0.2)
     return broadcast, recipients
@@ -171,7 +171,9 @@ def open_page(visitor, url):
 def test_every_absent_student_is_noted(school, slow):
     """The students are read in batches, and none may be lost between two of them."""
     away = {n for n in range(STUDENTS) if n % 7 == 6 and n * 31 % 50 < 49}  # Those who have finished are not inactive.
-    noted = school.world.sql("select stepik_user_id - %s from accounts.at_risk_students where risk_type = 'away'", FIRST)
+    noted = school.world.sql(
+        "select stepik_user_id - %s from accounts.at_risk_students where risk_type = 'away'", FIRST
+    )
     assert {n for n, in noted} == away
 
 

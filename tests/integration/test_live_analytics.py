@@ -61,7 +61,11 @@ def test_analytics_are_exact_and_fast():
             show_id,
         )
         numbers = world.gateway("GET", f"/v1/streams/{show_id}/analytics")
-        assert (numbers["peak"], numbers["audience"]["live_seconds"], numbers["audience"]["offer_viewer_count"]) == (
+        assert (
+            numbers["peak_viewer_count"],
+            numbers["audience"]["live_seconds"],
+            numbers["audience"]["offer_viewer_count"],
+        ) == (
             VIEWERS,
             VIEWERS * 7200,
             VIEWERS,

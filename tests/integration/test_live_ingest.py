@@ -115,7 +115,7 @@ def test_encoder_gets_in_within_ten_seconds_of_a_crash(school, crash, held):
     studio, url = new_stream(school)
     encoder = held(Encoder(url))
     studio.wait_for_state("rehearsal")
-    since = studio.column("encoder_since")
+    since = studio.column("encoder_connected_at")
     take_all_connections(school, held)
     crash(school)
     crashed_at = time.monotonic()
@@ -124,7 +124,7 @@ def test_encoder_gets_in_within_ten_seconds_of_a_crash(school, crash, held):
         nonlocal encoder
         if encoder.is_refused():
             encoder = held(Encoder(url))
-        return studio.column("encoder_since") not in (since, None) and studio.column("state") == "rehearsal"
+        return studio.column("encoder_connected_at") not in (since, None) and studio.column("state") == "rehearsal"
 
     eventually(60, "the encoder is back", is_back)
     seconds = time.monotonic() - crashed_at

@@ -102,11 +102,11 @@ def record_with_interruptions(school):
     created = await_recording(school, show, state="ready")
     got = frames_by_colour(download(seller(school), show))
     print(
-        f"frames sent {sent}, recorded {got}; {created['seconds']} s, {created['reencoded_segments']} pieces reencoded_segments"
+        f"frames sent {sent}, recorded {got}; {created['seconds']} s, {created['reencoded_segment_count']} segments re-encoded"
     )
     assert (
         not got["red"]
-        and not created["reencoded_segments"]
+        and not created["reencoded_segment_count"]
         and not any(abs(got[colour] - frames) > RATE for colour, frames in sent.items())
     ), "the recording is not what was sent"
     eventually(

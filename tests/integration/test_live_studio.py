@@ -104,9 +104,9 @@ def check_origin_crash(school, studio, url):
 
 def check_no_false_alarms(school, studio, url):
     """Changes of scene make segments of 1.0 to 1.7 s, and stage is killed meanwhile."""
-    since = studio.column("encoder_since")
+    since = studio.column("encoder_connected_at")
     with Encoder(url, rate=10, more=("-force_key_frames", "expr:eq(mod(n,27),7)")):
-        eventually(60, "the encoder is taken", lambda: studio.column("encoder_since") not in (since, None))
+        eventually(60, "the encoder is taken", lambda: studio.column("encoder_connected_at") not in (since, None))
         studio.wait_for_encoder_stats()
         for reading in range(30):
             if reading == 10:

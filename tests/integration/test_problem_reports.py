@@ -76,7 +76,7 @@ def channel_member_sql(is_held):
     return (
         "with c as (insert into telegram.channels (bot, chat_id, kind, title, course_id)"
         f" values ('main', {-810 - is_held}, 'channel', 'Клуб', 5) returning channel_id)"
-        " insert into telegram.channel_members (channel_id, telegram_id, status, is_managed, loss, lost_at, is_held)"
+        " insert into telegram.channel_members (channel_id, telegram_id, status, is_managed, access_loss_cause, lost_at, is_held)"
         f" select channel_id, 1, 'inside', true, 'revoked', now() - interval '1 hour', {is_held} from c",
         f"delete from telegram.channels where chat_id = {-810 - is_held}",
     )
@@ -162,7 +162,7 @@ INJECTIONS = {  # kind: (SQL that causes it, SQL that fixes it). A course has on
         "delete from telegram.gift_calls",
     ),
     "channel_rights": (
-        "insert into telegram.channels (bot, chat_id, kind, title, course_id, with_course) values ('main', -1, 'channel', 'Club', 5, true)",
+        "insert into telegram.channels (bot, chat_id, kind, title, course_id, is_included_with_course) values ('main', -1, 'channel', 'Club', 5, true)",
         "delete from telegram.channels where chat_id = -1",
     ),
     "certificates": (

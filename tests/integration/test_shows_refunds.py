@@ -31,7 +31,8 @@ def test_cancelled_show_refunds_each_order_once():
                     120,
                     "the provider has the payment",
                     lambda: world.sql(
-                        "select provider_object_id from billing.payments where order_id = %s and provider_object_id is not null", created
+                        "select provider_object_id from billing.payments where order_id = %s and provider_object_id is not null",
+                        created,
                     ),
                 )
                 world.control("POST", f"/payments/{payment}/pay", {})

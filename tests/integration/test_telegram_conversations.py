@@ -100,7 +100,7 @@ class Conversation:
             "nothing more is to be sent",
             lambda: not self.world.sql(
                 "select 1 from telegram.messages where chat_id = %s and done_at is null and not_before <= now() union all "
-                "select 1 from telegram.check_messages join telegram.progress_checks using (request_id) where chat_id = %s and outcome is null limit 1",
+                "select 1 from telegram.progress_check_messages join telegram.progress_checks using (request_id) where chat_id = %s and outcome is null limit 1",
                 self.phone.id,
                 self.phone.id,
             ),

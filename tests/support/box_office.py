@@ -106,7 +106,8 @@ def payment_of(school, order_id):
         120,
         "the provider has the payment",
         lambda: school.world.sql(
-            "select provider_object_id from billing.payments where order_id = %s and provider_object_id is not null", order_id
+            "select provider_object_id from billing.payments where order_id = %s and provider_object_id is not null",
+            order_id,
         ),
     )
     return payment
@@ -128,7 +129,8 @@ def pay(school, order_id):
 
     def is_paid():
         for (payment,) in world.sql(
-            "select provider_object_id from billing.payments where order_id = %s and provider_object_id is not null", order_id
+            "select provider_object_id from billing.payments where order_id = %s and provider_object_id is not null",
+            order_id,
         ):
             if any(
                 p["payment"] == payment and p["status"] in ("pending", "open")

@@ -60,10 +60,10 @@ def add_channel(school, owner, kind="channel", username=None, permissions=ALL_RI
     return chat
 
 
-def connect_channel(school, owner=None, course=COURSE, with_course=False, shows=(), **how):
+def connect_channel(school, owner=None, course=COURSE, is_included_with_course=False, shows=(), **how):
     """Adds a channel as add_channel(**how) does, and connects it to the course. Returns (chat, channel_id).
 
-    Without an `owner`, a new stranger owns the chat. `with_course` and `shows` (ids) say who gets the channel without buying it.
+    Without an `owner`, a new stranger owns the chat. `is_included_with_course` and `shows` (ids) say who gets the channel without buying it.
     """
     world = school.world
     chat = add_channel(school, owner or new_telegram_user(school), **how)
@@ -74,8 +74,12 @@ def connect_channel(school, owner=None, course=COURSE, with_course=False, shows=
             "update telegram.channels set course_id = %s where chat_id = %s returning channel_id::text", course, chat
         ),
     )
-    if with_course or shows:
-        world.gateway("PATCH", f"/v1/channels/{channel_id}", {"with_course": with_course, "show_ids": list(shows)})
+    if is_included_with_course or shows:
+        world.gateway(
+            "PATCH",
+            f"/v1/channels/{channel_id}",
+            {"is_included_with_course": is_included_with_course, "show_ids": list(shows)},
+        )
     return chat, channel_id
 
 

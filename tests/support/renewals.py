@@ -190,9 +190,7 @@ class RenewalShop:
 
     def pay(self, who, order):
         """Pays on the provider's page, without waiting for the result."""
-        waiting = (
-            "select provider_object_id, pay_url from billing.payments where order_id = %s and state = 'open' and pay_url <> ''"
-        )
+        waiting = "select provider_object_id, pay_url from billing.payments where order_id = %s and state = 'open' and pay_url <> ''"
         payment, url = eventually(120, "the payment page is ready", lambda: self.world.sql(waiting, order))[0]
         if who.provider == "stars":
             self.world.control("POST", "/telegram/pay", {"user": who.phone.id, "invoice": url})

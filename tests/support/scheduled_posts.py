@@ -26,14 +26,14 @@ def put_product(school, product=None, roubles="500", **changes):
 
 
 def schedule_posts(
-    school, subject, channel_ids, text=TEXT, in_seconds=0, late_policy="send", is_trusted=False, count=1
+    school, subject, channel_ids, text=TEXT, in_seconds=0, late_policy="send", skips_reapproval=False, count=1
 ):
     """Stores `count` approved posts in Russian, whose time is in `in_seconds`; the editor allows no time in the past. Returns the first id."""
     return school.world.sql(
         """
         with made as (
             insert into posts.posts (post_id, course_id, subject_kind, subject_id, subject_title, locale, time_zone, texts, send_at, late_policy,
-                is_trusted, state, approved_facts, approved_at)
+                skips_reapproval, state, approved_facts, approved_at)
             select gen_random_uuid(), course, kind, id, facts ->> 'title', 'ru', 'UTC', array[%s], at, %s, %s, 'approved', facts, least(at, now())
             from (select %s::bigint, %s, %s, now() + %s * interval '1 second') s (course, kind, id, at),
                 posts.facts_of(kind, id, course) facts, generate_series(1, %s)
@@ -41,7 +41,7 @@ def schedule_posts(
         insert into posts.placements (post_id, channel_id) select post_id, unnest(%s::uuid[]) from made returning post_id::text""",
         text,
         late_policy,
-        is_trusted,
+        skips_reapproval,
         COURSE,
         *subject,
         in_seconds,

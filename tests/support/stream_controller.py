@@ -30,8 +30,8 @@ class StreamController:
             120,
             "the encoder is taken",
             lambda: self.school.world.sql(
-                "select extract(epoch from encoder_since)::float8 * 1000 from stage.streams "
-                "where show_id = %s and encoder_id is not null and encoder_since > to_timestamp(%s)",
+                "select extract(epoch from encoder_connected_at)::float8 * 1000 from stage.streams "
+                "where show_id = %s and encoder_id is not null and encoder_connected_at > to_timestamp(%s)",
                 self.show["show_id"],
                 started_at,
             ),

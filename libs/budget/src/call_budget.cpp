@@ -23,10 +23,10 @@ constexpr db::statement hold_slots{"budget.hold_slots", R"(
 // Calls that were in flight together are refused together, so a pause within a pause does not halve the rate
 // again.
 constexpr db::statement pause_all{"budget.pause", R"(
-    insert into call_budgets as b (provider, paused_until, throttled_per_second, recovery)
+    insert into call_budgets as b (provider, paused_until, rate_share_after_pause, ramp_up_duration)
     values ($1, clock_timestamp() + $2::bigint * interval '1 millisecond', 0.5, $3::bigint * interval '1 second')
     on conflict (provider) do update set paused_until = greatest(b.paused_until, excluded.paused_until),
-      recovery = excluded.recovery, throttled_per_second = case when b.paused_until > clock_timestamp() then b.throttled_per_second
+      ramp_up_duration = excluded.ramp_up_duration, rate_share_after_pause = case when b.paused_until > clock_timestamp() then b.rate_share_after_pause
         else greatest(0.125, budget_share(b, clock_timestamp()) / 2) end)"};
 
 constexpr db::statement upsert_provider{"budget.upsert_provider", R"(

@@ -391,11 +391,11 @@ TEST_CASE_METHOD(fixture, "a pause halves the rate of all instances, and the rat
     const auto pause = [&] { testkit::run(loop, [&]() { return refused_one.pause(60s); }); };
     // The time between two calls, in hundreds of seconds, when the pause has been over for a while.
     const auto spacing_after = [&](const std::string& time) {
-        sql("update learning.call_budgets set next_at = '-infinity', paused_until = now() - interval '" +
+        sql("update learning.call_budgets set next_call_at = '-infinity', paused_until = now() - interval '" +
             time + "'");
         acquire(other).release();
         return query_number(
-            "select round(extract(epoch from next_at - now()) / 100) from learning.call_budgets"
+            "select round(extract(epoch from next_call_at - now()) / 100) from learning.call_budgets"
             " where provider = 'shop'");
     };
     CHECK(spacing_after("0") == 10);

@@ -188,7 +188,7 @@ private:
         const auto waits = view_.estimates.find(c.course.id);
         const bool teaches = c.enrollment && c.enrollment->is_teacher; // there are no results to read
         out.can_refresh_progress = view_.student.stepik_user_id.has_value() && !teaches && !must_connect(c) &&
-                        waits == view_.estimates.end();
+                                   waits == view_.estimates.end();
         if (waits != view_.estimates.end())
             out.check = sync_wait_text(waits->second);
         else if (!teaches && !must_connect(c))

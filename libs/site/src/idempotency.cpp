@@ -13,31 +13,31 @@ namespace coursegate::site {
 namespace {
 
 constexpr db::statement delete_expired_key{"site.delete_expired_key",
-    "delete from idempotency_keys where who = $1 and key = $2 and created_at < now() - interval '24 hours'"};
+    "delete from idempotency_keys where caller = $1 and key = $2 and created_at < now() - interval '24 hours'"};
 
 constexpr db::statement claim_key{"site.claim_idempotency_key", R"(
-    insert into idempotency_keys (who, key, route, body_hash) values ($1, $2, $3, $4)
-    on conflict (who, key) do nothing returning current_schema() as slice)"};
+    insert into idempotency_keys (caller, key, route, body_hash) values ($1, $2, $3, $4)
+    on conflict (caller, key) do nothing returning current_schema() as slice)"};
 
 constexpr db::statement select_response{"site.select_response", R"(
     select route, body_hash, status, response_ciphertext, current_schema() as slice from idempotency_keys
-    where who = $1 and key = $2)"};
+    where caller = $1 and key = $2)"};
 
 constexpr std::int64_t max_stored_response_bytes = 20'000'000; // of one person, in one daemon
 
 // 400 bytes stand for the row and its indexes.
 constexpr db::statement select_stored_bytes{"site.select_stored_bytes", R"(
     select coalesce(sum(400 + coalesce(octet_length(response_ciphertext), 0)), 0)::bigint as bytes from idempotency_keys
-    where who = $1 and created_at >= now() - interval '24 hours')"};
+    where caller = $1 and created_at >= now() - interval '24 hours')"};
 
 constexpr db::statement save_response{"site.save_response",
-    "update idempotency_keys set status = $3, response_ciphertext = $4 where who = $1 and key = $2"};
+    "update idempotency_keys set status = $3, response_ciphertext = $4 where caller = $1 and key = $2"};
 
 constexpr db::statement delete_key{
-    "site.delete_key", "delete from idempotency_keys where who = $1 and key = $2"};
+    "site.delete_key", "delete from idempotency_keys where caller = $1 and key = $2"};
 
 constexpr db::statement purge_responses{"site.purge_responses", R"(
-    delete from idempotency_keys where (who, key) in (select who, key from idempotency_keys
+    delete from idempotency_keys where (caller, key) in (select caller, key from idempotency_keys
       where created_at < now() - interval '24 hours' limit $1))"};
 
 // Each slice has its own table, and a stored response is encrypted under that table's name.

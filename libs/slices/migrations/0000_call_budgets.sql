@@ -3,11 +3,11 @@
 -- One row per provider, locked for the length of one short statement.
 create table call_budgets (
     provider     text             primary key,
-    next_at      timestamptz      not null default '-infinity', -- the earliest start of the next call
+    next_call_at      timestamptz      not null default '-infinity', -- the earliest start of the next call
     paused_until timestamptz      not null default '-infinity', -- the provider asked for it (Retry-After)
     urgent_priority_until timestamptz      not null default '-infinity', -- an urgent call waits: others yield
-    throttled_per_second    double precision not null default 1,           -- the share of the rate when the pause ends, …
-    recovery     interval         not null default '0',         -- … which grows by the whole rate in this time
+    rate_share_after_pause    double precision not null default 1,           -- the share of the rate when the pause ends, …
+    ramp_up_duration     interval         not null default '0',         -- … which grows by the whole rate in this time
     per_second   double precision not null default 0,           -- informational: the rate …
     circuit      text             not null default 'closed'     -- … and whether the provider responds
 ) with (fillfactor = 10, autovacuum_vacuum_scale_factor = 0, autovacuum_vacuum_threshold = 1000);

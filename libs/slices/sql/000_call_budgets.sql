@@ -3,10 +3,10 @@
 -- The share of the configured rate that may be used at a moment: above 0, and at most 1.
 create or replace function budget_share(p_budget call_budgets, p_at timestamptz) returns double precision
 language sql stable as $$
-    select case when p_budget.recovery = '0' or p_budget.paused_until + p_budget.recovery <= p_at then 1
-        when p_budget.paused_until >= p_at then p_budget.throttled_per_second
-        else least(1, p_budget.throttled_per_second
-            + extract(epoch from p_at - p_budget.paused_until) / extract(epoch from p_budget.recovery)) end
+    select case when p_budget.ramp_up_duration = '0' or p_budget.paused_until + p_budget.ramp_up_duration <= p_at then 1
+        when p_budget.paused_until >= p_at then p_budget.rate_share_after_pause
+        else least(1, p_budget.rate_share_after_pause
+            + extract(epoch from p_at - p_budget.paused_until) / extract(epoch from p_budget.ramp_up_duration)) end
 $$;
 
 -- Takes up to p_calls calls for one instance, which has p_in_flight already. With `taken` = 0: not now; ask again
@@ -38,7 +38,7 @@ begin
     end if;
     t := clock_timestamp();
     p_per_second := p_per_second * budget_share(budget, t);
-    free := case when p_per_second > 0 then greatest(budget.next_at, t - interval '50 milliseconds') else t end;
+    free := case when p_per_second > 0 then greatest(budget.next_call_at, t - interval '50 milliseconds') else t end;
 
     if budget.paused_until > t then
         quiet_us := extract(epoch from least(budget.paused_until, t + interval '1 day') - t) * 1000000;
@@ -69,7 +69,7 @@ begin
 
     if taken > 0 and p_per_second > 0 then
         wait_us := greatest(0, extract(epoch from free - t) * 1000000);
-        update call_budgets set next_at = free + make_interval(secs => taken / p_per_second) where provider = p_provider;
+        update call_budgets set next_call_at = free + make_interval(secs => taken / p_per_second) where provider = p_provider;
     elsif taken = 0 and p_urgent and quiet_us = 0 and budget.urgent_priority_until < t + interval '150 milliseconds' then
         update call_budgets set urgent_priority_until = t + interval '300 milliseconds' where provider = p_provider;
     end if;

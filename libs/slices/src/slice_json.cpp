@@ -300,7 +300,7 @@ encrypted_column read_encrypted_column(const object_reader& m, const slice& owne
 // The encrypted columns of the tables that every slice has.
 std::vector<encrypted_column> builtin_encrypted_columns(const std::string& schema)
 {
-    return {{schema + ".idempotency_keys", "response_ciphertext", {"who", "key"}},
+    return {{schema + ".idempotency_keys", "response_ciphertext", {"caller", "key"}},
         {schema + ".mail_queue", "secret_ciphertext", {"email_id"}},
         {schema + ".lookup_key", "key_ciphertext", {"is_singleton"}}};
 }

@@ -65,7 +65,7 @@ struct payment_request
     base::uuid provider_idempotency_key{};
     base::time_point first_asked_at{}; // with this key
     bool is_retry = false;             // a retry: an earlier call with this key has an unknown outcome
-    std::string provider_object_id;             // the provider's id; empty until the provider has responded
+    std::string provider_object_id;    // the provider's id; empty until the provider has responded
     money amount;
     std::string title; // the product title
     int quantity = 1;  // the number of items that `amount` pays for
@@ -202,7 +202,7 @@ struct webhook_request
 struct webhook_event
 {
     std::string provider_object_id{}; // the provider's payment id; empty: the webhook is irrelevant to us
-    std::string reference{}; // of the payment, where the webhook has it
+    std::string reference{};          // of the payment, where the webhook has it
     std::string refund_id{}; // the provider's id of the refund or dispute, if the webhook is about either
 };
 

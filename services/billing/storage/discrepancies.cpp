@@ -82,8 +82,8 @@ void credit_provider_amount(db::transaction& tx, const pqxx::row& r, const discr
     const auto payment_id = db::get<base::uuid>(r, "payment_id");
     const auto& theirs = d.theirs.value();
     const auto [from, to] = transition_for(payment_trigger::succeeded);
-    const auto changed = tx.exec(
-        update_corrected, payment_id, theirs.parts, to_string(theirs.currency), d.provider_object_id, from, to);
+    const auto changed = tx.exec(update_corrected, payment_id, theirs.parts, to_string(theirs.currency),
+        d.provider_object_id, from, to);
     if (changed.empty())
         throw site::request_error(site::error_kind::conflict, site::slug::outdated,
             "This payment has already been credited. To return it, refund the order.", "remedy");
@@ -110,7 +110,8 @@ void apply_resolution(
         return accept_external_refund(tx, by, r, d);
     if (d.kind == discrepancy_kind::unknown)
         return credit_untracked_payment(tx,
-            {d.order_id.value(), db::get<base::uuid>(r, "account_id"), d.provider_object_id, d.theirs.value()},
+            {d.order_id.value(), db::get<base::uuid>(r, "account_id"), d.provider_object_id,
+                d.theirs.value()},
             site::cause_of(by));
     credit_provider_amount(tx, r, d);
     if (how == resolution::refund)
@@ -169,8 +170,8 @@ void record_discrepancy(db::transaction& tx, const new_discrepancy& f)
     const auto code = [](const std::optional<money>& m) {
         return m ? db::param(to_string(m->currency)) : db::param(nullptr);
     };
-    tx.exec(insert_discrepancy, base::new_uuid(), to_string(f.kind), f.account_id, f.provider_object_id, f.payment_id,
-        f.order_id, parts(f.ours), code(f.ours), parts(f.theirs), code(f.theirs));
+    tx.exec(insert_discrepancy, base::new_uuid(), to_string(f.kind), f.account_id, f.provider_object_id,
+        f.payment_id, f.order_id, parts(f.ours), code(f.ours), parts(f.theirs), code(f.theirs));
 }
 
 } // namespace coursegate::billing

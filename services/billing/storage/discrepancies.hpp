@@ -41,7 +41,7 @@ struct discrepancy
     base::uuid discrepancy_id{};
     discrepancy_kind kind = discrepancy_kind::amount_mismatch;
     std::string provider;
-    std::string provider_object_id;                // the provider's id
+    std::string provider_object_id;       // the provider's id
     std::optional<base::uuid> order_id{}; // ours
     std::optional<std::int64_t> order_number{};
     std::optional<money> ours{};

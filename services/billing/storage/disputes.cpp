@@ -152,8 +152,9 @@ void record_provider_dispute(
     const auto o = load_order_for_update(tx, db::get<base::uuid>(found[0], "order_id"));
     cancel_subscription_of(tx, o, cancel_reason::dispute);
     if (!listed.amount || listed.amount->parts <= 0 || listed.amount->currency != o.total.currency)
-        return record_discrepancy(tx, {discrepancy_kind::refunded_at_provider, account_id, listed.provider_object_id,
-                                          payment_id, o.order_id, o.total, listed.amount});
+        return record_discrepancy(
+            tx, {discrepancy_kind::refunded_at_provider, account_id, listed.provider_object_id, payment_id,
+                    o.order_id, o.total, listed.amount});
     tx.exec(adopt_dispute, payment_id, listed.provider_object_id, listed.amount->parts, state);
     const auto noted =
         tx.exec(upsert_reported, payment_id, listed.provider_object_id, listed.amount->parts, listed.reason);

@@ -81,8 +81,8 @@ constexpr db::statement select_image{"billing.select_image",
 constexpr db::statement update_came_from{
     "billing.update_came_from", "update billing.orders set source_lesson_id = $2 where order_id = $1"};
 
-constexpr db::statement update_offers_consent{
-    "billing.update_offers_consent", "update billing.orders set marketing_consent_text = $2 where order_id = $1"};
+constexpr db::statement update_offers_consent{"billing.update_offers_consent",
+    "update billing.orders set marketing_consent_text = $2 where order_id = $1"};
 
 // An order replaces the unpaid one before it, in a second tab for example, and inherits its lesson.
 constexpr db::statement select_first_video{"billing.first_video_of", R"(

@@ -114,8 +114,8 @@ constexpr db::statement insert_order{"billing.insert_order", R"(
     from jsonb_to_record($10) as terms(seller_id uuid, title text, term text, days int, until timestamptz, contents jsonb)
     on conflict (order_id) do nothing)"};
 
-constexpr db::statement claim_code_use{
-    "billing.claim_code_use", "update billing.promo_codes set redemption_count = redemption_count + 1 where code_id = $1"};
+constexpr db::statement claim_code_use{"billing.claim_code_use",
+    "update billing.promo_codes set redemption_count = redemption_count + 1 where code_id = $1"};
 
 // An address that another author entered may lead to that author. The account that the giver created for the person
 // takes priority: it reveals nothing to the giver, and the gift follows when the person verifies the address.

@@ -169,7 +169,8 @@ void credit_payment(db::transaction& tx, const due_payment& p, const payment_res
     post_to_ledger(tx, of, p.account.provider, payment_entries(asked.payment_id, asked.amount));
     if (a.fee)
         post_to_ledger(tx, of, p.account.provider, fee_entries(asked.payment_id, *a.fee));
-    track_missing_receipt(tx, {asked.payment_id, asked.payment_id, a.provider_object_id, asked.amount, a.receipt});
+    track_missing_receipt(
+        tx, {asked.payment_id, asked.payment_id, a.provider_object_id, asked.amount, a.receipt});
     if (asked.saves_method)
         add_saved_method(tx, asked.payment_id, a.saved_method);
     settle_order(tx, asked.order_id);
@@ -240,8 +241,8 @@ void record_provider_response(db::transaction& tx, const due_payment& p, const p
     else if (before == payment_state::succeeded)
         return;
     else if (const auto kind = detect_discrepancy(asked, a)) {
-        record_discrepancy(tx, {*kind, p.account.account_id, a.provider_object_id, asked.payment_id, asked.order_id,
-                                   asked.amount, a.amount});
+        record_discrepancy(tx, {*kind, p.account.account_id, a.provider_object_id, asked.payment_id,
+                                   asked.order_id, asked.amount, a.amount});
         tx.exec(update_unknown_outcome, asked.payment_id, nullptr);
     }
     else

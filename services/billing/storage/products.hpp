@@ -110,7 +110,8 @@ struct promo_code
 };
 // Its columns, and members of the API's response.
 BOOST_DESCRIBE_STRUCT(promo_code, (),
-    (code_id, seller_id, code, product_id, max_redemptions, max_per_person, until, redemption_count, is_enabled))
+    (code_id, seller_id, code, product_id, max_redemptions, max_per_person, until, redemption_count,
+        is_enabled))
 
 std::vector<promo_code> list_promo_codes(
     db::transaction& tx, const base::uuid& seller_id); // the newest first

@@ -127,7 +127,8 @@ void post_external_refund_to_ledger(
 
 } // namespace
 
-void schedule_reversals_poll(db::transaction& tx, const base::uuid& account_id, const std::string& provider_object_id)
+void schedule_reversals_poll(
+    db::transaction& tx, const base::uuid& account_id, const std::string& provider_object_id)
 {
     if (tx.exec(schedule_reversals, account_id, provider_object_id).affected_rows() > 0)
         tx.wake_after_commit(std::string(reversals_topic));

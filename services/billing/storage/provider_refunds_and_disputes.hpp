@@ -23,7 +23,8 @@ namespace coursegate::billing {
 inline constexpr std::string_view reversals_topic = "billing.reversals";
 
 // Makes the reversals of the payment with this provider's id due, as soon as the payment is credited.
-void schedule_reversals_poll(db::transaction& tx, const base::uuid& account_id, const std::string& provider_object_id);
+void schedule_reversals_poll(
+    db::transaction& tx, const base::uuid& account_id, const std::string& provider_object_id);
 
 struct due_reversals
 {

@@ -100,7 +100,8 @@ void record_provider_response(db::transaction& tx, const due_refund& r, const re
         return;
     post_to_ledger(tx, {r.request.payment.order_id, r.account.seller_id}, r.account.provider,
         refund_sent_entries(id, r.request.amount));
-    track_missing_receipt(tx, {id, r.request.payment.payment_id, a.provider_object_id, r.request.amount, a.receipt});
+    track_missing_receipt(
+        tx, {id, r.request.payment.payment_id, a.provider_object_id, r.request.amount, a.receipt});
     notify_refund_completed(tx, id);
 }
 

@@ -126,8 +126,8 @@ constexpr db::statement cancel_expired_period{"billing.cancel_expired_period", R
     update billing.orders o set state = $3 from billing.subscriptions s
     where o.order_id = $1 and o.state = any ($2) and s.subscription_id = o.subscription_id and o.period > s.pending_cancel_period)"};
 
-constexpr db::statement select_credited{
-    "billing.is_charge_credited", "select from billing.payments where account_id = $1 and provider_object_id = $2"};
+constexpr db::statement select_credited{"billing.is_charge_credited",
+    "select from billing.payments where account_id = $1 and provider_object_id = $2"};
 
 constexpr db::statement select_subscription_of_period{"billing.subscription_of_period", R"(
     select subscription_id, true as has_order from billing.orders where order_id = $1 and seller_id = $2 and period > 1
@@ -279,7 +279,8 @@ bool restore_renewal_payment(db::transaction& tx, const provider_account& a, con
         listed.unpaid_id.empty() ? listed.provider_object_id : listed.unpaid_id, listed.amount->parts,
         to_string(listed.amount->currency), a.mode.is_test);
     // The subscription's own attempt may have been stored since the caller looked.
-    return stored.affected_rows() > 0 || !tx.exec(select_same_payment, *payment_id, listed.provider_object_id).empty();
+    return stored.affected_rows() > 0 ||
+           !tx.exec(select_same_payment, *payment_id, listed.provider_object_id).empty();
 }
 
 } // namespace coursegate::billing

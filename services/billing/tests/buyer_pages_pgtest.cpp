@@ -69,7 +69,8 @@ public:
     std::string get_page(const std::string& path) { return gateway.get(anna, path).text; }
     std::string last_provider_payment_id()
     {
-        return query_value("select provider_object_id from billing.payments order by created_at desc limit 1");
+        return query_value(
+            "select provider_object_id from billing.payments order by created_at desc limit 1");
     }
 
     site::visitor anna;

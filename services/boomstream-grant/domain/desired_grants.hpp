@@ -50,7 +50,7 @@ struct account
     base::uuid user_id{};
     std::optional<std::int64_t> stepik_user_id;
     bool has_code = false;             // may have codes at Boomstream; false: the account was deleted
-    int boom_code_version = 0;              // raised to replace all of the student's codes
+    int boom_code_version = 0;         // raised to replace all of the student's codes
     base::time_point since{};          // created, or linked to Stepik where that came later
     std::set<std::string> may_leave{}; // groups that the student may now migrate out of
 };

@@ -67,7 +67,8 @@ void planner::reuse_buyer(buyer_slot& s)
     if (s.live || (s.pending && (!s.awaits_call() || s.pending->is_uncertain)))
         return;
     const auto kept = std::ranges::find_if(s.closing, [&](const buyer* b) {
-        return !b->in_flight && !b->is_uncertain && !b->is_shared && b->boom_code_version == who.boom_code_version;
+        return !b->in_flight && !b->is_uncertain && !b->is_shared &&
+               b->boom_code_version == who.boom_code_version;
     });
     if (kept == s.closing.end())
         return;

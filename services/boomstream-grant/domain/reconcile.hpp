@@ -52,7 +52,7 @@ struct buyer
     std::string scope = whole_group;
     buyer_state state = buyer_state::pending;
     call_priority priority = call_priority::fresh;
-    int boom_code_version = 0;            // the student's code version at creation; 0: an external buyer
+    int boom_code_version = 0;       // the student's code version at creation; 0: an external buyer
     bool is_shared = false;          // other projects know its code: deleted once a replacement works
     bool in_flight = false;          // a call is in flight, or its outcome is unknown
     bool needs_manual_retry = false; // wanted, and waits for manual action (no next try)

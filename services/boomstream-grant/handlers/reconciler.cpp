@@ -73,8 +73,8 @@ round_result reconcile_round(db::transaction& tx, settings_cache& known, const b
         for (const auto& s : b.students) {
             auto p = reconcile(s, settings, b.now, new_id);
             for (const auto& n : p.buyers) {
-                auto code = codes.choose_code(b.codes[s.who.user_id], n.id, n.course_id, s.who.boom_code_version,
-                    code_sharing_key(n.subscription, n.scope));
+                auto code = codes.choose_code(b.codes[s.who.user_id], n.id, n.course_id,
+                    s.who.boom_code_version, code_sharing_key(n.subscription, n.scope));
                 auto& first = first_codes[n.id];
                 first.hash_ciphertext = std::move(code.box);
                 first.hash_hmac = std::move(code.hmac);

@@ -51,7 +51,8 @@ TEST_CASE("a rotation requested while the old code is in flight happens after th
         co_await w.until("rotated", [&] {
             return w.stub.count_buyers("SUB11") == 1 && w.is_idle() &&
                    w.query_number(
-                       "select count(*) from access.buyers where state = 'live' and boom_code_version = 2") == 1;
+                       "select count(*) from access.buyers where state = 'live' and boom_code_version = 2") ==
+                       1;
         });
     });
     CHECK(w.count_events("grant_issued") == 1);

@@ -662,8 +662,8 @@ private:
                 return g.subscription == b.subscription && g.state != grant_state::revoked;
             });
             if (b.state != buyer_state::closing &&
-                (!needed ||
-                    (b.state != buyer_state::pending && b.boom_code_version != people_[p].who.boom_code_version)))
+                (!needed || (b.state != buyer_state::pending &&
+                                b.boom_code_version != people_[p].who.boom_code_version)))
                 dirty_.insert(p);
         }
         for (const auto& o : people_[p].requests)
@@ -720,7 +720,8 @@ private:
     std::vector<event> events_;
     std::set<std::size_t> dirty_;
     std::vector<std::pair<std::size_t, base::uuid>> flights_;
-    using provider_key = std::tuple<std::size_t, std::string, int>; // (person, subscription, boom_code_version)
+    using provider_key =
+        std::tuple<std::size_t, std::string, int>; // (person, subscription, boom_code_version)
     std::map<provider_key, int> provider_;
     struct late_effect
     {

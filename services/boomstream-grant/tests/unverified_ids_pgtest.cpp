@@ -18,7 +18,8 @@ TEST_CASE("a Stepik ID entered by an author unlocks videos only in that author's
         co_await w.until("looked at",
             [&] { return w.query_number("select count(*) from access.students") == 1 && w.is_idle(); });
         CHECK(w.query_number("select count(*) from access.v_grants") == 0);
-        w.sql("update accounts.users set stepik_id_scope_course_ids = null"); // its owner signed in with Stepik
+        w.sql(
+            "update accounts.users set stepik_id_scope_course_ids = null"); // its owner signed in with Stepik
         events::account_linked e;
         e.user_id = anna;
         e.stepik_user_id = 101;

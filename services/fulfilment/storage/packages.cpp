@@ -72,10 +72,11 @@ std::vector<std::string> link_type_strings(const package& p)
 nlohmann::json package_audit_json(const package& p)
 {
     nlohmann::json out{{"title", p.title}, {"description", p.description}, {"category", p.category},
-        {"submissions_per_day", p.submissions_per_day}, {"features", p.features}, {"size_limits", p.size_limits},
-        {"link_types", link_type_strings(p)}, {"accepts_file", p.accepts_file},
-        {"fields", custom_fields_json(p)}, {"lease_seconds", p.lease.count()},
-        {"max_attempts", p.max_attempts}, {"retry_seconds", p.retry_delay.count()}};
+        {"submissions_per_day", p.submissions_per_day}, {"features", p.features},
+        {"size_limits", p.size_limits}, {"link_types", link_type_strings(p)},
+        {"accepts_file", p.accepts_file}, {"fields", custom_fields_json(p)},
+        {"lease_seconds", p.lease.count()}, {"max_attempts", p.max_attempts},
+        {"retry_seconds", p.retry_delay.count()}};
     out["turnaround_seconds"] = p.due ? nlohmann::json(p.due->count()) : nlohmann::json();
     return out;
 }

@@ -17,8 +17,8 @@ namespace coursegate::fulfilment {
 
 // A package's columns, and members of the API's response.
 BOOST_DESCRIBE_STRUCT(package, (),
-    (package_id, course_id, title, description, category, submissions_per_day, features, size_limits, accepts_file,
-        max_attempts))
+    (package_id, course_id, title, description, category, submissions_per_day, features, size_limits,
+        accepts_file, max_attempts))
 
 inline constexpr std::string_view service = "fulfilment"; // as events and the audit log name it
 

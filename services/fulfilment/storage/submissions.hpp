@@ -52,7 +52,7 @@ struct submission_input
 struct submission_result
 {
     std::optional<task> created{}; // nothing: no unit is left
-    quota left;                    // the quota afterwards; `next_submission_at` says when the next unit is available
+    quota left; // the quota afterwards; `next_submission_at` says when the next unit is available
 };
 
 // Creates the task and publishes homework_submitted in one transaction. Only calls for the same buyer and package wait for each

@@ -136,7 +136,8 @@ TEST_CASE("before a package begins the buyer reads when, and after its end there
     CHECK(before.left == 0);
     CHECK(before.next_submission_at == later.since);
     CHECK(anna.use_all_units(parse_time("2026-12-24T11:00:00Z"), "UTC") == 1);
-    CHECK_FALSE(anna.quota_at(parse_time("2026-12-24T12:00:00Z"), "UTC").next_submission_at); // one day is one unit
+    CHECK_FALSE(
+        anna.quota_at(parse_time("2026-12-24T12:00:00Z"), "UTC").next_submission_at); // one day is one unit
     CHECK_FALSE(anna.quota_at(parse_time("2026-12-26T00:00:00Z"), "UTC").next_submission_at);
 }
 

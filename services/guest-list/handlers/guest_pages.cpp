@@ -55,8 +55,8 @@ async::task<http::response> render_guests_page(
     data["any_links"] = !made.empty();
     for (const auto& l : made)
         data["links"].push_back({{"link_id", base::to_string(l.link_id)}, {"link_name", l.name},
-            {"course_title", site::find_course_title(known, l.course_id)}, {"use_count", l.use_count}, {"usage_limit", l.usage_limit},
-            {"link_is_" + l.state, true}});
+            {"course_title", site::find_course_title(known, l.course_id)}, {"use_count", l.use_count},
+            {"usage_limit", l.usage_limit}, {"link_is_" + l.state, true}});
     for (const auto& c : known)
         data["courses"].push_back({{"id", c.course_id}, {"title", c.title},
             {"chosen", entered.course == std::to_string(c.course_id)}});

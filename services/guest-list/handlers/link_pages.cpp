@@ -86,7 +86,8 @@ async::task<http::response> new_link_form(const link_context& ctx, http::request
         guest_link params;
         params.course_id = site::validate_stepik_id(entered.course, "course");
         params.name = site::validate_line(entered.name, "name", max_name_length);
-        params.usage_limit = static_cast<int>(site::validate_number(entered.usage_limit, "usage_limit", 1, max_uses));
+        params.usage_limit =
+            static_cast<int>(site::validate_number(entered.usage_limit, "usage_limit", 1, max_uses));
         params.expires_at = parse_end_date(
             entered.expires, who, "expires", say("The link expiry date must be today or later."));
         params.until = parse_end_date(entered.until, who);

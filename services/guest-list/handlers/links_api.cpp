@@ -66,7 +66,8 @@ async::task<http::response> create_link_route(
     guest_link params;
     params.course_id = site::validate_id(body.integer("course_id"), "course_id");
     params.name = site::validate_line(body.optional_text("name").value_or(""), "name", max_name_length);
-    params.usage_limit = static_cast<int>(site::validate_range(body.integer("usage_limit"), "usage_limit", 1, max_uses));
+    params.usage_limit =
+        static_cast<int>(site::validate_range(body.integer("usage_limit"), "usage_limit", 1, max_uses));
     params.expires_at = body.optional_text("expires_at", parse_future_time);
     params.until = body.optional_text("until", parse_future_time);
     body.reject_unread_fields();

@@ -29,8 +29,8 @@ struct guest_link
     base::uuid link_id{};
     std::int64_t course_id = 0;
     std::string name;                             // for the staff alone; may be empty
-    int usage_limit = 1;                                 // maximum number of guests
-    int use_count = 0;                                 // includes guests who have left
+    int usage_limit = 1;                          // maximum number of guests
+    int use_count = 0;                            // includes guests who have left
     std::optional<base::time_point> expires_at{}; // when the link expires
     std::optional<base::time_point> until{};      // when its guests' access ends
     std::string state;                            // open, used_up, expired, closed

@@ -567,7 +567,8 @@ TEST_CASE("API responses match openapi.yaml")
         return response;
     };
     const std::string all_links = "/v1/guest-links";
-    CHECK(ask("POST", all_links, all_links, 400, R"({"course_id": 5, "usage_limit": 0})").at("field") == "usage_limit");
+    CHECK(ask("POST", all_links, all_links, 400, R"({"course_id": 5, "usage_limit": 0})").at("field") ==
+          "usage_limit");
     const auto link = ask("POST", all_links, all_links, 201, R"({"course_id": 5, "usage_limit": 2})");
     const auto url = link.at("url").get<std::string>();
     CHECK(o.try_accept(o.new_visitor("telegram-7@no-mail.invalid"), url.substr(url.find("/invite/"))));

@@ -76,7 +76,9 @@ TEST_CASE("only a course's own staff write and read its questions, and no studen
     auto rival = s.clara;
     rival.authors_of = {6};
     const auto helper = testkit::team_member(s, 5, {"students"});
-    for (const auto& path : {s.api, s.api + "/statistics", s.api + "/stepik-questions", s.page, s.page + "/stepik"}) {
+    for (const auto& path :
+        {s.api, s.api + "/statistics", s.api + "/stepik-questions", s.page, s.page + "/stepik"})
+    {
         CAPTURE(path);
         CHECK(s.gateway.get(s.clara, path).status == 200);
         CHECK(s.gateway.get(support, path).status == 403);
@@ -107,8 +109,8 @@ TEST_CASE("the author sees problem questions first, and grants a student an extr
         std::string out;
         const auto found = s.call_api("GET", s.api + "/statistics");
         for (const auto& q : found.at("questions"))
-            out += q.value("text", "") + " " + q["correct_count"].dump() + "/" + q["asked_count"].dump() + " " +
-                   q.value("verdict", "") + "; ";
+            out += q.value("text", "") + " " + q["correct_count"].dump() + "/" + q["asked_count"].dump() +
+                   " " + q.value("verdict", "") + "; ";
         return out;
     };
     const auto anna = s.add_student("Anna", "Failing");

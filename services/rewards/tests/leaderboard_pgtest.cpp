@@ -143,8 +143,8 @@ TEST_CASE("a student sees points, rank and anonymous neighbours, and can opt out
     s.insert_finished_attempt(all[13], true);
     s.insert_finished_attempt(all[13], true);
     s.refresh_scores();
-    CHECK(
-        s.ranks_of(all[13])[0]["nearby_ranks"][0] == nlohmann::json{{"rank", 1}, {"points", 60}, {"is_me", true}});
+    CHECK(s.ranks_of(all[13])[0]["nearby_ranks"][0] ==
+          nlohmann::json{{"rank", 1}, {"points", 60}, {"is_me", true}});
     CHECK(s.ranks_of(me)[0]["rank"] == 8);
 
     CHECK(s.gateway.call(all[13], "PUT", "/v1/me/leaderboards/5", R"({"is_hidden": true})").status == 200);
@@ -170,7 +170,8 @@ TEST_CASE("a student sees points, rank and anonymous neighbours, and can opt out
     CHECK(mine["rank"].is_null());
     CHECK(mine["medals"] == nlohmann::json{"Module 1"});
 
-    CHECK(s.gateway.call(s.clara, "PUT", "/v1/leaderboards/5/settings", R"({"is_enabled": false})").status == 200);
+    CHECK(s.gateway.call(s.clara, "PUT", "/v1/leaderboards/5/settings", R"({"is_enabled": false})").status ==
+          200);
     CHECK(s.query_number("select count(*) from rewards.leaderboard_entries") == 0);
 }
 

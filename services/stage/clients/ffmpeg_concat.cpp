@@ -268,13 +268,13 @@ async::task<join_attempt> join_and_check(
         if (ran_out_of_resources(run) || !(run.is_ok() || may_skip))
             co_return join_attempt{concat_failure(run)};
         if (!run.is_ok()) {
-            ++out.skipped_segments;
+            ++out.skipped_segment_count;
             continue;
         }
         listed += "file " + name + "\n";
         bytes += input.bytes;
         min_seconds += std::max(0.0, input.summary.video_seconds - max_lost_seconds_per_part);
-        out.reencoded_segments += matches_video_format(input, lead) ? 0 : 1;
+        out.reencoded_segment_count += matches_video_format(input, lead) ? 0 : 1;
     }
     const auto list = stem.parent_path() / "list.txt";
     if (listed.empty() || !(std::ofstream(list) << listed << std::flush)) {
@@ -309,13 +309,13 @@ async::task<concat_result> concat_segments(
         co_return concat_result{"nothing", "", 0, unreadable};
     auto attempt = co_await join_and_check(readable, stem, skips_failures);
     if (attempt.has_failed_check &&
-        attempt.result.reencoded_segments + attempt.result.skipped_segments < std::ssize(readable))
+        attempt.result.reencoded_segment_count + attempt.result.skipped_segment_count < std::ssize(readable))
     {
         for (auto& input : readable)
             input.can_copy_video = false;
         attempt = co_await join_and_check(readable, stem, skips_failures);
     }
-    attempt.result.skipped_segments += unreadable;
+    attempt.result.skipped_segment_count += unreadable;
     co_return attempt.result;
 }
 

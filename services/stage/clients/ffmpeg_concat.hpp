@@ -25,8 +25,8 @@ struct concat_result
     std::string problem; // empty, "nothing" (no input has video), "storage_full" or "broken"
     std::string detail;  // ffmpeg's error output, for the log
     int seconds = 0;
-    int skipped_segments = 0;
-    int reencoded_segments = 0;
+    int skipped_segment_count = 0;
+    int reencoded_segment_count = 0;
 };
 
 // Writes `<stem>.mp4` and `<stem>.m3u8`, and work files beside them; changes no input. The largest input sets size and

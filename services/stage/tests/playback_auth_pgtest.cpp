@@ -64,7 +64,7 @@ TEST_CASE("issue_playback_token admits one device for each ticket", "[gate]")
     const auto on_laptop = issue_token_sql("laptop", "", false);
     const auto renew = issue_token_sql("phone", "old", false);
     const auto tokens = [](int count, const std::string& age) {
-        return "insert into stage.token_counts (user_id, show_id, tokens, since) values (md5('anna')::uuid, md5('show')::uuid, " +
+        return "insert into stage.token_counts (user_id, show_id, issued_token_count, since) values (md5('anna')::uuid, md5('show')::uuid, " +
                std::to_string(count) + ", " + time_ago_sql(age) + ")";
     };
     const std::string no_ticket = "delete from tickets.test_rights";
@@ -101,7 +101,7 @@ TEST_CASE("issue_playback_token admits one device for each ticket", "[gate]")
                 "(new,)"},
             {"the chat has closed", end_stream_sql("15 min") + no_recording, on_laptop, "(ended,)", ""},
         });
-    testkit::check_sql_cases(stream, "stage", "select tokens from stage.token_counts",
+    testkit::check_sql_cases(stream, "stage", "select issued_token_count from stage.token_counts",
         {
             {"the last token within the rate limit", tokens(59, "9 min"), on_laptop, "(watch,)", "(60)"},
             {"above the rate limit", tokens(60, "9 min"), on_laptop, "(too_often,)", "(60)"},

@@ -302,9 +302,9 @@ async::task<structure_change> structure_store::save_structure(
             synced.lessons = static_cast<int>(change.now.lessons.size());
             synced.steps = change.steps;
             synced.lessons_without_tasks = change.lessons_without_tasks;
-            synced.added = change.added;
-            synced.moved = change.moved;
-            synced.is_removed = change.is_removed;
+            synced.added_lesson_ids = change.added;
+            synced.moved_lesson_ids = change.moved;
+            synced.removed_lesson_ids = change.is_removed;
             outbox::add(tx, "stepik-sync", synced, because);
         }
         return change;

@@ -43,7 +43,7 @@ constexpr db::statement finish_request{"learning.finish_request",
 
 // Publishes the events in `before`, and then the response unless the request is already answered.
 void finish_and_publish_response(db::transaction& tx, const events::sync_requested& e,
-    const std::string& outcome, std::vector<std::int64_t> newly_passed,
+    const std::string& outcome, std::vector<std::int64_t> newly_passed_lesson_ids,
     const std::optional<std::string>& detail, const events::cause& because,
     std::vector<events::envelope> before = {})
 {
@@ -57,7 +57,7 @@ void finish_and_publish_response(db::transaction& tx, const events::sync_request
     completed.course_id = e.course_id;
     completed.stepik_user_id = e.stepik_user_id;
     completed.outcome = outcome;
-    completed.newly_passed = std::move(newly_passed);
+    completed.newly_passed_lesson_ids = std::move(newly_passed_lesson_ids);
     completed.detail = detail;
     completed.checked_at = db::get<base::time_point>(rows[0], "finished_at");
     before.push_back(events::wrap("stepik-sync", completed, because));

@@ -34,11 +34,11 @@ TEST_CASE_METHOD(structure_world, "a connected course's structure is read and pu
     const auto synced = take_events({"course_structure_synced"});
     REQUIRE(synced.size() == 1);
     const auto& data = synced[0].data;
-    CHECK(data["modules"] == 2);
-    CHECK(data["lessons"] == 4);
-    CHECK(data["steps"] == 8);
+    CHECK(data["module_count"] == 2);
+    CHECK(data["lesson_count"] == 4);
+    CHECK(data["step_count"] == 8);
     CHECK(data["lessons_without_tasks"] == nlohmann::json{11});
-    CHECK(data["added"] == nlohmann::json{10, 11, 20, 21});
+    CHECK(data["added_lesson_ids"] == nlohmann::json{10, 11, 20, 21});
     CHECK(query_value(order_query) == "10:1.1 11:1.2 20:2.1 21:2.2");
     CHECK(query_value("select string_agg(gradable_steps::text, ' ' order by lesson_id) from v_structure") ==
           "2 0 1 3");
@@ -107,8 +107,8 @@ TEST_CASE_METHOD(structure_world, "lessons that move, vanish and come back keep 
     stub.modules[1].lessons.erase(stub.modules[1].lessons.begin());
     stub.modules[0].lessons.push_back(lesson20);
     auto published = resync();
-    CHECK(published["moved"] == nlohmann::json{20, 21});
-    CHECK(published["is_removed"].empty());
+    CHECK(published["moved_lesson_ids"] == nlohmann::json{20, 21});
+    CHECK(published["removed_lesson_ids"].empty());
     CHECK(query_value(order_query) == "10:1.1 11:1.2 20:1.3 21:2.1");
 
     // web-gateway keeps a copy of the structure for as long as this stays.
@@ -116,7 +116,7 @@ TEST_CASE_METHOD(structure_world, "lessons that move, vanish and come back keep 
     stub.modules[0].lessons.pop_back();
     published = resync();
     CHECK(query_value("select structure_synced_at from v_course_health") != read_at);
-    CHECK(published["is_removed"] == nlohmann::json{20});
+    CHECK(published["removed_lesson_ids"] == nlohmann::json{20});
     CHECK(query_value(order_query) == "10:1.1 11:1.2 21:2.1 (20)");
     CHECK(query_value("select count(*) from v_steps where lesson_id = 20") == "0");
     stub.find_student(ann).results.erase("20-1"); // and its grades with it
@@ -125,7 +125,7 @@ TEST_CASE_METHOD(structure_world, "lessons that move, vanish and come back keep 
 
     stub.modules[0].lessons.insert(stub.modules[0].lessons.begin(), lesson20);
     published = resync();
-    CHECK(published["added"] == nlohmann::json{20});
+    CHECK(published["added_lesson_ids"] == nlohmann::json{20});
     CHECK(query_value(order_query) == "20:1.1 10:1.2 11:1.3 21:2.1");
     CHECK(query_value("select md5(string_agg(p::text, ',' order by lesson_id)) from lesson_progress p") ==
           progress);

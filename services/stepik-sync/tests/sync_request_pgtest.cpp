@@ -39,7 +39,7 @@ TEST_CASE_METHOD(request_world, "one student is checked with one call and the re
     const auto e = make_request();
     const auto response = deliver_request(e);
     CHECK(response["outcome"] == "checked");
-    CHECK(response["newly_passed"] == nlohmann::json{20});
+    CHECK(response["newly_passed_lesson_ids"] == nlohmann::json{20});
     CHECK(stub.total_calls() == 1);
     const auto published = take_events({"lesson_passed"});
     REQUIRE(published.size() == 1);
@@ -85,7 +85,7 @@ TEST_CASE_METHOD(request_world, "within the cooldown a student is not fetched ag
     stub.calls.clear();
     const auto response = deliver_request(make_request());
     CHECK(response["outcome"] == "cooldown");
-    CHECK(response["newly_passed"].empty());
+    CHECK(response["newly_passed_lesson_ids"].empty());
     CHECK_THAT(response["detail"].get<std::string>(), Catch::Matches(".*Try again in (30|[12]?[0-9]) s.*"));
     CHECK(stub.total_calls() == 0);
     CHECK(deliver_request(make_request(ann + 1))["outcome"] ==
@@ -115,7 +115,7 @@ TEST_CASE_METHOD(request_world, "a student whom no sweep has seen yet is enrolle
     take_events();
     stub.add_student(ann);
     stub.pass_lesson(ann, 20);
-    CHECK(deliver_request(make_request())["newly_passed"] == nlohmann::json{20});
+    CHECK(deliver_request(make_request())["newly_passed_lesson_ids"] == nlohmann::json{20});
     CHECK(take_events({"student_enrolled"}).size() == 1);
     CHECK(query_value("select in_first_sweep from enrollments") == "f");
 }

@@ -5,18 +5,19 @@
 namespace coursegate::telegram_bot {
 namespace {
 
-constexpr db::statement select_bots{"telegram.bots", "select name, bot_id, username, profile from bots"};
+constexpr db::statement select_bots{
+    "telegram.bots", "select name, bot_id, username, profile_digest from bots"};
 
 constexpr db::statement upsert_bot{"telegram.upsert_bot", R"(
-    insert into bots (name, bot_id, username, profile) values ($1, $2, $3, $4)
+    insert into bots (name, bot_id, username, profile_digest) values ($1, $2, $3, $4)
     on conflict (name) do update set bot_id = excluded.bot_id, username = excluded.username,
-      profile = excluded.profile, last_configured_at = now(),
+      profile_digest = excluded.profile_digest, last_configured_at = now(),
       -- Another bot under the same name counts its updates and its payments by itself.
       next_offset = case when bots.bot_id = excluded.bot_id then bots.next_offset else 0 end,
       star_transactions_offset = case when bots.bot_id = excluded.bot_id then bots.star_transactions_offset when bots.star_transactions_offset is not null then 0 end)"};
 
 constexpr db::statement mark_bots_configured{"telegram.name_bots", R"(
-    insert into bots (name, bot_id, username, profile) select name, id, username, ''
+    insert into bots (name, bot_id, username, profile_digest) select name, id, username, ''
     from unnest($1::text[], $2::bigint[], $3::text[]) as b (name, id, username) where id <> 0
     on conflict (name) do update set last_configured_at = now())"};
 
@@ -39,7 +40,7 @@ constexpr db::statement update_courses{
 constexpr db::statement select_offset{"telegram.offset", "select next_offset from bots where name = $1"};
 
 constexpr db::statement update_offset{
-    "telegram.update_offset", "update bots set next_offset = $2, heard_at = now() where name = $1"};
+    "telegram.update_offset", "update bots set next_offset = $2, last_polled_at = now() where name = $1"};
 
 } // namespace
 
@@ -48,13 +49,13 @@ std::vector<known_bot> list_known_bots(db::transaction& tx)
     std::vector<known_bot> out;
     for (const auto& r : tx.exec(select_bots))
         out.push_back({db::get<std::string>(r, "name"), db::get<std::int64_t>(r, "bot_id"),
-            db::get<std::string>(r, "username"), db::get<std::string>(r, "profile")});
+            db::get<std::string>(r, "username"), db::get<std::string>(r, "profile_digest")});
     return out;
 }
 
 void save_bot(db::transaction& tx, const known_bot& b)
 {
-    tx.exec(upsert_bot, b.name, b.id, b.username, b.profile);
+    tx.exec(upsert_bot, b.name, b.id, b.username, b.profile_digest);
 }
 
 void purge_removed_bots(db::transaction& tx, const std::vector<bot>& bots)

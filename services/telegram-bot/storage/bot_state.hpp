@@ -16,7 +16,7 @@ struct known_bot
     std::string name;
     std::int64_t id = 0;
     std::string username;
-    std::string profile; // digest of the profile last sent to Telegram
+    std::string profile_digest; // digest of the profile last sent to Telegram
 };
 
 // Marks `bots` as configured. Deletes bots that no instance has had in its settings for three days; their

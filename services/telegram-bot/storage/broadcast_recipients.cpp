@@ -81,8 +81,8 @@ constexpr db::statement insert_recipients{"telegram.fix_recipients", R"(
     select $1::uuid, $2::int + nth, chat_id, user_id, course_id, is_stranger, nullif(outcome, '') from given)"};
 
 constexpr db::statement begin_sending{"telegram.begin_sending", R"(
-    update telegram.broadcasts set state = case state when 'stopping' then state else 'sending' end, recipients = $2,
-      declined = $3::int, limited = $4::int, queued = $3::int + $4::int, settled = $3::int + $4::int
+    update telegram.broadcasts set state = case state when 'stopping' then state else 'sending' end, recipient_count = $2,
+      opted_out_count = $3::int, over_daily_limit_count = $4::int, queued_count = $3::int + $4::int, settled_count = $3::int + $4::int
     where broadcast_id = $1)"};
 
 // A recipient has one token for all messages of a course, so the link of an old message keeps working.
@@ -254,13 +254,14 @@ std::vector<recipient> assign_recipient_transports(db::transaction& tx, broadcas
         if (db::get_optional<std::string>(r, "bot"))
             out.push_back(db::read<recipient>(r));
         else
-            ++(outcome == "gone" ? b.gone : b.declined);
+            ++(outcome == "gone" ? b.bot_blocked_count : b.opted_out_count);
     return out;
 }
 
 void withdraw_unwanted_messages(db::transaction& tx, broadcast& b, const transports& by)
 {
-    b.declined += static_cast<int>(tx.exec(withdraw_unwanted, b.id, b.written_by, by.bots).affected_rows());
+    b.opted_out_count +=
+        static_cast<int>(tx.exec(withdraw_unwanted, b.id, b.written_by, by.bots).affected_rows());
 }
 
 std::optional<email_headers> load_email_headers(

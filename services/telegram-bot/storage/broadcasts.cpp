@@ -11,8 +11,8 @@ namespace coursegate::telegram_bot {
 
 BOOST_DESCRIBE_STRUCT(broadcast, (),
     (course_title, student, subject, is_offer, is_automatic, written_by, author, bot, chat_id, message_id,
-        recipients, queued, sent, by_mail, gone, declined, limited, failed, withdrawn, created_at, send_at,
-        has_lost_permissions))
+        recipient_count, queued_count, sent_count, sent_by_email_count, bot_blocked_count, opted_out_count,
+        over_daily_limit_count, failed_count, withdrawn_count, created_at, send_at, has_lost_permissions))
 
 namespace {
 
@@ -25,7 +25,7 @@ constexpr db::statement delete_drafts{"telegram.delete_drafts",
 
 constexpr db::statement insert_draft{"telegram.draft_broadcast", R"(
     insert into telegram.broadcasts as b (broadcast_id, bot, course_id, courses, audience, student, subject, body,
-      is_offer, is_automatic, written_by, chat_id, filter, required, send_at)
+      is_offer, is_automatic, written_by, chat_id, filter, required_permissions, send_at)
     values ($1, $2, ($3::bigint[])[1], $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14)
     on conflict (broadcast_id) do update set is_offer = $8 where b.state = 'draft' and b.written_by = $10)"};
 
@@ -36,13 +36,13 @@ constexpr db::statement select_one{"telegram.broadcast_by_id",
 constexpr db::statement select_last{"telegram.last_broadcasts", R"(
     select * from (select * from telegram.broadcasts
       where state <> 'draft' and ($1::bigint[] is null or coalesce(courses, array[course_id]) <@ $1
-        and telegram.has_rights($4, required))
+        and telegram.has_rights($4, required_permissions))
       order by state = 'scheduled' desc, coalesce(send_at, created_at) desc, broadcast_id limit $2 offset $3) b, telegram.broadcast_summary(b.broadcast_id)
     order by b.state = 'scheduled' desc, coalesce(b.send_at, b.created_at) desc, b.broadcast_id)",
     db::plan_each_call};
 
 constexpr db::statement select_has_rights{"telegram.has_rights_for_broadcast",
-    "select from telegram.broadcasts where broadcast_id = $1 and telegram.has_rights($2, required)"};
+    "select from telegram.broadcasts where broadcast_id = $1 and telegram.has_rights($2, required_permissions)"};
 
 constexpr db::statement start{"telegram.start_broadcast", R"(
     update telegram.broadcasts set state = case when send_at is null then 'accepted' else 'scheduled' end,
@@ -52,11 +52,11 @@ constexpr db::statement start{"telegram.start_broadcast", R"(
 constexpr db::statement stop{"telegram.stop_broadcast", R"(
     update telegram.broadcasts set state = case state when 'scheduled' then 'stopped' else 'stopping' end
     where broadcast_id = $1 and state in ('scheduled', 'confirmed', 'running', 'accepted', 'sending')
-    returning bot, queued)"};
+    returning bot, queued_count)"};
 
 constexpr db::statement stop_without_rights{"telegram.stop_without_rights", R"(
     update telegram.broadcasts set state = 'stopping', has_lost_permissions = true
-    where broadcast_id = $1 and state in ('accepted', 'sending') and not telegram.has_rights(written_by, required))"};
+    where broadcast_id = $1 and state in ('accepted', 'sending') and not telegram.has_rights(written_by, required_permissions))"};
 
 constexpr db::statement upsert_mail_setup{"telegram.upsert_mail_setup",
     "insert into telegram.mail_setup (has_server) values ($1) on conflict (is_singleton) do update set has_server = $1"};
@@ -110,8 +110,8 @@ constexpr db::statement update_recipient_outcomes{"telegram.update_recipient_out
     db::plan_each_call};
 
 constexpr db::statement update_progress{"telegram.update_progress", R"(
-    update telegram.broadcasts set state = $2, queued = $3, settled = $4, sent = $5, gone = $6,
-      declined = $7, failed = $8, withdrawn = $9, recipients = $10, by_mail = $11, limited = $12,
+    update telegram.broadcasts set state = $2, queued_count = $3, settled_count = $4, sent_count = $5, bot_blocked_count = $6,
+      opted_out_count = $7, failed_count = $8, withdrawn_count = $9, recipient_count = $10, sent_by_email_count = $11, over_daily_limit_count = $12,
       finished_at = case when $2 in ('done', 'stopped') then now() end where broadcast_id = $1)"};
 
 constexpr db::statement update_reported{"telegram.update_reported",
@@ -135,7 +135,7 @@ broadcast broadcast_from_row(const pqxx::row& r)
         out.filter = site::audience_from_json(nlohmann::json::parse(*filter));
     out.text = db::get<std::string>(r, "body");
     out.state = db::get<std::string>(r, "stage");
-    out.all_settled = db::get<int>(r, "settled");
+    out.all_settled = db::get<int>(r, "settled_count");
     return out;
 }
 
@@ -212,13 +212,14 @@ void stop_broadcast(db::transaction& tx, const site::actor& by, const broadcast&
     if (stopped.empty())
         return;
     audit_broadcast(tx, by, b, "broadcast.stop", {{"state", "stopping"}});
-    tx.exec(withdraw, b.id, db::get<std::string>(stopped[0], "bot"), db::get<int>(stopped[0], "queued"));
+    tx.exec(
+        withdraw, b.id, db::get<std::string>(stopped[0], "bot"), db::get<int>(stopped[0], "queued_count"));
     tx.wake_after_commit(broadcasts_topic);
 }
 
 void cancel_queued_messages(db::transaction& tx, const broadcast& b)
 {
-    tx.exec(withdraw, b.id, b.bot, b.queued);
+    tx.exec(withdraw, b.id, b.bot, b.queued_count);
 }
 
 std::vector<base::uuid> list_active_broadcasts(db::transaction& tx)
@@ -253,8 +254,8 @@ queue_status collect_broadcast_outcomes(db::transaction& tx, broadcast& b)
         outcomes.emplace_back(outcome);
         ++counted;
     };
-    int first_open = b.queued + 1;
-    for (const auto& r : tx.exec(select_open, b.id, b.queued, b.bot, b.all_settled)) {
+    int first_open = b.queued_count + 1;
+    for (const auto& r : tx.exec(select_open, b.id, b.queued_count, b.bot, b.all_settled)) {
         const auto state = db::get<std::string>(r, "state");
         if (state == "waiting" || state == "sending") {
             ++out.waiting;
@@ -262,19 +263,19 @@ queue_status collect_broadcast_outcomes(db::transaction& tx, broadcast& b)
             out.ready += db::get<bool>(r, "ready") ? 1 : 0;
         }
         else if (state == "sent") {
-            settled(r, "sent", b.sent);
-            b.by_mail += db::get<bool>(r, "by_mail") ? 1 : 0;
+            settled(r, "sent", b.sent_count);
+            b.sent_by_email_count += db::get<bool>(r, "by_mail") ? 1 : 0;
         }
         else if (db::get<bool>(r, "gone") && b.state == "sending") {
             out.blocked.push_back(db::get<int>(r, "ordinal"));
             first_open = std::min(first_open, db::get<int>(r, "ordinal"));
         }
         else if (db::get<bool>(r, "gone"))
-            settled(r, "gone", b.gone);
+            settled(r, "gone", b.bot_blocked_count);
         else if (state == "dropped" && b.state == "stopping")
-            settled(r, "withdrawn", b.withdrawn);
+            settled(r, "withdrawn", b.withdrawn_count);
         else
-            settled(r, "failed", b.failed);
+            settled(r, "failed", b.failed_count);
     }
     b.all_settled = first_open - 1;
     if (!positions.empty())
@@ -289,8 +290,9 @@ std::string broadcast_message_key(const base::uuid& id, std::int64_t chat_id)
 
 void save_broadcast(db::transaction& tx, const broadcast& b)
 {
-    tx.exec(update_progress, b.id, b.state, b.queued, b.all_settled, b.sent, b.gone, b.declined, b.failed,
-        b.withdrawn, b.recipients, b.by_mail, b.limited);
+    tx.exec(update_progress, b.id, b.state, b.queued_count, b.all_settled, b.sent_count, b.bot_blocked_count,
+        b.opted_out_count, b.failed_count, b.withdrawn_count, b.recipient_count, b.sent_by_email_count,
+        b.over_daily_limit_count);
 }
 
 std::optional<int> claim_progress_report_number(db::transaction& tx, const base::uuid& id, bool at_once)

@@ -40,20 +40,24 @@ struct broadcast
 
     std::string state = "draft";       // scheduled, accepted, sending, stopping, done, stopped
     bool has_lost_permissions = false; // it was stopped because its writer may no longer send it
-    int recipients = 0;
-    int queued = 0;      // the first N recipients are in a queue or were skipped
-    int all_settled = 0; // the first N recipients have a known outcome
-    int sent = 0;
-    int by_mail = 0;   // of `sent`
-    int gone = 0;      // have blocked the bot, and have no other transport
-    int declined = 0;  // unreachable at sending time
-    int limited = 0;   // left out by the daily limit
-    int failed = 0;    // rejected by Telegram or the mail server, or delivery is unknown
-    int withdrawn = 0; // stopped before their turn
+    int recipient_count = 0;
+    int queued_count = 0; // the first N recipients are in a queue or were skipped
+    int all_settled = 0;  // the first N recipients have a known outcome
+    int sent_count = 0;
+    int sent_by_email_count = 0;    // of `sent_count`
+    int bot_blocked_count = 0;      // have blocked the bot, and have no other transport
+    int opted_out_count = 0;        // unreachable at sending time
+    int over_daily_limit_count = 0; // left out by the daily limit
+    int failed_count = 0;           // rejected by Telegram or the mail server, or delivery is unknown
+    int withdrawn_count = 0;        // stopped before their turn
     base::time_point created_at{};
 
     bool is_in_progress() const { return state == "accepted" || state == "sending" || state == "stopping"; }
-    int processed_count() const { return sent + gone + declined + limited + failed + withdrawn; }
+    int processed_count() const
+    {
+        return sent_count + bot_blocked_count + opted_out_count + over_daily_limit_count + failed_count +
+               withdrawn_count;
+    }
 };
 
 inline constexpr const char* broadcasts_topic = "telegram.broadcasts"; // transaction::wake_after_commit

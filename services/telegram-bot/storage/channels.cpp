@@ -41,7 +41,7 @@ constexpr db::statement update_channel_checks{"telegram.claim_channel_checks", R
     returning channel_id, bot, chat_id, checked_at)"};
 
 constexpr db::statement update_checked_rights{"telegram.finish_channel_check", R"(
-    select set_channel_rights(channel_id, $3::text[], admin_rights is not null)
+    select set_channel_rights(channel_id, $3::text[], unapproved_admin_rights is not null)
     from (select * from channels where channel_id = $1 and checked_at = $2 for no key update) c)"};
 
 constexpr db::statement delete_unused_channels{"telegram.delete_unused_channels", R"(
@@ -54,17 +54,17 @@ constexpr db::statement delete_unused_channels{"telegram.delete_unused_channels"
 // else's course learns nothing of that course.
 constexpr db::statement select_channel_views{"telegram.channel_views", R"(
     select c.channel_id, c.bot, c.kind, c.title, c.username, case when is_own then c.course_id end as course_id,
-      case when c.admin_since is null then 'removed' when is_own and c.admin_rights is not null then 'held'
+      case when c.admin_since is null then 'removed' when is_own and c.unapproved_admin_rights is not null then 'held'
         else 'administrator' end as bot_status,
       array(select name from (values ('post', c.can_post), ('invite', c.can_invite), ('restrict', c.can_restrict)) r (name, has)
-        where not has and name <> all (coalesce(c.admin_rights, '{}'))) as missing_permissions,
+        where not has and name <> all (coalesce(c.unapproved_admin_rights, '{}'))) as missing_permissions,
       exists (select from v_goods_terms t where t.item_id = c.channel_id and not t.is_paused) as is_sellable,
-      is_own and c.with_course as with_course,
+      is_own and c.is_included_with_course as is_included_with_course,
       array(select show_id::text from channel_shows g where is_own and g.channel_id = c.channel_id order by 1) as show_ids,
       case when is_own then channel_buyers(c) else 0 end as buyers
     from channels c,
       lateral (select c.course_id is not null and ($1::bigint[] is null or c.course_id = any ($1)) as is_own) o
-    where ($3::uuid is null or c.channel_id = $3) and (is_own or (c.course_id is null or c.admin_rights is not null)
+    where ($3::uuid is null or c.channel_id = $3) and (is_own or (c.course_id is null or c.unapproved_admin_rights is not null)
       and c.added_by = (select telegram_id from accounts.v_students where user_id = $2))
     order by c.title, c.channel_id limit $4 offset $5)"};
 
@@ -77,14 +77,14 @@ constexpr db::statement renew_channel_row{"telegram.renew_channel", R"(
     insert into channels (bot, chat_id, kind, title, username, added_by, admin_since, can_post, can_invite, can_restrict)
     select bot, chat_id, kind, title, username, added_by, admin_since, can_post or 'post' = any (held),
       can_invite or 'invite' = any (held), can_restrict or 'restrict' = any (held)
-    from gone, coalesce(admin_rights, '{}') held where admin_since is not null
+    from gone, coalesce(unapproved_admin_rights, '{}') held where admin_since is not null
     returning channel_id)"};
 
 constexpr db::statement update_channel_course{"telegram.connect_channel",
     "update channels set course_id = $2 where channel_id = $1 and is_below_channel_limit($2)"};
 
 constexpr db::statement update_channel_access{"telegram.update_channel_access", R"(
-    with course as (update channels set with_course = $2 where channel_id = $1),
+    with course as (update channels set is_included_with_course = $2 where channel_id = $1),
       dropped as (delete from channel_shows where channel_id = $1 and show_id <> all ($3::uuid[]))
     insert into channel_shows (channel_id, show_id) select $1, unnest($3::uuid[]) on conflict do nothing)"};
 
@@ -226,11 +226,11 @@ base::uuid connect_channel_to_course(
 }
 
 void set_channel_access(db::transaction& tx, const site::actor& by, const site::visitor& who,
-    const channel_view& c, bool with_course, const std::vector<base::uuid>& show_ids)
+    const channel_view& c, bool is_included_with_course, const std::vector<base::uuid>& show_ids)
 {
     const auto course_id = require_channel_course(c);
     const auto shows = shows_for_channel(tx, c);
-    bool gives_more = with_course && !c.with_course;
+    bool gives_more = is_included_with_course && !c.is_included_with_course;
     for (const auto& id : show_ids) {
         const auto found = std::ranges::find(shows, id, &channel_show::show_id);
         if (found == shows.end())
@@ -239,15 +239,16 @@ void set_channel_access(db::transaction& tx, const site::actor& by, const site::
         gives_more = gives_more || !found->is_ticked;
     }
     if (gives_more && c.username)
-        throw site::validation_error(with_course ? "with_course" : "show_ids",
+        throw site::validation_error(is_included_with_course ? "is_included_with_course" : "show_ids",
             texts::say("Anyone can join a public channel, so access cannot be sold or granted."));
     // This holds for an unsold channel, too: a member could take it off sale for a moment.
     if (gives_more)
-        site::require_free_access(who, course_id, with_course && !c.with_course ? "with_course" : "show_ids");
-    tx.exec(update_channel_access, c.channel_id, with_course, show_ids);
+        site::require_free_access(who, course_id,
+            is_included_with_course && !c.is_included_with_course ? "is_included_with_course" : "show_ids");
+    tx.exec(update_channel_access, c.channel_id, is_included_with_course, show_ids);
     audit_channel(tx, by, "channel.change_access", course_id, c.channel_id,
-        {{"with_course", c.with_course}, {"show_ids", c.show_ids}},
-        {{"with_course", with_course}, {"show_ids", site::json_of(show_ids)}});
+        {{"is_included_with_course", c.is_included_with_course}, {"show_ids", c.show_ids}},
+        {{"is_included_with_course", is_included_with_course}, {"show_ids", site::json_of(show_ids)}});
 }
 
 void disconnect_channel(

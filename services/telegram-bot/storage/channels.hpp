@@ -32,13 +32,13 @@ struct channel_view
     std::string bot_status;
     std::vector<std::string> missing_permissions{}; // of "post", "invite" and "restrict"
     bool is_sellable = false;                       // the channel can be sold now
-    bool with_course = false;
+    bool is_included_with_course = false;
     std::vector<std::string> show_ids{};
     std::int64_t buyers = 0;
 };
 BOOST_DESCRIBE_STRUCT(channel_view, (),
     (channel_id, bot, kind, title, username, course_id, bot_status, missing_permissions, is_sellable,
-        with_course, show_ids, buyers))
+        is_included_with_course, show_ids, buyers))
 
 // ---- Updates from Telegram ----
 
@@ -95,7 +95,7 @@ base::uuid connect_channel_to_course(
     db::transaction& tx, const site::actor& by, const channel_view& c, std::int64_t course_id);
 // Replaces who gets the channel without buying it.
 void set_channel_access(db::transaction& tx, const site::actor& by, const site::visitor& who,
-    const channel_view& c, bool with_course, const std::vector<base::uuid>& show_ids);
+    const channel_view& c, bool is_included_with_course, const std::vector<base::uuid>& show_ids);
 // Disconnects the channel from its course. No member is removed.
 void disconnect_channel(
     db::transaction& tx, const site::actor& by, const site::visitor& who, const channel_view& c);

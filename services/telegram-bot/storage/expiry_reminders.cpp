@@ -65,7 +65,7 @@ expiry_reminder_page find_due_expiry_reminders(db::transaction& tx, const std::o
     for (const auto& r : tx.exec(select_unnotified_expiries, after, last)) {
         auto& c = out.reminders.emplace_back(db::read<expiry_reminder>(r));
         c.closes_at = db::get<base::time_point>(r, "access_until");
-        c.tried_telegram = db::get_optional<bool>(r, "tried").value_or(false);
+        c.has_telegram_failed = db::get_optional<bool>(r, "tried").value_or(false);
     }
     if (db::get<int>(page[0], "n") == accounts_per_page)
         out.last = last;

@@ -20,7 +20,7 @@ struct expiry_reminder
     std::string title; // the course's id if it has no title
     base::time_point closes_at{};
     base::uuid notification_id{};
-    bool tried_telegram = false; // Telegram did not deliver the notification: send it by email
+    bool has_telegram_failed = false; // Telegram did not deliver the notification: send it by email
 };
 
 struct expiry_reminder_page

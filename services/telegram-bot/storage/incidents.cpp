@@ -8,13 +8,13 @@ BOOST_DESCRIBE_STRUCT(incident, (), (incident_id, course_id, kind, started_at, r
 
 namespace {
 
-// `detail` and `affected` only tell whether the message has to change.
+// `detail` and `affected_count` only tell whether the message has to change.
 constexpr db::statement upsert_active{"telegram.upsert_active", R"(
-    insert into telegram.incidents as i (course_id, kind, detail, affected)
+    insert into telegram.incidents as i (course_id, kind, detail, affected_count)
     select * from unnest($1::bigint[], $2::text[], $3::text[], $4::bigint[])
     on conflict (course_id, kind) where ended_at is null
-      do update set detail = excluded.detail, affected = excluded.affected, recovered_at = null
-    where (i.detail, i.affected) is distinct from (excluded.detail, excluded.affected)
+      do update set detail = excluded.detail, affected_count = excluded.affected_count, recovered_at = null
+    where (i.detail, i.affected_count) is distinct from (excluded.detail, excluded.affected_count)
       or i.recovered_at is not null)"};
 
 constexpr db::statement update_recovered{"telegram.update_recovered", R"(
@@ -25,14 +25,14 @@ constexpr db::statement delete_unreported{"telegram.delete_unreported",
     "delete from telegram.incidents where ended_at is null and notified_at is null and recovered_at is not null"};
 
 constexpr db::statement claim_new{"telegram.claim_new", R"(
-    update telegram.incidents set report_count = report_count + 1, notified_at = now(), notified_detail = detail, notified_affected = affected
+    update telegram.incidents set report_count = report_count + 1, notified_at = now(), notified_detail = detail, notified_affected_count = affected_count
     where ended_at is null and notified_at is null and recovered_at is null and started_at <= now() - interval '1 minute'
     returning incident_id, course_id, kind, started_at, now() as recovered_at, report_count)"};
 
 constexpr db::statement claim_changed{"telegram.incidents_that_changed", R"(
-    update telegram.incidents set report_count = report_count + 1, notified_at = now(), notified_detail = detail, notified_affected = affected
+    update telegram.incidents set report_count = report_count + 1, notified_at = now(), notified_detail = detail, notified_affected_count = affected_count
     where ended_at is null and notified_at <= now() - interval '1 minute' and recovered_at is null
-      and (detail, affected) is distinct from (notified_detail, notified_affected)
+      and (detail, affected_count) is distinct from (notified_detail, notified_affected_count)
     returning incident_id, course_id, kind, started_at, now() as recovered_at, report_count)"};
 
 constexpr db::statement claim_resolved{"telegram.incidents_that_ended", R"(

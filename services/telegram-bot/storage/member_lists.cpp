@@ -15,7 +15,7 @@ constexpr db::statement select_own_channels{"telegram.own_channels", R"(
       case when m.status in ('inside', 'manager') then 'inside' when m.status = 'banned' then 'banned'
         when m.requested_at is not null then 'requested' else 'outside' end as status,
       coalesce('https://t.me/' || c.username, case when c.can_invite then d.invite_link end) as link
-    from (select channel_id, nullif(max(coalesce(until, 'infinity')), 'infinity') as until, bool_and(why = 'staff') as is_staff
+    from (select channel_id, nullif(max(coalesce(until, 'infinity')), 'infinity') as until, bool_and(access_reason = 'staff') as is_staff
       from telegram.channel_rights() where user_id = $1 group by channel_id) r
     join channels c using (channel_id) left join channel_invite_links d using (channel_id)
     left join catalog.v_course_titles h using (course_id)
@@ -35,10 +35,10 @@ constexpr db::statement update_link_checks{"telegram.update_link_checks", R"(
 // Telegram's count includes the bot.
 constexpr db::statement select_member_counts{"telegram.count_members", R"(
     select c.title, c.course_id, n.*,
-      case when d.member_count is not null then greatest(d.member_count - 1 - n.inside, 0) end as unknown
+      case when d.member_count is not null then greatest(d.member_count - 1 - n.identified_member_count, 0) end as unidentified_member_count
     from channels c left join channel_invite_links d using (channel_id), lateral (
-      select count(*) filter (where status in ('inside', 'manager'))::int as inside, count(requested_at)::int as asking,
-        count(*) filter (where is_held and is_managed and status = 'inside')::int as held
+      select count(*) filter (where status in ('inside', 'manager'))::int as identified_member_count, count(requested_at)::int as join_request_count,
+        count(*) filter (where is_held and is_managed and status = 'inside')::int as pending_removal_count
       from channel_members where channel_id = c.channel_id) n
     where c.channel_id = $1 and c.course_id is not null)"};
 
@@ -50,8 +50,8 @@ constexpr db::statement select_listed_members{"telegram.list_members", R"(
 
 // The author's approval confirms a loss of access.
 constexpr db::statement update_managed{"telegram.set_managed", R"(
-    update channel_members m set is_managed = $3, is_held = false, is_confirmed_loss = $3 and loss is not null,
-      lost_at = case when loss is not null then now() end
+    update channel_members m set is_managed = $3, is_held = false, is_confirmed_loss = $3 and access_loss_cause is not null,
+      lost_at = case when access_loss_cause is not null then now() end
     from (select is_managed from channel_members where channel_id = $1 and telegram_id = $2 for no key update) before
     where channel_id = $1 and telegram_id = $2 and status = 'inside' returning before.is_managed)"};
 

@@ -35,12 +35,14 @@ struct member_counts
 {
     std::string title; // of the channel
     std::int64_t course_id = 0;
-    int inside = 0;               // of the people whom the bot knows
-    int asking = 0;               // requests without a response
-    int held = 0;                 // removals that wait for the author's approval
-    std::optional<int> unknown{}; // the rest of Telegram's count; nullopt: not counted yet
+    int identified_member_count = 0;                // of the people whom the bot knows
+    int join_request_count = 0;                     // requests without a response
+    int pending_removal_count = 0;                  // removals that wait for the author's approval
+    std::optional<int> unidentified_member_count{}; // the rest of Telegram's count; nullopt: not counted yet
 };
-BOOST_DESCRIBE_STRUCT(member_counts, (), (title, course_id, inside, asking, held, unknown))
+BOOST_DESCRIBE_STRUCT(member_counts, (),
+    (title, course_id, identified_member_count, join_request_count, pending_removal_count,
+        unidentified_member_count))
 
 // Nullopt: there is no such channel, or it has no course.
 std::optional<member_counts> count_members(db::transaction& tx, const base::uuid& channel_id);

@@ -6,7 +6,8 @@ namespace coursegate::telegram_bot {
 
 BOOST_DESCRIBE_STRUCT(
     member_step, (), (step, channel_id, bot, chat_id, telegram_id, claim, ban_until, invite_link))
-BOOST_DESCRIBE_STRUCT(member_details, (), (title, course_id, loss, product_id, show_path, language_code))
+BOOST_DESCRIBE_STRUCT(
+    member_details, (), (title, course_id, access_loss_cause, product_id, show_path, language_code))
 
 namespace {
 
@@ -18,12 +19,12 @@ constexpr db::statement upsert_join_request{"telegram.upsert_join_request", R"(
         joined_by_invite_link, due_at)
     select c.channel_id, $3, btrim($4), $5, $6, 'left', clock_timestamp(), coalesce(d.invite_link = $7, false), now()
     from channels c left join channel_invite_links d using (channel_id)
-    where c.bot = $1 and c.chat_id = $2 and c.course_id is not null and (c.admin_rights is null
+    where c.bot = $1 and c.chat_id = $2 and c.course_id is not null and (c.unapproved_admin_rights is null
       or exists (select from channel_members where channel_id = c.channel_id and telegram_id = $3))
     on conflict (channel_id, telegram_id) do update set name = excluded.name, username = excluded.username,
       language_code = excluded.language_code, requested_at = excluded.requested_at, joined_by_invite_link = excluded.joined_by_invite_link,
-      seen_at = now(), attempt_count = 0, loss = case when m.is_managed or m.is_leaving then m.loss end,
-      stale_since = case when m.status = 'left' then m.stale_since else clock_timestamp() end,
+      seen_at = now(), attempt_count = 0, access_loss_cause = case when m.is_managed or m.is_being_removed then m.access_loss_cause end,
+      status_stale_since = case when m.status = 'left' then m.status_stale_since else clock_timestamp() end,
       due_at = case when m.claimed_at is null then now() else m.due_at end)"};
 
 // Updates may be old, so getChatMember is authoritative. A member who has left is no longer managed by the bot: the
@@ -34,16 +35,16 @@ constexpr db::statement upsert_membership{"telegram.upsert_membership", R"(
     insert into channel_members as m (channel_id, telegram_id, name, username, language_code, status, checked_at)
     select c.channel_id, $3, btrim($4), $5, $6, $7, now() from channels c
     where c.bot = $1 and c.chat_id = $2
-      and ((c.course_id is not null and c.admin_rights is null and c.username is null and $7 in ('inside', 'manager'))
+      and ((c.course_id is not null and c.unapproved_admin_rights is null and c.username is null and $7 in ('inside', 'manager'))
       or exists (select from channel_members where channel_id = c.channel_id and telegram_id = $3))
-    on conflict (channel_id, telegram_id) do update set seen_at = now(), requested_at = null, stale_since = clock_timestamp(),
+    on conflict (channel_id, telegram_id) do update set seen_at = now(), requested_at = null, status_stale_since = clock_timestamp(),
       is_managed = m.is_managed and excluded.status in ('inside', 'manager'),
       due_at = case when m.claimed_at is null then now() else m.due_at end)"};
 
 // An approval may take effect after its call has timed out and a check has found the person outside, or be
 // followed by an older update that says "left".
 constexpr db::statement update_late_approval{"telegram.update_late_approval", R"(
-    update channel_members m set is_managed = true, stale_since = clock_timestamp(),
+    update channel_members m set is_managed = true, status_stale_since = clock_timestamp(),
       due_at = case when m.claimed_at is null then now() else m.due_at end
     from channels c where c.bot = $1 and c.chat_id = $2 and m.channel_id = c.channel_id and m.telegram_id = $3
       and not m.is_managed)"};
@@ -63,13 +64,13 @@ constexpr db::statement select_end_channel_call{
     "telegram.end_channel_call", "select telegram.end_channel_call($1, $2, $3, $4)"};
 
 constexpr db::statement upsert_member_pause{"telegram.pause_member_calls", R"(
-    insert into member_pauses as p values ($1, clock_timestamp() + $2::integer * interval '1 second')
+    insert into membership_rate_limits as p values ($1, clock_timestamp() + $2::integer * interval '1 second')
     on conflict (bot) do update set until = greatest(p.until, excluded.until))"};
 
 constexpr db::statement select_member_details{"telegram.member_news", R"(
-    select c.title, coalesce(c.course_id, 0) as course_id, coalesce(m.loss, '') as loss,
+    select c.title, coalesce(c.course_id, 0) as course_id, coalesce(m.access_loss_cause, '') as access_loss_cause,
       telegram.product_of_channel(c.channel_id) as product_id,
-      m.language_code, case when m.loss = 'ticket_gone' then
+      m.language_code, case when m.access_loss_cause = 'ticket_gone' then
         (select path from telegram.v_shows where show_id = m.source::uuid) end as show_path
     from channel_members m join channels c using (channel_id) where m.channel_id = $1 and m.telegram_id = $2)"};
 

@@ -60,7 +60,7 @@ struct member_details
     std::string title; // of the channel
     std::int64_t course_id = 0;
     std::string
-        loss; // as access_loss_reason() in SQL names it; empty: the person has the channel, or never had it
+        access_loss_cause; // as access_loss_reason() in SQL names it; empty: the person has the channel, or never had it
     std::optional<base::uuid> product_id{}; // sells the channel
     std::optional<std::string> show_path{}; // of the event that gave the channel with a ticket that is gone
     std::string language_code;              // Telegram's

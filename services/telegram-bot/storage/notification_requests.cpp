@@ -26,11 +26,11 @@ constexpr db::statement delete_queued_notification{"telegram.delete_queued_notif
     delete from telegram.messages m using notice n where m.bot = n.bot and m.key = 'notice/' || n.notification_id)"};
 
 constexpr db::statement select_waiting_requests{"telegram.select_waiting_requests", R"(
-    select payload, tried_telegram from telegram.notification_requests
-    where user_id = $1 and notification_id is null and dropped is null order by enqueued_at, deduplication_key)"};
+    select payload, has_telegram_failed from telegram.notification_requests
+    where user_id = $1 and notification_id is null and skip_reason is null order by enqueued_at, deduplication_key)"};
 
 constexpr db::statement update_dropped_request{"telegram.update_dropped_request",
-    "update telegram.notification_requests set dropped = $3, payload = null where user_id = $1 and deduplication_key = $2"};
+    "update telegram.notification_requests set skip_reason = $3, payload = null where user_id = $1 and deduplication_key = $2"};
 
 constexpr db::statement update_notified{"telegram.update_notified",
     "update telegram.notification_requests set notification_id = $3 where user_id = $1 and deduplication_key = $2"};
@@ -40,7 +40,7 @@ constexpr db::statement update_erased{"telegram.update_erased",
 
 constexpr db::statement update_undelivered_request{"telegram.update_undelivered_request", R"(
     update telegram.notification_requests set notification_id = null,
-      tried_telegram = tried_telegram or notification_id = any ($2::uuid[])
+      has_telegram_failed = has_telegram_failed or notification_id = any ($2::uuid[])
     where notification_id = any ($1::uuid[]))"};
 
 constexpr db::statement select_request_of{"telegram.select_request_of",
@@ -72,7 +72,7 @@ std::vector<notification_request> list_pending_requests(db::transaction& tx, con
 {
     std::vector<notification_request> out;
     for (const auto& r : tx.exec(select_waiting_requests, user_id))
-        out.push_back({read_requested_event(r), db::get<bool>(r, "tried_telegram")});
+        out.push_back({read_requested_event(r), db::get<bool>(r, "has_telegram_failed")});
     return out;
 }
 

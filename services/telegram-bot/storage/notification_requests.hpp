@@ -18,7 +18,7 @@ void save_notification_request(db::transaction& tx, const events::notification_r
 struct notification_request
 {
     events::notification_requested event;
-    bool tried_telegram = false; // Telegram was tried and rejected the notification
+    bool has_telegram_failed = false; // Telegram was tried and rejected the notification
 };
 // The oldest first.
 std::vector<notification_request> list_pending_requests(db::transaction& tx, const base::uuid& user_id);

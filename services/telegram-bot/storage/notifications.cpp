@@ -11,7 +11,7 @@
 namespace coursegate::telegram_bot {
 
 BOOST_DESCRIBE_STRUCT(
-    lesson_unlock, (), (course_id, lesson_id, is_backfill, enqueued_at, tried_telegram, is_summed_up))
+    lesson_unlock, (), (course_id, lesson_id, is_backfill, enqueued_at, has_telegram_failed, is_summed_up))
 
 namespace {
 
@@ -29,7 +29,7 @@ constexpr db::statement upsert_unlock{"telegram.upsert_unlock", R"(
     values ($1, $2, $3, $4, $5) on conflict (user_id, course_id, lesson_id) do update
     set confirmed_at = greatest(o.confirmed_at, excluded.confirmed_at),
       is_backfill = o.is_backfill and excluded.is_backfill
-    where o.notification_id is null and o.dropped is null)"};
+    where o.notification_id is null and o.skip_reason is null)"};
 
 constexpr db::statement lock_due_subscriber{"telegram.lock_due_subscriber",
     "select user_id, notified_at, now() as now from telegram.notification_recipients where due_at <= now()"
@@ -48,14 +48,14 @@ constexpr db::statement select_next_due{"telegram.next_listener",
     " from telegram.notification_recipients where due_at is not null order by due_at limit 1"};
 
 constexpr db::statement select_waiting{"telegram.select_waiting", R"(
-    select course_id, lesson_id, is_backfill, enqueued_at, tried_telegram,
+    select course_id, lesson_id, is_backfill, enqueued_at, has_telegram_failed,
       is_backfill and exists (select from telegram.unlocked_lessons told where told.user_id = o.user_id
         and told.course_id = o.course_id and told.is_backfill and told.notification_id is not null) as is_summed_up
-    from telegram.unlocked_lessons o where user_id = $1 and notification_id is null and dropped is null
+    from telegram.unlocked_lessons o where user_id = $1 and notification_id is null and skip_reason is null
     order by course_id, lesson_id)"};
 
 constexpr db::statement update_dropped{"telegram.update_dropped",
-    "update telegram.unlocked_lessons set dropped = $4 where user_id = $1 and course_id = $2 and lesson_id = $3"};
+    "update telegram.unlocked_lessons set skip_reason = $4 where user_id = $1 and course_id = $2 and lesson_id = $3"};
 
 constexpr db::statement update_subscriber{"telegram.update_subscriber", R"(
     update telegram.notification_recipients set due_at = $2, is_urgent = $3, notified_at = case when $4 then now() else notified_at
@@ -96,7 +96,7 @@ constexpr db::statement wake_subscribers{"telegram.wake_listeners",
 // bot may still reach the person.
 constexpr db::statement update_undelivered{"telegram.update_undelivered",
     "update telegram.unlocked_lessons set notification_id = null,"
-    "   tried_telegram = tried_telegram or notification_id = any($2::uuid[]) where notification_id = any($1::uuid[])"};
+    "   has_telegram_failed = has_telegram_failed or notification_id = any($2::uuid[]) where notification_id = any($1::uuid[])"};
 
 constexpr db::statement select_delivered{"telegram.select_delivered", R"(
     select n.notification_id, n.user_id, n.channel, n.notified_at, o.course_id,
@@ -116,7 +116,7 @@ constexpr db::statement update_email_outcome{"telegram.update_email_outcome", R"
     where notification_id = $1 and state = 'waiting')"};
 
 constexpr db::statement count_waiting_notifications{"telegram.count_waiting",
-    "select (select count(*) from telegram.unlocked_lessons where notification_id is null and dropped is null) as openings,"
+    "select (select count(*) from telegram.unlocked_lessons where notification_id is null and skip_reason is null) as openings,"
     " (select count(*) from telegram.notifications where state in ('waiting', 'sending')) as notifications"};
 
 // Publishes notification_sent for these notifications, in the transaction that marks them as delivered.

@@ -12,41 +12,41 @@ namespace {
 
 constexpr db::statement delete_old{"checks.delete_old",
     "delete from progress_checks where request_id in (select request_id from progress_checks"
-    "  where noted_at < now() - interval '2 days' for update skip locked)"};
+    "  where recorded_at < now() - interval '2 days' for update skip locked)"};
 
 // Updates an existing row too, to lock it: a response that arrives at this moment waits for this transaction.
 constexpr db::statement insert_asked{"checks.insert_asked", R"(
     insert into progress_checks (request_id, course_id) values ($1, $2)
     on conflict (request_id) do update set course_id = excluded.course_id
-    returning outcome, newly_passed)"};
+    returning outcome, newly_passed_lesson_ids)"};
 
 constexpr db::statement insert_message{"checks.insert_message",
-    "insert into check_messages (bot, key, request_id, chat_id, message_id, user_id, lesson_id)"
+    "insert into progress_check_messages (bot, key, request_id, chat_id, message_id, user_id, lesson_id)"
     " values ($1, $2, $3, $4, nullif($5::bigint, 0), $6, nullif($7::bigint, 0)) on conflict do nothing"};
 
 // Serialises two responses for one message, so that the second reports both.
 constexpr db::statement lock_messages{"checks.lock_messages", R"(
-    select from check_messages where (bot, key) in (select bot, key from check_messages where request_id = $1)
+    select from progress_check_messages where (bot, key) in (select bot, key from progress_check_messages where request_id = $1)
     order by bot, key, request_id for update)"};
 
 constexpr db::statement upsert_result{"checks.upsert_answer", R"(
-    insert into progress_checks (request_id, course_id, outcome, newly_passed) values ($1, $2, $3, $4)
-    on conflict (request_id) do update set outcome = excluded.outcome, newly_passed = excluded.newly_passed)"};
+    insert into progress_checks (request_id, course_id, outcome, newly_passed_lesson_ids) values ($1, $2, $3, $4)
+    on conflict (request_id) do update set outcome = excluded.outcome, newly_passed_lesson_ids = excluded.newly_passed_lesson_ids)"};
 
 constexpr db::statement select_messages{"checks.select_messages", R"(
     select m.bot, m.key, m.chat_id, coalesce(m.message_id, 0) as message_id, m.user_id,
-      coalesce(m.lesson_id, 0) as lesson_id, c.request_id, c.course_id, c.outcome, c.newly_passed
-    from check_messages m join check_messages o using (bot, key) join progress_checks c on c.request_id = o.request_id
+      coalesce(m.lesson_id, 0) as lesson_id, c.request_id, c.course_id, c.outcome, c.newly_passed_lesson_ids
+    from progress_check_messages m join progress_check_messages o using (bot, key) join progress_checks c on c.request_id = o.request_id
     where m.request_id = $1 order by m.bot, m.key, c.course_id)"};
 
 // A lesson counts as newly passed if its pass was seen while the check ran.
 constexpr db::statement select_missed{"checks.select_missed", R"(
     select request_id, c.course_id, s.outcome, coalesce((select array_agg(l.lesson_id order by l.lesson_id)
         from learning.v_lesson_state l where l.course_id = s.course_id and l.stepik_user_id = s.stepik_user_id
-          and l.passed and l.seen_at between s.requested_at and s.finished_at), '{}') as newly_passed
+          and l.passed and l.seen_at between s.requested_at and s.finished_at), '{}') as newly_passed_lesson_ids
     from progress_checks c join learning.v_sync_requests s using (request_id)
     where c.outcome is null and s.finished_at is not null
-      and request_id in (select request_id from check_messages where user_id = $1))"};
+      and request_id in (select request_id from progress_check_messages where user_id = $1))"};
 
 constexpr db::statement select_navigated_away{"checks.gone_on", R"(
     select exists (select from messages own join messages later on later.bot = own.bot
@@ -57,7 +57,7 @@ constexpr db::statement select_navigated_away{"checks.gone_on", R"(
 void read_sync_result(const pqxx::row& r, sync_request& into)
 {
     into.outcome = db::get_optional<std::string>(r, "outcome").value_or("");
-    into.newly_passed = db::get<std::vector<std::int64_t>>(r, "newly_passed");
+    into.newly_passed_lesson_ids = db::get<std::vector<std::int64_t>>(r, "newly_passed_lesson_ids");
 }
 
 } // namespace
@@ -74,7 +74,8 @@ void save_sync_status_message(db::transaction& tx, sync_status_message& m)
 
 std::vector<sync_status_message> record_sync_result(db::transaction& tx, const sync_request& answered)
 {
-    tx.exec(upsert_result, answered.request_id, answered.course_id, answered.outcome, answered.newly_passed);
+    tx.exec(upsert_result, answered.request_id, answered.course_id, answered.outcome,
+        answered.newly_passed_lesson_ids);
     tx.exec(lock_messages, answered.request_id);
     std::vector<sync_status_message> out;
     for (const auto& r : tx.exec(select_messages, answered.request_id)) {

@@ -16,7 +16,7 @@ struct sync_request
     base::uuid request_id{};
     std::int64_t course_id = 0;
     std::string outcome{}; // as events::sync_completed has it; empty: no response yet
-    std::vector<std::int64_t> newly_passed{};
+    std::vector<std::int64_t> newly_passed_lesson_ids{};
 };
 
 struct sync_status_message

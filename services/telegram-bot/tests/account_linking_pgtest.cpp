@@ -116,7 +116,8 @@ std::vector<std::string> button_values(const message& m)
     return out;
 }
 
-http::response link_options_response(const nlohmann::json& page, bool can_link_by_email, bool can_link_by_phone)
+http::response link_options_response(
+    const nlohmann::json& page, bool can_link_by_email, bool can_link_by_phone)
 {
     nlohmann::json out;
     out["url"] = page;

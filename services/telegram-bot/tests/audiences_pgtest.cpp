@@ -135,7 +135,8 @@ TEST_CASE("filters combine, and an offer is emailed only with this seller's cons
         }
         auto offer = co_await reach(did_not_buy, true);
         CHECK(offer == std::pair(1, 2));
-        w.sql("update accounts.users set marketing_consent_changed_at = now() where email = '2003@example.org'");
+        w.sql(
+            "update accounts.users set marketing_consent_changed_at = now() where email = '2003@example.org'");
         offer = co_await reach(did_not_buy, true);
         CHECK(offer == std::pair(0, 3));
     });
@@ -231,7 +232,7 @@ TEST_CASE("a scheduled message goes to those who match when it is due, unless it
         co_await w.pool.transact(list); // and then this instance dies
         co_await w.run_until(
             "select from telegram.broadcasts having count(*) filter (where state = 'stopped') = 2"
-            " and max(queued) = 4");
+            " and max(queued_count) = 4");
         CHECK(w.query_value(
                   "select string_agg(left(u.email, 4), ' ' order by u.email) from telegram.mail_queue q"
                   " join accounts.users u on u.id = q.user_id") == "2002 2003 2005");
@@ -265,10 +266,10 @@ TEST_CASE(
             send_broadcast(tx, *w.ctx, by, w.draft(tx, w.owner, "students"));
         };
         co_await w.pool.transact(send);
-        co_await w.run_until("select from telegram.broadcasts where queued = 2");
+        co_await w.run_until("select from telegram.broadcasts where queued_count = 2");
         w.sql(
             "insert into accounts.blocked_senders select id, 'course/5' from accounts.users where telegram_id = 1001");
-        co_await w.run_until("select from telegram.broadcasts where declined = 1");
+        co_await w.run_until("select from telegram.broadcasts where opted_out_count = 1");
     });
     CHECK(w.query_value(
               "select string_agg(chat_id || ' ' || state, ', ' order by chat_id) from telegram.messages") ==

@@ -87,7 +87,8 @@ TEST_CASE("an author previews a broadcast, and each student gets it once")
         co_await b.stop();
 
         CHECK(
-            w.query_value("select concat_ws(' ', recipients, sent, gone, failed) from telegram.broadcasts") ==
+            w.query_value(
+                "select concat_ws(' ', recipient_count, sent_count, bot_blocked_count, failed_count) from telegram.broadcasts") ==
             "200 194 1 1");
         CHECK(w.query_number("select count(*) from telegram.messages where priority = 2") == 196);
         CHECK(w.query_number("select count(distinct chat_id) from telegram.messages where priority = 2") ==
@@ -124,7 +125,7 @@ TEST_CASE("another instance resumes an interrupted broadcast without duplicates"
             co_await w.press_button(author, staff_fixture::button_data(ask, "Send"));
             const bool half = co_await testkit::eventually_async(30s, [&] {
                 simulate_sending(w, 40);
-                return w.query_number("select sent from telegram.broadcasts") > 200;
+                return w.query_number("select sent_count from telegram.broadcasts") > 200;
             });
             CHECK(half);
             co_await first.stop();
@@ -140,7 +141,8 @@ TEST_CASE("another instance resumes an interrupted broadcast without duplicates"
         });
         CHECK(done);
         co_await second.stop();
-        CHECK(w.query_value("select concat_ws(' ', recipients, sent) from telegram.broadcasts") == "500 500");
+        CHECK(w.query_value("select concat_ws(' ', recipient_count, sent_count) from telegram.broadcasts") ==
+              "500 500");
         CHECK(w.query_number("select count(*) from telegram.messages where priority = 2") == 500);
     });
 }
@@ -176,7 +178,7 @@ TEST_CASE("a broadcast that is stopped sends nothing more")
             co_await testkit::eventually_async(10s, [&] { return count_in_state(w, "stopped") == 1; });
         CHECK(stopped);
         co_await b.stop();
-        CHECK(w.query_number("select sent from telegram.broadcasts") == 21);
+        CHECK(w.query_number("select sent_count from telegram.broadcasts") == 21);
         CHECK(w.query_number(
                   "select count(*) from telegram.messages where priority = 2 and state in ('waiting', "
                   "'sending')") == 0);
@@ -429,9 +431,10 @@ TEST_CASE("the default message reaches each stuck student by bot or email, in th
               "update telegram.messages set state = 'refused', done_at = now() where chat_id = 1002");
         co_await run_broadcasts_to_completion(w);
     });
-    CHECK(w.query_value(
-              "select concat_ws(' ', recipients, sent, by_mail, declined, gone) from telegram.broadcasts") ==
-          "10 9 5 1 0");
+    CHECK(
+        w.query_value(
+            "select concat_ws(' ', recipient_count, sent_count, sent_by_email_count, opted_out_count, bot_blocked_count) from telegram.broadcasts") ==
+        "10 9 5 1 0");
     CHECK_THAT(mail_to("1001", "subject || body"),
         Catch::StartsWith("Python <3: Need a hand?Hello, Ann!\n\nIt looks like “Loops”") &&
             Catch::Contains("https://school.example/lessons/501"));
@@ -456,8 +459,8 @@ TEST_CASE("an automated message is sent once for each trigger, within the daily 
     insert into accounts.at_risk_students select 'away', 5, n, now() from generate_series(2000, 2059) n)");
     const auto sent_to = [&](const std::string& audience) {
         return w.query_number(
-            "select coalesce(sum(recipients), 0) from telegram.broadcasts where audience = '" + audience +
-            "'");
+            "select coalesce(sum(recipient_count), 0) from telegram.broadcasts where audience = '" +
+            audience + "'");
     };
     w.run_scenario([&]() -> async::task<void> {
         w.ctx->has_mail = true;
@@ -491,7 +494,7 @@ TEST_CASE("an automated message is sent once for each trigger, within the daily 
         co_await poll_again("update learning.lesson_progress set passed = true where stepik_user_id = 1000");
         CHECK(std::vector{sent_to("stuck"), sent_to("finishing")} == std::vector<std::int64_t>{11, 1});
         co_await run_broadcasts_to_completion(w);
-        CHECK(w.query_number("select sum(sent) from telegram.broadcasts") == 71);
+        CHECK(w.query_number("select sum(sent_count) from telegram.broadcasts") == 71);
 
         const auto leaver =
             base::parse_uuid(w.query_value("select id from accounts.users where stepik_user_id = 1001"))

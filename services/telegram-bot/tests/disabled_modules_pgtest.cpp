@@ -17,7 +17,7 @@ namespace {
 void add_course_channel(student_fixture& s)
 {
     s.sql(R"(
-    insert into telegram.channels (bot, chat_id, kind, title, course_id, can_invite, can_restrict, with_course)
+    insert into telegram.channels (bot, chat_id, kind, title, course_id, can_invite, can_restrict, is_included_with_course)
     values ('main', -1, 'channel', 'Club', 5, true, true, true))");
 }
 

@@ -242,7 +242,7 @@ TEST_CASE("lists, stickers and the reasons why a gift is rejected", "[gifts][wit
     s.ceiling = 500;
     s.call_sandbox_control("PUT", "telegram/balance", {{"stars", 1000}});
     CHECK(s.send_gift(s.make_gift_request(ann)) == "done");
-    s.sql("delete from telegram.gift_calls; update telegram.gift_cursors set passed = 2");
+    s.sql("delete from telegram.gift_calls; update telegram.gift_cursors set transactions_offset = 2");
     CHECK(s.send_gift(s.make_gift_request(ann)) == "done");
     CHECK(s.stars_spent() == 45);
     CHECK(s.send_gift(s.make_gift_request(ann)) == "done");

@@ -56,11 +56,11 @@ TEST_CASE("a request to join keeps the reason of a removal until the person is n
 {
     single_member_channel club;
     club.sql(
-        "update telegram.channel_members set status = 'left', is_managed = false, is_leaving = true, loss = 'refunded'");
+        "update telegram.channel_members set status = 'left', is_managed = false, is_being_removed = true, access_loss_cause = 'refunded'");
     club.receive_join_request();
-    CHECK(club.member_state("loss") == "refunded");
+    CHECK(club.member_state("access_loss_cause") == "refunded");
 
-    club.sql("update telegram.channel_members set is_leaving = false");
+    club.sql("update telegram.channel_members set is_being_removed = false");
     club.receive_join_request();
-    CHECK(club.member_state("loss") == "(none)");
+    CHECK(club.member_state("access_loss_cause") == "(none)");
 }

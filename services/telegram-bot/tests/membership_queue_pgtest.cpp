@@ -49,13 +49,13 @@ TEST_CASE("claim_member_steps chooses a member's next step and stores the intent
     const auto asks = update_member_sql(
         "status = 'left', is_managed = false, requested_at = now(), joined_by_invite_link = true");
     const auto refunded =
-        update_member_sql("loss = 'refunded', is_confirmed_loss = true, checked_at = now()");
-    const auto unexplained =
-        update_member_sql("loss = 'revoked', lost_at = now() - interval '21 s', checked_at = now()");
+        update_member_sql("access_loss_cause = 'refunded', is_confirmed_loss = true, checked_at = now()");
+    const auto unexplained = update_member_sql(
+        "access_loss_cause = 'revoked', lost_at = now() - interval '21 s', checked_at = now()");
 
     testkit::check_sql_cases(channel, "telegram-bot",
         "select concat_ws('+', case when is_managed then 'managed' else 'unmanaged' end,"
-        " case when stale_since is not null then 'doubted' end, case when is_leaving then 'leaving' end)"
+        " case when status_stale_since is not null then 'doubted' end, case when is_being_removed then 'leaving' end)"
         " from telegram.channel_members where telegram_id = 7",
         {
             {"nothing to do", "", claim, "", "(managed)"},
@@ -88,20 +88,21 @@ TEST_CASE("claim_member_steps chooses a member's next step and stores the intent
                 "(managed)"},
             {"no permission to ban", refunded + "update telegram.channels set can_restrict = false", claim,
                 "", "(managed)"},
-            {"a rate limit", refunded + "insert into telegram.member_pauses values ('main', 'infinity')",
-                claim, "", "(managed)"},
+            {"a rate limit",
+                refunded + "insert into telegram.membership_rate_limits values ('main', 'infinity')", claim,
+                "", "(managed)"},
             {"an unexplained loss that lasts", unexplained, claim, "(banChatMember)",
                 "(managed+doubted+leaving)"},
             {"a recent unexplained loss",
                 unexplained + update_member_sql("lost_at = now() - interval '20 s'"), claim, "", "(managed)"},
             {"a loss that awaits the author", unexplained + update_member_sql("is_held = true"), claim, "",
                 "(managed)"},
-            {"the bot lifts its ban", update_member_sql("status = 'ejected', is_leaving = true"), claim,
+            {"the bot lifts its ban", update_member_sql("status = 'ejected', is_being_removed = true"), claim,
                 "(unbanChatMember)", "(managed+doubted+leaving)"},
-            {"the notification comes last", update_member_sql("status = 'left', is_leaving = true"), claim,
-                "(tell_loss)", "(managed)"},
-            {"an erased account is forgotten", update_member_sql("loss = 'erased', is_managed = false"),
-                claim, "", ""},
+            {"the notification comes last", update_member_sql("status = 'left', is_being_removed = true"),
+                claim, "(tell_loss)", "(managed)"},
+            {"an erased account is forgotten",
+                update_member_sql("access_loss_cause = 'erased', is_managed = false"), claim, "", ""},
         });
 }
 
@@ -127,7 +128,7 @@ TEST_CASE("end_member_call stores Telegram's response", "[members]")
 {
     private_channel channel;
     const auto claimed = update_member_sql(
-        "status = 'unknown', claimed_at = now(), stale_since = now(), requested_at = now(), ban_until = to_timestamp(1000)");
+        "status = 'unknown', claimed_at = now(), status_stale_since = now(), requested_at = now(), ban_until = to_timestamp(1000)");
     const auto approved = end_call_sql("approveChatJoinRequest", "'true'");
     const auto timed_out = end_call_sql("banChatMember", "null");
     const auto found = [](const std::string& json) {
@@ -135,7 +136,7 @@ TEST_CASE("end_member_call stores Telegram's response", "[members]")
     };
 
     testkit::check_sql_cases(channel, "telegram-bot",
-        "select concat_ws('+', status, case when stale_since is not null then 'doubted' end,"
+        "select concat_ws('+', status, case when status_stale_since is not null then 'doubted' end,"
         " case when requested_at is not null then 'asking' end) from telegram.channel_members",
         {
             {"an approval", claimed, approved, "()", "(inside)"},
@@ -159,8 +160,9 @@ TEST_CASE("end_member_call stores Telegram's response", "[members]")
                 claimed + update_member_sql("claimed_at = now() + interval '1 s'"), approved, "()",
                 "(unknown+doubted+asking)"},
             {"updates during the call are kept",
-                claimed + update_member_sql(
-                              "requested_at = now() + interval '1 s', stale_since = now() + interval '1 s'"),
+                claimed +
+                    update_member_sql(
+                        "requested_at = now() + interval '1 s', status_stale_since = now() + interval '1 s'"),
                 approved, "()", "(inside+doubted+asking)"},
         });
     const auto failing = claimed + update_member_sql("attempt_count = 20");

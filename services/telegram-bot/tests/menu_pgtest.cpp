@@ -244,8 +244,8 @@ TEST_CASE("a button from last year works, or says why not and where to go on", "
 TEST_CASE("an unlinked user sees the course without progress, and how to link an account", "[telegram]")
 {
     student_fixture s;
-    s.responses.push_back(
-        http::response::json(200, {{"url", nullptr}, {"can_link_by_email", true}, {"can_link_by_phone", false}}));
+    s.responses.push_back(http::response::json(
+        200, {{"url", nullptr}, {"can_link_by_email", true}, {"can_link_by_phone", false}}));
     const auto hello = render_as_text(s.run_command(handle_start, s.make_update(unlinked_user)));
     CHECK_THAT(hello, Contains("👋 Hello, Bob!\n\nPass a lesson on Stepik"));
     CHECK_THAT(hello, Contains("(link_email)"));

@@ -211,7 +211,7 @@ TEST_CASE("the confirmation email for a channel has the amount, and says how to 
     d.sql("update accounts.users set telegram_id = null;"
           "insert into learning.enrollments (course_id, stepik_user_id, last_read_at, first_seen_at,"
           " in_first_sweep, discovery_source) values (5, 900, now(), now(), false, gen_random_uuid());"
-          "insert into telegram.channels (bot, chat_id, kind, title, course_id, with_course)"
+          "insert into telegram.channels (bot, chat_id, kind, title, course_id, is_included_with_course)"
           " values ('main', -1, 'channel', 'Club', 5, true)");
     auto n = d.make_event();
     n.order_id = base::new_uuid();
@@ -316,9 +316,10 @@ TEST_CASE("a notification waits for the end of quiet hours unless it is urgent",
         "update telegram.notification_requests set payload = replace(payload, '\"until\":\"20', '\"until\":\"19')");
     d.end_quiet_hours();
     CHECK(d.count_messages() == 2);
-    CHECK(d.query_value(
-              "select dropped from telegram.notification_requests where deduplication_key = 'stream/1'") ==
-          "notification expired");
+    CHECK(
+        d.query_value(
+            "select skip_reason from telegram.notification_requests where deduplication_key = 'stream/1'") ==
+        "notification expired");
 }
 
 TEST_CASE("an expired notification is sent neither by Telegram nor by email", "[with-all]")
@@ -360,7 +361,8 @@ TEST_CASE("a user who disabled notifications gets only urgent ones", "[with-all]
     d.sql("update accounts.users set notify_by_telegram = false, notify_by_email = false");
     d.request_notification(d.make_event());
     CHECK(d.count_rows("telegram.notifications") == 0);
-    CHECK(d.query_value("select dropped from telegram.notification_requests") == "recipient is unreachable");
+    CHECK(d.query_value("select skip_reason from telegram.notification_requests") ==
+          "recipient is unreachable");
     auto urgent = d.make_event("webhook_off/2");
     urgent.urgent = true;
     d.request_notification(urgent);
@@ -443,7 +445,7 @@ TEST_CASE("messages of a bot that is no longer configured are dropped after thre
 {
     request_fixture d;
     d.sql(
-        "insert into telegram.bots (name, bot_id, username, profile, last_configured_at) values"
+        "insert into telegram.bots (name, bot_id, username, profile_digest, last_configured_at) values"
         " ('kept', 1, 'kept_bot', '', now() - interval '4 days'), ('gone', 2, 'gone_bot', '', now() - interval '4 days');"
         "insert into telegram.messages (bot, key, chat_id, priority, body, resend_if_unconfirmed) select name, 'x', 42, 0, '{}', true from telegram.bots");
     bot kept;

@@ -140,7 +140,7 @@ TEST_CASE("a lesson is announced when all its parts are unlocked, but not if it 
     s.advance_time(5s);
     s.notify_due_students();
     CHECK(s.count_rows("telegram.messages") == 0);
-    CHECK(s.query_value("select dropped from telegram.unlocked_lessons where lesson_id = 502") ==
+    CHECK(s.query_value("select skip_reason from telegram.unlocked_lessons where lesson_id = 502") ==
           "locked before notification");
     s.unlock_lesson(501, "fresh", "SECOND");
     s.advance_time(3s);
@@ -160,7 +160,7 @@ TEST_CASE("no notification is sent after the student has left the course or acce
     s.advance_time(3s);
     s.notify_due_students();
     CHECK(s.count_rows("telegram.messages") == 0);
-    CHECK(s.count_rows("telegram.unlocked_lessons where dropped is not null") == 1);
+    CHECK(s.count_rows("telegram.unlocked_lessons where skip_reason is not null") == 1);
 }
 
 TEST_CASE("a student with unlocked videos gets one expiry reminder, by the bot or else by email")

@@ -13,14 +13,15 @@ http::response accepted_response(const base::uuid& id)
         202, {{"request_id", base::to_string(id)}, {"estimate_seconds", 2}, {"waiting", 0}});
 }
 
-events::sync_completed sync_completed_event(const base::uuid& id, std::vector<std::int64_t> newly_passed = {})
+events::sync_completed sync_completed_event(
+    const base::uuid& id, std::vector<std::int64_t> newly_passed_lesson_ids = {})
 {
     events::sync_completed e;
     e.request_id = id;
     e.course_id = 5;
     e.stepik_user_id = 900;
     e.outcome = "checked";
-    e.newly_passed = std::move(newly_passed);
+    e.newly_passed_lesson_ids = std::move(newly_passed_lesson_ids);
     e.checked_at = base::now();
     return e;
 }

@@ -27,7 +27,7 @@ struct course : courses::course
     base::time_point updated_at{};
     std::optional<base::time_point> stepik_keys_updated_at{}; // when entered; empty: before this was stored
     std::optional<base::time_point> boomstream_key_updated_at{}; // the same
-    std::optional<std::string> free_lessons_subscription_code{};              // in which visitors watch free lessons
+    std::optional<std::string> free_lessons_subscription_code{}; // in which visitors watch free lessons
 };
 
 // Settings from a PUT or from the environment. An empty optional keeps the current value (the default for a

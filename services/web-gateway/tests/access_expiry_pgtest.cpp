@@ -106,8 +106,9 @@ TEST_CASE("an individual expiry locks unpurchased lessons on every page until it
     const auto page = "/admin/students/" + c.anna;
     const auto api = "/v1/users/" + c.anna + "/courses/5/access-expiry";
     const auto send = [&](const std::string& what, const std::string& day) {
-        return clara.post(page + "/access-expiry", {{"csrf", clara.csrf()}, {"course", "5"}, {"access_until", day},
-                                             {"reason", "spring group"}, {"what", what}});
+        return clara.post(
+            page + "/access-expiry", {{"csrf", clara.csrf()}, {"course", "5"}, {"access_until", day},
+                                         {"reason", "spring group"}, {"what", what}});
     };
     c.g.sql("update catalog.courses set access_until = '2090-01-01'");
     const auto later = send("set", "2091-01-01");

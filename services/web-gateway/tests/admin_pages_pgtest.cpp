@@ -441,7 +441,8 @@ TEST_CASE("analytics show enrollment, progress and unwatched videos")
         REQUIRE(from != std::string::npos);
         CHECK(s.b.get(asked.text.substr(from, 70), {{"Sec-Fetch-Dest", "iframe"}}).status == 302);
     }
-    CHECK(s.g.query_value("select play_count from accounts.lesson_views where user_id = '" + s.anna + "'") == "2");
+    CHECK(s.g.query_value("select play_count from accounts.lesson_views where user_id = '" + s.anna + "'") ==
+          "2");
     CHECK(s.b.get("/profile/export").contains("\"play_count\": 2"));
     const auto after = s.support.get("/admin/analytics?course=5");
     CHECK_FALSE(after.contains("unlocked for 2 people, no views"));

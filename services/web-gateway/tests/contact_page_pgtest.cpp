@@ -225,7 +225,8 @@ TEST_CASE("a person's own action makes a contact, and gives the author no power 
     const auto csrf = c.clara.csrf(), once = base::to_string(base::new_uuid());
     const auto before = c.g.database_snapshot();
     CHECK(c.clara.post(path + "/sign-in-link", {{"csrf", csrf}, {"once", once}}).status == 403);
-    CHECK(c.clara.post(path + "/rotate-code", {{"csrf", csrf}, {"once", once}, {"reason", "x"}}).status == 403);
+    CHECK(
+        c.clara.post(path + "/rotate-code", {{"csrf", csrf}, {"once", once}, {"reason", "x"}}).status == 403);
     CHECK(c.clara.post(path + "/account", {{"csrf", csrf}, {"email", "mine@example.net"}, {"reason", "x"}})
               .status == 403);
     CHECK(c.clara

@@ -611,8 +611,8 @@ TEST_CASE("the course page shows lessons, sync status and request rates, and sav
     const auto settings = [&](const std::string& seconds, const std::string& until,
                               const std::string& people = "0") {
         return o.at.post("/admin/courses/5",
-            {{"csrf", o.csrf}, {"title", "New name"}, {"sweep_interval_seconds", seconds}, {"access_until", until},
-                {"paused", "on"}, {"students_losing_access", people}});
+            {{"csrf", o.csrf}, {"title", "New name"}, {"sweep_interval_seconds", seconds},
+                {"access_until", until}, {"paused", "on"}, {"students_losing_access", people}});
     };
     const auto before = o.g.database_snapshot();
     CHECK(settings("5", "").status == 422);

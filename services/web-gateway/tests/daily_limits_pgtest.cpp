@@ -78,7 +78,7 @@ TEST_CASE("stored responses, staff sign-in links and sessions are limited")
     };
     CHECK(change("first").status == 200);
     c.g.sql(
-        "insert into accounts.idempotency_keys (who, key, route, body_hash, status, response_ciphertext) values ('user/" +
+        "insert into accounts.idempotency_keys (caller, key, route, body_hash, status, response_ciphertext) values ('user/" +
         c.anna + "', 'large', '', '', 200, repeat('a', 20000000)::bytea)");
     CHECK(change("second").contains("limit_reached"));
     CHECK(change("first").header("Idempotent-Replayed") == "true");

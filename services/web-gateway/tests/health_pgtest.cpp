@@ -112,7 +112,8 @@ TEST_CASE("operators pause Boomstream updates, and everybody sees when, by whom 
     c.sign_in();
     const std::string pause = R"({"paused": true, "reason": "they move"})";
     const auto key = c.create_api_key(c.anna, {"read", "grants"});
-    CHECK(c.call_with_key(key, "PUT", "/v1/boomstream/write-pause", pause).error_summary() == "403 forbidden ");
+    CHECK(
+        c.call_with_key(key, "PUT", "/v1/boomstream/write-pause", pause).error_summary() == "403 forbidden ");
     CHECK(c.g.call("GET", "/v1/boomstream/write-pause").at("/paused") == "false");
 
     REQUIRE(c.g.call("PUT", "/v1/users/" + c.anna + "/roles", R"({"role": "ops"})").status == 200);
@@ -166,7 +167,7 @@ TEST_CASE("an author can import or ignore external buyers only for their own stu
 
     const auto csrf = page.hidden_field("csrf");
     c.b.post("/admin/problems/external-buyers", {{"csrf", csrf}, {"course", "5"}, {"resolution", "keep"},
-                                           {"what", "take"}, {"reason", "paid before"}});
+                                                    {"what", "take"}, {"reason", "paid before"}});
     CHECK(c.g.count_events("buyer_import_requested") == 1); // the other account is none of this author's
     const auto event = c.g.last_event("buyer_import_requested");
     CHECK(event.at("/data/user_id") == c.anna);

@@ -107,7 +107,8 @@ TEST_CASE("a video resumes at the student's position, and completion is recorded
     CHECK(c.report_playback(frame, 15, 200) == "0");
     CHECK(c.report_playback(frame, 30, 215) == "200");
     CHECK(c.report_playback(frame, 15, 200) == "215"); // late, and once more
-    CHECK(c.g.query_value("select played_seconds || ' ' || position from accounts.playback_positions") == "30 215");
+    CHECK(c.g.query_value("select played_seconds || ' ' || position from accounts.playback_positions") ==
+          "30 215");
     CHECK(c.report_playback(frame, -1, 0) == "422");
     CHECK(c.report_playback("/play/" + std::string(64, 'a'), 15, 15) == "404");
 
@@ -115,9 +116,9 @@ TEST_CASE("a video resumes at the student's position, and completion is recorded
     const auto next = c.open_player();
     CHECK(c.report_playback(next, 0, 0) == "215");
     c.report_playback(next, 400, 750);
-    CHECK(
-        c.g.query_value("select played_seconds || ' ' || (ended_at is not null) from accounts.playback_positions") ==
-        "430 true");
+    CHECK(c.g.query_value(
+              "select played_seconds || ' ' || (ended_at is not null) from accounts.playback_positions") ==
+          "430 true");
     CHECK(c.report_playback(next, 400, 750) == "0");
     const auto numbers = c.g.call("GET", "/v1/courses/5/analytics");
     CHECK(numbers.at("/lessons/0/watched") == "1");

@@ -143,8 +143,9 @@ TEST_CASE("two accounts are merged after a preview, and no unlocked lesson is lo
 
     const fields sure{{"csrf", clara.csrf()}, {"once", page.hidden_field("once")},
         {"from", page.hidden_field("from")}, {"reason", "one person"}};
-    s.g.sql("insert into accounts.lesson_views (course_id, lesson_id, user_id, play_count) values (5, 501, '" +
-            id + "', 2), (5, 501, '" + s.anna + "', 3), (5, 502, '" + s.anna + "', 4)");
+    s.g.sql(
+        "insert into accounts.lesson_views (course_id, lesson_id, user_id, play_count) values (5, 501, '" +
+        id + "', 2), (5, 501, '" + s.anna + "', 3), (5, 502, '" + s.anna + "', 4)");
     for (int i = 0; i < 2; ++i) // sent twice
         CHECK(clara.post("/admin/students/" + id + "/merge", sure).header("Location") ==
               "/admin/students/" + id + "?done=1");

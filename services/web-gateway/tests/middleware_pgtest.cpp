@@ -190,7 +190,7 @@ TEST_CASE("the purge removes only expired rows")
     insert into accounts.requests (request_id, kind, course_id, actor, requested_at) values
       (gen_random_uuid(), 'sync', 1, 'old', now() - interval '31 days'),
       (gen_random_uuid(), 'sync', 1, 'young', now());
-    insert into accounts.idempotency_keys (who, key, route, body_hash, created_at) values
+    insert into accounts.idempotency_keys (caller, key, route, body_hash, created_at) values
       ('a', 'old', 'r', '', now() - interval '25 hours'), ('a', 'young', 'r', '', now());)");
     g.run([&]() -> async::task<void> { co_await purge_expired_rows(g.db()); });
     CHECK(g.query_value("select string_agg(type, ',') from accounts.event_log") == "young");

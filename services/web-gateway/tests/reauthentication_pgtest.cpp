@@ -72,7 +72,8 @@ TEST_CASE("sign-in methods cannot be changed without a fresh sign-in")
         CHECK(c.b.post(target, sent).header("Location") == "/login/reauthenticate");
     }
     CHECK(c.g.database_snapshot() == before);
-    CHECK(c.b.get("/profile/password").header("Location") == "/login/reauthenticate"); // before anything is typed
+    CHECK(c.b.get("/profile/password").header("Location") ==
+          "/login/reauthenticate"); // before anything is typed
 }
 
 TEST_CASE("a submitted form resumes after reauthentication")

@@ -460,8 +460,8 @@ TEST_CASE(
     const auto path = "/admin/students/" + boris;
     CHECK(c.clara.get("/admin/students").contains(path));
     CHECK(c.clara.get(path).contains("Reset access code"));
-    const auto made =
-        c.clara.post(path + "/rotate-code", {{"csrf", csrf}, {"once", new_idempotency_key()}, {"reason", "lost"}});
+    const auto made = c.clara.post(
+        path + "/rotate-code", {{"csrf", csrf}, {"once", new_idempotency_key()}, {"reason", "lost"}});
     CHECK(made.status == 200);
     const auto change = [&](const std::string& name, const std::string& value) {
         return c.clara.post(path + "/account", {{"csrf", csrf}, {name, value}, {"reason", "a slip"}}).status;
@@ -483,7 +483,9 @@ TEST_CASE(
     CHECK(c.clara.get(path).contains("The student has already signed in"));
     CHECK_FALSE(c.clara.get(path).contains("name=\"telegram_id\""));
     REQUIRE(c.g.call("PUT", "/v1/users/" + boris + "/roles", R"({"role": "support"})").status == 200);
-    CHECK(c.clara.post(path + "/rotate-code", {{"csrf", csrf}, {"once", new_idempotency_key()}, {"reason", "lost"}})
+    CHECK(c.clara
+              .post(path + "/rotate-code",
+                  {{"csrf", csrf}, {"once", new_idempotency_key()}, {"reason", "lost"}})
               .status == 403);
 }
 

@@ -317,12 +317,12 @@ TEST_CASE("the bot cannot flood a mailbox, registered or not")
 TEST_CASE("a phone number that staff entered and Telegram vouches for is a proof")
 {
     telegram_links_fixture w;
-    CHECK(w.call_as_bot("POST", "/v1/telegram-links/pages", R"({"telegram_id": 42})").at("/can_link_by_phone") ==
-          "false");
+    CHECK(w.call_as_bot("POST", "/v1/telegram-links/pages", R"({"telegram_id": 42})")
+              .at("/can_link_by_phone") == "false");
     const auto set = w.g.call("PATCH", "/v1/users/" + w.anna, R"({"phone": "+38 (050) 123-45-67"})");
     CHECK(set.at("/phone") == "380501234567");
-    CHECK(w.call_as_bot("POST", "/v1/telegram-links/pages", R"({"telegram_id": 42})").at("/can_link_by_phone") ==
-          "true");
+    CHECK(w.call_as_bot("POST", "/v1/telegram-links/pages", R"({"telegram_id": 42})")
+              .at("/can_link_by_phone") == "true");
     CHECK(w.g.call("PATCH", "/v1/users/" + w.boris, R"({"phone": "050 123 45 67"})").error_summary() ==
           "400 invalid_value phone");
     CHECK(w.call_with_key(w.create_api_key(w.anna, {"me"}), "PATCH", "/v1/me", R"({"phone": "380501234568"})")

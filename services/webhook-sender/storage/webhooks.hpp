@@ -39,8 +39,8 @@ struct webhook
     base::time_point created_at{};
 };
 // Its database columns and API response fields.
-BOOST_DESCRIBE_STRUCT(
-    webhook, (), (webhook_id, owner, state, disabled_reason, failing_since, old_secret_expires_at, created_at))
+BOOST_DESCRIBE_STRUCT(webhook, (),
+    (webhook_id, owner, state, disabled_reason, failing_since, old_secret_expires_at, created_at))
 
 owner_rights rights_as_owner(const visitor& who);
 

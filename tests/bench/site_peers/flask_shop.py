@@ -84,7 +84,10 @@ def buy():
             ),
         )
         number = db.fetchone()["number"]
-        db.execute("update billing.promo_codes set redemption_count = redemption_count + 1 where code_id = %s", (code["code_id"],))
+        db.execute(
+            "update billing.promo_codes set redemption_count = redemption_count + 1 where code_id = %s",
+            (code["code_id"],),
+        )
         db.execute(PAYMENT, (payment, order, product["account_id"], total, uuid.uuid4()))
     with connection, connection.cursor() as db:
         db.execute(PAID, (str(payment), payment))

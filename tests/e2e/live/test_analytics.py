@@ -260,19 +260,19 @@ def check_author_reports(school, show, people):
     api, studio = f"/v1/streams/{show['show_id']}", f"/admin{show['path']}/live"
     numbers = world.gateway("GET", f"{api}/analytics")
     assert numbers["audience"] == {
-        "admitted": 4,
-        "watched": 3,
-        "watched_live": 3,
-        "watched_recording": 1,
+        "eligible_viewer_count": 4,
+        "total_viewer_count": 3,
+        "live_viewer_count": 3,
+        "recording_viewer_count": 1,
         "live_seconds": 55 * 60,
         "recording_seconds": 18,
         "offer_viewer_count": 2,
-        "bought": 1,
+        "buyer_count": 1,
         "viewers_now": 0,
     }, numbers["audience"]
     assert [m["viewers"] for m in numbers["minutes"][:31]] == [1] * 5 + [2] * 5 + [3] * 5 + [2] * 10 + [1] * 5 + [
         0
-    ] and numbers["peak"] == 3
+    ] and numbers["peak_viewer_count"] == 3
     money = {"orders": 1, "sales": [{"currency": "RUB", "amount": "5000.00"}], "tip": []}
     assert (
         numbers["revenue_totals"]

@@ -75,7 +75,7 @@ def test_repeated_missing_and_foreign_chunks(school, author):
     assert send_chunk(author, show, other, 0, 2) == "lost", "a gap"
     assert expect_rejection(send_chunk, author, show, other, 1, 0, kind="application/vnd.apple.mpegurl")
     assert school.world.sql(
-        "select browser_stream_id::text, take from stage.ingest_sessions where show_id = %s", show["show_id"]
+        "select browser_stream_id::text, sequence_number from stage.ingest_sessions where show_id = %s", show["show_id"]
     ) == [(other, 0)], "takes"
 
 

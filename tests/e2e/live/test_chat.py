@@ -72,7 +72,7 @@ def test_messages_and_reactions_arrive_once_in_batches(school, show, anna, host)
     assert reader.ask(early)[0] == 404 and reader.ask(10**11)[0] == 404
     assert call(reader.edge, "GET", f"/media/{'x' * 32}/{show['show_id']}/batch/0")[0] == 403
     school.world.sql(
-        "update stage.chats set n = %s, closed_at = now() - interval '6 seconds' where show_id = %s",
+        "update stage.chats set last_batch_number = %s, closed_at = now() - interval '6 seconds' where show_id = %s",
         early - 1,
         show["show_id"],
     )

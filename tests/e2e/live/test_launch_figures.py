@@ -71,7 +71,7 @@ def launch(school, publisher):
     before = sales_today(author)
     show = add_live_show(school, (("Участие", "0", None),), minutes=60, title="Вебинар о циклах")
     post = add_post(school, show=show, approve=False)
-    code = world.gateway("POST", f"/v1/posts/{post['post_id']}/plain-texts", {"platform": "vk"})["code"]
+    code = world.gateway("POST", f"/v1/posts/{post['post_id']}/text-exports", {"platform": "vk"})["code"]
     for client_ip in (1, 2, 3, 4, 5, 6, 6):
         visit(school, f"/p/{code}", client_ip)
     visit(school, f"{show['path']}?from=Blog", 7)
@@ -135,7 +135,7 @@ def test_event_stream_and_post_agree(school, launch):
     counted = school.world.gateway("GET", f"/v1/shows/{show['show_id']}/analytics")["funnel"]
     assert counted["products"] == {"orders": 2, "revenue": [{"currency": "RUB", "amount": "3600.00"}]}
     stream = school.world.gateway("GET", f"/v1/streams/{show['show_id']}/analytics")
-    assert stream["audience"]["watched"] == counted["attended"]
+    assert stream["audience"]["total_viewer_count"] == counted["attended"]
     assert (stream["revenue_totals"]["orders"], stream["revenue_totals"]["sales"][0]["amount"]) == (1, "1600.00")
     assert "1 600 ₽" in text_of(author.get(f"{launch['overview']}/live/analytics"))
     assert metrics(author.get(launch["post"]["path"])) == {

@@ -185,7 +185,7 @@ def test_second_device_takes_over(g, anna, on_air):
     laptop.send("/profile", "/logout")
     eventually(120, "the image ends with the session", lambda: g.stage_status(g.viewer(token)) == 403)
     assert g.ask(anna, token=phone.token, take_over="1")["verdict"] == "watch"
-    g.world.sql("update stage.token_counts set tokens = 60 where user_id = %s", anna.id)
+    g.world.sql("update stage.token_counts set issued_token_count = 60 where user_id = %s", anna.id)
     assert g.ask(anna)["verdict"] == "too_often"
     g.world.sql("update stage.token_counts set since = now() - interval '10 minutes' where user_id = %s", anna.id)
     assert g.ask(anna, take_over="1")["verdict"] == "watch"

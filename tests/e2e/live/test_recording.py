@@ -114,7 +114,11 @@ def assemble_recording(school, show, then):
     eventually(120, "the rehearsal's piece is deleted", lambda: len(segment_files(school, show)) == 4)
     set_stream_state(school, show, "ended", then + 40)
     created = await_recording(school, show, state="ready")
-    assert (created["seconds"], created["skipped_segments"], created["reencoded_segments"]) == (7, 1, 1), created
+    assert (created["seconds"], created["skipped_segment_count"], created["reencoded_segment_count"]) == (
+        7,
+        1,
+        1,
+    ), created
     video = download(seller(school), show)
     scenes = scenes_of(video)
     assert (
@@ -171,7 +175,9 @@ def attach_to_lesson(school, show, lesson):
 
 def reassemble_recording(school, show, then, scenes):
     school.world.sql(
-        "update stage.recordings set joined_until = to_timestamp(%s) where show_id = %s", then + 40, show["show_id"]
+        "update stage.recordings set concatenated_until = to_timestamp(%s) where show_id = %s",
+        then + 40,
+        show["show_id"],
     )
     set_stream_state(school, show, "live", then + 50)
     write_segment(school, show, then + 50, 1, encode_video(("lime", 1)))
@@ -199,7 +205,7 @@ def expire(school, show, holder):
         school
     ).get(page)
     world.sql(
-        "update stage.recordings set delete_at = now(), warned_at = now() - interval '7 days' where show_id = %s",
+        "update stage.recordings set delete_at = now(), deletion_warned_at = now() - interval '7 days' where show_id = %s",
         show["show_id"],
     )
     eventually(120, "the files are deleted", lambda: not recording_files(school, show))
@@ -292,10 +298,10 @@ FORMAT_CHANGES = {  # the segments; how many are encoded; the width, height and 
     [pytest.param(name, marks=() if name == "turned phone" else pytest.mark.long("live")) for name in FORMAT_CHANGES],
 )
 def test_whole_recording_plays_in_one_format(school, change):
-    segments, reencoded_segments, numbers = FORMAT_CHANGES[change]
+    segments, reencoded_segment_count, numbers = FORMAT_CHANGES[change]
     show = record(school, segments())
     created = await_recording(school, show, state="ready")
-    assert (created["seconds"], created["reencoded_segments"]) == (4, reencoded_segments)
+    assert (created["seconds"], created["reencoded_segment_count"]) == (4, reencoded_segment_count)
     video = download(seller(school), show)
     assert [colour for colour, _ in scenes_of(video)] == ["red", "blue"]
     assert frame_formats(video) == {"yuv420p", *numbers.split()}

@@ -113,9 +113,9 @@ def requests_of(owner, post, channel, draft):
         "channel_ids": [channel],
     }
     bodies = {
-        "/admin/channels/{id}": {"deed": "give", "with_course": "on"},
+        "/admin/channels/{id}": {"deed": "give", "is_included_with_course": "on"},
         "/admin/channels/{id}/members": {"is_managed": "yes", "telegram_id": "7"},
-        "PATCH /v1/channels/{id}": {"course_id": COURSE, "with_course": True, "show_ids": []},
+        "PATCH /v1/channels/{id}": {"course_id": COURSE, "is_included_with_course": True, "show_ids": []},
         "member-decisions": {"is_managed": True, "telegram_id": 7},
         "decisions": {"decision": "retry"},
         "{placement}": {"decision": "retry"},
@@ -126,9 +126,9 @@ def requests_of(owner, post, channel, draft):
         "/v1/posts": {**edit, **{name: post[name] for name in ("course_id", "subject_kind", "subject_id")}},
         "PATCH /v1/posts/{id}": {**edit, "revision": 1},
         "approve": {"revision": 1, "facts_digest": "0"},
-        "plain-texts": {"platform": "vk", "variant": 1},
+        "text-exports": {"platform": "vk", "text_variant_number": 1},
         "drafts": {"kind": "text", "prompt": "short"},
-        "apply": {"revision": 1, "variant": 1},
+        "apply": {"revision": 1, "text_variant_number": 1},
     }
     for daemon in ("telegram-bot", "publisher"):
         for route in declarations()[daemon]["routes"]:
@@ -198,7 +198,7 @@ def test_staff_without_the_right_read_and_change_nothing(school, requests, post,
 
     def stored():
         return world.sql(
-            "select p::text, c.course_id, c.with_course, (select count(*) from posts.posts where subject_id = p.subject_id),"
+            "select p::text, c.course_id, c.is_included_with_course, (select count(*) from posts.posts where subject_id = p.subject_id),"
             " (select count(*) from posts.drafts where post_id = p.post_id), (select count(*) from posts.links where post_id = p.post_id)"
             " from posts.posts p, telegram.channels c where post_id = %s and channel_id = %s",
             post["post_id"],
@@ -365,7 +365,7 @@ def test_former_administrator_keeps_no_hold_on_the_channel(school, author, rival
     post = add_post(school, [channel], show, send_at=in_hours(30))
     tg.remove_bot(school, chat)
     tg.set_rights(school, chat, by=rival.phone)
-    known(chat, "admin_rights is not null")
+    known(chat, "unapproved_admin_rights is not null")
     world.sql("update posts.posts set send_at = now() where post_id = %s", post["post_id"])
     wait_for_outcome(school, post["post_id"], state="refused")
     assert "Taken" in rival.get("/admin/channels")

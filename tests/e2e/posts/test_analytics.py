@@ -41,7 +41,7 @@ def results(school, post):
 
 
 def copy(school, post, platform="vk", **more):
-    return school.world.gateway("POST", f"/v1/posts/{post['post_id']}/plain-texts", {"platform": platform, **more})
+    return school.world.gateway("POST", f"/v1/posts/{post['post_id']}/text-exports", {"platform": platform, **more})
 
 
 def link_on(page, pattern):
@@ -96,7 +96,7 @@ def codes(school, chats, post):
     codes = {}
     for placement in post["placements"]:
         (message,) = eventually(120, "the post is out", lambda: posts_in(school, chats[placement["channel_id"]]))
-        codes[placement["variant"]] = Phone.buttons(message)[0][2].rpartition("/p/")[2]
+        codes[placement["text_variant_number"]] = Phone.buttons(message)[0][2].rpartition("/p/")[2]
     return codes
 
 
@@ -147,9 +147,9 @@ def test_better_text_is_named_only_with_enough_data(school, post, codes, product
     author = seller(school)
     for page in (author.get(post["path"]), author.get("/admin/posts/results")):
         assert "Данных пока мало" in page and "ни просмотров, ни реакций" in page
-    assert results(school, post)["comparison"]["better"] is None
+    assert results(school, post)["comparison"]["winning_variant_number"] is None
     school.world.sql("insert into posts.clicks values (%s, 'epoch', %s, 5000)", codes[2], post["post_id"])
-    assert results(school, post)["comparison"]["better"] == 1
+    assert results(school, post)["comparison"]["winning_variant_number"] == 1
     page = author.get(post["path"])
     assert "по тексту 1 чаще" in page and "У каналов разная аудитория" in page
 
@@ -192,7 +192,7 @@ def test_order_is_attributed_to_the_post_for_each_subject(school, product):
         assert (found["clicks"], found["links"][0]["platform"]) == (1, "vk"), (subject, found)
         assert (found["orders"], found["registrations"]) == ((0, 1) if "show" in subject else (1, 0)), (subject, found)
     assert html.escape(created["link"]) in seller(school).send(
-        post["path"], post["path"] + "/plain-texts", platform="vk"
+        post["path"], post["path"] + "/text-exports", platform="vk"
     )
 
 
@@ -204,4 +204,4 @@ def test_results_are_hidden_from_other_authors(school, post, codes, product):
     )
     assert all(post["post_id"] not in rival.get(path) for path in ("/admin/posts/results", "/admin/posts/results/csv"))
     csrf = re.search(r'name="csrf" value="([^"]+)"', rival.get("/profile"))[1]
-    assert " 404 " in expect_rejection(rival.get, post["path"] + "/plain-texts", {"platform": "max", "csrf": csrf})
+    assert " 404 " in expect_rejection(rival.get, post["path"] + "/text-exports", {"platform": "max", "csrf": csrf})

@@ -13,9 +13,9 @@ def test_holder_of_a_given_ticket_hears_nothing_after_a_block(school):
         world.sql("insert into accounts.blocked_senders values (%s, %s)", person.id, f"course/{COURSE}")
 
     def outcome(person, deduplication_key):
-        query = """select coalesce(dropped, case when token is null then 'sent' else 'sent with a block button' end)
+        query = """select coalesce(skip_reason, case when token is null then 'sent' else 'sent with a block button' end)
             from telegram.notification_requests left join telegram.unsolicited_notifications using (user_id, deduplication_key)
-            where user_id = %s and deduplication_key like %s and num_nonnulls(dropped, notification_id) > 0"""
+            where user_id = %s and deduplication_key like %s and num_nonnulls(skip_reason, notification_id) > 0"""
         return eventually(
             120, f"the bot has handled {deduplication_key}", lambda: world.sql(query, person.id, deduplication_key)
         )[0][0]

@@ -36,7 +36,9 @@ def access_reasons(world, channel, person):
     return {
         why
         for why, in world.sql(
-            "select why from telegram.channel_rights() where channel_id = %s and user_id = %s", channel, person
+            "select access_reason from telegram.channel_rights() where channel_id = %s and user_id = %s",
+            channel,
+            person,
         )
     }
 
@@ -118,7 +120,7 @@ def test_public_channel_cannot_be_sold(school, author):
     assert "be sold or granted" in page and "new-product?item" not in page and f'action="{path}/check"' in page
     csrf = re.search(r'name="csrf" value="([^"]+)"', page)[1]
     assert "be sold or granted" in expect_rejection(
-        lambda: author.get(path, {"csrf": csrf, "deed": "give", "with_course": "on"})
+        lambda: author.get(path, {"csrf": csrf, "deed": "give", "is_included_with_course": "on"})
     )
     tg.change_chat(school, chat, username="")
     # The check passes over a channel whose update the bot is storing at that moment.
@@ -200,7 +202,7 @@ def test_channel_comes_with_the_course(school, author, channel):
     assert access_reasons(world, channel, student["id"]) == set() and access_reasons(world, channel, author.id) == {
         "staff"
     }
-    author.send(f"/admin/channels/{channel}", f"/admin/channels/{channel}", with_course="on")
+    author.send(f"/admin/channels/{channel}", f"/admin/channels/{channel}", is_included_with_course="on")
     eventually(120, "the student has the channel", lambda: access_reasons(world, channel, student["id"]) == {"course"})
     who = f"'{student['id']}'"
     decide = "insert into access.lesson_decisions (user_id, course_id, lesson_id, open, reason, detail) values"
@@ -225,13 +227,15 @@ def test_channel_comes_with_the_course(school, author, channel):
         with undone(world):
             world.sql(change)
             assert bool(access_reasons(world, channel, student["id"])) == keeps, change
-    assert not world.gateway("PATCH", f"/v1/channels/{channel}", {"with_course": False})["with_course"]
+    assert not world.gateway("PATCH", f"/v1/channels/{channel}", {"is_included_with_course": False})[
+        "is_included_with_course"
+    ]
     assert access_reasons(world, channel, student["id"]) == set()
 
 
 def test_single_lesson_gives_no_channel(school, channel):
     world, person = school.world, add_person(school)
-    world.gateway("PATCH", f"/v1/channels/{channel}", {"with_course": True})
+    world.gateway("PATCH", f"/v1/channels/{channel}", {"is_included_with_course": True})
     for part, reasons in (({"lesson_id": school.lessons[0]}, set()), ({}, {"course"})):
         world.gateway("POST", "/v1/orders", {"product_id": add_product(world, **part), "email": person.email})
         assert access_reasons(world, channel, person.id) == reasons
@@ -274,7 +278,7 @@ def is_sold(school, channel):
     pay(school, order)
     assert ">Join channel</button>" in buyer.get(f"/purchases/{order}")
     assert world.sql(
-        "select why, until::date - now()::date between 27 and 32 from telegram.channel_rights()"
+        "select access_reason, until::date - now()::date between 27 and 32 from telegram.channel_rights()"
         " where channel_id = %s and user_id = %s",
         channel,
         buyer.id,
@@ -285,8 +289,10 @@ def is_sold(school, channel):
 
 def test_sales_stop_when_the_bot_is_removed_or_the_owner_changes(school, author, rival, chat, channel):
     world = school.world
-    for with_course in ("on", None):  # for the audit log
-        author.send(f"/admin/channels/{channel}", f"/admin/channels/{channel}", with_course=with_course)
+    for is_included_with_course in ("on", None):  # for the audit log
+        author.send(
+            f"/admin/channels/{channel}", f"/admin/channels/{channel}", is_included_with_course=is_included_with_course
+        )
     shop, buyer = is_sold(school, channel)
     path, newcomer = f"/admin/channels/{channel}", add_person(school, locale="en")
 
@@ -306,7 +312,7 @@ def test_sales_stop_when_the_bot_is_removed_or_the_owner_changes(school, author,
     )
 
     tg.set_rights(school, chat, by=rival.phone)
-    stored_channel(world, chat, "admin_rights is not null")
+    stored_channel(world, chat, "unapproved_admin_rights is not null")
     assert not works() and "may have a new owner" in author.get(path) and "Buyers" not in rival.get(path)
     assert "has buyers in another course" in expect_rejection(lambda: rival.send(path, path))
     tg.remove_bot(school, chat)
@@ -319,7 +325,7 @@ def test_sales_stop_when_the_bot_is_removed_or_the_owner_changes(school, author,
     assert access_reasons(world, channel, buyer.id) == set()
     tg.remove_bot(school, chat)
     tg.set_rights(school, chat, by=rival.phone)
-    stored_channel(world, chat, "admin_rights is not null")
+    stored_channel(world, chat, "unapproved_admin_rights is not null")
     assert "new-product?item" in rival.send(path, path)
     assert stored_channel(world, chat, f"course_id = {OTHER_COURSE}") != channel and " 404 " in expect_rejection(
         lambda: author.get(path)

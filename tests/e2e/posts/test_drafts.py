@@ -156,10 +156,13 @@ def test_draft_is_requested_corrected_and_taken_without_javascript(school, post,
     taken = read_draft(world, post)
     assert taken["texts"][0].startswith("Давно собирались") and taken["state"] == "draft", f"taking gives {taken}"
     trusted = world.gateway(
-        "PATCH", f"/v1/posts/{post['post_id']}", {"revision": taken["revision"], "is_trusted": True}, expect=(200, 400)
+        "PATCH",
+        f"/v1/posts/{post['post_id']}",
+        {"revision": taken["revision"], "skips_reapproval": True},
+        expect=(200, 400),
     )
     assert (
-        not trusted.get("is_trusted")
+        not trusted.get("skips_reapproval")
         and world.sql("select ai_generated_texts[1] = texts[1] from posts.posts where post_id = %s", post["post_id"])[
             0
         ][0]

@@ -49,7 +49,7 @@ def test_approval_validates_the_post_and_an_edit_revokes_it(school, show, channe
         ({"text1": PLAIN + "\n" + "слово " * 600}, "Сократите"),
         ({"text1": PLAIN + " {{prise}}"}, "prise"),
         ({"text1": PLAIN + "\nВсего 400 рублей"}, "Проверьте отмеченное"),
-        ({"text1": PLAIN, "is_trusted": "on"}, "шаблон без правок"),
+        ({"text1": PLAIN, "skips_reapproval": "on"}, "шаблон без правок"),
         ({"send_at": "2020-01-01T10:00"}, "уже прошло"),
         ({"facts_digest": "0"}, "Только что изменились"),
     ):
@@ -57,16 +57,16 @@ def test_approval_validates_the_post_and_an_edit_revokes_it(school, show, channe
     world.gateway("GET", api, expect=(404,))  # a rejected approval saves nothing
 
     with concurrent.futures.ThreadPoolExecutor(3) as pool:
-        list(pool.map(lambda _: author.get(url, {**fields, "is_trusted": "on"}), range(3)))
+        list(pool.map(lambda _: author.get(url, {**fields, "skips_reapproval": "on"}), range(3)))
     post = world.gateway("GET", api)
-    assert (post["state"], post["revision"], post["is_trusted"]) == ("approved", 1, True)
+    assert (post["state"], post["revision"], post["skips_reapproval"]) == ("approved", 1, True)
     assert world.sql("select approved_facts->'prices' from posts.posts where post_id = %s", post["post_id"]) == [
         ({"RUB": 50000},)
     ]
     assert "В пределах суток" in author.get(new_form(author, show)[0], {**fields, "do": "preview"})
 
     assert world.gateway("PATCH", api, {"revision": 1})["state"] == "approved"  # nothing has changed
-    page = author.send(url, url, do="save", is_trusted=None, text1=PLAIN + "\nБыло 700 ₽")
+    page = author.send(url, url, do="save", skips_reapproval=None, text1=PLAIN + "\nБыло 700 ₽")
     assert world.gateway("GET", api)["state"] == "draft" and "ждёт утверждения" in author.get("/admin").replace(
         "ждут", "ждёт"
     )
@@ -146,12 +146,14 @@ def test_two_texts_alternate_between_channels_and_copies(school, show):
     world, channels = school.world, [connect_channel(school)[1] for _ in range(2)]
     texts = [PLAIN, "Приходите!\n" + PLAIN]
     both = add_post(school, channels, show, texts=texts, send_at=in_hours(10))
-    assert sorted(one["variant"] for one in both["placements"]) == [1, 2]
+    assert sorted(one["text_variant_number"] for one in both["placements"]) == [1, 2]
     alone = add_post(school, channels[:1], show, texts=texts[::-1], send_at=in_hours(10))
     assert [twin["post_id"] for twin in alone["similar_posts"]] == [both["post_id"]]
     copy = world.gateway("POST", f"/v1/posts/{alone['post_id']}/copy")
     copy = world.gateway("POST", f"/v1/posts/{copy['post_id']}/approve", {"revision": 1})
-    assert [post["placements"][0]["variant"] for post in (alone, copy)] == [1, 2] and copy["similar_posts"] == []
+    assert [post["placements"][0]["text_variant_number"] for post in (alone, copy)] == [1, 2] and copy[
+        "similar_posts"
+    ] == []
     for post in (both, alone, copy):
         world.gateway("POST", f"/v1/posts/{post['post_id']}/cancel")
 

@@ -79,10 +79,10 @@ def test_partial_refund(school, team):
 def test_channel(school, team):
     world, club = school.world, PrivateChannel(school)
     path, show_id, show = f"/v1/channels/{club.id}", str(uuid.uuid4()), show_body(ticket_type("Guest", "0"), capacity=5)
-    team.needs_free_access("with_course", "PATCH", path, {"with_course": True})
-    team.allows("PATCH", path, {"with_course": False})
+    team.needs_free_access("is_included_with_course", "PATCH", path, {"is_included_with_course": True})
+    team.allows("PATCH", path, {"is_included_with_course": False})
     team.allows("PUT", f"/v1/products/{club.product}", {**product_body(), "state": "withdrawn"})
-    team.rejects("with_course", "PATCH", path, {"with_course": True})
+    team.rejects("is_included_with_course", "PATCH", path, {"is_included_with_course": True})
 
     team.allows("PUT", f"/v1/shows/{show_id}", show)
     team.needs_free_access("show_ids", "PATCH", path, {"show_ids": [show_id]})

@@ -188,12 +188,12 @@ def test_bot_obeys_telegrams_rate_limit(club):
     club.ask(person.phone)
     club.until(
         "the bot pauses",
-        lambda: world.sql("select from telegram.member_pauses where until > now() + interval '50 minutes'"),
+        lambda: world.sql("select from telegram.membership_rate_limits where until > now() + interval '50 minutes'"),
     )
     club.sweep()
     assert club.rows("due_at <= now()") and world.sql("select from telegram.claim_member_steps('{main}', 8)") == []
     assert club.status(person.phone) == "left" and "Join request sent" in person.get("/channels")
-    world.sql("update telegram.member_pauses set until = now()")
+    world.sql("update telegram.membership_rate_limits set until = now()")
     club.until("the person is admitted after the pause", lambda: club.status(person.phone) == "member")
 
 
@@ -277,9 +277,9 @@ def test_author_decides_about_people_whom_the_bot_did_not_let_in(school):
     )
     listed = club.until(
         "the rest is counted",
-        lambda: (found := world.gateway("GET", f"{api}/members"))["unknown"] is not None and found,
+        lambda: (found := world.gateway("GET", f"{api}/members"))["unidentified_member_count"] is not None and found,
     )
-    assert listed["unknown"] == 2 and listed["inside"] + 2 == len(
+    assert listed["unidentified_member_count"] == 2 and listed["identified_member_count"] + 2 == len(
         tg.members_of(club.school, club.chat)
     ), listed  # with the owner
     assert all(
@@ -318,7 +318,7 @@ def test_revoked_invite_link_is_replaced(club, member):
 
 def test_membership_follows_access_to_the_course(school):
     world = school.world
-    club = FastClub(school, title="Class", with_course=True)
+    club = FastClub(school, title="Class", is_included_with_course=True)
     leaves, ended, revoked, author = people = [types.SimpleNamespace(**school.enrol()) for _ in range(4)]
     for person in people:
         person.phone = tg.link_telegram(school, {"id": person.id})
@@ -389,7 +389,7 @@ def test_returned_ticket_removes_but_mass_removal_needs_confirmation(school):
         world.gateway("PATCH", f"/v1/channels/{club.id}", {"show_ids": shows})
         club.expire_grace_period()
         assert all(club.status(p.phone) == "member" for p in (staff, *guests))
-        return world.gateway("GET", f"/v1/channels/{club.id}/members")["held"]
+        return world.gateway("GET", f"/v1/channels/{club.id}/members")["pending_removal_count"]
 
     assert [select_shows([]), select_shows([show["show_id"]]), select_shows([])] == [11, 0, 11]
     assert "11 человек сразу потеряли" in seller(school).get("/admin/problems")
@@ -428,7 +428,7 @@ def test_membership_ends_a_day_after_the_show(school):
         return {
             source
             for source, in world.sql(
-                "select source from telegram.channel_rights() where channel_id = %s and why = 'show'", club.id
+                "select source from telegram.channel_rights() where channel_id = %s and access_reason = 'show'", club.id
             )
         }
 

@@ -134,7 +134,7 @@ def show_gets_a_new_date_after_its_end(c):
     c.has(state="sent")
     c.world.sql(
         "update tickets.shows set starts_at = now() - interval '3 hours', ends_at = now() - interval '1 hour' where show_id = %s;"
-        "update posts.placements set last_facts = jsonb_set(last_facts, '{starts_at}', to_jsonb(floor(extract(epoch from now()))::bigint - 10800))"
+        "update posts.placements set latest_subject_facts = jsonb_set(latest_subject_facts, '{starts_at}', to_jsonb(floor(extract(epoch from now()))::bigint - 10800))"
         " where post_id = %s",
         show["show_id"],
         c.post,
@@ -145,7 +145,7 @@ def show_gets_a_new_date_after_its_end(c):
         "the end is seen",
         lambda: c.world.sql(
             "select 1 from posts.placements l join posts.posts p using (post_id) where post_id = %s"
-            " and l.last_facts = posts.facts_of(p.subject_kind, p.subject_id, p.course_id)",
+            " and l.latest_subject_facts = posts.facts_of(p.subject_kind, p.subject_id, p.course_id)",
             c.post,
         ),
     )
@@ -163,7 +163,7 @@ def seat_count_updates_are_throttled(c):
     c.shows("Осталось 20")
     update_show(c.school, show, capacity=10)
     assert c.world.sql(
-        "set local search_path = posts; select needs_edit(l, jsonb_set(last_facts, '{seats_left}', '10')) from placements l"
+        "set local search_path = posts; select needs_edit(l, jsonb_set(latest_subject_facts, '{seats_left}', '10')) from placements l"
         " where post_id = %s and requested_at > now() - interval '14 minutes'",
         c.post,
     ) != [(True,)]
@@ -257,7 +257,9 @@ DISCONNECTIONS = {
         "channel_gone",
     ),
     "other_owner": (
-        lambda c: c.world.sql("update telegram.channels set admin_rights = '{}' where channel_id = %s", c.channel),
+        lambda c: c.world.sql(
+            "update telegram.channels set unapproved_admin_rights = '{}' where channel_id = %s", c.channel
+        ),
         "chat not found",
     ),
 }
@@ -327,7 +329,7 @@ def price_differs_from_the_approval(c):
 
 def trusted_template_goes_with_the_new_price(c):
     product = put_product(c.school)
-    c.plan(product, in_seconds=3600, is_trusted=True)
+    c.plan(product, in_seconds=3600, skips_reapproval=True)
     put_product(c.school, product, "900")
     c.make_due()
     yield
@@ -336,7 +338,7 @@ def trusted_template_goes_with_the_new_price(c):
 
 def product_is_gone(c):
     product = put_product(c.school)
-    c.plan(product, in_seconds=3600, is_trusted=True)
+    c.plan(product, in_seconds=3600, skips_reapproval=True)
     put_product(c.school, product, state="draft")
     c.make_due()
     yield

@@ -27,7 +27,9 @@ def assert_step_import_fails(world, exam_id, fault, state):
     world.control("POST", "/faults", {"target": "stepik", "path": "/api/step-sources", "kind": fault, "share": 1})
     world.gateway("POST", f"/v1/exams/{exam_id}/stepik-questions", expect=(204,))
     eventually(
-        120, f"the request is {state}", lambda: world.gateway("GET", f"/v1/exams/{exam_id}/stepik-questions")["state"] == state
+        120,
+        f"the request is {state}",
+        lambda: world.gateway("GET", f"/v1/exams/{exam_id}/stepik-questions")["state"] == state,
     )
     world.control("DELETE", "/faults")
     world.sql(
@@ -62,7 +64,8 @@ def test_author_collects_questions_and_reviews_the_results(school, exam_id):
     assert all(step["lesson_id"] == lesson_of[step["step_id"]] for step in taken)
     again = [step["step_id"] for step in taken + [step for step in offered if step["state"] == "bad"]]
     assert (
-        len(taken) == 2 and not world.gateway("POST", f"/v1/exams/{filled}/stepik-questions/import", {"step_ids": again})["added"]
+        len(taken) == 2
+        and not world.gateway("POST", f"/v1/exams/{filled}/stepik-questions/import", {"step_ids": again})["added"]
     ), "a step was taken twice, or a bad one was taken"
     add_attempts(school, filled, 10)
     school.browse("rewards_questions.mjs", step="judge", link=school.sign_in_link(email), exam=filled)

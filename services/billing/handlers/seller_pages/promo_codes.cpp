@@ -88,9 +88,10 @@ std::string format_discount(const shop_translator& tr, const promo_code& c)
 
 std::string format_code_usage(const shop_translator& tr, const promo_code& c)
 {
-    return c.max_redemptions ? tr.text(say("uses: {taken} of {max}"),
-                                   {{"taken", tr.number(c.redemption_count)}, {"max", tr.number(*c.max_redemptions)}})
-                             : tr.text(say("uses: {taken}"), {{"taken", tr.number(c.redemption_count)}});
+    return c.max_redemptions
+               ? tr.text(say("uses: {taken} of {max}"),
+                     {{"taken", tr.number(c.redemption_count)}, {"max", tr.number(*c.max_redemptions)}})
+               : tr.text(say("uses: {taken}"), {{"taken", tr.number(c.redemption_count)}});
 }
 
 async::task<http::response> render_promo_codes(const context& ctx, const visitor& who,

@@ -75,8 +75,8 @@ struct invalid_entry
     std::optional<base::time_point> first_at{}; // of a duplicate: the ticket's first entry of that day
     std::optional<std::string> first_entrance{};
 };
-BOOST_DESCRIBE_STRUCT(
-    invalid_entry, (), (ticket_id, number, name, kind, reason, scanned_at, entrance, first_at, first_entrance))
+BOOST_DESCRIBE_STRUCT(invalid_entry, (),
+    (ticket_id, number, name, kind, reason, scanned_at, entrance, first_at, first_entrance))
 
 struct check_in_report
 {

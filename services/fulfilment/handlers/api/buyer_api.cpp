@@ -15,8 +15,8 @@ namespace {
 
 nlohmann::json quota_json(const quota& q)
 {
-    return {{"submissions_per_day", q.a_day}, {"left", q.left}, {"next_submission_at", json_of(q.next_submission_at)},
-        {"until", json_of(q.until)}};
+    return {{"submissions_per_day", q.a_day}, {"left", q.left},
+        {"next_submission_at", json_of(q.next_submission_at)}, {"until", json_of(q.until)}};
 }
 
 nlohmann::json buyer_task_json(const task& t)

@@ -30,8 +30,8 @@ constexpr std::string_view packages_tab = "/packages";
 using package_fields = std::map<std::string, std::string>;
 
 constexpr std::array<std::string_view, 12> package_inputs{"course", "title", "description",
-    "submissions_per_day", "due_hours", "needed_fields", "other_fields", "features", "size_limits", "category",
-    "lease_minutes", "max_attempts"};
+    "submissions_per_day", "due_hours", "needed_fields", "other_fields", "features", "size_limits",
+    "category", "lease_minutes", "max_attempts"};
 
 // An error in one of these inputs is shown beside the input.
 constexpr std::array<std::string_view, 5> validated_inputs{
@@ -74,7 +74,8 @@ package_fields to_form_fields(const package& p)
 {
     package_fields out{{"course", std::to_string(p.course_id)}, {"title", p.title},
         {"description", p.description}, {"submissions_per_day", std::to_string(p.submissions_per_day)},
-        {"category", p.category}, {"features", join_lines(p.features)}, {"size_limits", join_lines(p.size_limits)},
+        {"category", p.category}, {"features", join_lines(p.features)},
+        {"size_limits", join_lines(p.size_limits)},
         {"lease_minutes", std::to_string(std::chrono::ceil<std::chrono::minutes>(p.lease).count())},
         {"max_attempts", std::to_string(p.max_attempts)}};
     if (p.due)

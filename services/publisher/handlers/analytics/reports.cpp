@@ -195,7 +195,7 @@ async::task<http::response> analytics_csv(const context& ctx, http::request& req
             continue;
         for (const auto& l : r.links) {
             std::vector<std::string> cells{base::to_string(r.post_id), r.title, base::to_iso8601(r.send_at),
-                link_label(tr, l), std::to_string(l.variant), std::to_string(l.totals.clicks),
+                link_label(tr, l), std::to_string(l.text_variant_number), std::to_string(l.totals.clicks),
                 std::to_string(l.totals.orders), "", "", std::to_string(l.totals.registrations)};
             if (l.totals.money.empty())
                 out += csv.format_row(cells);
@@ -229,14 +229,15 @@ nlohmann::json post_stats_json(const post_stats& r)
                                         {"links", nlohmann::json::array()}, {"comparison", nullptr}});
     for (const auto& l : r.links)
         out["links"].push_back(
-            stats_json(l.totals, {{"code", l.code}, {"variant", l.variant}, {"platform", l.platform},
-                                     {"channel_id", site::json_of(l.channel_id)}}));
+            stats_json(l.totals, {{"code", l.code}, {"text_variant_number", l.text_variant_number},
+                                     {"platform", l.platform}, {"channel_id", site::json_of(l.channel_id)}}));
     if (const auto verdict = ab_test_winner(r)) {
-        out["comparison"]["better"] = site::json_or_null(*verdict);
+        out["comparison"]["winning_variant_number"] = site::json_or_null(*verdict);
         for (const auto& [number, t] : r.by_variant) {
             const auto range = confidence_interval(t.as_conversion());
-            out["comparison"]["texts"].push_back(stats_json(
-                t, {{"variant", number}, {"buyers", t.buyers}, {"low", range.low}, {"high", range.high}}));
+            out["comparison"]["texts"].push_back(
+                stats_json(t, {{"text_variant_number", number}, {"buyers", t.buyers},
+                                  {"conversion_rate_low", range.low}, {"conversion_rate_high", range.high}}));
         }
     }
     return out;
@@ -294,7 +295,7 @@ void add_analytics_data(
         {"verdict", format_ab_test_result(tr, verdict)}, {"compared", variant_comparison_data(tr, *r)}};
     for (const auto& l : r->links) {
         out["links"].push_back(conversion_stats_data(tr, l.totals));
-        out["links"].back().update({{"name", link_label(tr, l)}, {"number", l.variant}});
+        out["links"].back().update({{"name", link_label(tr, l)}, {"number", l.text_variant_number}});
     }
 }
 

@@ -29,31 +29,33 @@ nlohmann::json exported_text_json(
     const context& ctx, const post& p, const post_facts& f, const post_export& c)
 {
     const auto link = ctx.settings.site_url + "/p/" + c.code;
-    auto text = p.texts.at(static_cast<std::size_t>(c.variant) - 1);
+    auto text = p.texts.at(static_cast<std::size_t>(c.text_variant_number) - 1);
     if (f.has_subject() && render_post_text(text, f, p.locale, link).plain.find(link) ==
                                std::string::npos) // Telegram has a button for it
         text += "\n\n{{link}}";
-    return {{"platform", c.platform}, {"variant", c.variant}, {"code", c.code}, {"link", link},
-        {"text", render_post_text(text, f, p.locale, link, p.ad_label).plain}};
+    return {{"platform", c.platform}, {"text_variant_number", c.text_variant_number}, {"code", c.code},
+        {"link", link}, {"text", render_post_text(text, f, p.locale, link, p.ad_label).plain}};
 }
 
 // Exporting again returns the same link, with the current facts.
 nlohmann::json export_post_text(db::transaction& tx, const context& ctx, const http::request& request,
-    const visitor& who, const std::string& platform, int variant)
+    const visitor& who, const std::string& platform, int text_variant_number)
 {
     const auto p = lock_editable_post(tx, who, site::path_uuid(request, "id"));
     if (platform != "max" && platform != "vk" && platform != "other")
         throw site::invalid("platform", "Must be max, vk or other.");
-    if (static_cast<std::size_t>(variant) > p.texts.size())
-        throw site::invalid("variant", "Post variant not found.");
+    if (static_cast<std::size_t>(text_variant_number) > p.texts.size())
+        throw site::invalid("text_variant_number", "Post variant not found.");
     const auto f = load_exportable_facts(tx, p);
     if (!f)
         throw site::invalid(
             "id", "The post is cancelled, the promoted item is not on sale, or the text has errors.");
-    if (add_post_export(tx, p.post_id, platform, variant))
+    if (add_post_export(tx, p.post_id, platform, text_variant_number))
         audit_post(tx, who.as_actor(request), "link", &p, p);
     const auto all = list_post_exports(tx, p.post_id);
-    const auto is_it = [&](const post_export& c) { return c.platform == platform && c.variant == variant; };
+    const auto is_it = [&](const post_export& c) {
+        return c.platform == platform && c.text_variant_number == text_variant_number;
+    };
     return exported_text_json(ctx, p, *f, *std::ranges::find_if(all, is_it));
 }
 
@@ -61,10 +63,11 @@ async::task<http::response> handle_export_form(const context& ctx, http::request
 {
     auto f = site::submitted_form(request);
     const auto platform = f.text("platform");
-    const auto variant = static_cast<int>(site::validate_number(f.text_or("variant", "1"), "variant", 1, 2));
+    const auto text_variant_number = static_cast<int>(
+        site::validate_number(f.text_or("text_variant_number", "1"), "text_variant_number", 1, 2));
     f.reject_unread_fields();
     auto body = [&](db::transaction& tx) {
-        return export_post_text(tx, ctx, request, who, platform, variant);
+        return export_post_text(tx, ctx, request, who, platform, text_variant_number);
     };
     const auto made = co_await ctx.db.transact(body);
     co_return http::response::redirect("/admin/posts/" + base::to_string(site::path_uuid(request, "id")) +
@@ -75,10 +78,10 @@ async::task<http::response> export_post_route(const context& ctx, http::request&
 {
     site::body_reader sent(request);
     const auto platform = sent.text("platform");
-    const auto variant = sent.optional_integer("variant", 1, 2).value_or(1);
+    const auto text_variant_number = sent.optional_integer("text_variant_number", 1, 2).value_or(1);
     sent.reject_unread_fields();
     auto body = [&](db::transaction& tx) {
-        return export_post_text(tx, ctx, request, who, platform, variant);
+        return export_post_text(tx, ctx, request, who, platform, text_variant_number);
     };
     const auto made = co_await ctx.db.transact(body);
     co_return http::response::json(200, made);
@@ -91,12 +94,12 @@ nlohmann::json exports_data(db::transaction& tx, const context& ctx, const post&
     const auto f = site::rights_of(who).can_edit(p.course_id) ? load_exportable_facts(tx, p) : std::nullopt;
     if (!f)
         return false;
-    nlohmann::json out{{"action", p.path() + "/plain-texts"}, {"has_two", p.texts.size() > 1},
+    nlohmann::json out{{"action", p.path() + "/text-exports"}, {"has_two", p.texts.size() > 1},
         {"poster", p.has_poster ? poster_url("", p.post_id, p.revision, *f) : ""}};
     for (const auto& c : list_post_exports(tx, p.post_id))
-        if (static_cast<std::size_t>(c.variant) <= p.texts.size()) {
+        if (static_cast<std::size_t>(c.text_variant_number) <= p.texts.size()) {
             out["made"].push_back(exported_text_json(ctx, p, *f, c));
-            out["made"].back().update({{"is_" + c.platform, true}, {"number", c.variant}});
+            out["made"].back().update({{"is_" + c.platform, true}, {"number", c.text_variant_number}});
         }
     out["has_made"] = out.contains("made");
     return out;
@@ -105,8 +108,8 @@ nlohmann::json exports_data(db::transaction& tx, const context& ctx, const post&
 void register_exports(wiring& w)
 {
     const auto by = site::with_context(w.ctx);
-    w.add({{"POST", "/admin/posts/{id}/plain-texts", by(handle_export_form)},
-        {"POST", "/v1/posts/{id}/plain-texts", by(export_post_route)}});
+    w.add({{"POST", "/admin/posts/{id}/text-exports", by(handle_export_form)},
+        {"POST", "/v1/posts/{id}/text-exports", by(export_post_route)}});
 }
 
 } // namespace coursegate::publisher

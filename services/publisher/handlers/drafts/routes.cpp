@@ -55,8 +55,8 @@ draft request_draft(db::transaction& tx, const context& ctx, const visitor& who,
 }
 
 // `revision` is the one that the person has seen, so a draft never replaces a change that the person does not know of.
-post apply_draft(
-    db::transaction& tx, const visitor& who, const http::request& request, std::int64_t revision, int variant)
+post apply_draft(db::transaction& tx, const visitor& who, const http::request& request, std::int64_t revision,
+    int text_variant_number)
 {
     const auto p = lock_post_for_drafts(tx, who, request);
     const auto taken = load_draft(tx, p.post_id, site::path_uuid(request, "draft_id"));
@@ -66,7 +66,7 @@ post apply_draft(
         throw draft_request_error(site::error_kind::outdated, site::slug::outdated,
             texts::say("The post has changed. Review it before you apply a draft."), "revision");
     if (taken.text)
-        return apply_generated_text(tx, who.as_actor(request), p, variant, *taken.text);
+        return apply_generated_text(tx, who.as_actor(request), p, text_variant_number, *taken.text);
     store_background_image(tx, p.post_id, load_draft_image(tx, p.post_id, taken.draft_id), true);
     auto changed = *find_post(tx, p.post_id);
     audit_post(tx, who.as_actor(request), "take_picture", &p, changed);
@@ -142,10 +142,12 @@ async::task<http::response> handle_apply_draft_form(
 {
     auto f = site::submitted_form(request);
     const auto revision = f.id("revision");
-    const int variant = f.text_or("variant", "1") == "2" ? 2 : 1;
+    const int text_variant_number = f.text_or("text_variant_number", "1") == "2" ? 2 : 1;
     f.reject_unread_fields();
     std::string path;
-    auto take = [&](db::transaction& tx) { path = apply_draft(tx, who, request, revision, variant).path(); };
+    auto take = [&](db::transaction& tx) {
+        path = apply_draft(tx, who, request, revision, text_variant_number).path();
+    };
     const auto error =
         co_await site::catch_form_error_text(model.ctx.pages, who, model.ctx.db.transact(take));
     if (!error.empty())
@@ -197,12 +199,12 @@ async::task<http::response> apply_draft_route(
 {
     site::body_reader body(request);
     const auto revision = body.integer("revision");
-    const auto variant = body.optional_integer("variant", 1, 2).value_or(1);
+    const auto text_variant_number = body.optional_integer("text_variant_number", 1, 2).value_or(1);
     body.reject_unread_fields();
     const auto by = who.as_actor(request);
     auto take = [&](db::transaction& tx) {
         return site::json_response(
-            200, {{"revision", apply_draft(tx, who, request, revision, variant).revision}});
+            200, {{"revision", apply_draft(tx, who, request, revision, text_variant_number).revision}});
     };
     co_return co_await site::idempotent_write(model.ctx.db, model.ctx.keys, request, by, take);
 }

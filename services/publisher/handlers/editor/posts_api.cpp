@@ -71,7 +71,7 @@ post save_post_from_body(db::transaction& tx, const visitor& who, const site::ac
     p.ad_label = body.optional_text("ad_label").value_or(p.ad_label);
     p.late_policy = body.optional_text("late_policy").value_or(p.late_policy);
     p.has_poster = body.optional_flag("has_poster").value_or(p.has_poster);
-    p.is_trusted = body.optional_flag("is_trusted").value_or(p.is_trusted);
+    p.skips_reapproval = body.optional_flag("skips_reapproval").value_or(p.skips_reapproval);
     if (const auto at = body.nullable_text("send_at"))
         params.send_at = *at ? std::optional(site::validate_time(**at, "send_at")) : std::nullopt;
     if (const auto ids = body.optional_texts("channel_ids")) {

@@ -15,7 +15,7 @@ create table posts (
     ad_label text not null default '', -- the ad disclosure that a law may require
     has_poster boolean not null default true,
     -- The texts are unchanged templates, and the author allows publishing when its facts change after approval.
-    is_trusted boolean not null default false,
+    skips_reapproval boolean not null default false,
     send_at timestamptz not null,
     late_policy text not null default 'send' check (late_policy in ('send', 'skip', 'ask')),
     -- held: approved, but needs reapproval. done: no placement waits. cancelled: what is published is unpublished. A
@@ -43,7 +43,7 @@ create table placements (
     placement_id uuid primary key default gen_random_uuid(),
     post_id uuid not null references posts on delete cascade,
     channel_id uuid not null, -- telegram.v_channels
-    variant smallint not null default 1 check (variant in (1, 2)), -- which of the post's texts
+    text_variant_number smallint not null default 1 check (text_variant_number in (1, 2)), -- which of the post's texts
     -- In the URL of the post's link, /p/<code>. Orders from there have tracking_tag = 'post-<code>'.
     code text not null unique default left(replace(gen_random_uuid()::text, '-', ''), 12),
     -- asked: requested from telegram-bot. unsure: Telegram received the call and never responded.
@@ -59,8 +59,8 @@ create table placements (
     not_after timestamptz, -- as in post_requested
     requested_content text not null default '', -- text and image of the last post_requested
     is_pending boolean not null default false, -- the last post_requested has no outcome yet
-    first_facts jsonb, -- with which the post was published
-    last_facts jsonb, -- the last that were known
+    subject_facts_at_publication jsonb, -- with which the post was published
+    latest_subject_facts jsonb, -- the last that were known
     is_gone boolean not null default false, -- the post says that its subject is gone
     auto_update_until timestamptz, -- later changes of the facts cause no edit
     is_stale boolean not null default false, -- the post was corrected or cancelled since

@@ -4,11 +4,11 @@
 create table text_exports (
     post_id uuid not null references posts on delete cascade,
     platform text not null check (platform in ('max', 'vk', 'other')),
-    variant smallint not null check (variant in (1, 2)),
+    text_variant_number smallint not null check (text_variant_number in (1, 2)),
     -- One character longer than a placement's code, so the two never meet.
     code text not null unique default 'c' || left(replace(gen_random_uuid()::text, '-', ''), 12),
     created_at timestamptz not null default now(),
-    primary key (post_id, platform, variant)
+    primary key (post_id, platform, text_variant_number)
 );
 
 create table clicks (

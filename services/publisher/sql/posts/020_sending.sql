@@ -40,12 +40,12 @@ return facts - array['title', 'description', 'course', 'path', 'seats_left', 'le
 create or replace function needs_edit(l placements, f jsonb) returns boolean language sql stable as $$
     select case when f is null then not l.is_gone
         when l.is_gone then true
-        when material_facts(f) <> material_facts(l.last_facts) and not (l.recent_edit_count >= 5
-            and f -> 'seats_left' <> l.last_facts -> 'seats_left'
-            and material_facts(f) - '{prices,is_lowest_price}'::text[] = material_facts(l.last_facts) - '{prices,is_lowest_price}'::text[])
+        when material_facts(f) <> material_facts(l.latest_subject_facts) and not (l.recent_edit_count >= 5
+            and f -> 'seats_left' <> l.latest_subject_facts -> 'seats_left'
+            and material_facts(f) - '{prices,is_lowest_price}'::text[] = material_facts(l.latest_subject_facts) - '{prices,is_lowest_price}'::text[])
             then true
-        else f <> l.last_facts and l.requested_at < now() - case
-            when f ->> 'seats_left' = '0' and l.last_facts ->> 'seats_left' <> '0' then interval '1 minute'
+        else f <> l.latest_subject_facts and l.requested_at < now() - case
+            when f ->> 'seats_left' = '0' and l.latest_subject_facts ->> 'seats_left' <> '0' then interval '1 minute'
             else interval '15 minutes' end end
 $$;
 

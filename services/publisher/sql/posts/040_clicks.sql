@@ -2,11 +2,11 @@
 
 -- Every /p/<code>. `is_published`: readers can have the link. Before that, only the author's previews have it.
 create or replace view links as
-    select code, post_id, variant, channel_id, 'telegram' as platform, url,
+    select code, post_id, text_variant_number, channel_id, 'telegram' as platform, url,
         state in ('requested', 'sent', 'unconfirmed') or sent_at is not null as is_published
     from placements
     union all
-    select code, post_id, variant, null, platform, null, true from text_exports;
+    select code, post_id, text_variant_number, null, platform, null, true from text_exports;
 
 -- The reader waits for this call, so it gives up on a lock soon.
 create or replace function count_click(of_code text, by_mark integer) returns void language plpgsql set lock_timeout = '500ms' as $$

@@ -7,7 +7,7 @@
 namespace coursegate::publisher {
 
 BOOST_DESCRIBE_STRUCT(post_stats, (), (post_id, series, course_id, title, send_at))
-BOOST_DESCRIBE_STRUCT(link_stats, (), (code, variant, platform, channel_id, channel))
+BOOST_DESCRIBE_STRUCT(link_stats, (), (code, text_variant_number, platform, channel_id, channel))
 BOOST_DESCRIBE_STRUCT(conversion_stats, (), (clicks, orders, registrations, buyers))
 
 namespace {
@@ -28,7 +28,7 @@ constexpr db::statement select_link_results{"posts.select_link_results", R"(
     chosen as (select unnest($1::uuid[]) as post_id
       union select post_id from posts.posts join series using (course_id, subject_kind, subject_id, texts))
     select md5((p.course_id, p.subject_kind, p.subject_id, p.texts)::text) as series, p.post_id, p.course_id,
-      p.subject_title as title, p.send_at, l.code, l.variant, l.platform, l.channel_id,
+      p.subject_title as title, p.send_at, l.code, l.text_variant_number, l.platform, l.channel_id,
       coalesce(h.title, '') as channel,
       (select coalesce(sum(c.clicks), 0) from posts.clicks c where c.code = l.code) as clicks,
       coalesce(o.orders, 0) as orders, coalesce(o.registrations, 0) as registrations,
@@ -40,7 +40,7 @@ constexpr db::statement select_link_results{"posts.select_link_results", R"(
       from (select s.*, row_number() over (partition by s.user_id) as ordinal from billing.v_course_sales_by_source s
         where s.course_id = p.course_id and s.tracking_tag = 'post-' || l.code) s
       group by currency) o on true
-    order by p.send_at desc, p.post_id, l.variant, l.channel_id is null, channel, l.platform, l.code)",
+    order by p.send_at desc, p.post_id, l.text_variant_number, l.channel_id is null, channel, l.platform, l.code)",
     db::keep_custom_plan};
 
 constexpr db::statement select_promoted_show{"posts.select_promoted_show", R"(
@@ -81,7 +81,7 @@ std::vector<post_stats> load_stats_by_ids(db::transaction& tx, const std::vector
             brought.money[db::get<std::string>(row, "currency")] = *amount;
         links.back().totals += brought;
         out.back().totals += brought;
-        by_series[out.back().series][links.back().variant] += brought;
+        by_series[out.back().series][links.back().text_variant_number] += brought;
     }
     const std::set asked(post_ids.begin(), post_ids.end());
     std::erase_if(out, [&](const post_stats& r) { return !asked.contains(r.post_id); });

@@ -32,7 +32,7 @@ struct conversion_stats
 struct link_stats
 {
     std::string code;
-    int variant = 1;
+    int text_variant_number = 1;
     std::string platform; // telegram, max, vk, other
     std::optional<base::uuid> channel_id;
     std::string channel; // its title; empty if it is no longer connected

@@ -5,7 +5,7 @@
 namespace coursegate::publisher {
 
 BOOST_DESCRIBE_STRUCT(post_targets, (), (titles, code))
-BOOST_DESCRIBE_STRUCT(post_export, (), (platform, variant, code))
+BOOST_DESCRIBE_STRUCT(post_export, (), (platform, text_variant_number, code))
 
 namespace {
 
@@ -27,10 +27,10 @@ constexpr db::statement select_post_targets{"posts.select_post_targets", R"(
     from posts.placements l join telegram.v_channels h using (channel_id) where l.post_id = $1)"};
 
 constexpr db::statement select_post_copies{"posts.select_post_copies",
-    "select platform, variant, code from posts.text_exports where post_id = $1 order by created_at desc"};
+    "select platform, text_variant_number, code from posts.text_exports where post_id = $1 order by created_at desc"};
 
 constexpr db::statement insert_post_copy{"posts.insert_post_copy",
-    "insert into posts.text_exports (post_id, platform, variant) values ($1, $2, $3) on conflict do nothing"};
+    "insert into posts.text_exports (post_id, platform, text_variant_number) values ($1, $2, $3) on conflict do nothing"};
 
 } // namespace
 
@@ -60,9 +60,10 @@ std::vector<post_export> list_post_exports(db::transaction& tx, const base::uuid
     return db::read_all<post_export>(tx.exec(select_post_copies, post_id));
 }
 
-bool add_post_export(db::transaction& tx, const base::uuid& post_id, const std::string& platform, int variant)
+bool add_post_export(
+    db::transaction& tx, const base::uuid& post_id, const std::string& platform, int text_variant_number)
 {
-    return tx.exec(insert_post_copy, post_id, platform, variant).affected_rows() > 0;
+    return tx.exec(insert_post_copy, post_id, platform, text_variant_number).affected_rows() > 0;
 }
 
 } // namespace coursegate::publisher

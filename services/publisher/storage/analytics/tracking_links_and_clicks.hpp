@@ -29,7 +29,7 @@ post_targets load_post_targets(db::transaction& tx, const base::uuid& post_id);
 struct post_export
 {
     std::string platform; // max, vk, other
-    int variant = 1;
+    int text_variant_number = 1;
     std::string code;
 };
 std::vector<post_export> list_post_exports(
@@ -37,6 +37,6 @@ std::vector<post_export> list_post_exports(
 
 // Gives a text its own link for `platform`. False if it has one.
 bool add_post_export(
-    db::transaction& tx, const base::uuid& post_id, const std::string& platform, int variant);
+    db::transaction& tx, const base::uuid& post_id, const std::string& platform, int text_variant_number);
 
 } // namespace coursegate::publisher

@@ -33,10 +33,10 @@ constexpr db::statement lock_post_id{
     "posts.lock_post_id", "select pg_advisory_xact_lock(hashtextextended('post/' || $1::text, 0))"};
 constexpr db::statement upsert_post{"posts.upsert_post", R"(
     insert into posts (post_id, course_id, subject_kind, subject_id, subject_title, locale, time_zone, texts, ai_generated_texts,
-      ad_label, has_poster, is_trusted, send_at, late_policy, created_by)
+      ad_label, has_poster, skips_reapproval, send_at, late_policy, created_by)
     values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15)
     on conflict (post_id) do update set subject_title = $5, locale = $6, time_zone = $7, texts = $8, ai_generated_texts = $9,
-      ad_label = $10, has_poster = $11, is_trusted = $12, send_at = $13, late_policy = $14, revision = posts.revision + 1,
+      ad_label = $10, has_poster = $11, skips_reapproval = $12, send_at = $13, late_policy = $14, revision = posts.revision + 1,
       state = 'draft', hold_reason = null, approved_facts = null, approved_by = null, approved_at = null
     returning *)"};
 // A placement that was rejected or missed gets a new id: telegram-bot sends each id once.
@@ -49,7 +49,7 @@ constexpr db::statement insert_placements{"posts.insert_placements",
 constexpr db::statement assign_variants{"posts.assign_variants", R"(
     with leaning as (
       select l.placement_id, (
-        select coalesce(sum(3 - 2 * o.variant), 0) from posts q join placements o using (post_id)
+        select coalesce(sum(3 - 2 * o.text_variant_number), 0) from posts q join placements o using (post_id)
         where q.post_id <> p.post_id and q.subject_kind = p.subject_kind and q.subject_id = p.subject_id
           and q.course_id = p.course_id and q.texts = p.texts and q.state in ('approved', 'done')
           and o.channel_id = l.channel_id and o.state not in ('refused', 'missed')) as to_first
@@ -58,7 +58,7 @@ constexpr db::statement assign_variants{"posts.assign_variants", R"(
       select placement_id, 2 * row_number() over (order by to_first, random()) - count(*) over () - 1 as side,
         sum(to_first) over () as all_to_first
       from leaning)
-    update placements l set variant = case when exists (select from dealt
+    update placements l set text_variant_number = case when exists (select from dealt
       where placement_id = l.placement_id and (side > 0 or side = 0 and all_to_first > 0)) then 2 else 1 end
     where post_id = $1)"};
 constexpr db::statement update_post_approved{"posts.update_post_approved", R"(
@@ -173,14 +173,15 @@ bool has_same_schedule(const post_input& params, const post_input& stored)
     const bool is_same_time = params.send_at ? params.send_at == stored.send_at && a.time_zone == b.time_zone
                                              : b.send_at <= base::now();
     return is_same_time && params.channel_ids == stored.channel_ids &&
-           std::tie(a.locale, a.late_policy, a.is_trusted) == std::tie(b.locale, b.late_policy, b.is_trusted);
+           std::tie(a.locale, a.late_policy, a.skips_reapproval) ==
+               std::tie(b.locale, b.late_policy, b.skips_reapproval);
 }
 
 post store_post(db::transaction& tx, const post& p, const std::optional<base::uuid>& author = {})
 {
     return db::read<post>(tx.exec(upsert_post, p.post_id, p.course_id, p.subject_kind, p.subject_id,
         p.subject_title, p.locale, p.time_zone, p.texts, p.ai_generated_texts, p.ad_label, p.has_poster,
-        p.is_trusted, p.send_at, p.late_policy, author)[0]);
+        p.skips_reapproval, p.send_at, p.late_policy, author)[0]);
 }
 
 void set_post_channels(
@@ -236,7 +237,7 @@ post update_published_post(db::transaction& tx, const site::visitor& who, const 
     auto p = before;
     std::tie(p.texts, p.ad_label, p.has_poster) =
         std::tie(params.fields.texts, params.fields.ad_label, params.fields.has_poster);
-    p.is_trusted = p.is_trusted && uses_only_template_texts(p);
+    p.skips_reapproval = p.skips_reapproval && uses_only_template_texts(p);
     p = store_post(tx, p);
     audit_post(tx, by, "correct", &before, p);
     return p;
@@ -291,8 +292,8 @@ post save_post(db::transaction& tx, const site::visitor& who, const site::actor&
                      "date.")),
                 {{"max", std::to_string(max_posts_per_course)}}});
     p.subject_title = title_in_lists(p, require_current_facts(check_post_facts_and_texts(tx, p)));
-    if (p.is_trusted && !uses_only_template_texts(p))
-        throw site::validation_error("is_trusted",
+    if (p.skips_reapproval && !uses_only_template_texts(p))
+        throw site::validation_error("skips_reapproval",
             say("Only an unedited template can be published without reapproval when a price or date "
                 "changes. Clear this checkbox."));
     check_post_channels(tx, who, p.post_id, params.channel_ids, channel_use::draft);
@@ -303,8 +304,8 @@ post save_post(db::transaction& tx, const site::visitor& who, const site::actor&
     return saved;
 }
 
-post apply_generated_text(
-    db::transaction& tx, const site::actor& by, const post& p, int variant, const std::string& text)
+post apply_generated_text(db::transaction& tx, const site::actor& by, const post& p, int text_variant_number,
+    const std::string& text)
 {
     require_not_cancelled(p);
     if (is_published(tx, p.post_id))
@@ -312,11 +313,11 @@ post apply_generated_text(
             "id", say("The post is already published. Approve the changes or unpublish it."));
     auto params = to_post_input(tx, p);
     auto& next = params.fields;
-    const auto index = static_cast<std::size_t>(std::clamp(variant, 1, 2) - 1);
+    const auto index = static_cast<std::size_t>(std::clamp(text_variant_number, 1, 2) - 1);
     next.texts.resize(std::max(next.texts.size(), index + 1));
     next.ai_generated_texts.resize(2);
     next.texts[index] = next.ai_generated_texts[index] = text;
-    next.is_trusted = false;
+    next.skips_reapproval = false;
     validate_post_input(params);
     if (next.texts == p.texts)
         return p;

@@ -55,13 +55,13 @@ std::vector<channel_choice> list_channel_choices(
 struct post_placement
 {
     base::uuid placement_id{}, channel_id{};
-    int variant = 1;
+    int text_variant_number = 1;
     std::string code, state, reason;
     std::optional<base::time_point> sent_at;
     std::optional<std::string> url;
 };
 BOOST_DESCRIBE_STRUCT(
-    post_placement, (), (placement_id, channel_id, variant, code, state, reason, sent_at, url))
+    post_placement, (), (placement_id, channel_id, text_variant_number, code, state, reason, sent_at, url))
 // By channel_id.
 std::vector<post_placement> list_placements(db::transaction& tx, const base::uuid& post_id);
 

@@ -31,7 +31,7 @@ struct post
     std::vector<std::string> ai_generated_texts{};
     std::string ad_label{};
     bool has_poster = true;
-    bool is_trusted = false;
+    bool skips_reapproval = false;
     base::time_point send_at{};
     std::string late_policy = "send";
     std::string state = "draft";
@@ -43,7 +43,7 @@ struct post
 };
 BOOST_DESCRIBE_STRUCT(post, (),
     (post_id, course_id, subject_kind, subject_id, subject_title, locale, time_zone, texts,
-        ai_generated_texts, ad_label, has_poster, is_trusted, send_at, late_policy, state, hold_reason,
+        ai_generated_texts, ad_label, has_poster, skips_reapproval, send_at, late_policy, state, hold_reason,
         revision, approved_at))
 
 std::optional<post> find_post(db::transaction& tx, const base::uuid& post_id);
@@ -62,10 +62,10 @@ bool is_published(db::transaction& tx, const base::uuid& post_id);
 void audit_post(db::transaction& tx, const site::actor& by, std::string_view action, const post* before,
     const post& after);
 
-// Replaces text `variant` (1 or 2) with a generated text, and resets the approval. `p` is locked. Throws
+// Replaces text `text_variant_number` (1 or 2) with a generated text, and resets the approval. `p` is locked. Throws
 // `request_error` (conflict) for a post that is published or cancelled.
-post apply_generated_text(
-    db::transaction& tx, const site::actor& by, const post& p, int variant, const std::string& text);
+post apply_generated_text(db::transaction& tx, const site::actor& by, const post& p, int text_variant_number,
+    const std::string& text);
 
 // What the approver has seen.
 struct approval

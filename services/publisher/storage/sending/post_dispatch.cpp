@@ -25,19 +25,19 @@ struct requested_placement
 {
     base::uuid placement_id{};
     base::uuid channel_id{};
-    int variant = 1;
+    int text_variant_number = 1;
     std::string code;
     std::string state;
     int requested_revision = 0;
     int attempt = 0;
     std::optional<base::time_point> not_after{};
     std::string requested_content;
-    std::string first_facts; // JSON
-    std::string last_facts;
+    std::string subject_facts_at_publication; // JSON
+    std::string latest_subject_facts;
 };
 BOOST_DESCRIBE_STRUCT(requested_placement, (),
-    (placement_id, channel_id, variant, code, state, requested_revision, attempt, not_after,
-        requested_content, first_facts, last_facts))
+    (placement_id, channel_id, text_variant_number, code, state, requested_revision, attempt, not_after,
+        requested_content, subject_facts_at_publication, latest_subject_facts))
 
 constexpr db::statement select_sending_work{"posts.select_sending_work", R"(
     select (select extract(epoch from min(send_at) - now())::float8 from posts where state = 'approved') as seconds_to_next,
@@ -66,8 +66,8 @@ constexpr db::statement update_placements_forbidden{"posts.update_placements_for
     returning l.channel_id)"};
 
 constexpr db::statement update_placements_asked{"posts.update_placements_asked", R"(
-    update placements set state = 'requested', reason = '', attempt = attempt + 1, first_facts = $2::jsonb,
-      last_facts = $2::jsonb, not_after = $3, requested_content = '', problem_since = null
+    update placements set state = 'requested', reason = '', attempt = attempt + 1, subject_facts_at_publication = $2::jsonb,
+      latest_subject_facts = $2::jsonb, not_after = $3, requested_content = '', problem_since = null
     where post_id = $1 and state = 'waiting' returning *)"};
 
 constexpr db::statement update_placement_request{"posts.update_placement_request", R"(
@@ -77,7 +77,7 @@ constexpr db::statement update_placement_request{"posts.update_placement_request
 
 // A post about a show follows it until a day after its start, for a year at most; any other post for 30 days.
 constexpr db::statement update_placement_facts{"posts.update_placement_facts", R"(
-    update placements set last_facts = $2::jsonb, is_gone = $3, is_stale = false,
+    update placements set latest_subject_facts = $2::jsonb, is_gone = $3, is_stale = false,
       auto_update_until = case when $4::boolean then least(coalesce(sent_at, now()) + interval '365 days',
         coalesce($5::timestamptz + interval '24 hours', coalesce(sent_at, now()) + interval '30 days')) end
     where placement_id = $1)"};
@@ -129,15 +129,15 @@ events::post_requested build_post_event(const publish_context& ctx, const post& 
         out.text = ctx.catalogue.text(p.locale, texts::say("This post has been removed."));
         return out;
     }
-    const auto& text =
-        p.texts.at(std::min<std::size_t>(static_cast<std::size_t>(l.variant), p.texts.size()) - 1);
+    const auto& text = p.texts.at(
+        std::min<std::size_t>(static_cast<std::size_t>(l.text_variant_number), p.texts.size()) - 1);
     const bool shows_price = p.has_poster || text.find("price") != std::string::npos;
     const auto note = current
-                          ? format_change_note(ctx.catalogue, p.locale, parse_stored_facts(l.first_facts),
-                                *current, shows_price)
+                          ? format_change_note(ctx.catalogue, p.locale,
+                                parse_stored_facts(l.subject_facts_at_publication), *current, shows_price)
                           : ctx.catalogue.text(p.locale, texts::say("This offer is no longer available."));
-    out.text = render_post_text(text, current ? *current : parse_stored_facts(l.last_facts), p.locale,
-        out.button_url, p.ad_label, note)
+    out.text = render_post_text(text, current ? *current : parse_stored_facts(l.latest_subject_facts),
+        p.locale, out.button_url, p.ad_label, note)
                    .html;
     if (current && p.has_poster)
         out.preview_url = poster_url(ctx.site_url, p.post_id, p.revision, *current);
@@ -197,7 +197,7 @@ std::string_view find_blocking_reason(const post& p, const post_facts& approved,
     auto changes = changed_material_facts(approved, *current);
     if (is_meant_after_start(p, approved) && current->prices.empty()) // the sale has ended by itself
         std::erase(changes, "price");
-    if (!p.is_trusted && !changes.empty())
+    if (!p.skips_reapproval && !changes.empty())
         return "facts_changed";
     return is_late && p.late_policy == "ask" ? "late" : "";
 }
@@ -291,7 +291,7 @@ void sync_outdated_placements(db::transaction& tx, const publish_context& ctx, c
     for (const auto& row : tx.exec(select_outdated_placements, post_id, json)) {
         const auto l = db::read<requested_placement>(row);
         const auto now = db::get<base::time_point>(row, "now");
-        const auto last = parse_stored_facts(l.last_facts);
+        const auto last = parse_stored_facts(l.latest_subject_facts);
         // The sale and the show end by themselves: after the start, only a new time or a cancellation causes an edit.
         const bool is_past = last.starts_at && *last.starts_at <= now &&
                              (!current || (current->starts_at == last.starts_at &&

@@ -73,9 +73,9 @@ struct exam_taker
     bool has_finished = false; // the courses of a template that is enabled and names the exam
     bool is_staff = false;     // may try the exam at any time, and the result does not count
     int attempts_left = 0;
-    std::optional<base::time_point> retake_available_at{};  // in the future
-    std::vector<exam_attempt> attempts{};           // the newest first
-    std::vector<lesson_result> lessons_to_review{}; // if the newest attempt failed
+    std::optional<base::time_point> retake_available_at{}; // in the future
+    std::vector<exam_attempt> attempts{};                  // the newest first
+    std::vector<lesson_result> lessons_to_review{};        // if the newest attempt failed
 
     bool has_passed() const
     {

@@ -47,13 +47,15 @@ site::page_part render_exam_intro(const context& ctx, const visitor& who, const 
     nlohmann::json data{{"exam_title", e.title}, {"path", student_exam_path(e.exam_id)},
         {"is_preview", t.is_staff}, {"drawn", e.attempt_size()}, {"minutes", e.minutes},
         {"needed", correct_answers_needed(e.pass_percent, e.attempt_size())},
-        {"attempts_left", t.attempts_left}, {"retake_wait_minutes", e.retake_wait_minutes}, {"shop_path", shop_path},
-        {"after", ""}, {"has_pause", e.retake_wait_minutes > 0 && t.attempts_left > 1 && !t.is_staff},
+        {"attempts_left", t.attempts_left}, {"retake_wait_minutes", e.retake_wait_minutes},
+        {"shop_path", shop_path}, {"after", ""},
+        {"has_pause", e.retake_wait_minutes > 0 && t.attempts_left > 1 && !t.is_staff},
         {"has_rules", obstacle == attempt_blocker::none || obstacle == attempt_blocker::pause ||
                           obstacle == attempt_blocker::courses_unfinished}};
     data["blocked_reason"][std::string(to_string(obstacle))] = true;
     if (t.retake_available_at) // the sentence names a minute, and the pause is over by then
-        data["moment"] = tr.format_event_time(std::chrono::ceil<std::chrono::minutes>(*t.retake_available_at));
+        data["moment"] =
+            tr.format_event_time(std::chrono::ceil<std::chrono::minutes>(*t.retake_available_at));
     if (!t.attempts.empty()) {
         data["after"] = base::to_string(t.attempts.front().attempt_id);
         data["result"] = attempt_result_data(t.attempts.front(), tr);

@@ -184,8 +184,8 @@ nlohmann::json holder_actions_data(const context& ctx, const certificate& c, con
         {"linkedin", linkedin_add_certificate_url(p, ctx.site_url)}, {"news", news + " " + url},
         {"share_link", "https://t.me/share/url?url=" + base::percent_encode(url) +
                            "&text=" + base::percent_encode(news)},
-        {"may_correct", !c.is_name_corrected}, {"withdrawn_on", c.revoked_at ? tr.format_day(*c.revoked_at) : ""},
-        {"is_refunded", c.is_refunded()},
+        {"may_correct", !c.is_name_corrected},
+        {"withdrawn_on", c.revoked_at ? tr.format_day(*c.revoked_at) : ""}, {"is_refunded", c.is_refunded()},
         {"reason", c.is_refunded() ? "" : c.revocation_reason.value_or("")}};
 }
 

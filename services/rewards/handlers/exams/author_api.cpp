@@ -234,9 +234,10 @@ async::task<http::response> exam_statistics_route(
         auto out = site::json_of(load_exam_totals(tx, e.exam_id));
         out["questions"] = nlohmann::json::array();
         for (const auto& q : list_assessed_questions(tx, e.exam_id))
-            out["questions"].push_back({{"question_id", site::json_of(q.content.question_id)},
-                {"text", q.content.text}, {"asked_count", q.results.asked}, {"correct_count", q.results.right},
-                {"verdict", to_string(q.verdict)}, {"answer_counts", q.results.chosen}});
+            out["questions"].push_back(
+                {{"question_id", site::json_of(q.content.question_id)}, {"text", q.content.text},
+                    {"asked_count", q.results.asked}, {"correct_count", q.results.right},
+                    {"verdict", to_string(q.verdict)}, {"answer_counts", q.results.chosen}});
         return out;
     });
 }

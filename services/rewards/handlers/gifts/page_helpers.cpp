@@ -53,7 +53,8 @@ std::string format_gift_label(const texts::localizer& tr, const rule& r, const s
 std::string rule_status_text(const texts::localizer& tr, const rule& r)
 {
     if (r.stop_reason)
-        return translate(tr, {describe_skip_reason({"rule_stopped"}), describe_skip_reason({*r.stop_reason})});
+        return translate(
+            tr, {describe_skip_reason({"rule_stopped"}), describe_skip_reason({*r.stop_reason})});
     return tr.text(r.requires_approval ? say("This rule requires your approval.")
                                        : say("This rule sends gifts automatically."));
 }

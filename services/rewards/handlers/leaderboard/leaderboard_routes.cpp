@@ -88,8 +88,8 @@ async::task<http::response> leaderboard_settings_page(const context& ctx, http::
     for (const auto& s : found) {
         auto one = site::json_of(s);
         if (s.ranked_student_count > 0)
-            one["how_many"] = tr.plural(
-                say("{n} student ranked this month"), say("{n} students ranked this month"), s.ranked_student_count);
+            one["how_many"] = tr.plural(say("{n} student ranked this month"),
+                say("{n} students ranked this month"), s.ranked_student_count);
         data["courses"].push_back(std::move(one));
     }
     auto part = ctx.pages.render_content("leaderboard_settings", data, reader_of(who));

@@ -17,8 +17,8 @@ namespace coursegate::rewards {
 
 // The columns of an exam, and members of the API response.
 BOOST_DESCRIBE_STRUCT(exam, (),
-    (exam_id, course_id, title, questions_per_attempt, minutes, pass_percent, attempt_count, retake_wait_minutes,
-        question_count))
+    (exam_id, course_id, title, questions_per_attempt, minutes, pass_percent, attempt_count,
+        retake_wait_minutes, question_count))
 
 std::optional<exam> find_exam(db::transaction& tx, const base::uuid& exam_id);
 

@@ -48,9 +48,10 @@ struct student_rank
     int points = 0;
     int month_points = 0; // months begin at midnight UTC
     bool is_hidden = false;
-    std::optional<std::int64_t> rank{};    // nullopt: hidden, or without points this month
-    std::vector<leaderboard_row> nearby_ranks{}; // the student, five before and five behind; empty without a rank
-    std::vector<std::string> medals{};     // the titles of the finished modules
+    std::optional<std::int64_t> rank{}; // nullopt: hidden, or without points this month
+    std::vector<leaderboard_row>
+        nearby_ranks{};                // the student, five before and five behind; empty without a rank
+    std::vector<std::string> medals{}; // the titles of the finished modules
 };
 BOOST_DESCRIBE_STRUCT(
     student_rank, (), (course_id, title, points, month_points, is_hidden, rank, nearby_ranks, medals))

@@ -158,12 +158,13 @@ async::task<http::response> stream_analytics_page(
         {"header", event_header_data(ctx, who, s, "analytics")}, {"studio", s.studio_path()},
         {"is_enabled", s.has_begun() && !s.is_over()},
         {"has_people", site::rights_of(who, site::right::students).can_view(s.course_id)},
-        {"admitted", tr.number(a.admitted)}, {"watched", tr.number(a.watched)}, {"peak", tr.number(n.peak)},
-        {"viewers_now", tr.number(a.viewers_now)}, {"live_minutes", minutes(a.live_seconds)},
-        {"each", minutes(a.live_seconds / std::max<std::int64_t>(a.watched_live, 1))},
-        {"replayers", a.watched_recording > 0 ? tr.number(a.watched_recording) : ""},
+        {"admitted", tr.number(a.eligible_viewer_count)}, {"watched", tr.number(a.total_viewer_count)},
+        {"peak", tr.number(n.peak_viewer_count)}, {"viewers_now", tr.number(a.viewers_now)},
+        {"live_minutes", minutes(a.live_seconds)},
+        {"each", minutes(a.live_seconds / std::max<std::int64_t>(a.live_viewer_count, 1))},
+        {"replayers", a.recording_viewer_count > 0 ? tr.number(a.recording_viewer_count) : ""},
         {"recording_minutes", minutes(a.recording_seconds)},
-        {"offer_viewer_count", tr.number(a.offer_viewer_count)}, {"bought", tr.number(a.bought)},
+        {"offer_viewer_count", tr.number(a.offer_viewer_count)}, {"bought", tr.number(a.buyer_count)},
         {"has_offers", !n.offers.empty()}, {"revenue_totals", revenue_data(n.revenue_totals, tr)},
         {"rated", rating_summary_data(n, tr)}};
     data["has_begun"] = !n.minutes.empty();

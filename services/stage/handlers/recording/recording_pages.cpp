@@ -50,9 +50,9 @@ nlohmann::json recording_warnings(const site::page_translator& tr, const recordi
             out.push_back({{"remark", tr.plural(one, many, n)}});
     };
     add(say("{n} empty or damaged stream segment was skipped."),
-        say("{n} empty or damaged stream segments were skipped."), r.skipped_segments);
+        say("{n} empty or damaged stream segments were skipped."), r.skipped_segment_count);
     add(say("{n} segment had a different video format and was converted."),
-        say("{n} segments had a different video format and were converted."), r.reencoded_segments);
+        say("{n} segments had a different video format and were converted."), r.reencoded_segment_count);
     add(say("{n} minute of the stream is missing because the disk was full."),
         say("{n} minutes of the stream are missing because the disk was full."),
         (r.paused_seconds + 59) / 60);

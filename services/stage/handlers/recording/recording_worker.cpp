@@ -204,9 +204,9 @@ async::task<void> recorder::assemble_recording()
     auto note = [&](db::transaction& tx) {
         if (made.problem.empty())
             mark_recording_ready(
-                tx, *taken, made.seconds, bytes, made.skipped_segments, made.reencoded_segments);
+                tx, *taken, made.seconds, bytes, made.skipped_segment_count, made.reencoded_segment_count);
         else
-            mark_recording_failed(tx, *taken, made.problem, made.skipped_segments);
+            mark_recording_failed(tx, *taken, made.problem, made.skipped_segment_count);
     };
     co_await ctx_.db.transact(note);
     co_await delete_stale_files();

@@ -140,7 +140,7 @@ async::task<void> poll_origin(const context& ctx, origin_client& origin, const s
             continue;
         const auto playlist = co_await origin.get("/hls/" + one.name + "/index.m3u8");
         segments[one.name] = parse_segments(playlist.value_or(""),
-            known->second.encoder_since.time_since_epoch() / std::chrono::milliseconds(1));
+            known->second.encoder_connected_at.time_since_epoch() / std::chrono::milliseconds(1));
         timings[one.name] = judge_timing(known->second.timing, segments[one.name]);
     }
     auto body = [&](db::transaction& tx) { return reconcile_with_origin(tx, *seen, timings, round.now); };

@@ -8,10 +8,10 @@ create table streams (
     state_since timestamptz not null default now(),
     started_at timestamptz, -- when the stream first became live
     ended_at timestamptz,
-    planned_at timestamptz, -- the start that was announced when the stream began or ended
+    scheduled_start_at timestamptz, -- the start that was announced when the stream began or ended
     key_salt uuid not null default gen_random_uuid(), -- the key is an HMAC of the salt
     encoder_id bigint, -- the origin's ID of the one connection that may send
-    encoder_since timestamptz, -- set until the origin is known to have no connection for this show
+    encoder_connected_at timestamptz, -- set until the origin is known to have no connection for this show
     notified_offline_since timestamptz, -- the `state_since` of the last signal loss that staff were notified about
     created_at timestamptz not null default now(),
     check ((state = 'ended') = (ended_at is not null))
@@ -26,7 +26,7 @@ create table stream_states (
 );
 
 create table origin_health (
-    is_single boolean primary key default true check (is_single),
+    is_singleton boolean primary key default true check (is_singleton),
     answered_at timestamptz,
     unresponsive_since timestamptz
 );
@@ -50,8 +50,8 @@ create table encoder_statistics (
     bytes bigint not null,
     last_data_at timestamptz not null default now(), -- when `bytes` last changed
     peak_db double precision, -- of the last segments; 0 is the loudest
-    measured_at timestamptz, -- when an instance last claimed the measuring of the sound
-    heard_at timestamptz -- when the sound was last more than silence
+    audio_measured_at timestamptz, -- when an instance last claimed the measuring of the sound
+    last_sound_at timestamptz -- when the sound was last more than silence
 );
 
 -- An ingest session (`ingest_sessions`) is one run of the browser's recorder, which one ffmpeg reads from its first byte. A show
@@ -61,10 +61,10 @@ create unlogged table ingest_sessions (
     show_id uuid primary key references streams on delete cascade,
     ingest_session_id uuid not null unique default gen_random_uuid(),
     browser_stream_id uuid not null, -- chosen by the page when the author presses the button
-    take bigint not null, -- numbers the sessions of one browser stream from 0
+    sequence_number bigint not null, -- numbers the sessions of one browser stream from 0
     container text not null check (container in ('matroska', 'mp4')),
     is_h264 boolean not null,
-    next_chunk bigint not null default 0,
+    next_chunk_number bigint not null default 0,
     last_chunk_at timestamptz not null default now(),
     claimed_since timestamptz, -- when an instance claimed the session
     encoder_id bigint, -- as in `streams`, once the origin has admitted the session's ffmpeg

@@ -42,7 +42,7 @@ create table token_counts (
     user_id uuid not null,
     show_id uuid not null,
     since timestamptz not null default now(),
-    tokens integer not null default 0,
+    issued_token_count integer not null default 0,
     primary key (user_id, show_id)
 );
 

@@ -1,18 +1,18 @@
 -- The chat of a stream, its reactions and its moderation.
 
 -- Adding or hiding a message takes this row's lock. So the numbers have no gaps, they are committed in their order,
--- and a change belongs to the batch `n` + 1.
+-- and a change belongs to the batch `last_batch_number` + 1.
 create table chats (
     show_id uuid primary key,
     slow_mode_seconds integer not null default 0 check (slow_mode_seconds between 0 and 600),
     is_questions_only boolean not null default false,
     pinned_number integer, -- a message of the staff
-    last_number integer not null default 0,
-    is_changed boolean not null default false, -- a message was added, hidden or pinned since the batch `n`
-    n bigint not null default 0, -- the newest closed batch
+    last_message_number integer not null default 0,
+    has_unbatched_changes boolean not null default false, -- a message was added, hidden or pinned since the batch `last_batch_number`
+    last_batch_number bigint not null default 0, -- the newest closed batch
     closed_at timestamptz not null default now() - interval '1 minute',
-    closed_number integer not null default 0, -- `last_number` when that batch was closed
-    head jsonb not null default '{}', -- that batch's fields other than messages
+    last_batched_message_number integer not null default 0, -- `last_message_number` when that batch was closed
+    last_batch_metadata jsonb not null default '{}', -- that batch's fields other than messages
     created_at timestamptz not null default now()
 );
 
@@ -48,7 +48,7 @@ create table reaction_counts (
     fire integer not null,
     laugh integer not null,
     idempotency_keys uuid[] not null, -- the keys of the last requests
-    tapped_at timestamptz not null default now(),
+    last_reacted_at timestamptz not null default now(),
     unique (show_id, user_id)
 );
 create index reaction_counts_by_person on reaction_counts (user_id);

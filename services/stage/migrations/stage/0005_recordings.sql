@@ -11,17 +11,17 @@ create table recordings (
     retry_at timestamptz,
     next_version uuid, -- of the concatenation in progress
     version uuid,
-    joined_until timestamptz, -- segments of earlier times are in `version`, or the author has deleted them
+    concatenated_until timestamptz, -- segments of earlier times are in `version`, or the author has deleted them
     seconds integer not null default 0,
     bytes bigint not null default 0,
-    skipped_segments integer not null default 0, -- broken or empty segments
-    reencoded_segments integer not null default 0, -- segments of another size or codec
+    skipped_segment_count integer not null default 0, -- broken or empty segments
+    reencoded_segment_count integer not null default 0, -- segments of another size or codec
     paused_seconds integer not null default 0, -- of the stream, while the disk was full
     is_cleaned_up boolean not null default true, -- the show's folder holds nothing but `version`
     is_notified boolean not null default false,
     last_notified_user_id uuid, -- the cursor of the notifications, until is_notified
     delete_at timestamptz not null default now(), -- the earliest time; each access check can postpone it
-    warned_at timestamptz,
+    deletion_warned_at timestamptz,
     check ((state = 'failed') = (problem is not null))
 );
 create index recordings_with_work on recordings (show_id)

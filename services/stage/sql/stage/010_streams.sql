@@ -7,8 +7,8 @@ begin
     new.ended_at := case when new.state = 'ended' then coalesce(new.ended_at, now()) end;
     new.started_at := case when new.state = 'live' then coalesce(new.started_at, now())
         when new.state <> 'waiting' then new.started_at end;
-    new.planned_at := case when new.state not in ('waiting', 'rehearsal') then
-        coalesce(new.planned_at, (select starts_at from tickets.v_shows where show_id = new.show_id)) end;
+    new.scheduled_start_at := case when new.state not in ('waiting', 'rehearsal') then
+        coalesce(new.scheduled_start_at, (select starts_at from tickets.v_shows where show_id = new.show_id)) end;
     if new.state = 'ended' then
         new.key_salt := gen_random_uuid();
         new.encoder_id := null;
@@ -45,7 +45,7 @@ create or replace function advance_stream_states() returns void language sql as 
     with due as (
         select t.show_id, t.state as seen, case
             when s.state = 'cancelled' then 'ended'
-            when t.state in ('interrupted', 'ended') and s.starts_at > greatest(t.planned_at, now() + interval '30 minutes')
+            when t.state in ('interrupted', 'ended') and s.starts_at > greatest(t.scheduled_start_at, now() + interval '30 minutes')
                 then 'waiting' -- the show was postponed
             when t.state = 'interrupted' and now() > greatest(t.state_since, s.starts_at) + interval '30 minutes' then 'ended'
             when s.is_live is not true then stage.state_without_encoder(t.state)
@@ -63,7 +63,7 @@ create or replace function record_origin_outage() returns void language sql as $
     update stage.streams set state = stage.state_without_encoder(state)
     from stage.origin_health
     where encoder_id is not null and state in ('live', 'rehearsal')
-        and greatest(unresponsive_since, encoder_since) < now() - interval '5 seconds'
+        and greatest(unresponsive_since, encoder_connected_at) < now() - interval '5 seconds'
 $$;
 
 -- Reconciles the streams with the origin's response, which was requested at `requested_at`. `seen` has an object for each
@@ -76,7 +76,7 @@ declare
     is_hanging boolean;
 begin
     update stage.origin_health set answered_at = now(), unresponsive_since = null;
-    for t in select * from stage.streams where encoder_since is not null order by show_id for no key update loop
+    for t in select * from stage.streams where encoder_connected_at is not null order by show_id for no key update loop
         select e into found_one from jsonb_array_elements(seen) e where e->>'name' = t.show_id::text;
         if (found_one->>'client_id')::bigint = t.encoder_id then
             insert into stage.encoder_statistics as a (show_id, width, height, frame_rate, video_codec, audio_codec,
@@ -98,13 +98,13 @@ begin
             where show_id = t.show_id and is_hanging;
             update stage.streams set state = stage.state_with_encoder(state)
             where show_id = t.show_id and not is_hanging and state in ('waiting', 'interrupted');
-        elsif t.encoder_since < requested_at - interval '5 seconds' then
+        elsif t.encoder_connected_at < requested_at - interval '5 seconds' then
             update stage.streams set state = stage.state_without_encoder(state)
             where show_id = t.show_id and encoder_id is not null;
             -- Until netcall_timeout has passed, an encoder may still wait for the response of its hook.
-            update stage.streams set encoder_id = null, encoder_since = null
+            update stage.streams set encoder_id = null, encoder_connected_at = null
             where show_id = t.show_id and found_one is null
-                and (encoder_id is null or encoder_since < requested_at - interval '30 seconds');
+                and (encoder_id is null or encoder_connected_at < requested_at - interval '30 seconds');
         end if;
     end loop;
     return query select e->>'name', (e->>'client_id')::bigint from jsonb_array_elements(seen) e
@@ -124,7 +124,7 @@ create or replace view judged_arrivals as
             case when kbit_per_second > 5000 then 'high_bit_rate' end,
             case when audio_codec = '' then 'no_sound' when audio_codec <> 'AAC' then 'audio_codec'
                 when has_rare_audio_format then 'audio_format'
-                when peak_db is not null and coalesce(heard_at < now() - interval '30 seconds', true) then 'silence'
+                when peak_db is not null and coalesce(last_sound_at < now() - interval '30 seconds', true) then 'silence'
                 when peak_db >= -0.1 then 'too_loud' end], null) as findings
     from encoder_statistics a join streams t using (show_id)
     where t.encoder_id is not null and t.state in ('rehearsal', 'live') and a.bytes > 0;
@@ -172,8 +172,8 @@ declare
 begin
     perform pg_advisory_xact_lock(hashtextextended('stage.ingest_sessions/' || the_show, 0));
     select * into t from stage.ingest_sessions where show_id = the_show for no key update;
-    if (t.browser_stream_id, t.take) is distinct from (the_filming, the_take) then
-        if t.browser_stream_id = the_filming and the_take < t.take then
+    if (t.browser_stream_id, t.sequence_number) is distinct from (the_filming, the_take) then
+        if t.browser_stream_id = the_filming and the_take < t.sequence_number then
             return 'lost';
         end if;
         is_pressed := the_take = 0 and the_piece = 0;
@@ -187,15 +187,15 @@ begin
         -- Chunks of pages that went away before an instance took them.
         delete from stage.ingest_chunks where (ingest_session_id, chunk) in (select ingest_session_id, chunk from stage.ingest_chunks
             where received_at < now() - interval '1 minute' for update skip locked);
-        insert into stage.ingest_sessions (show_id, browser_stream_id, take, container, is_h264)
+        insert into stage.ingest_sessions (show_id, browser_stream_id, sequence_number, container, is_h264)
         values (the_show, the_filming, the_take, the_container, has_h264) returning * into t;
     end if;
 
     if t.outcome is not null then
         return t.outcome;
-    elsif the_piece < t.next_chunk then
+    elsif the_piece < t.next_chunk_number then
         return 'taken';
-    elsif the_piece > t.next_chunk then
+    elsif the_piece > t.next_chunk_number then
         return stage.end_ingest_session(t.ingest_session_id, 'lost');
     end if;
     -- Chunks that nobody fetches: the session's instance has died or is too slow, or no instance has capacity for the
@@ -206,8 +206,8 @@ begin
         return stage.end_ingest_session(t.ingest_session_id, case when t.claimed_since is null then 'busy' else 'lost' end);
     end if;
     insert into stage.ingest_chunks (ingest_session_id, chunk, bytes) values (t.ingest_session_id, the_piece, the_bytes);
-    update stage.ingest_sessions set next_chunk = the_piece + 1, last_chunk_at = now(), encoder_id = coalesce(encoder_id,
-        (select s.encoder_id from stage.streams s where s.show_id = the_show and s.encoder_since >= t.claimed_since))
+    update stage.ingest_sessions set next_chunk_number = the_piece + 1, last_chunk_at = now(), encoder_id = coalesce(encoder_id,
+        (select s.encoder_id from stage.streams s where s.show_id = the_show and s.encoder_connected_at >= t.claimed_since))
     where ingest_session_id = t.ingest_session_id returning * into t;
     return case when is_pressed then 'begun'
         when exists (select from stage.streams s where s.show_id = the_show and s.encoder_id = t.encoder_id) then 'aired'

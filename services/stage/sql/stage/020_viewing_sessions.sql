@@ -69,9 +69,9 @@ begin
     devices := stage.device_limit(a.is_staff, a.ticket_count, per_ticket);
 
     insert into stage.token_counts as c (user_id, show_id) values (person, show) on conflict (user_id, show_id) do update
-    set tokens = case when c.since > now() - interval '10 minutes' then c.tokens else 0 end,
+    set issued_token_count = case when c.since > now() - interval '10 minutes' then c.issued_token_count else 0 end,
         since = case when c.since > now() - interval '10 minutes' then c.since else now() end
-    returning tokens into given;
+    returning issued_token_count into given;
     if given >= 60 * devices then
         verdict := 'too_often';
         return;
@@ -100,7 +100,7 @@ begin
         insert into stage.viewing_sessions (token_hash, show_id, user_id, session_id, is_staff, recording_days, devices_per_ticket)
         values (new_hash, show, person, session, a.is_staff, a.recording_days, per_ticket);
     end if;
-    update stage.token_counts set tokens = tokens + 1 where user_id = person and show_id = show;
+    update stage.token_counts set issued_token_count = issued_token_count + 1 where user_id = person and show_id = show;
     verdict := 'watch';
 end $$;
 

@@ -67,11 +67,11 @@ $$;
 create or replace function append_message(show uuid, person uuid, staff boolean, comment text, form_key uuid,
     paid_by uuid default null, paid_in text default null, paid text default null,
     linked text default null) returns messages language sql as $$
-    with c as (update stage.chats set last_number = last_number + 1, is_changed = true where show_id = show returning *)
+    with c as (update stage.chats set last_message_number = last_message_number + 1, has_unbatched_changes = true where show_id = show returning *)
     insert into stage.messages (show_id, number, batch, user_id, speaker, name, is_staff, text, idempotency_key, order_id, currency, amount, html)
-    select show, c.last_number, c.n + 1, person,
+    select show, c.last_message_number, c.last_batch_number + 1, person,
         coalesce((select min(speaker) from stage.messages where user_id = person and show_id = show and not is_anonymous),
-            c.last_number),
+            c.last_message_number),
         stage.chat_name(person, staff), staff, comment, form_key, paid_by, paid_in, paid, linked
     from c returning *
 $$;
@@ -92,7 +92,7 @@ begin
         and user_id = any (array(select other_id from accounts.v_same_person where user_id = person) || person);
     seconds := ceil(c.slow_mode_seconds - extract(epoch from clock_timestamp() - own.last));
     refusal := case
-        when c.last_number >= 50000 or own.total >= case when staff then 5000 else 300 end then 'full'
+        when c.last_message_number >= 50000 or own.total >= case when staff then 5000 else 300 end then 'full'
         when staff then null
         when stage.is_banned(show, person) then 'banned'
         when not (stage.chat_rules(show) -> 'is_open')::boolean then 'closed'
@@ -117,9 +117,9 @@ $$;
 -- Hides the message `one`, and all messages of `person`; either may be null. Returns how many were visible.
 create or replace function hide_messages(show uuid, one integer, person uuid) returns bigint language sql as $$
     select stage.ensure_chat(show);
-    update stage.chats set is_changed = true where show_id = show;
+    update stage.chats set has_unbatched_changes = true where show_id = show;
     with hidden as (
-        update stage.messages set hidden_in_batch = (select n + 1 from stage.chats where show_id = show)
+        update stage.messages set hidden_in_batch = (select last_batch_number + 1 from stage.chats where show_id = show)
         where show_id = show and (number = one or user_id = person) and hidden_in_batch is null returning 1)
     select count(*) from hidden
 $$;
@@ -133,8 +133,8 @@ begin
     insert into stage.reaction_counts as t (show_id, user_id, heart, clap, fire, laugh, idempotency_keys)
     values (show, person, counts[1], counts[2], counts[3], counts[4], array[form_key])
     on conflict (show_id, user_id) do update set heart = t.heart + counts[1], clap = t.clap + counts[2],
-        fire = t.fire + counts[3], laugh = t.laugh + counts[4], idempotency_keys = form_key || t.idempotency_keys[1:7], tapped_at = now()
-    where form_key <> all (t.idempotency_keys) and t.tapped_at <= now() - interval '1 second';
+        fire = t.fire + counts[3], laugh = t.laugh + counts[4], idempotency_keys = form_key || t.idempotency_keys[1:7], last_reacted_at = now()
+    where form_key <> all (t.idempotency_keys) and t.last_reacted_at <= now() - interval '1 second';
     if found or exists (select from stage.reaction_counts where show_id = show and user_id = person and form_key = any (idempotency_keys)) then
         return null;
     end if;
@@ -150,7 +150,7 @@ $$;
 -- All viewers read the same numbered batches, so that an edge asks once for all of them. Closes the next batch if
 -- something has changed or 5 seconds have passed, and never within 500 ms of the last one. Slow viewers ask for each
 -- batch once more, after it has left the cache. So an edge asks about four times a second. Of several callers one
--- closes it: the others find another `n`.
+-- closes it: the others find another `last_batch_number`.
 create or replace function close_batch(c chats) returns void language plpgsql as $$
 declare
     news jsonb;
@@ -159,9 +159,9 @@ begin
     select jsonb_build_object('state', s.state, 'viewers', stage.viewer_count(s.show_id), 'offer', stage.current_offer(s.show_id),
         'rules', stage.chat_rules(s.show_id), 'reactions', stage.reaction_totals(s.show_id)) into news
     from stage.live_shows() s where s.show_id = c.show_id;
-    update stage.chats set n = n + 1, closed_at = clock_timestamp(), closed_number = last_number, head = news, is_changed = false
-    where show_id = c.show_id and n = c.n and news is not null
-        and (is_changed or head <> news or clock_timestamp() not between closed_at and closed_at + interval '5 seconds');
+    update stage.chats set last_batch_number = last_batch_number + 1, closed_at = clock_timestamp(), last_batched_message_number = last_message_number, last_batch_metadata = news, has_unbatched_changes = false
+    where show_id = c.show_id and last_batch_number = c.last_batch_number and news is not null
+        and (has_unbatched_changes or last_batch_metadata <> news or clock_timestamp() not between closed_at and closed_at + interval '5 seconds');
 end $$;
 
 -- The batches from `pending` to the newest as one. `batch` is null while `pending` is open; `is_ahead`: it has not begun.
@@ -175,19 +175,19 @@ declare
 begin
     perform stage.ensure_chat(show_id) from stage.live_shows() where show_id = show;
     select * into c from stage.chats where show_id = show;
-    is_ahead := not found or wanted > c.n + 1;
+    is_ahead := not found or wanted > c.last_batch_number + 1;
     if is_ahead then return; end if;
     perform stage.close_batch(c);
     select * into c from stage.chats where show_id = show;
-    if wanted > c.n then return; end if;
+    if wanted > c.last_batch_number then return; end if;
 
     select coalesce(jsonb_agg(one order by number), '[]') into shown from (
         select number, stage.message_json(m) as one from stage.messages m
-        where show_id = show and m.batch between wanted and c.n and hidden_in_batch is null
+        where show_id = show and m.batch between wanted and c.last_batch_number and hidden_in_batch is null
         order by m.batch desc, number desc limit 200) newest;
     is_whole := wanted = 0 or jsonb_array_length(shown) = 200;
-    batch := c.head || jsonb_build_object('n', c.n, 'last', c.closed_number, 'is_whole', is_whole, 'messages', shown,
+    batch := c.last_batch_metadata || jsonb_build_object('n', c.last_batch_number, 'last', c.last_batched_message_number, 'is_whole', is_whole, 'messages', shown,
         'pinned', stage.pinned_message(show),
         'hidden', array(select number from stage.messages
-            where not is_whole and show_id = show and hidden_in_batch between wanted and c.n order by number));
+            where not is_whole and show_id = show and hidden_in_batch between wanted and c.last_batch_number order by number));
 end $$;

@@ -3,7 +3,7 @@
 create or replace function queue_recording() returns trigger language plpgsql as $$
 begin
     insert into stage.recordings (show_id) values (new.show_id) on conflict (show_id) do update
-        set state = 'pending', stream_ended_at = excluded.stream_ended_at, problem = null, attempt_count = 0, retry_at = null, warned_at = null,
+        set state = 'pending', stream_ended_at = excluded.stream_ended_at, problem = null, attempt_count = 0, retry_at = null, deletion_warned_at = null,
             is_notified = false, last_notified_user_id = null;
     return null;
 end $$;
@@ -31,7 +31,7 @@ language sql stable as $$
     from unnest(case when exists (select from stage.streams where show_id = show) then stage.aired_times(show)
             else tstzmultirange(tstzrange(now() - interval '7 days', null)) end
         - stage.paused_times()
-        - tstzmultirange(tstzrange(null, coalesce((select joined_until from stage.recordings where show_id = show), '-infinity')))) t
+        - tstzmultirange(tstzrange(null, coalesce((select concatenated_until from stage.recordings where show_id = show), '-infinity')))) t
     order by 1
 $$;
 
@@ -58,7 +58,7 @@ begin
         exists (select from stage.recordings where state in ('pending', 'joining') or retry_at <= now() or not is_cleaned_up),
         exists (select from stage.recordings where state = 'ready' and not is_notified)
             or exists (select from stage.recordings where state in ('ready', 'failed')
-                and delete_at <= now() + case when warned_at is null then interval '7 days' else '0' end),
+                and delete_at <= now() + case when deletion_warned_at is null then interval '7 days' else '0' end),
         exists (select from catalog.v_uploads c left join stage.uploads u using (upload_id)
             where c.upload_url is not null and u.ended_at is null);
 end $$;

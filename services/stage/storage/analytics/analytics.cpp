@@ -9,10 +9,10 @@ namespace coursegate::stage {
 namespace {
 
 constexpr db::statement select_audience_totals{"numbers.audience", R"(
-    select count(*) as admitted, count(since) as watched, count(*) filter (where live_seconds > 0) as watched_live,
-        count(*) filter (where has_replayed) as watched_recording, coalesce(sum(live_seconds), 0)::bigint as live_seconds,
+    select count(*) as eligible_viewer_count, count(since) as total_viewer_count, count(*) filter (where live_seconds > 0) as live_viewer_count,
+        count(*) filter (where has_replayed) as recording_viewer_count, coalesce(sum(live_seconds), 0)::bigint as live_seconds,
         coalesce(sum(recording_seconds), 0)::bigint as recording_seconds, count(*) filter (where has_seen_offer) as offer_viewer_count,
-        count(*) filter (where has_bought) as bought, stage.viewer_count($1)::bigint as viewers_now
+        count(*) filter (where has_bought) as buyer_count, stage.viewer_count($1)::bigint as viewers_now
     from stage.viewer_stats($1))"};
 
 // A show lasts 14 days at most, so a stream that nobody ends is cut there.
@@ -117,7 +117,7 @@ stream_analytics load_stream_analytics(db::transaction& tx, const stream& s)
     for (const auto& row : tx.exec(select_stream_minutes, s.show_id, s.time_zone, s.started_at, s.ended_at)) {
         out.minutes.push_back({db::get<base::time_point>(row, "minute"), db::get<std::string>(row, "clock"),
             db::get<std::int64_t>(row, "viewers"), db::get<std::string>(row, "offer")});
-        out.peak = std::max(out.peak, out.minutes.back().viewers);
+        out.peak_viewer_count = std::max(out.peak_viewer_count, out.minutes.back().viewers);
     }
     for (const auto& row : tx.exec(select_offer_analytics, s.show_id, s.time_zone))
         out.offers.push_back({db::get<std::int64_t>(row, "offer_id"), db::get<std::string>(row, "title"),

@@ -19,19 +19,19 @@ namespace coursegate::stage {
 // Counts of people, without staff.
 struct audience_totals
 {
-    std::int64_t admitted = 0; // may watch now, or have watched
-    std::int64_t watched = 0;  // live or the recording
-    std::int64_t watched_live = 0;
-    std::int64_t watched_recording = 0;
+    std::int64_t eligible_viewer_count = 0; // may watch now, or have watched
+    std::int64_t total_viewer_count = 0;    // live or the recording
+    std::int64_t live_viewer_count = 0;
+    std::int64_t recording_viewer_count = 0;
     std::int64_t live_seconds = 0;
     std::int64_t recording_seconds = 0;
     std::int64_t offer_viewer_count = 0;
-    std::int64_t bought = 0; // a product that was offered
+    std::int64_t buyer_count = 0; // a product that was offered
     std::int64_t viewers_now = 0;
 };
 BOOST_DESCRIBE_STRUCT(audience_totals, (),
-    (admitted, watched, watched_live, watched_recording, live_seconds, recording_seconds, offer_viewer_count,
-        bought, viewers_now))
+    (eligible_viewer_count, total_viewer_count, live_viewer_count, recording_viewer_count, live_seconds,
+        recording_seconds, offer_viewer_count, buyer_count, viewers_now))
 
 // Paid orders, less refunds. Each list has a sum for each currency.
 struct stream_revenue
@@ -70,7 +70,7 @@ BOOST_DESCRIBE_STRUCT(
 struct stream_analytics
 {
     audience_totals audience{};
-    std::int64_t peak = 0;                // peak viewers per minute
+    std::int64_t peak_viewer_count = 0;   // peak viewers per minute
     stream_revenue revenue_totals{};      // also what was paid before the first and after the last minute
     std::vector<stream_minute> minutes{}; // each from the beginning to the end, or to now
     std::vector<offer_analytics> offers{};
@@ -78,7 +78,7 @@ struct stream_analytics
     std::vector<rating> comments{};    // the last 20 ratings that have a comment
 };
 BOOST_DESCRIBE_STRUCT(
-    stream_analytics, (), (audience, peak, revenue_totals, minutes, offers, stars, comments))
+    stream_analytics, (), (audience, peak_viewer_count, revenue_totals, minutes, offers, stars, comments))
 
 // Computed on each call from the recorded watch time and billing's orders.
 stream_analytics load_stream_analytics(db::transaction& tx, const stream& s);

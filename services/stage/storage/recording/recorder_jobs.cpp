@@ -41,15 +41,15 @@ constexpr db::statement update_recording_joining{"stage.begin_joining", R"(
     returning show_id, version, next_version, attempt_count, extract(epoch from stream_ended_at)::float8 as stream_ended_at)"};
 
 constexpr db::statement update_recording_ready{"stage.update_recording_ready", R"(
-    update stage.recordings set state = 'ready', version = next_version, joined_until = stream_ended_at, seconds = $3, bytes = $4,
-        skipped_segments = $5 + case when version is null then 0 else skipped_segments end, reencoded_segments = reencoded_segments + $6,
+    update stage.recordings set state = 'ready', version = next_version, concatenated_until = stream_ended_at, seconds = $3, bytes = $4,
+        skipped_segment_count = $5 + case when version is null then 0 else skipped_segment_count end, reencoded_segment_count = reencoded_segment_count + $6,
         paused_seconds = (select coalesce(extract(epoch from sum(upper(t) - lower(t))), 0)
             from unnest(stage.aired_times($1) * stage.paused_times() * tstzmultirange(tstzrange(null, stream_ended_at))) t)
     where show_id = $1 and state = 'joining' and next_version = $2)"};
 
 // Retries back off to an hour. Waiting does not help if there are no segments.
 constexpr db::statement update_recording_failed{"stage.update_recording_failed", R"(
-    update stage.recordings set state = 'failed', problem = $3, skipped_segments = case when version is null then $4 else skipped_segments end,
+    update stage.recordings set state = 'failed', problem = $3, skipped_segment_count = case when version is null then $4 else skipped_segment_count end,
         retry_at = case when $3 <> 'nothing' then now() + make_interval(mins => least(attempt_count * attempt_count, 60)) end
     where show_id = $1 and state = 'joining' and next_version = $2)"};
 
@@ -75,15 +75,15 @@ constexpr db::statement select_recording_staff{"stage.select_recording_staff", R
 // end, and is checked a day later.
 constexpr db::statement update_recordings_expiring{"stage.expire_recordings", R"(
     with due as (
-        select show_id, warned_at is not null as was_warned, greatest(delete_at,
+        select show_id, deletion_warned_at is not null as was_warned, greatest(delete_at,
             coalesce(stage.recording_access_end(show_id) + make_interval(days => $1), now() + interval '8 days')) as due_at
         from stage.recordings where state in ('ready', 'failed')
-            and delete_at <= now() + case when warned_at is null then interval '7 days' else '0' end for update)
+            and delete_at <= now() + case when deletion_warned_at is null then interval '7 days' else '0' end for update)
     update stage.recordings r set delete_at = greatest(due_at, now() + interval '7 days'),
-        warned_at = case when due_at <= now() + interval '7 days' then now() end
+        deletion_warned_at = case when due_at <= now() + interval '7 days' then now() end
     from due where r.show_id = due.show_id
     returning r.show_id, r.delete_at, was_warned and due_at <= now() as is_due,
-        r.warned_at is not null and r.problem is distinct from 'nothing' as is_near)"};
+        r.deletion_warned_at is not null and r.problem is distinct from 'nothing' as is_near)"};
 
 constexpr db::statement update_uploads_left{
     "stage.end_left_uploads", "update stage.uploads set ended_at = now() where ended_at is null"};
@@ -150,16 +150,16 @@ std::optional<concat_job> claim_concat_job(db::transaction& tx)
 }
 
 void mark_recording_ready(db::transaction& tx, const concat_job& job, int seconds, std::int64_t bytes,
-    int skipped_segments, int reencoded_segments)
+    int skipped_segment_count, int reencoded_segment_count)
 {
-    tx.exec(update_recording_ready, job.show_id, job.next_version, seconds, bytes, skipped_segments,
-        reencoded_segments);
+    tx.exec(update_recording_ready, job.show_id, job.next_version, seconds, bytes, skipped_segment_count,
+        reencoded_segment_count);
 }
 
 void mark_recording_failed(
-    db::transaction& tx, const concat_job& job, const std::string& problem, int skipped_segments)
+    db::transaction& tx, const concat_job& job, const std::string& problem, int skipped_segment_count)
 {
-    tx.exec(update_recording_failed, job.show_id, job.next_version, problem, skipped_segments);
+    tx.exec(update_recording_failed, job.show_id, job.next_version, problem, skipped_segment_count);
 }
 
 bool notify_recording_ready(db::transaction& tx)

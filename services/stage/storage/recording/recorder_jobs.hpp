@@ -45,9 +45,9 @@ struct concat_job
 std::optional<concat_job> claim_concat_job(db::transaction& tx);
 // Both change nothing if the recording was deleted meanwhile, or the stream has ended once more.
 void mark_recording_ready(db::transaction& tx, const concat_job& job, int seconds, std::int64_t bytes,
-    int skipped_segments, int reencoded_segments);
+    int skipped_segment_count, int reencoded_segment_count);
 void mark_recording_failed(
-    db::transaction& tx, const concat_job& job, const std::string& problem, int skipped_segments);
+    db::transaction& tx, const concat_job& job, const std::string& problem, int skipped_segment_count);
 
 // Notifies the next few hundred people that a recording is ready. False: nobody is left to notify.
 bool notify_recording_ready(db::transaction& tx);

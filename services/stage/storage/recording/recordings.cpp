@@ -10,7 +10,7 @@ namespace {
 
 constexpr db::statement select_recording{"stage.select_recording", R"(
     select coalesce(r.state, 'none') as state, r.problem, r.version, coalesce(r.seconds, 0) as seconds,
-        coalesce(r.bytes, 0) as bytes, coalesce(r.skipped_segments, 0) as skipped_segments, coalesce(r.reencoded_segments, 0) as reencoded_segments,
+        coalesce(r.bytes, 0) as bytes, coalesce(r.skipped_segment_count, 0) as skipped_segment_count, coalesce(r.reencoded_segment_count, 0) as reencoded_segment_count,
         coalesce(r.paused_seconds, 0) as paused_seconds, last.watched_until,
         case when r.state in ('ready', 'failed')
             then greatest(r.delete_at, last.watched_until + make_interval(days => $2)) end as delete_at,
@@ -30,12 +30,12 @@ constexpr db::statement update_recording_wanted{"stage.retry_recording", R"(
     update stage.recordings set state = 'pending', problem = null, retry_at = null where show_id = $1 and state = 'failed')"};
 
 constexpr db::statement update_recording_retention{"stage.update_recording_retention", R"(
-    update stage.recordings set delete_at = now() + make_interval(days => $2), warned_at = null
+    update stage.recordings set delete_at = now() + make_interval(days => $2), deletion_warned_at = null
     where show_id = $1 and state <> 'deleted' and delete_at < now() + make_interval(days => $2 - 1))"};
 
 constexpr db::statement update_recording_deleted{"stage.delete_recording", R"(
     update stage.recordings set state = 'deleted', problem = null, retry_at = null, version = null, is_cleaned_up = false,
-        joined_until = stream_ended_at, seconds = 0, bytes = 0, skipped_segments = 0, reencoded_segments = 0, paused_seconds = 0, last_notified_user_id = null
+        concatenated_until = stream_ended_at, seconds = 0, bytes = 0, skipped_segment_count = 0, reencoded_segment_count = 0, paused_seconds = 0, last_notified_user_id = null
     where show_id = $1 and state <> 'deleted')"};
 
 } // namespace

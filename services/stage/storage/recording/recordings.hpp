@@ -23,8 +23,8 @@ struct recording
     std::optional<base::uuid> version{};  // names the files
     int seconds = 0;
     std::int64_t bytes = 0;
-    int skipped_segments = 0;
-    int reencoded_segments = 0;
+    int skipped_segment_count = 0;
+    int reencoded_segment_count = 0;
     int paused_seconds = 0;
     std::optional<base::time_point> watched_until{}; // when the last access expires
     std::optional<base::time_point> delete_at{};
@@ -40,7 +40,7 @@ struct recording
     bool is_processing() const { return state == "pending" || state == "joining"; }
 };
 BOOST_DESCRIBE_STRUCT(recording, (),
-    (state, problem, version, seconds, bytes, skipped_segments, reencoded_segments, paused_seconds,
+    (state, problem, version, seconds, bytes, skipped_segment_count, reencoded_segment_count, paused_seconds,
         watched_until, delete_at, hours_left, is_paused, upload, lesson_id, boom_media))
 
 // `keep_days` is RECORDING_RETENTION_DAYS.

@@ -20,7 +20,7 @@ BOOST_DESCRIBE_STRUCT(encoder_timing, (), (keyframe_seconds, lag_seconds, is_slo
 namespace {
 
 constexpr db::statement update_encoder_connected{"stage.update_encoder_connected", R"(
-    update stage.streams set encoder_id = $2, encoder_since = now(), state = stage.state_with_encoder(state)
+    update stage.streams set encoder_id = $2, encoder_connected_at = now(), state = stage.state_with_encoder(state)
     where show_id = $1)"};
 constexpr db::statement delete_encoder_stats{
     "stage.delete_arrival", "delete from stage.encoder_statistics where show_id = $1"};
@@ -32,9 +32,9 @@ constexpr db::statement select_advance{
 constexpr db::statement select_current_streams{
     "stage.select_near_streams", "select state, count(*) as n from stage.current_streams() group by state"};
 constexpr db::statement select_encoders{"stage.select_encoders", R"(
-    select show_id, encoder_since, encoder_id, keyframe_seconds, coalesce(lag_seconds, 0) as lag_seconds,
+    select show_id, encoder_connected_at, encoder_id, keyframe_seconds, coalesce(lag_seconds, 0) as lag_seconds,
         is_slow is true as is_slow, coalesce(last_segment_ms, 0) as last_segment_ms
-    from stage.streams left join stage.encoder_statistics using (show_id) where encoder_since is not null)"};
+    from stage.streams left join stage.encoder_statistics using (show_id) where encoder_connected_at is not null)"};
 constexpr db::statement mark_signal_loss_notified{"stage.mark_signal_loss_notified", R"(
     with told as (
         update stage.streams set notified_offline_since = state_since
@@ -49,15 +49,15 @@ constexpr db::statement call_record_origin_outage{
     "stage.record_origin_outage", "select stage.record_origin_outage()"};
 // Each measurement starts ffmpeg, so only a sound check is measured in every round.
 constexpr db::statement update_sound_claims{"stage.update_sound_claims", R"(
-    update stage.encoder_statistics set measured_at = now() where show_id in (
+    update stage.encoder_statistics set audio_measured_at = now() where show_id in (
         select show_id from stage.encoder_statistics a join stage.streams t using (show_id)
         where t.encoder_id is not null and a.audio_codec <> '' and a.keyframe_seconds is not null
-            and coalesce(a.measured_at < now() - interval '1 second' * case
-                when t.state = 'rehearsal' or t.encoder_since > now() - interval '1 minute' then 1.5 else 9 end, true)
-        order by a.measured_at nulls first limit 4 for update of a skip locked)
+            and coalesce(a.audio_measured_at < now() - interval '1 second' * case
+                when t.state = 'rehearsal' or t.encoder_connected_at > now() - interval '1 minute' then 1.5 else 9 end, true)
+        order by a.audio_measured_at nulls first limit 4 for update of a skip locked)
     returning show_id)"};
 constexpr db::statement update_sound{"stage.update_sound", R"(
-    update stage.encoder_statistics set peak_db = $2, heard_at = case when $2::float8 > -50 then now() else heard_at end
+    update stage.encoder_statistics set peak_db = $2, last_sound_at = case when $2::float8 > -50 then now() else last_sound_at end
     where show_id = $1)"};
 constexpr db::statement delete_old_states{
     "stage.delete_old_states", "delete from stage.stream_states where at < now() - interval '400 days'"};
@@ -119,7 +119,8 @@ streams_snapshot advance_stream_states(db::transaction& tx)
     for (const auto& row : tx.exec(select_current_streams))
         out.counts_by_state[db::get<std::string>(row, "state")] = db::get<std::int64_t>(row, "n");
     for (const auto& row : tx.exec(select_encoders))
-        out.encoders[db::get<std::string>(row, "show_id")] = {db::get<base::time_point>(row, "encoder_since"),
+        out.encoders[db::get<std::string>(row, "show_id")] = {
+            db::get<base::time_point>(row, "encoder_connected_at"),
             db::get_optional<std::int64_t>(row, "encoder_id"), db::read<encoder_timing>(row)};
     if (out.counts_by_state.contains("interrupted"))
         notify_signal_loss(tx);

@@ -32,7 +32,7 @@ void record_encoder_disconnect(db::transaction& tx, const base::uuid& show_id, s
 
 struct known_encoder
 {
-    base::time_point encoder_since{};         // since when the origin may have one
+    base::time_point encoder_connected_at{};  // since when the origin may have one
     std::optional<std::int64_t> encoder_id{}; // the connection that `timing` describes
     encoder_timing timing{};
 };

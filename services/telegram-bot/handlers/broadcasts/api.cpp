@@ -20,10 +20,10 @@ nlohmann::json recipient_counts_json(const recipient_counts& n)
 nlohmann::json broadcast_json(const broadcast& b)
 {
     auto outcomes = recipient_counts_json(delivery_counts(b));
-    outcomes["failed"] = b.failed;
+    outcomes["failed"] = b.failed_count;
     return {{"broadcast_id", base::to_string(b.id)}, {"course_ids", b.courses}, {"audience", to_string(b.to)},
         {"subject", b.subject}, {"text", b.text}, {"is_offer", b.is_offer}, {"is_automatic", b.is_automatic},
-        {"state", b.state}, {"recipients", b.recipients}, {"outcomes", outcomes},
+        {"state", b.state}, {"recipient_count", b.recipient_count}, {"outcomes", outcomes},
         {"send_at", site::json_of(b.send_at)}, {"has_lost_permissions", b.has_lost_permissions},
         {"created_at", base::to_iso8601(b.created_at)}};
 }
@@ -142,7 +142,7 @@ async::task<http::response> get_broadcast_route(
         };
         const auto next = [&](const recipient_outcome&) { return std::to_string(skipped + limit); };
         out.update(site::list_response(
-            "readers", list_recipient_outcomes(tx, id, skipped, limit + 1), limit, shape, next));
+            "recipients", list_recipient_outcomes(tx, id, skipped, limit + 1), limit, shape, next));
         return out;
     };
     const auto found = co_await ctx.bot_ctx.db.snapshot(read);

@@ -116,18 +116,19 @@ struct broadcaster::impl
         const auto there = collect_broadcast_outcomes(tx, *b);
         out.ready = there.ready + enqueue_batch(tx, ctx, *b,
                                       assign_recipient_transports(tx, *b, there.blocked, by, "gone"));
-        out.settled = b->sent + b->gone + b->failed; // skipped recipients do not count toward the rate
+        out.settled = b->sent_count + b->bot_blocked_count +
+                      b->failed_count; // skipped recipients do not count toward the rate
         std::vector<std::int64_t> next;
         if (b->state == "sending")
             for (auto capacity = pace.next_batch_size(steady::now(), out.settled, out.ready);
-                capacity > 0 && b->queued < b->recipients; --capacity)
-                next.push_back(++b->queued);
+                capacity > 0 && b->queued_count < b->recipient_count; --capacity)
+                next.push_back(++b->queued_count);
         out.ready += enqueue_batch(tx, ctx, *b, assign_recipient_transports(tx, *b, next, by, "declined"));
         if (b->state == "sending" && there.waiting > 0 && out.ready == 0)
             withdraw_unwanted_messages(tx, *b, by);
         if (b->state == "stopping" && there.waiting == 0)
             b->state = "stopped";
-        else if (b->state == "sending" && b->processed_count() >= b->recipients)
+        else if (b->state == "sending" && b->processed_count() >= b->recipient_count)
             b->state = "done";
         out.is_over = !b->is_in_progress();
         save_broadcast(tx, *b);
@@ -135,7 +136,7 @@ struct broadcaster::impl
         const auto known = reported.find(id);
         if ((known == reported.end() || known->second != now) && report_progress(tx, *b))
             out.reported = now;
-        out.sleeps = before == now && !out.is_over && out.ready == 0 && b->queued >= b->recipients;
+        out.sleeps = before == now && !out.is_over && out.ready == 0 && b->queued_count >= b->recipient_count;
         return out;
     }
 

@@ -236,12 +236,12 @@ async::task<response> show_recent_broadcasts(bot_context& ctx, const update_cont
     if (all.empty())
         m.html += "\n" + v.text(say("No messages have been sent to students yet."));
     for (const auto& b : all) {
-        m.html +=
-            "\n\n" + v.format_time(b.send_at.value_or(b.created_at)) + ", " + escape_truncated(b.author, 80) +
-            "\n" + escape_truncated(b.course_title, 80) + ", " + escape_truncated(audience_title(v, b), 120) +
-            ": " +
-            v.text(say("{sent} of {all}"), {{"sent", v.number(b.sent)}, {"all", v.number(b.recipients)}}) +
-            "\n<i>" + escape_truncated(b.text, 100) + "</i>";
+        m.html += "\n\n" + v.format_time(b.send_at.value_or(b.created_at)) + ", " +
+                  escape_truncated(b.author, 80) + "\n" + escape_truncated(b.course_title, 80) + ", " +
+                  escape_truncated(audience_title(v, b), 120) + ": " +
+                  v.text(say("{sent} of {all}"),
+                      {{"sent", v.number(b.sent_count)}, {"all", v.number(b.recipient_count)}}) +
+                  "\n<i>" + escape_truncated(b.text, 100) + "</i>";
         if (b.is_in_progress())
             m.rows.push_back(
                 {callback_button("📤 " + truncate_text(b.text, 40), "cast_show_" + encode_short_uuid(b.id))});

@@ -68,7 +68,7 @@ async::task<http::response> broadcast_details_page(
     data["is_in_progress"] = b.is_in_progress();
     data["may_stop"] = b.is_in_progress() && b.state != "stopping" && can_stop_broadcast(rights_of(who), b);
     data["may_cancel"] = b.state == "scheduled" && can_stop_broadcast(rights_of(who), b);
-    data["lacks_mail"] = !ctx.bot_ctx.has_mail && (b.state == "scheduled" || b.declined > 0);
+    data["lacks_mail"] = !ctx.bot_ctx.has_mail && (b.state == "scheduled" || b.opted_out_count > 0);
     if (site::drop_extra_row(readers, history_rows))
         data["next"] = std::to_string(skipped + history_rows);
     for (const auto& r : readers) {

@@ -91,7 +91,8 @@ std::string format_recipient_counts(const texts::localizer& v, const audience& t
 
 recipient_counts delivery_counts(const broadcast& b)
 {
-    return {b.sent - b.by_mail, b.by_mail, b.gone + b.declined, b.limited};
+    return {b.sent_count - b.sent_by_email_count, b.sent_by_email_count,
+        b.bot_blocked_count + b.opted_out_count, b.over_daily_limit_count};
 }
 
 std::string format_delivery_summary(const texts::localizer& v, const broadcast& b)
@@ -99,16 +100,16 @@ std::string format_delivery_summary(const texts::localizer& v, const broadcast& 
     if (b.state == "scheduled")
         return v.text(say("Scheduled for {time}. Recipients are chosen at that time."),
             {{"time", v.format_event_time(*b.send_at)}});
-    if (b.has_lost_permissions && b.recipients == 0)
+    if (b.has_lost_permissions && b.recipient_count == 0)
         return v.text(say("Not sent: its author no longer has permission to message these people."));
-    if (b.state == "stopped" && b.send_at && b.recipients == 0)
+    if (b.state == "stopped" && b.send_at && b.recipient_count == 0)
         return v.text(say("Cancelled before sending."));
     if (b.state == "accepted")
         return v.text(say("Your broadcast is being sent. You can track its progress here."));
     auto counts = format_counts(v, delivery_counts(b));
-    append_nonzero_count(counts, v, say("{count} failed or unconfirmed"), b.failed);
+    append_nonzero_count(counts, v, say("{count} failed or unconfirmed"), b.failed_count);
     if (b.state == "sending")
-        append_nonzero_count(counts, v, say("{count} pending"), b.recipients - b.processed_count());
+        append_nonzero_count(counts, v, say("{count} pending"), b.recipient_count - b.processed_count());
     const auto state = b.state == "done"      ? say("Sent")
                        : b.state == "sending" ? say("Sending")
                                               : say("Stopped");

@@ -124,7 +124,7 @@ async::task<http::response> render_channel_details(
         auto data = channel_data(tx, ctx, c);
         data.update({{"error", error}, {"bot_name", b.username}, {"telegram_links", ctx.telegram_links},
             {"may_change", !c.course_id || rights_of(who).can_edit(*c.course_id)},
-            {"may_give", !c.username || c.with_course || !c.show_ids.empty()},
+            {"may_give", !c.username || c.is_included_with_course || !c.show_ids.empty()},
             {"may_disconnect", c.buyers == 0 || c.bot_status != "administrator"}});
         if (!c.course_id) {
             for (const auto& one : courses_for_bot(tx, who, b))
@@ -163,7 +163,7 @@ async::task<http::response> handle_channel_form(
         if (action == "connect")
             next = channel_path(choose_channel_course(tx, ctx, who, by, c, f.id("course_id")));
         else if (action == "give")
-            set_channel_access(tx, by, who, c, f.text_or("with_course", "") == "on",
+            set_channel_access(tx, by, who, c, f.text_or("is_included_with_course", "") == "on",
                 parse_show_ids(f.checked_boxes("show-")));
         else if (action == "disconnect") {
             disconnect_channel(tx, by, who, c);
@@ -230,7 +230,7 @@ async::task<http::response> change_channel_route(
     const auto id = site::path_uuid(request, "id");
     site::body_reader body(request);
     const auto course_id = body.optional_integer("course_id");
-    const auto with_course = body.optional_flag("with_course");
+    const auto is_included_with_course = body.optional_flag("is_included_with_course");
     const auto show_ids = body.optional_texts("show_ids");
     body.reject_unread_fields();
     const auto by = who.as_actor(request);
@@ -238,8 +238,8 @@ async::task<http::response> change_channel_route(
         auto c = lock_editable_channel(tx, who, id);
         if (course_id)
             c = load_visible_channel(tx, who, choose_channel_course(tx, ctx, who, by, c, *course_id));
-        if (with_course || show_ids)
-            set_channel_access(tx, by, who, c, with_course.value_or(c.with_course),
+        if (is_included_with_course || show_ids)
+            set_channel_access(tx, by, who, c, is_included_with_course.value_or(c.is_included_with_course),
                 parse_show_ids(show_ids.value_or(c.show_ids)));
         return site::json_response(200, site::json_of(load_visible_channel(tx, who, c.channel_id)));
     };

@@ -55,7 +55,7 @@ async::task<void> bot_profile::start()
         if (as_before != known.end()) {
             b.id = as_before->id;
             b.username = as_before->username;
-            profiles_[b.name] = as_before->profile;
+            profiles_[b.name] = as_before->profile_digest;
         }
         errors_[b.name] = "has not been verified with Telegram yet";
         loops_.spawn("bot profile", [this, &b] { return run_sync_loop(b); });
@@ -119,7 +119,7 @@ async::task<void> bot_profile::fetch_identity(bot& b)
     known_bot now{b.name, me.value("id", std::int64_t{0}), me.value("username", ""), profiles_[b.name]};
     if (now.id != b.id || now.username != b.username) {
         if (now.id != b.id)
-            profiles_[b.name] = now.profile = "";
+            profiles_[b.name] = now.profile_digest = "";
         const auto body = [&](db::transaction& tx) {
             save_bot(tx, now);
             save_bot_courses(tx, ctx_.bots);
@@ -186,13 +186,13 @@ async::task<void> bot_profile::upload_profile(const bot& b)
     for (const auto& [method, parameters] : calls)
         all += method + parameters;
     known_bot now{b.name, b.id, b.username, base::to_hex(base::sha256(all))};
-    if (now.profile == profiles_[b.name])
+    if (now.profile_digest == profiles_[b.name])
         co_return;
     for (const auto& [method, parameters] : calls)
         co_await call_or_throw(b, method, parameters);
     const auto body = [&now](db::transaction& tx) { save_bot(tx, now); };
     co_await ctx_.db.transact(body);
-    profiles_[b.name] = now.profile;
+    profiles_[b.name] = now.profile_digest;
 }
 
 // Another program may have changed or deleted the webhook. Telegram also reports here why it can't reach us.

@@ -111,9 +111,9 @@ async::task<http::response> members_page(
     auto data = co_await ctx.bot_ctx.db.snapshot(read);
     data["channel_id"] = base::to_string(id);
     data["may_change"] = rights_of(who).can_edit(data["course_id"]);
-    data["has_held"] = data["held"] > 0;
-    data["has_asking"] = data["asking"] > 0;
-    data["is_counted"] = !data["unknown"].is_null();
+    data["has_held"] = data["pending_removal_count"] > 0;
+    data["has_asking"] = data["join_request_count"] > 0;
+    data["is_counted"] = !data["unidentified_member_count"].is_null();
     for (auto& m : data["members"])
         m["is_" + m["status"].get<std::string>()] = true;
     co_return ctx.render("channel_members", data, who);

@@ -54,7 +54,7 @@ events::notification_requested member_notification(
     n.values = {{"channel", news.title}};
     if (s.step == "tell_loss") {
         n.heading = say("You were removed from “{channel}”");
-        n.text = removal_reason_text(news.loss);
+        n.text = removal_reason_text(news.access_loss_cause);
     }
     else {
         n.heading = say("Your request to join “{channel}” is pending");
@@ -65,7 +65,7 @@ events::notification_requested member_notification(
                       "and I will approve your request right away.");
     }
     const auto shop = slices::find_page_by_role(slices::page_role::shop).path;
-    if (s.step == "tell_loss" && (news.loss.empty() || news.loss == "unlinked"))
+    if (s.step == "tell_loss" && (news.access_loss_cause.empty() || news.access_loss_cause == "unlinked"))
         n.set_link("/channels", say("My channels"));
     else if (news.show_path)
         n.set_link(*news.show_path, say("View event"));
@@ -83,7 +83,7 @@ events::notification_requested member_notification(
 void notify_member(db::transaction& tx, const bot_context& ctx, const member_step& s)
 {
     const auto news = load_member_details(tx, s);
-    if (s.step == "tell_loss" && news.loss == "erased") // the user has requested erasure
+    if (s.step == "tell_loss" && news.access_loss_cause == "erased") // the user has requested erasure
         return;
     const auto who = find_student_by_telegram(tx, s.telegram_id);
     auto n = member_notification(s, news, who);

@@ -27,9 +27,9 @@ channel_selector::channel_selector(
 }
 
 std::optional<std::string> channel_selector::channel_for(
-    std::optional<std::int64_t> course_id, bool tried_telegram) const
+    std::optional<std::int64_t> course_id, bool has_telegram_failed) const
 {
-    if (!tried_telegram)
+    if (!has_telegram_failed)
         for (const auto& b : bots_)
             if ((!course_id || b.serves_course(*course_id)) &&
                 std::find(reachable_bots_.begin(), reachable_bots_.end(), b.name) != reachable_bots_.end())

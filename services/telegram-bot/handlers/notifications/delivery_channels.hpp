@@ -20,8 +20,9 @@ class channel_selector
 public:
     channel_selector(db::transaction& tx, const bot_context& ctx, const subscriber& who, bool has_mail);
 
-    // Without a course any bot will do. `tried_telegram`: Telegram has already rejected the notification.
-    std::optional<std::string> channel_for(std::optional<std::int64_t> course_id, bool tried_telegram) const;
+    // Without a course any bot will do. `has_telegram_failed`: Telegram has already rejected the notification.
+    std::optional<std::string> channel_for(
+        std::optional<std::int64_t> course_id, bool has_telegram_failed) const;
 
 private:
     const std::vector<bot>& bots_;

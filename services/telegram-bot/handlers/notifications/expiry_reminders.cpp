@@ -14,7 +14,7 @@ void send_expiry_reminder(
     const auto quiet = quiet_hours_of(who);
     if (!who.has_account || (quiet && quiet_until(*quiet, who.now)))
         return;
-    const auto bot = channel_selector(tx, ctx, who, has_mail).channel_for(c.course_id, c.tried_telegram);
+    const auto bot = channel_selector(tx, ctx, who, has_mail).channel_for(c.course_id, c.has_telegram_failed);
     if (!bot || who.has_muted(events::topics::expiry))
         return record_unreachable(tx, c);
     // An author can move the end again and again.

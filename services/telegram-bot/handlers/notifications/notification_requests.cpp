@@ -70,15 +70,16 @@ std::optional<std::string> choose_channel(
     db::transaction& tx, const bot_context& ctx, subscriber who, bool has_mail, const notification_request& n)
 {
     if (const auto m = find_question_message(tx, n.event.deduplication_key);
-        m && m->is_answer && !n.tried_telegram && who.telegram_id != 0 &&
+        m && m->is_answer && !n.has_telegram_failed && who.telegram_id != 0 &&
         std::ranges::count(ctx.bots, m->bot, &bot::name) > 0)
         return m->bot;
-    auto found = channel_selector(tx, ctx, who, has_mail).channel_for(n.event.course_id, n.tried_telegram);
+    auto found =
+        channel_selector(tx, ctx, who, has_mail).channel_for(n.event.course_id, n.has_telegram_failed);
     if (found || !overrides_channel_settings(n.event))
         return found;
     who.by_telegram = true;
     who.by_email = who.has_email;
-    return channel_selector(tx, ctx, who, has_mail).channel_for(n.event.course_id, n.tried_telegram);
+    return channel_selector(tx, ctx, who, has_mail).channel_for(n.event.course_id, n.has_telegram_failed);
 }
 
 // A purchase is one message: its videos get no notification of their own (is_unlocked_by_purchase).

@@ -214,7 +214,7 @@ std::optional<base::uuid> notify_next_student(
     if (!decided.to_notify.empty()) {
         const channel_selector channels_of_student(tx, ctx, *who, has_mail);
         for (const auto& o : decided.to_notify)
-            if (const auto channel = channels_of_student.channel_for(o.course_id, o.tried_telegram))
+            if (const auto channel = channels_of_student.channel_for(o.course_id, o.has_telegram_failed))
                 by_channel[*channel].push_back(o);
             else
                 drop_unlock(tx, who->user_id, o, "student is unreachable");

@@ -67,15 +67,15 @@ private:
             out_.html += translate_html(v_, failure_text(c));
             return;
         }
-        out_.html += c.newly_passed.empty()
+        out_.html += c.newly_passed_lesson_ids.empty()
                          ? "🔎 " + translate_html(v_, say("No new progress on Stepik since the last sync."))
                          : "🎉 " + translate_html(v_, say("Newly passed:"));
-        const auto named = std::min(c.newly_passed.size(), max_listed_lessons);
+        const auto named = std::min(c.newly_passed_lesson_ids.size(), max_listed_lessons);
         for (std::size_t i = 0; i < named; ++i)
-            append_passed_lesson(*course, c.newly_passed[i]);
-        if (const auto more = c.newly_passed.size() - named; more > 0)
+            append_passed_lesson(*course, c.newly_passed_lesson_ids[i]);
+        if (const auto more = c.newly_passed_lesson_ids.size() - named; more > 0)
             out_.html += "\n" + translate_html(v_, say("and {n} more"), {{"n", std::to_string(more)}});
-        if (c.newly_passed.empty())
+        if (c.newly_passed_lesson_ids.empty())
             add_remaining_tasks(*course);
     }
 
@@ -165,7 +165,7 @@ struct on_sync_completed
         answered.request_id = e.request_id;
         answered.course_id = e.course_id;
         answered.outcome = e.outcome;
-        answered.newly_passed = e.newly_passed;
+        answered.newly_passed_lesson_ids = e.newly_passed_lesson_ids;
         auto body = [&](db::transaction& tx) {
             if (outbox::is_first_delivery(tx, context.handler, context.message_id()))
                 for (const auto& m : record_sync_result(tx, answered))

@@ -8,9 +8,9 @@ create table bots (
     name text primary key,
     bot_id bigint not null,
     username text not null,
-    profile text not null default '', -- digest of the commands, the menu button and the webhook it was given
+    profile_digest text not null default '', -- digest of the commands, the menu button and the webhook it was given
     next_offset bigint not null default 0, -- of getUpdates: everything below it is in `updates`
-    heard_at timestamptz, -- Telegram's last successful response to a poll
+    last_polled_at timestamptz, -- Telegram's last successful response to a poll
     courses bigint[] not null default '{}', -- that the bot serves; empty: all
     star_transactions_offset integer, -- of Telegram's own list of payments; null: it has never made an invoice
     star_transactions_read_at timestamptz, -- when that list was last read to its end
@@ -119,14 +119,14 @@ create table progress_checks (
     request_id uuid primary key,
     course_id bigint not null,
     outcome text, -- of sync_completed; null: no response yet
-    newly_passed bigint[] not null default '{}', -- lessons
-    noted_at timestamptz not null default now()
+    newly_passed_lesson_ids bigint[] not null default '{}', -- lessons
+    recorded_at timestamptz not null default now()
 );
-create index progress_checks_by_age on progress_checks (noted_at);
+create index progress_checks_by_age on progress_checks (recorded_at);
 
 -- The message that shows the sync result. One message may wait for several courses, and several messages for one
 -- check.
-create table check_messages (
+create table progress_check_messages (
     bot text not null,
     key text not null, -- of the message, in `messages`
     request_id uuid not null references progress_checks on delete cascade,
@@ -136,5 +136,5 @@ create table check_messages (
     lesson_id bigint, -- the student asked because of this one
     primary key (bot, key, request_id)
 );
-create index check_messages_by_request on check_messages (request_id);
-create index check_messages_by_user on check_messages (user_id);
+create index progress_check_messages_by_request on progress_check_messages (request_id);
+create index progress_check_messages_by_user on progress_check_messages (user_id);

@@ -10,11 +10,11 @@ create table unlocked_lessons (
     confirmed_at timestamptz not null, -- the last of its grants
     enqueued_at timestamptz not null default now(),
     notification_id uuid, -- its notification; null: none yet
-    tried_telegram boolean not null default false, -- Telegram rejected such a notification: it goes by email
-    dropped text, -- why no notification is sent
+    has_telegram_failed boolean not null default false, -- Telegram rejected such a notification: it goes by email
+    skip_reason text, -- why no notification is sent
     primary key (user_id, course_id, lesson_id)
 );
-create index unlocked_lessons_waiting on unlocked_lessons (user_id) where notification_id is null and dropped is null;
+create index unlocked_lessons_waiting on unlocked_lessons (user_id) where notification_id is null and skip_reason is null;
 create index unlocked_lessons_by_notification on unlocked_lessons (notification_id) where notification_id is not null;
 
 -- Subscribers: users who may have pending notifications. The transaction that decides what to send locks the row.
@@ -59,11 +59,11 @@ create table incidents (
     course_id bigint not null,
     kind text not null,
     detail text not null,
-    affected bigint not null,
+    affected_count bigint not null,
     started_at timestamptz not null default now(),
     notified_at timestamptz, -- null: too recent to report
     notified_detail text not null default '', -- what the message says now
-    notified_affected bigint not null default 0,
+    notified_affected_count bigint not null default 0,
     report_count integer not null default 0, -- numbers the edits of the message
     recovered_at timestamptz, -- recovered, but not yet considered resolved
     ended_at timestamptz
@@ -86,13 +86,13 @@ create table notification_requests (
     deduplication_key text not null,
     payload text, -- data of the event, as long as it may be needed
     notification_id uuid, -- its notification; null: none yet
-    tried_telegram boolean not null default false, -- Telegram rejected it: it goes by email
-    dropped text, -- why no notification is sent
+    has_telegram_failed boolean not null default false, -- Telegram rejected it: it goes by email
+    skip_reason text, -- why no notification is sent
     enqueued_at timestamptz not null default now(),
     about_user_id uuid, -- another person whom it names or quotes
     primary key (user_id, deduplication_key)
 );
-create index notification_requests_waiting on notification_requests (user_id) where notification_id is null and dropped is null;
+create index notification_requests_waiting on notification_requests (user_id) where notification_id is null and skip_reason is null;
 create index notification_requests_by_subject on notification_requests (about_user_id) where about_user_id is not null;
 create index notification_requests_by_notification on notification_requests (notification_id) where notification_id is not null;
 

@@ -14,14 +14,14 @@ create table broadcasts (
     chat_id bigint not null, -- the author's, where its progress is reported …
     message_id bigint not null default 0, -- … in this message
     state text not null default 'draft',
-    recipients integer not null default 0,
-    queued integer not null default 0, -- the first N recipients are queued or were skipped
-    settled integer not null default 0, -- the first N recipients have a known outcome
-    sent integer not null default 0,
-    gone integer not null default 0, -- have blocked the bot
-    declined integer not null default 0, -- wanted no more notifications when their turn came
-    failed integer not null default 0, -- rejected by Telegram, or nobody knows whether it arrived
-    withdrawn integer not null default 0, -- the broadcast was stopped before their turn
+    recipient_count integer not null default 0,
+    queued_count integer not null default 0, -- the first N recipients are queued or were skipped
+    settled_count integer not null default 0, -- the first N recipients have a known outcome
+    sent_count integer not null default 0,
+    bot_blocked_count integer not null default 0, -- have blocked the bot
+    opted_out_count integer not null default 0, -- wanted no more notifications when their turn came
+    failed_count integer not null default 0, -- rejected by Telegram, or nobody knows whether it arrived
+    withdrawn_count integer not null default 0, -- the broadcast was stopped before their turn
     created_at timestamptz not null default now(),
     started_at timestamptz,
     finished_at timestamptz,
@@ -32,12 +32,12 @@ create table broadcasts (
     subject text not null default '',
     is_offer boolean not null default false, -- by email it needs the recipient's consent
     is_automatic boolean not null default false,
-    by_mail integer not null default 0, -- of `sent`
-    limited integer not null default 0, -- left out by the daily limit
+    sent_by_email_count integer not null default 0, -- of `sent_count`
+    over_daily_limit_count integer not null default 0, -- left out by the daily limit
     filter jsonb, -- the site::audience that the writer's rights allowed; null: `audience` in `courses`
-    required text[] not null default '{}', -- the rights that its writer and its readers need, such as '5:sales'
+    required_permissions text[] not null default '{}', -- the rights that its writer and its readers need, such as '5:sales'
     send_at timestamptz, -- null: it was not scheduled
-    has_lost_permissions boolean not null default false, -- stopped because its writer no longer had `required`
+    has_lost_permissions boolean not null default false, -- stopped because its writer no longer had `required_permissions`
     constraint broadcasts_state_known
         check (state in ('draft', 'scheduled', 'confirmed', 'running', 'accepted', 'sending', 'stopping', 'done', 'stopped'))
 ) with (fillfactor = 50);

@@ -36,7 +36,7 @@ create table gift_lists (
 -- row is locked while a call is begun or settled.
 create table gift_cursors (
     bot_id bigint primary key, -- Telegram's
-    passed integer not null
+    transactions_offset integer not null
 );
 
 -- sendGift has no idempotency key, so each call is committed first, and an unknown outcome is settled from the list of

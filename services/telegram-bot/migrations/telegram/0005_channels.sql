@@ -16,12 +16,12 @@ create table channels (
     added_by bigint, -- Telegram's id of the person who made the bot an administrator
     course_id bigint, -- the course whose staff manage the channel; null until the author has chosen one
     created_at timestamptz not null default now(),
-    with_course boolean not null default false, -- the course's students have it
+    is_included_with_course boolean not null default false, -- the course's students have it
     -- Since when this bot has been an administrator; null: it is none. Telegram revokes an administrator's invite
     -- links with the role, so a link that is older than this time is dead.
     admin_since timestamptz,
     -- Not null: somebody outside the course has added the bot again. These are its rights, which it does not use.
-    admin_rights text[],
+    unapproved_admin_rights text[],
     checked_at timestamptz not null default now(), -- when Telegram last reported the bot's rights
     unique (bot, chat_id)
 );

@@ -16,7 +16,7 @@ create table channel_invite_links (
 create table channel_entitlements (
     channel_id uuid not null references channels on delete cascade,
     user_id uuid not null,
-    why text not null,
+    access_reason text not null,
     source text not null,
     until timestamptz,
     primary key (user_id, channel_id)
@@ -36,20 +36,20 @@ create table channel_members (
     is_managed boolean not null default false, -- removed when access ends: admitted by the bot, or set by the author
     seen_at timestamptz not null default now(), -- Telegram's last update about it
     checked_at timestamptz, -- the last response of getChatMember
-    stale_since timestamptz, -- `status` may be wrong since then, so getChatMember comes first
+    status_stale_since timestamptz, -- `status` may be wrong since then, so getChatMember comes first
     requested_at timestamptz, -- of a request to join that has no response
     joined_by_invite_link boolean not null default false, -- that request
     notified_at timestamptz, -- when it was last notified why a request waits
     has_access boolean not null default false,
     user_id uuid,
-    why text,
+    access_reason text,
     source text,
     until timestamptz, -- the account, and its last access
-    loss text,
+    access_loss_cause text,
     lost_at timestamptz, -- see access_loss_reason()
     is_confirmed_loss boolean not null default false, -- a record or the author confirms the loss
     is_held boolean not null default false, -- the loss waits for the author's approval
-    is_leaving boolean not null default false, -- from the intent to ban until the person is notified
+    is_being_removed boolean not null default false, -- from the intent to ban until the person is notified
     ban_until timestamptz, -- the end of the bot's ban, by which the bot knows its own
     due_at timestamptz, -- null: nothing to do; during a call, the end of the claim
     claimed_at timestamptz, -- of the call that is in progress
@@ -57,7 +57,7 @@ create table channel_members (
     primary key (channel_id, telegram_id)
 );
 create index channel_members_due on channel_members (due_at) where due_at is not null;
-create index channel_members_lost on channel_members (channel_id) where is_managed and loss is not null;
+create index channel_members_lost on channel_members (channel_id) where is_managed and access_loss_cause is not null;
 create index on channel_members (user_id);
 create index on channel_members (telegram_id);
 
@@ -69,7 +69,7 @@ create table retained_bans (
 );
 
 -- Telegram has answered 429: the bot makes no call about members until then.
-create table member_pauses (
+create table membership_rate_limits (
     bot text primary key,
     until timestamptz not null
 );

@@ -21,18 +21,18 @@ create table channel_posts (
     due_at timestamptz, -- of the next call, or the end of a call's claim; null: nothing is to be done
     call_number integer not null default 0, -- only the response to the latest call counts
     method text, -- of the call that has no response yet
-    called_revision integer, -- what the last sendMessage, edit or deletion was for
-    failures integer not null default 0, -- in a row
+    last_attempted_revision integer, -- what the last sendMessage, edit or deletion was for
+    consecutive_failure_count integer not null default 0, -- in a row
     chat_id bigint,
     message_id bigint,
     sent_at timestamptz, -- of the last sendMessage
     is_interrupted boolean not null default false, -- the last sendMessage has ended without Telegram's response
     is_undeletable boolean not null default false,
-    -- The search for a post in the state 'sending': ids up to searched_id are not the post.
-    searched_id bigint,
-    previous_id bigint, -- the bot's highest id in the chat that was known when the last sendMessage began
-    last_other_id bigint, -- the highest id at which the search has found another message
-    others integer not null default 0,
+    -- The search for a post in the state 'sending': ids up to last_searched_message_id are not the post.
+    last_searched_message_id bigint,
+    previous_message_id bigint, -- the bot's highest id in the chat that was known when the last sendMessage began
+    last_unrelated_message_id bigint, -- the highest id at which the search has found another message
+    unrelated_message_count integer not null default 0,
     created_at timestamptz not null default now()
 );
 create index channel_posts_due on channel_posts (due_at) where due_at is not null;
@@ -40,6 +40,6 @@ create index channel_posts_by_message on channel_posts (chat_id, message_id);
 
 create table post_rate_limits (
     channel_id uuid primary key references channels on delete cascade,
-    calls timestamptz[] not null default '{}', -- of the last minute, oldest first
+    recent_call_times timestamptz[] not null default '{}', -- of the last minute, oldest first
     blocked_until timestamptz not null default 'epoch' -- after a 429
 );

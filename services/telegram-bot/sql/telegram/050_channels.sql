@@ -38,13 +38,13 @@ $$;
 -- condition on channel_id or user_id makes it cheap. The bot's rights and a public name change nothing here.
 --   why: product, course, show or staff; source: the id of the order, the course or the show
 --   until: when the reason ends by itself; null: never
-create or replace function channel_rights() returns table (channel_id uuid, user_id uuid, why text, source text, until timestamptz)
+create or replace function channel_rights() returns table (channel_id uuid, user_id uuid, access_reason text, source text, until timestamptz)
 language sql stable as $$
     select c.channel_id, b.user_id, 'product'::text, b.order_id::text, b.until
     from telegram.channels c join accounts.v_bought_goods b on b.item_id = c.channel_id and b.course_id = c.course_id
     where b.since <= now() and coalesce(b.until > now(), true) and b.returned < b.quantity
     union all select c.channel_id, h.user_id, 'course', c.course_id::text, h.until
-    from telegram.channels c cross join telegram.users_with_course_access(c.course_id) h where c.with_course
+    from telegram.channels c cross join telegram.users_with_course_access(c.course_id) h where c.is_included_with_course
     union all select g.channel_id, a.user_id, 'show', g.show_id::text, g.until
     from telegram.shows_granting_channels() g join telegram.v_attendees a using (show_id) where a.why in ('ticket', 'season')
     union all select g.channel_id, e.user_id, 'show', g.show_id::text, g.until
@@ -70,7 +70,7 @@ $$;
 
 -- `permissions` holds 'post', 'invite' and 'restrict'; null: the bot is no administrator.
 create or replace function set_channel_rights(channel uuid, permissions text[], is_held boolean) returns void language sql as $$
-    update telegram.channels set checked_at = now(), admin_rights = case when is_held then permissions end,
+    update telegram.channels set checked_at = now(), unapproved_admin_rights = case when is_held then permissions end,
         admin_since = case when permissions is not null then coalesce(admin_since, now()) end,
         can_post = not is_held and coalesce('post' = any (permissions), false),
         can_invite = not is_held and coalesce('invite' = any (permissions), false),
@@ -105,7 +105,7 @@ begin
     end if;
 
     -- The chat may have changed hands while the bot was out, so only the course's staff bring the channel back.
-    is_return := permissions is not null and (c.admin_since is null or c.admin_rights is not null);
+    is_return := permissions is not null and (c.admin_since is null or c.unapproved_admin_rights is not null);
     is_held := is_return and c.course_id is not null and c.course_id <> all (sold);
     update telegram.channels set title = new_title, username = nullif(new_username, ''),
         added_by = case when is_return or course_id is null and sold <> '{}' then person else added_by end
@@ -151,7 +151,7 @@ begin
     if newer.admin_since is not null then
         perform telegram.set_channel_rights(moved, array_remove(array[case when newer.can_post then 'post' end,
                 case when newer.can_invite then 'invite' end, case when newer.can_restrict then 'restrict' end], null),
-            (select admin_rights is not null from telegram.channels where channel_id = moved));
+            (select unapproved_admin_rights is not null from telegram.channels where channel_id = moved));
     end if;
 end $$;
 
@@ -170,7 +170,7 @@ end $$;
 create or replace function is_channel_in_use(c channels) returns boolean
 language plpgsql stable security definer set search_path = telegram, pg_temp set plan_cache_mode = force_generic_plan as $$
 begin
-    return (select c.with_course or channel_buyers(c) > 0
+    return (select c.is_included_with_course or channel_buyers(c) > 0
         or exists (select from catalog.v_item_offers where item_id = c.channel_id and state = 'on_sale')
         or exists (select from channel_shows g join telegram.v_shows s using (show_id)
             where g.channel_id = c.channel_id and s.state = 'announced' and s.ends_at > now()));

@@ -20,38 +20,38 @@ create or replace function product_of_channel(channel uuid) returns uuid languag
 $$;
 
 -- Why the member has no access. `is_confirmed_loss`: a record says so, and not just the absence of a row.
-create or replace function access_loss_reason(m channel_members, out loss text, out is_confirmed_loss boolean) language plpgsql stable as $$
+create or replace function access_loss_reason(m channel_members, out access_loss_cause text, out is_confirmed_loss boolean) language plpgsql stable as $$
 declare
     account uuid := coalesce((select merged_into from accounts.v_merged_accounts where user_id = m.user_id), m.user_id);
 begin
-    loss := case
-        when m.why is null then 'never_had'
+    access_loss_cause := case
+        when m.access_reason is null then 'never_had'
         when exists (select from accounts.v_closed_accounts where user_id = account and merged_into is null) then 'erased'
         when exists (select from accounts.v_students where user_id = account and telegram_id is distinct from m.telegram_id)
             then 'unlinked'
-        when m.why = 'show' and exists (select from telegram.v_shows
+        when m.access_reason = 'show' and exists (select from telegram.v_shows
             where show_id::text = m.source and telegram.show_channel_expiry(ends_at) <= now()) then 'show_over'
         when m.until <= now() then 'ended'
-        when m.why = 'product' then (select case when is_complimentary then 'revoked' else 'refunded' end
+        when m.access_reason = 'product' then (select case when is_complimentary then 'revoked' else 'refunded' end
             from telegram.v_goods_sales where order_id = m.source::uuid and item_id = m.channel_id and state = 'refunded')
-        when m.why = 'show' then (select 'show_cancelled' from telegram.v_shows
+        when m.access_reason = 'show' then (select 'show_cancelled' from telegram.v_shows
             where show_id = m.source::uuid and state = 'cancelled') end;
-    is_confirmed_loss := loss is not null;
-    if loss is null and m.why = 'course' then
-        loss := case when exists (
+    is_confirmed_loss := access_loss_cause is not null;
+    if access_loss_cause is null and m.access_reason = 'course' then
+        access_loss_cause := case when exists (
             select from catalog.v_access_expiries where course_id = m.source::bigint and access_until <= now()
             union all select from accounts.v_student_expiries
             where user_id = account and course_id = m.source::bigint and access_until <= now()) then 'ended'
-            when (select with_course from telegram.channels where channel_id = m.channel_id) then 'course_closed' end;
-    elsif loss is null and m.why = 'show' then
-        loss := (select 'ticket_gone' from telegram.channel_shows where channel_id = m.channel_id and show_id = m.source::uuid);
+            when (select is_included_with_course from telegram.channels where channel_id = m.channel_id) then 'course_closed' end;
+    elsif access_loss_cause is null and m.access_reason = 'show' then
+        access_loss_cause := (select 'ticket_gone' from telegram.channel_shows where channel_id = m.channel_id and show_id = m.source::uuid);
     end if;
-    loss := coalesce(loss, 'revoked');
+    access_loss_cause := coalesce(access_loss_cause, 'revoked');
 end $$;
 
 -- A loss without a record must last, so that a view which is empty for a moment removes nobody.
 create or replace function is_due_for_removal(m channel_members) returns boolean language sql stable as $$
-    select m.status = 'inside' and m.is_managed and m.loss is not null
+    select m.status = 'inside' and m.is_managed and m.access_loss_cause is not null
         and (m.is_confirmed_loss or (not m.is_held and m.lost_at < now() - interval '20 seconds'))
 $$;
 
@@ -59,16 +59,16 @@ $$;
 create or replace function refresh_channel_entitlements(c channels) returns void language plpgsql as $$
 begin
     with fresh as materialized (
-        select distinct on (1) coalesce(j.merged_into, r.user_id) as user_id, r.why, r.source, r.until
+        select distinct on (1) coalesce(j.merged_into, r.user_id) as user_id, r.access_reason, r.source, r.until
         from telegram.channel_rights() r left join accounts.v_merged_accounts j using (user_id)
-        where r.channel_id = c.channel_id and (r.why <> 'staff' or c.username is null)
-        order by 1, r.why <> 'staff', r.until desc, r.why, r.source),
+        where r.channel_id = c.channel_id and (r.access_reason <> 'staff' or c.username is null)
+        order by 1, r.access_reason <> 'staff', r.until desc, r.access_reason, r.source),
     gone as (delete from telegram.channel_entitlements h
         where h.channel_id = c.channel_id and not exists (select from fresh f where f.user_id = h.user_id))
     insert into telegram.channel_entitlements
     select c.channel_id, * from (select * from fresh
-        except select user_id, why, source, until from telegram.channel_entitlements where channel_id = c.channel_id) changed
-    on conflict (user_id, channel_id) do update set why = excluded.why, source = excluded.source, until = excluded.until;
+        except select user_id, access_reason, source, until from telegram.channel_entitlements where channel_id = c.channel_id) changed
+    on conflict (user_id, channel_id) do update set access_reason = excluded.access_reason, source = excluded.source, until = excluded.until;
 end $$;
 
 -- Records who has gained or lost the channel, and holds back losses that look like a mistake.
@@ -77,27 +77,27 @@ declare
     unsure integer;
     managed integer;
 begin
-    update telegram.channel_members m set has_access = true, user_id = h.user_id, why = h.why, source = h.source,
-        until = h.until, loss = null, lost_at = null, is_confirmed_loss = false, is_held = false
+    update telegram.channel_members m set has_access = true, user_id = h.user_id, access_reason = h.access_reason, source = h.source,
+        until = h.until, access_loss_cause = null, lost_at = null, is_confirmed_loss = false, is_held = false
     from telegram.channel_entitlements h join accounts.v_students s using (user_id)
     where h.channel_id = c.channel_id and m.channel_id = c.channel_id and m.telegram_id = s.telegram_id
-        and (m.has_access, m.user_id, m.why, m.source, m.until) is distinct from (true, h.user_id, h.why, h.source, h.until);
+        and (m.has_access, m.user_id, m.access_reason, m.source, m.until) is distinct from (true, h.user_id, h.access_reason, h.source, h.until);
 
     -- Staff who unlink Telegram stay until they link another account.
     update telegram.channel_members m set has_access = false, lost_at = now(),
-        (loss, is_confirmed_loss) = (select * from telegram.access_loss_reason(m))
-    where m.channel_id = c.channel_id and m.loss is null and (m.has_access or m.is_managed)
+        (access_loss_cause, is_confirmed_loss) = (select * from telegram.access_loss_reason(m))
+    where m.channel_id = c.channel_id and m.access_loss_cause is null and (m.has_access or m.is_managed)
         and not exists (select from telegram.channel_entitlements h join accounts.v_students s using (user_id)
             where h.channel_id = c.channel_id and s.telegram_id = m.telegram_id)
         and not exists (select from telegram.channel_entitlements h join accounts.v_students s using (user_id)
-            where h.channel_id = c.channel_id and h.user_id = m.user_id and h.why = 'staff' and s.telegram_id is null);
+            where h.channel_id = c.channel_id and h.user_id = m.user_id and h.access_reason = 'staff' and s.telegram_id is null);
 
-    select count(*) filter (where loss is not null and not is_confirmed_loss), count(*) into unsure, managed
+    select count(*) filter (where access_loss_cause is not null and not is_confirmed_loss), count(*) into unsure, managed
     from telegram.channel_members where channel_id = c.channel_id and status = 'inside' and is_managed;
     if unsure >= least(100, greatest(10, managed / 2)) or (unsure > 0
         and not exists (select from catalog.v_course_titles where course_id = c.course_id and state = 'connected')) then
         update telegram.channel_members set is_held = true
-        where channel_id = c.channel_id and status = 'inside' and is_managed and loss is not null and not is_confirmed_loss and not is_held;
+        where channel_id = c.channel_id and status = 'inside' and is_managed and access_loss_cause is not null and not is_confirmed_loss and not is_held;
     end if;
 end $$;
 
@@ -111,13 +111,13 @@ begin
     if c.username is not null or not (c.can_invite or c.can_restrict) then
         return;
     end if;
-    insert into telegram.channel_members (channel_id, telegram_id, user_id, stale_since, due_at)
+    insert into telegram.channel_members (channel_id, telegram_id, user_id, status_stale_since, due_at)
     select c.channel_id, s.telegram_id, s.user_id, now(), now()
     from telegram.channel_entitlements h join accounts.v_students s using (user_id)
     where h.channel_id = c.channel_id and s.telegram_id is not null
         and not exists (select from telegram.channel_members m where m.channel_id = c.channel_id and m.telegram_id = s.telegram_id)
     limit 5 on conflict do nothing;
-    update telegram.channel_members set stale_since = now(), due_at = now()
+    update telegram.channel_members set status_stale_since = now(), due_at = now()
     where channel_id = c.channel_id and due_at is null and telegram_id in (select telegram_id from telegram.channel_members
         where channel_id = c.channel_id and due_at is null and status in ('inside', 'manager', 'banned')
             and coalesce(checked_at, seen_at) < now() - interval '1 day' order by checked_at nulls first limit 5);
@@ -167,14 +167,14 @@ begin
     insert into telegram.retained_bans select user_id, channel_id
     from telegram.channel_members join accounts.v_closed_accounts using (user_id) where status = 'banned' on conflict do nothing;
     update telegram.channel_members set name = '', username = '', language_code = '', user_id = null, has_access = false,
-        why = null, source = null, until = null, loss = 'erased', lost_at = now(), is_confirmed_loss = true, is_held = false
+        access_reason = null, source = null, until = null, access_loss_cause = 'erased', lost_at = now(), is_confirmed_loss = true, is_held = false
     where (channel_id, telegram_id) in (
         select channel_id, telegram_id from telegram.channel_members join accounts.v_closed_accounts using (user_id)
         union select channel_id, telegram_id from telegram.channel_members join accounts.v_unlinked_chats using (telegram_id)
-        where seen_at <= left_at and user_id is null and loss is distinct from 'erased');
+        where seen_at <= left_at and user_id is null and access_loss_cause is distinct from 'erased');
     delete from telegram.channel_members
-    where not is_managed and not is_leaving and status <> 'ejected'
-        and (loss = 'erased' or (seen_at < now() - interval '90 days'
+    where not is_managed and not is_being_removed and status <> 'ejected'
+        and (access_loss_cause = 'erased' or (seen_at < now() - interval '90 days'
             and (status in ('unknown', 'left') or (status = 'banned' and user_id is null))));
 end $$;
 
@@ -183,7 +183,7 @@ create or replace view member_problems as
         min(coalesce(m.lost_at, m.requested_at)) as since, count(*) as n, c.title
     from channel_members m join channels c using (channel_id)
     where c.course_id is not null and c.username is null
-        and ((m.is_managed and m.loss is not null and m.status = 'inside' and (m.is_held or m.lost_at < now() - interval '10 minutes'))
+        and ((m.is_managed and m.access_loss_cause is not null and m.status = 'inside' and (m.is_held or m.lost_at < now() - interval '10 minutes'))
             or (m.due_at is not null and m.attempt_count >= 5 and (m.requested_at is not null or m.status = 'ejected')))
     group by 1, c.channel_id;
 
@@ -205,10 +205,10 @@ begin
         union all select user_id from accounts.v_merged_accounts where merged_into = account
     loop
         select * into r from telegram.channel_rights() where channel_id = m.channel_id and user_id = holder
-        order by why <> 'staff', until desc, why, source limit 1;
+        order by access_reason <> 'staff', until desc, access_reason, source limit 1;
         if found then
-            select true, account, r.why, r.source, r.until, null, null, false, false
-            into m.has_access, m.user_id, m.why, m.source, m.until, m.loss, m.lost_at, m.is_confirmed_loss, m.is_held;
+            select true, account, r.access_reason, r.source, r.until, null, null, false, false
+            into m.has_access, m.user_id, m.access_reason, m.source, m.until, m.access_loss_cause, m.lost_at, m.is_confirmed_loss, m.is_held;
             exit;
         end if;
     end loop;
@@ -219,9 +219,9 @@ end $$;
 -- is stored as an intent before it is made. handlers/members/membership_worker.hpp says what a crash does.
 create or replace function next_member_step(m channel_members, c channels) returns text language sql stable as $$
     select case
-        when m.stale_since is not null then 'getChatMember'
+        when m.status_stale_since is not null then 'getChatMember'
         when m.status = 'ejected' then 'unbanChatMember'
-        when m.is_leaving then 'tell_loss'
+        when m.is_being_removed then 'tell_loss'
         -- The request of a banned person waits in Telegram, where the channel's administrators can approve it.
         when m.requested_at is not null and m.has_access then
             case when not telegram.is_banned_in_other_account(m) then 'approveChatJoinRequest' end
@@ -238,28 +238,28 @@ create or replace function claim_member_step(m channel_members, c channels) retu
 declare
     step text;
 begin
-    if m.stale_since is null and (m.requested_at is not null or telegram.is_due_for_removal(m)) then
+    if m.status_stale_since is null and (m.requested_at is not null or telegram.is_due_for_removal(m)) then
         m := telegram.with_current_access(m);
     end if;
     step := telegram.next_member_step(m, c);
     m.claimed_at := case when step not like 'tell%' then clock_timestamp() end;
     if step in ('approveChatJoinRequest', 'banChatMember', 'unbanChatMember') then
-        m.stale_since := m.claimed_at;
+        m.status_stale_since := m.claimed_at;
     end if;
     if step = 'banChatMember' and coalesce(m.ban_until < now() + interval '10 minutes', true) then
         m.ban_until := date_trunc('second', now()) + interval '1 hour';
     end if;
-    update telegram.channel_members set has_access = m.has_access, user_id = m.user_id, why = m.why, source = m.source,
-        until = m.until, loss = m.loss, lost_at = m.lost_at, is_confirmed_loss = m.is_confirmed_loss, is_held = m.is_held,
-        claimed_at = m.claimed_at, stale_since = m.stale_since, ban_until = m.ban_until,
+    update telegram.channel_members set has_access = m.has_access, user_id = m.user_id, access_reason = m.access_reason, source = m.source,
+        until = m.until, access_loss_cause = m.access_loss_cause, lost_at = m.lost_at, is_confirmed_loss = m.is_confirmed_loss, is_held = m.is_held,
+        claimed_at = m.claimed_at, status_stale_since = m.status_stale_since, ban_until = m.ban_until,
         is_managed = is_managed or step is not distinct from 'approveChatJoinRequest',
-        is_leaving = case step when 'banChatMember' then true when 'tell_loss' then false else is_leaving end,
+        is_being_removed = case step when 'banChatMember' then true when 'tell_loss' then false else is_being_removed end,
         notified_at = case step when 'tell_wait' then now() else notified_at end,
         due_at = case when step is not null then coalesce(m.claimed_at + interval '12 seconds', now()) end
     where channel_id = m.channel_id and telegram_id = m.telegram_id;
     if step is null then
         delete from telegram.channel_members
-        where channel_id = m.channel_id and telegram_id = m.telegram_id and loss = 'erased' and not is_managed;
+        where channel_id = m.channel_id and telegram_id = m.telegram_id and access_loss_cause = 'erased' and not is_managed;
         return;
     end if;
     return next (step, c.channel_id, c.bot, c.chat_id, m.telegram_id, coalesce(m.claimed_at::text, ''),
@@ -272,7 +272,7 @@ declare
     r record;
     n integer;
 begin
-    bots := array(select unnest(bots) except select bot from telegram.member_pauses where until > now());
+    bots := array(select unnest(bots) except select bot from telegram.membership_rate_limits where until > now());
     return query with due as (
         select d.channel_id, c.bot, c.chat_id, d.link_due_at <= now() and c.can_invite as is_link
         from telegram.channel_invite_links d join telegram.channels c using (channel_id)
@@ -289,7 +289,7 @@ begin
     most := most - n;
     for r in select m, c from telegram.channel_members m join telegram.channels c using (channel_id)
         where m.due_at <= now() and c.bot = any (bots) and (c.can_invite or c.can_restrict)
-        order by m.requested_at is null, not m.is_leaving, m.loss is null, m.checked_at desc nulls last
+        order by m.requested_at is null, not m.is_being_removed, m.access_loss_cause is null, m.checked_at desc nulls last
         limit most + 50 for no key update of m skip locked -- a row may turn out to need no step
     loop
         exit when most = 0;
@@ -334,14 +334,14 @@ begin
         return;
     end if;
     update telegram.channel_members set status = found_status, requested_at = m.requested_at, claimed_at = null, due_at = now(),
-        attempt_count = case when method <> 'getChatMember' or (m.requested_at is null and loss is null) then 0 else attempt_count end,
-        stale_since = case when stale_since > claim then stale_since end,
+        attempt_count = case when method <> 'getChatMember' or (m.requested_at is null and access_loss_cause is null) then 0 else attempt_count end,
+        status_stale_since = case when status_stale_since > claim then status_stale_since end,
         checked_at = case when method = 'getChatMember' then now() else checked_at end,
-        is_managed = is_managed and (found_status in ('inside', 'manager') or stale_since > claim) is true,
-        is_leaving = is_leaving and found_status in ('ejected', 'left'),
-        name = case when result ? 'user' and loss is distinct from 'erased'
+        is_managed = is_managed and (found_status in ('inside', 'manager') or status_stale_since > claim) is true,
+        is_being_removed = is_being_removed and found_status in ('ejected', 'left'),
+        name = case when result ? 'user' and access_loss_cause is distinct from 'erased'
             then concat_ws(' ', result #>> '{user,first_name}', result #>> '{user,last_name}') else name end,
-        username = case when result ? 'user' and loss is distinct from 'erased'
+        username = case when result ? 'user' and access_loss_cause is distinct from 'erased'
             then coalesce(result #>> '{user,username}', '') else username end
     where channel_id = channel and telegram_id = person;
 end $$;
@@ -364,7 +364,7 @@ $$;
 create or replace view v_goods_ownership as
     select user_id, channel_id as item_id, false as is_owned,
         'This channel is included in your course. You can join it from your library without paying.' as note
-    from channel_entitlements where why = 'course'
+    from channel_entitlements where access_reason = 'course'
     union all
     select account_of_member(telegram_id) as user_id, channel_id as item_id, false as is_owned,
         'An administrator has banned you from this channel. You cannot join until the school lifts the ban.' as note

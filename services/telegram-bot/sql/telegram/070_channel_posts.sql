@@ -16,15 +16,15 @@ returns table (placement_id uuid, bot text, channel_id uuid, is_search boolean, 
 language sql stable as $$
     select p.placement_id, p.bot, p.channel_id, p.state = 'sending',
         greatest(p.due_at, case when p.state <> 'sending' then greatest(pace.blocked_until,
-            pace.calls[cardinality(pace.calls)] + interval '1 second' / nullif(per_second, 0),
-            pace.calls[cardinality(pace.calls) - per_minute + 1] + interval '60.5 seconds') end)
+            pace.recent_call_times[cardinality(pace.recent_call_times)] + interval '1 second' / nullif(per_second, 0),
+            pace.recent_call_times[cardinality(pace.recent_call_times) - per_minute + 1] + interval '60.5 seconds') end)
     from channel_posts p left join post_rate_limits pace using (channel_id) where p.due_at is not null
 $$;
 
 -- A sendMessage that Telegram has not carried out does not count against the channel's limits.
 create or replace function release_send_quota(p channel_posts, pause interval) returns void language sql as $$
     update channel_posts set state = 'waiting', due_at = now() + pause where placement_id = p.placement_id;
-    update post_rate_limits set calls = array_remove(calls, p.sent_at) where channel_id = p.channel_id;
+    update post_rate_limits set recent_call_times = array_remove(recent_call_times, p.sent_at) where channel_id = p.channel_id;
 $$;
 
 -- The next message id at which a post without a response may be; 0: the post is not in the chat; null: unknown. Ids of
@@ -36,12 +36,12 @@ $$;
 create or replace function next_searched_id(p channel_posts) returns bigint language sql stable as $$
     with known as (select message_id, sent_at from channel_posts where chat_id = p.chat_id and message_id is not null),
     ends as (
-        select coalesce(p.searched_id, greatest(p.previous_id,
+        select coalesce(p.last_searched_message_id, greatest(p.previous_message_id,
                 min(greatest(message_id - 21, 0)) filter (where sent_at between p.sent_at and p.sent_at + interval '5 minutes'))) as low,
-            greatest(max(message_id) filter (where sent_at < p.sent_at + interval '5 minutes'), p.last_other_id) + 20 as high,
+            greatest(max(message_id) filter (where sent_at < p.sent_at + interval '5 minutes'), p.last_unrelated_message_id) + 20 as high,
             bool_or(sent_at between p.sent_at - interval '1 hour' and p.sent_at + interval '5 minutes') as is_recent
         from known)
-    select case when low is not null and p.others < 10 then coalesce(
+    select case when low is not null and p.unrelated_message_count < 10 then coalesce(
         (select min(id) from generate_series(low + 1, least(high, low + 1000)) id where id not in (select message_id from known)),
         case when is_recent and p.chat_id < -1000000000000 and high <= low + 1000 then 0 end) end
     from ends
@@ -63,14 +63,14 @@ begin
     select * into c from channels where channel_id = p.channel_id;
     if p.state = 'waiting' then
         outcome := case when p.is_withdrawn then 'withdrawn' when p.not_after <= now() then 'missed'
-            when c.course_id is null or c.admin_rights is not null then 'refused' end;
+            when c.course_id is null or c.unapproved_admin_rights is not null then 'refused' end;
         method := 'sendMessage';
         parameters := p.body || jsonb_build_object('chat_id', c.chat_id);
     elsif p.state = 'sending' then
         next_id := next_searched_id(p);
         -- A call that Telegram has broken off may still be carried out, so the chat is searched again three minutes later.
         if next_id = 0 and p.is_interrupted then
-            update channel_posts set is_interrupted = false, searched_id = null, others = 0, method = null,
+            update channel_posts set is_interrupted = false, last_searched_message_id = null, unrelated_message_count = 0, method = null,
                 due_at = sent_at + interval '3 minutes'
             where placement_id = id;
             return;
@@ -84,7 +84,7 @@ begin
             'disable_notification', true);
     else
         -- An edit can carry any title. In a channel that has left its course, a post can only be withdrawn.
-        outcome := case when (c.course_id is null or c.admin_rights is not null) and not p.is_withdrawn then 'sent' end;
+        outcome := case when (c.course_id is null or c.unapproved_admin_rights is not null) and not p.is_withdrawn then 'sent' end;
         method := case when p.is_withdrawn and not p.is_undeletable then 'deleteMessage' else 'editMessageText' end;
         parameters := jsonb_build_object('chat_id', p.chat_id, 'message_id', p.message_id)
             || case method when 'deleteMessage' then '{}' else p.body end;
@@ -101,16 +101,16 @@ begin
     sent_html := case when link = '' and method = 'sendMessage' then p.body ->> 'text' else p.sent_html end;
     update channel_posts set method = begin_post_call.method, call_number = p.call_number + 1, due_at = now() + claim,
         sent_html = begin_post_call.sent_html,
-        searched_id = next_id - 1, called_revision = case when next_id is null then revision else called_revision end
+        last_searched_message_id = next_id - 1, last_attempted_revision = case when next_id is null then revision else last_attempted_revision end
     where placement_id = id;
     if method = 'sendMessage' then
-        update channel_posts set state = 'sending', chat_id = c.chat_id, sent_at = now(), last_other_id = null, others = 0,
-            is_interrupted = false, previous_id = (select max(message_id) from channel_posts where chat_id = c.chat_id)
+        update channel_posts set state = 'sending', chat_id = c.chat_id, sent_at = now(), last_unrelated_message_id = null, unrelated_message_count = 0,
+            is_interrupted = false, previous_message_id = (select max(message_id) from channel_posts where chat_id = c.chat_id)
         where placement_id = id;
     end if;
     if next_id is null and c.channel_id is not null then
-        insert into post_rate_limits as pace (channel_id, calls) values (c.channel_id, array[now()]) on conflict (channel_id)
-        do update set calls = array(select t from unnest(pace.calls) t where t > now() - interval '61 seconds') || now();
+        insert into post_rate_limits as pace (channel_id, recent_call_times) values (c.channel_id, array[now()]) on conflict (channel_id)
+        do update set recent_call_times = array(select t from unnest(pace.recent_call_times) t where t > now() - interval '61 seconds') || now();
     end if;
 end $$;
 
@@ -134,11 +134,11 @@ begin
         update channel_posts set is_interrupted = is_interrupted or method = 'sendMessage' where placement_id = id;
         return;
     end if;
-    update channel_posts set method = null, failures = case result when 'later' then failures + 1 else 0 end
+    update channel_posts set method = null, consecutive_failure_count = case result when 'later' then consecutive_failure_count + 1 else 0 end
     where placement_id = id;
 
     if result = 'later' then
-        delay := coalesce(pause, interval '1 second' * least(2 ^ least(p.failures, 5), 30));
+        delay := coalesce(pause, interval '1 second' * least(2 ^ least(p.consecutive_failure_count, 5), 30));
         update channel_posts set due_at = now() + delay where placement_id = id;
         if p.method = 'sendMessage' then
             perform release_send_quota(p, delay);
@@ -147,8 +147,8 @@ begin
             update post_rate_limits set blocked_until = greatest(blocked_until, now() + pause) where channel_id = p.channel_id;
         end if;
     elsif p.method = 'forwardMessage' and result in ('other', 'absent') then
-        update channel_posts set due_at = now(), searched_id = searched_id + 1, others = others + (result = 'other')::integer,
-            last_other_id = case result when 'other' then searched_id + 1 else last_other_id end
+        update channel_posts set due_at = now(), last_searched_message_id = last_searched_message_id + 1, unrelated_message_count = unrelated_message_count + (result = 'other')::integer,
+            last_unrelated_message_id = case result when 'other' then last_searched_message_id + 1 else last_unrelated_message_id end
         where placement_id = id;
     elsif p.method = 'deleteMessage' and result = 'refused' then
         update channel_posts set is_undeletable = true, due_at = now() where placement_id = id;
@@ -158,13 +158,13 @@ begin
         where placement_id = id;
     else
         update channel_posts set reason = case result when 'refused' then words else '' end,
-            message_id = case p.method when 'sendMessage' then answered_id when 'forwardMessage' then searched_id + 1
+            message_id = case p.method when 'sendMessage' then answered_id when 'forwardMessage' then last_searched_message_id + 1
                 else message_id end,
             state = case when result = 'refused' then 'sent'
                 when is_withdrawn and (result = 'absent' or p.method = 'deleteMessage'
-                    or p.method = 'editMessageText' and called_revision = revision) then 'withdrawn'
+                    or p.method = 'editMessageText' and last_attempted_revision = revision) then 'withdrawn'
                 when result = 'absent' then 'deleted' else 'sent' end,
-            due_at = case when called_revision < revision and result <> 'absent' and p.method <> 'deleteMessage' then now() end
+            due_at = case when last_attempted_revision < revision and result <> 'absent' and p.method <> 'deleteMessage' then now() end
         where placement_id = id;
     end if;
 end $$;

@@ -28,7 +28,7 @@ create or replace view v_personal_data as
 
 -- Staff hold all channels of their courses, and are not asked to join them.
 create or replace view v_home_items as
-    select h.user_id, case when h.why <> 'staff' and c.can_invite and not coalesce((
+    select h.user_id, case when h.access_reason <> 'staff' and c.can_invite and not coalesce((
             select bool_or(m.status in ('inside', 'manager', 'banned')) from channel_members m
             where m.user_id = h.user_id and m.channel_id = h.channel_id), false)
         then 'channel_invite' else 'channel' end as kind,

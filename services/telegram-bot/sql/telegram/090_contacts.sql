@@ -2,7 +2,7 @@
 
 create or replace view v_contacts as
     select m.user_id, c.course_id from channel_members m join channels c using (channel_id)
-    where m.user_id is not null and m.status = 'inside' and m.why is distinct from 'staff';
+    where m.user_id is not null and m.status = 'inside' and m.access_reason is distinct from 'staff';
 
 -- A broadcast's page is for those who see all of its courses.
 create or replace view v_contact_activity as
@@ -16,7 +16,7 @@ create or replace view v_contact_activity as
         union all select h.user_id, 'channel', array[c.course_id], c.title, 'not in the channel' as note,
             '/admin/channels/' || channel_id || '/members', null
         from channel_entitlements h join channels c using (channel_id)
-        where h.why = 'product' and c.course_id is not null
+        where h.access_reason = 'product' and c.course_id is not null
             and not exists (select from channel_members m where m.user_id = h.user_id and m.channel_id = h.channel_id)
         union all select r.user_id, 'message', coalesce(b.courses, array[b.course_id]), r.subject,
             case r.outcome when 'waiting' then 'not sent yet' when 'by_telegram' then 'sent via Telegram'

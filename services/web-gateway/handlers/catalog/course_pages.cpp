@@ -82,9 +82,10 @@ nlohmann::json sync_status_json(const page_translator& tr, const pages& site, co
         if (v.sync_health->last_good_sweep_at)
             out["read_at"] = tr.time_ago(*v.sync_health->last_good_sweep_at);
     }
-    out["pace"] = v.course.sweep_interval_seconds ? tr.plural(say("syncs every {n} second"),
-                                               say("syncs every {n} seconds"), *v.course.sweep_interval_seconds)
-                                         : tr.text(say("syncs at the default interval"));
+    out["pace"] = v.course.sweep_interval_seconds
+                      ? tr.plural(say("syncs every {n} second"), say("syncs every {n} seconds"),
+                            *v.course.sweep_interval_seconds)
+                      : tr.text(say("syncs at the default interval"));
     if (v.provider) {
         out["budget"] = tr.plural(say("up to {n} Boomstream request per second"),
             say("up to {n} Boomstream requests per second"),
@@ -311,7 +312,8 @@ async::task<http::response> render_course(
             {"sentence", probe_status_text(tr, v.last_probe)}, {"is_bad", !v.last_probe.summary.is_good()}};
     data["own_title"] = v.course.title;
     data["contact"] = v.course.contact;
-    data["sweep_interval_seconds"] = v.course.sweep_interval_seconds ? std::to_string(*v.course.sweep_interval_seconds) : std::string();
+    data["sweep_interval_seconds"] =
+        v.course.sweep_interval_seconds ? std::to_string(*v.course.sweep_interval_seconds) : std::string();
     data["access_until"] = last_access_day(v.course, who);
     data["wrong"] = wrong;
     co_return render_admin_page(
@@ -338,7 +340,8 @@ async::task<http::response> change_settings(gateway& g, http::request& request, 
     const auto seconds = f.text("sweep_interval_seconds");
     desired.sweep_interval_seconds.emplace();
     if (!seconds.empty())
-        *desired.sweep_interval_seconds = static_cast<int>(validate_number(seconds, "sweep_interval_seconds", 10, 86400));
+        *desired.sweep_interval_seconds =
+            static_cast<int>(validate_number(seconds, "sweep_interval_seconds", 10, 86400));
     const auto until = f.text("access_until"); // a day, as browsers send it; access lasts to its end
     std::optional<base::time_point> end_of_day;
     if (!until.empty())
@@ -375,7 +378,8 @@ async::task<http::response> change_settings(gateway& g, http::request& request, 
             "{day}."),
         concerned, {{"day", tr.format_day(**desired.access_until)}});
     data["fields"] = nlohmann::json::array({{{"name", "title"}, {"value", *desired.title}},
-        {{"name", "sweep_interval_seconds"}, {"value", seconds}}, {{"name", "access_until"}, {"value", until}},
+        {{"name", "sweep_interval_seconds"}, {"value", seconds}},
+        {{"name", "access_until"}, {"value", until}},
         {{"name", "paused"}, {"value", desired.state == "paused" ? "on" : ""}},
         {{"name", "students_losing_access"}, {"value", std::to_string(concerned)}}});
     co_return render_admin_page(g, who, courses_path, "confirm_earlier_expiry", std::move(data));

@@ -52,7 +52,8 @@ course_settings parse_course_settings(body_reader body, const http::request& req
     if (const auto seconds = body.nullable_integer("sweep_interval_seconds")) {
         desired.sweep_interval_seconds.emplace();
         if (*seconds)
-            *desired.sweep_interval_seconds = static_cast<int>(validate_range(**seconds, "sweep_interval_seconds", 10, 86400));
+            *desired.sweep_interval_seconds =
+                static_cast<int>(validate_range(**seconds, "sweep_interval_seconds", 10, 86400));
     }
     if (const auto contact = body.nullable_text("contact"))
         desired.contact = validate_contact(contact->value_or(""), "contact");
@@ -200,7 +201,7 @@ async::task<http::response> request_sweep_route(gateway& g, api_call& c)
     auto work = [&](db::transaction& tx) {
         request_sweep(tx, c.by, id);
         return json_response(202, {{"poll_path", "/v1/courses/" + std::to_string(id) +
-                                                 "/sweeps?since=" + base::to_iso8601(base::now())}});
+                                                     "/sweeps?since=" + base::to_iso8601(base::now())}});
     };
     co_return co_await write_idempotently(g, c, work);
 }

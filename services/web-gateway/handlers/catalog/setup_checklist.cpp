@@ -72,7 +72,8 @@ checklist_step subscription_checklist_step(
     out.sentence = subscription_summary(tr, status);
     out.is_critical = status.needs_attention();
     out.is_done = !out.is_critical;
-    out.action = status.subscriptions_of_unknown_kind.empty() ? say("Set up subscription") : say("Select subscription type");
+    out.action = status.subscriptions_of_unknown_kind.empty() ? say("Set up subscription")
+                                                              : say("Select subscription type");
     return out;
 }
 

@@ -125,11 +125,13 @@ async::task<nlohmann::json> subscription_page_data(gateway& g, const visitor& wh
     for (const auto& code : status.subscriptions_of_unknown_kind)
         data["subscriptions_of_unknown_kind"].push_back({{"code", code}});
     for (const auto& use : subscription_uses(media))
-        if (!use.kind.empty() && (use.videos > 0 || use.is_default || use.code == c.free_lessons_subscription_code))
+        if (!use.kind.empty() &&
+            (use.videos > 0 || use.is_default || use.code == c.free_lessons_subscription_code))
             data["known"]["types"].push_back({{"code", use.code}, {"is_" + use.kind, true}});
     if (status.unmigrated_student_count > 0)
         data["former"] = tr.plural(say("The code of {n} student still unlocks the whole subscription."),
-            say("The codes of {n} students still unlock the whole subscription."), status.unmigrated_student_count);
+            say("The codes of {n} students still unlock the whole subscription."),
+            status.unmigrated_student_count);
     co_return data;
 }
 
@@ -249,8 +251,10 @@ async::task<http::response> subscription_route(gateway& g, api_call& c)
     auto body = [&](db::transaction& tx) {
         require_course(tx, id, "course_id");
         const auto s = subscription_status_of(tx, id);
-        return nlohmann::json{{"subscriptions_of_unknown_kind", s.subscriptions_of_unknown_kind}, {"videos_without_subscription_count", s.videos_without_subscription_count},
-            {"exposed_video_count", s.exposed_video_count}, {"unmigrated_student_count", s.unmigrated_student_count},
+        return nlohmann::json{{"subscriptions_of_unknown_kind", s.subscriptions_of_unknown_kind},
+            {"videos_without_subscription_count", s.videos_without_subscription_count},
+            {"exposed_video_count", s.exposed_video_count},
+            {"unmigrated_student_count", s.unmigrated_student_count},
             {"migration_stopped", s.migration_stopped}};
     };
     const auto out = co_await g.db.snapshot(body);

@@ -18,8 +18,8 @@ namespace coursegate::web_gateway {
 
 BOOST_DESCRIBE_STRUCT(role_assignment, (), (role, course_id))
 BOOST_DESCRIBE_STRUCT(course_health, (),
-    (ok, token_state, can_view_grades, has_learners_group, last_good_sweep_at, structure_synced_at, last_error,
-        checked_at, students, pages_done, pages_expected))
+    (ok, token_state, can_view_grades, has_learners_group, last_good_sweep_at, structure_synced_at,
+        last_error, checked_at, students, pages_done, pages_expected))
 BOOST_DESCRIBE_STRUCT(provider_health, (),
     (ok, last_ok_at, circuit, rate_per_second, pending_new_grants, pending_backfill_grants,
         pending_expiry_updates))

@@ -39,8 +39,8 @@ nlohmann::json pause_status_json(db::transaction& tx, const staff_rights& may)
     out["since"] = pause ? json_of(std::optional(pause->since)) : nlohmann::json();
     out["by"] = pause ? nlohmann::json(pause->by) : nlohmann::json();
     out["reason"] = pause ? nlohmann::json(pause->reason) : nlohmann::json();
-    out["waiting"] = {
-        {"unlock_count", waiting.unlock_count}, {"lock_count", waiting.lock_count}, {"update_count", waiting.update_count}};
+    out["waiting"] = {{"unlock_count", waiting.unlock_count}, {"lock_count", waiting.lock_count},
+        {"update_count", waiting.update_count}};
     return out;
 }
 

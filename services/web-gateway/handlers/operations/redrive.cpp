@@ -105,7 +105,9 @@ async::task<void> discard_dead_letters(
 async::task<redrive_result> load_redrive_result(gateway& g, redrive r)
 {
     std::set<std::string> handled;
-    auto body = [&](db::transaction& tx) { handled = handled_after_redrive(tx, r.queue, r.requeued_message_ids); };
+    auto body = [&](db::transaction& tx) {
+        handled = handled_after_redrive(tx, r.queue, r.requeued_message_ids);
+    };
     co_await g.db.transact(body);
 
     dead_letter_filter rest;

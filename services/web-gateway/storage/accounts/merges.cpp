@@ -139,9 +139,9 @@ struct account_credentials
     bool has_factor = false;
 };
 BOOST_DESCRIBE_STRUCT(account_credentials, (),
-    (email, email_verified_at, email_sign_in_disabled_at, has_duplicate_email, is_stepik_verified, stepik_id_scope_course_ids,
-        is_telegram_verified, telegram_username, google_email, phone, sessions, has_come_in, is_authors,
-        makers_courses, has_factor))
+    (email, email_verified_at, email_sign_in_disabled_at, has_duplicate_email, is_stepik_verified,
+        stepik_id_scope_course_ids, is_telegram_verified, telegram_username, google_email, phone, sessions,
+        has_come_in, is_authors, makers_courses, has_factor))
 
 account_credentials load_credentials(db::transaction& tx, const base::uuid& id)
 {
@@ -298,8 +298,9 @@ merge_plan merge_accounts(db::transaction& tx, const actor& by, const base::uuid
     tx.exec(record_merged, source, target_id);
     tx.exec(move_credentials, target_id, theirs.email, theirs.stepik, theirs.is_stepik_verified,
         theirs.telegram, theirs.telegram_username, theirs.google, theirs.google_email, theirs.phone,
-        out.source.first_name, out.source.last_name, theirs.stepik_id_scope_course_ids, theirs.is_telegram_verified,
-        theirs.email_verified_at, theirs.email_sign_in_disabled_at, theirs.has_duplicate_email);
+        out.source.first_name, out.source.last_name, theirs.stepik_id_scope_course_ids,
+        theirs.is_telegram_verified, theirs.email_verified_at, theirs.email_sign_in_disabled_at,
+        theirs.has_duplicate_email);
     if (theirs.password)
         tx.exec(move_password, target_id, *theirs.password);
     if (has_permanent_sign_in_method(tx, target_id))

@@ -309,7 +309,8 @@ void save_notification_settings(db::transaction& tx, const actor& by, const base
         params.quiet_to, std::vector(params.muted_topics.begin(), params.muted_topics.end()));
     auto after = audit_json(params);
     if (before.wants_offers != params.wants_offers) {
-        tx.exec(update_offers, user_id, params.wants_offers ? std::optional(marketing_consent_text) : std::nullopt);
+        tx.exec(update_offers, user_id,
+            params.wants_offers ? std::optional(marketing_consent_text) : std::nullopt);
         if (params.wants_offers) // the log keeps the consent text after the consent is withdrawn
             after["marketing_consent_text"] = marketing_consent_text;
     }

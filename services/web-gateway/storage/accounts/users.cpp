@@ -313,7 +313,8 @@ created_user rotate_access_code(
     out.user =
         db::read<user>(tx.exec(update_code, id, access_code_hmac_param(keys, id, out.generated_code))[0]);
     const auto ended = static_cast<int>(tx.exec(end_sessions_by_code, id).affected_rows());
-    write_audit(tx, by, "user.rotate_code", audit_user_name(id), {{"boom_code_version", before->boom_code_version}},
+    write_audit(tx, by, "user.rotate_code", audit_user_name(id),
+        {{"boom_code_version", before->boom_code_version}},
         {{"boom_code_version", out.user.boom_code_version}, {"sessions_ended", ended}});
     events::boom_code_rotated rotated;
     rotated.user_id = id;

@@ -109,7 +109,8 @@ nlohmann::json audit_snapshot(const course_with_keys& k)
     const auto& c = k.course;
     nlohmann::json out{{"title", c.title}, {"state", c.state}, {"source", c.source},
         {"stepik_client_id", c.stepik_client_id}};
-    out["sweep_interval_seconds"] = c.sweep_interval_seconds ? nlohmann::json(*c.sweep_interval_seconds) : nlohmann::json();
+    out["sweep_interval_seconds"] =
+        c.sweep_interval_seconds ? nlohmann::json(*c.sweep_interval_seconds) : nlohmann::json();
     out["default_subscription"] =
         c.default_subscription ? nlohmann::json(*c.default_subscription) : nlohmann::json();
     out["access_until"] =
@@ -163,7 +164,8 @@ pqxx::result write_course(db::transaction& tx, const db::statement& how, const c
     const auto& c = k.course;
     return tx.exec(how, c.id, c.title, c.state, c.source, c.stepik_client_id,
         db::bytea_param(k.secret_ciphertext), ciphertext_param(k.api_key_box), c.default_subscription,
-        c.access_until, c.sweep_interval_seconds, c.stepik_keys_updated_at, c.boomstream_key_updated_at, c.contact);
+        c.access_until, c.sweep_interval_seconds, c.stepik_keys_updated_at, c.boomstream_key_updated_at,
+        c.contact);
 }
 
 std::string course_audit_target(const course& c)

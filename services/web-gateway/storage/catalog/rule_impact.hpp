@@ -25,7 +25,7 @@ struct rule_impact
 {
     std::vector<affected_person> people; // the first `limit`, oldest account first
     int people_count = 0;                // all, including outsiders
-    int unenrolled_count = 0;                   // people unrelated to the course: counted, not named
+    int unenrolled_count = 0;            // people unrelated to the course: counted, not named
     std::map<std::int64_t, int> per_lesson;
 };
 

@@ -10,7 +10,8 @@
 namespace coursegate::web_gateway {
 
 BOOST_DESCRIBE_STRUCT(subscription_status, (),
-    (subscriptions_of_unknown_kind, videos_without_subscription_count, exposed_video_count, unmigrated_student_count, migration_stopped))
+    (subscriptions_of_unknown_kind, videos_without_subscription_count, exposed_video_count,
+        unmigrated_student_count, migration_stopped))
 
 namespace {
 

@@ -64,8 +64,8 @@ external_buyer_counts count_external_buyers(
     db::transaction& tx, const student_scope& scope, std::int64_t course_id)
 {
     const auto r = tx.exec(count_external, course_id, scope.everybody, scope.courses, scope.creator);
-    return {
-        db::get<int>(r[0], "n"), db::get<int>(r[0], "matched_student_count"), db::get<int>(r[0], "is_ignored")};
+    return {db::get<int>(r[0], "n"), db::get<int>(r[0], "matched_student_count"),
+        db::get<int>(r[0], "is_ignored")};
 }
 
 } // namespace coursegate::web_gateway

@@ -55,7 +55,7 @@ struct redrive
     std::string queue;
     std::string actor; // as the audit log has it
     base::time_point at{};
-    std::vector<std::string> requeued_message_ids;                 // ids of messages
+    std::vector<std::string> requeued_message_ids; // ids of messages
     std::vector<std::string> previously_processed; // not sent, and no longer dead letters
 };
 // Kept for 30 days; `at` is the database's now.

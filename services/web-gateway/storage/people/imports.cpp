@@ -27,7 +27,8 @@ BOOST_DESCRIBE_STRUCT(import_view, (),
         known, fills, filled, refused, people, linked))
 BOOST_DESCRIBE_STRUCT(new_user, (), (email, first_name, last_name, stepik_user_id, phone, locale))
 BOOST_DESCRIBE_STRUCT(import_row, (),
-    (line, email, first_name, last_name, outcome, fills, stepik_link_status, user_id, access_effect, identities))
+    (line, email, first_name, last_name, outcome, fills, stepik_link_status, user_id, access_effect,
+        identities))
 
 namespace {
 

@@ -87,7 +87,7 @@ struct import_row
     std::string stepik_link_status{};
     std::optional<base::uuid> user_id{};          // set for the same accounts
     std::optional<base::secret> generated_code{}; // the generated code, if the table had none
-    std::string access_effect{};                  // the expected imported_access::effect; empty without a course
+    std::string access_effect{};           // the expected imported_access::effect; empty without a course
     std::vector<std::string> identities{}; // the providers whose IDs are to be linked
 };
 // The rows after line `after`, in the order of the file. An empty `outcome` means all rows; "not_linked" means people

@@ -18,23 +18,24 @@ struct course_structure_synced
     int steps = 0;              // steps in the course, gradable or not
     // Lessons without any gradable step: nobody can pass them.
     std::vector<std::int64_t> lessons_without_tasks{};
-    std::vector<std::int64_t> added{}; // lessons that were not there at the last reading
-    std::vector<std::int64_t> moved{}; // lessons that are now in another module or at another position
+    std::vector<std::int64_t> added_lesson_ids{}; // lessons that were not there at the last reading
+    std::vector<std::int64_t>
+        moved_lesson_ids{}; // lessons that are now in another module or at another position
     // Lessons that are gone from the course; progress and grants are kept.
-    std::vector<std::int64_t> is_removed{};
+    std::vector<std::int64_t> removed_lesson_ids{};
 
     // "course/<id>"
     std::string subject() const { return subject_of_course(course_id); }
     void list(auto& m)
     {
         m.id("course_id", course_id);
-        m.count("modules", modules);
-        m.count("lessons", lessons);
-        m.count("steps", steps);
+        m.count("module_count", modules);
+        m.count("lesson_count", lessons);
+        m.count("step_count", steps);
         m.ids("lessons_without_tasks", lessons_without_tasks);
-        m.ids("added", added);
-        m.ids("moved", moved);
-        m.ids("is_removed", is_removed);
+        m.ids("added_lesson_ids", added_lesson_ids);
+        m.ids("moved_lesson_ids", moved_lesson_ids);
+        m.ids("removed_lesson_ids", removed_lesson_ids);
     }
 };
 

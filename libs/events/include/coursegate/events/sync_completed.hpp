@@ -17,9 +17,9 @@ struct sync_completed
     // "checked" | "cooldown" | "not_enrolled" | "failed". checked: the row was read; cooldown: it was read
     // moments ago; not_enrolled: there is no row; failed: see detail.
     std::string outcome;
-    std::vector<std::int64_t> newly_passed{}; // lessons that this reading found passed
-    std::optional<std::string> detail{};      // a sentence for people, where there is something to say
-    base::time_point checked_at{};            // when the result was found
+    std::vector<std::int64_t> newly_passed_lesson_ids{}; // lessons that this reading found passed
+    std::optional<std::string> detail{}; // a sentence for people, where there is something to say
+    base::time_point checked_at{};       // when the result was found
 
     // "course/<id>/student/<stepik id>"
     std::string subject() const { return subject_of_student(course_id, stepik_user_id); }
@@ -29,7 +29,7 @@ struct sync_completed
         m.id("course_id", course_id);
         m.id("stepik_user_id", stepik_user_id);
         m.one_of("outcome", outcome, {"checked", "cooldown", "not_enrolled", "failed"});
-        m.ids("newly_passed", newly_passed);
+        m.ids("newly_passed_lesson_ids", newly_passed_lesson_ids);
         m.text("detail", detail);
         m.time("checked_at", checked_at);
     }

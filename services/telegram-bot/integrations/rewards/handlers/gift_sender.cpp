@@ -52,7 +52,7 @@ async::task<std::optional<fetch_error>> reconcile_gifts(const gift_context& ctx,
         if (!from)
             co_return fetch_error{"bot ID has not been fetched from Telegram yet"};
         const auto began = std::chrono::steady_clock::now();
-        const auto page = co_await fetch_star_transactions(ctx.telegram, bot, from->passed);
+        const auto page = co_await fetch_star_transactions(ctx.telegram, bot, from->transactions_offset);
         if (!page)
             co_return page.error();
         std::vector<paid_gift> paid;

@@ -7,7 +7,7 @@
 namespace coursegate::telegram_bot {
 
 BOOST_DESCRIBE_STRUCT(pending_gift, (), (purchase_id, bot, telegram_id, channel, gift_id, stars, message))
-BOOST_DESCRIBE_STRUCT(gift_cursor, (), (bot_id, passed))
+BOOST_DESCRIBE_STRUCT(gift_cursor, (), (bot_id, transactions_offset))
 
 namespace {
 
@@ -69,10 +69,10 @@ constexpr db::statement insert_gift_cursor{"telegram.begin_gift_cursor", R"(
     insert into gift_cursors select bot_id, coalesce(star_transactions_offset, 0) from bots where name = $1 on conflict do nothing)"};
 
 constexpr db::statement select_gift_cursor{"telegram.gift_cursor",
-    "select bot_id, passed from gift_cursors join bots using (bot_id) where name = $1 and bot_id = $2"};
+    "select bot_id, transactions_offset from gift_cursors join bots using (bot_id) where name = $1 and bot_id = $2"};
 
 constexpr db::statement update_gift_cursor{"telegram.move_gift_cursor",
-    "update gift_cursors set passed = passed + $3 where bot_id = $1 and passed = $2"};
+    "update gift_cursors set transactions_offset = transactions_offset + $3 where bot_id = $1 and transactions_offset = $2"};
 
 // The amount is not compared: Telegram charges its current price, also if that changed a moment before the call.
 constexpr db::statement update_gift_claimed{"telegram.claim_gift_transaction", R"(
@@ -202,7 +202,7 @@ std::optional<gift_cursor> open_gift_cursor(db::transaction& tx, const std::stri
 bool match_gift_transactions(
     db::transaction& tx, const gift_cursor& from, int count, const std::vector<paid_gift>& paid)
 {
-    if (tx.exec(update_gift_cursor, from.bot_id, from.passed, count).affected_rows() == 0)
+    if (tx.exec(update_gift_cursor, from.bot_id, from.transactions_offset, count).affected_rows() == 0)
         return false;
     for (const auto& p : paid) {
         const auto claimed =

@@ -53,8 +53,8 @@ std::int64_t expire_gift_calls(db::transaction& tx, std::chrono::seconds max_dur
 
 struct gift_cursor
 {
-    std::int64_t bot_id = 0; // Telegram's
-    int passed = 0;          // transactions
+    std::int64_t bot_id = 0;     // Telegram's
+    int transactions_offset = 0; // transactions
 };
 // Begins where the bot's payments were read, if there is none yet. `bot_id` is that of the caller's token. nullopt:
 // the bot's id has not been fetched yet, or the name is stored with another bot's id.
