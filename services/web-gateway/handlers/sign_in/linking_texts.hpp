@@ -8,9 +8,6 @@
 namespace coursegate::web_gateway {
 
 inline constexpr const char* identities_path = "/profile/identities";
-inline constexpr auto no_account_text =
-    texts::say("This {method} account is not linked to any user. Sign in another way and confirm linking it. "
-               "After that, you can sign in with {method}.");
 inline constexpr auto already_linked_text =
     texts::say("You have already linked another {method} account. Unlink it first.");
 inline constexpr auto link_failed_text = texts::say("Could not link account");

@@ -45,6 +45,9 @@ constexpr auto provider_down_text = say("{method} is not responding. Please try 
 constexpr auto email_exists_text =
     say("An account with the same email address as this {method} account already exists. Sign in with "
         "your usual method, then link {method} in your profile.");
+constexpr auto no_account_text =
+    say("This {method} account is not linked to any user. Sign in another way, then link {method} in "
+        "your profile.");
 constexpr auto linked_to_other_text =
     say("This {method} account is linked to another user. If both accounts are yours, you can merge "
         "them.");

@@ -42,6 +42,9 @@ constexpr std::chrono::minutes own_link_ttl{30};
 
 constexpr const char* confirm_path = "/profile/identities/telegram/confirm";
 
+constexpr auto confirm_linking_text =
+    say("This {method} account is not linked to any user. Sign in another way and confirm linking it. "
+        "After that, you can sign in with {method}.");
 constexpr auto link_heading = say("Invalid or expired link");
 constexpr auto bot_link_expired_text =
     say("The link is more than 30 minutes old. Ask the bot for a new one.");
@@ -391,8 +394,8 @@ async::task<http::response> unlinked_telegram_response(gateway& g, const http::r
     const telegram_account& who, const std::string& signature, const std::string& next)
 {
     const auto page = co_await create_telegram_confirm_url(g, who, signature);
-    co_return render_message_page(g, reader_of(request), 403, say("You are not signed in"), no_account_text,
-        with_next_param(page, next), title_of(identity_provider::telegram));
+    co_return render_message_page(g, reader_of(request), 403, say("You are not signed in"),
+        confirm_linking_text, with_next_param(page, next), title_of(identity_provider::telegram));
 }
 
 // A crash before COMMIT leaves no link, and a crash after COMMIT a link that nobody has seen. Either way the

@@ -21,7 +21,7 @@ enum class security_change
 };
 
 // Call it in the transaction of the change and before the change, so the notification goes to the person's previous
-// address. `text` comes from the catalogue: say("{method} was linked.").
+// address. `text` comes from the catalogue, marked with say().
 void queue_security_alert(db::transaction& tx, const base::uuid& user_id, security_change how,
     std::string_view text, const std::vector<std::pair<std::string, std::string>>& args = {});
 
