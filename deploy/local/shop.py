@@ -53,7 +53,7 @@ def set_up_shop(author, control, course, title, prices, description="", for_buye
         title=title,
         description=description,
         opening="on_progress" if for_buyers else None,
-        **{f"unlock_mode-{course}.0.0": "on"},
+        **{f"content-{course}.0.0": "on"},
     )
     return f"/shop/{product}"
 
@@ -170,7 +170,7 @@ def sell_review_package(author, course, title, prices, description="", a_day=3):
         title=title,
         description=description,
         term="month",
-        **{f"unlock_mode-{course}.0.0": None, f"unlock_mode-{course}.0.0.{package}": "on"},
+        **{f"content-{course}.0.0": None, f"content-{course}.0.0.{package}": "on"},
     )
 
 

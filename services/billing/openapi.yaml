@@ -613,7 +613,7 @@ paths:
                   type: integer
                   minimum: 1
                   maximum: 10
-                  description: The number of items to refund, pro rata from the remaining balance. Replaces amount and closes.
+                  description: The number of items to refund, pro rata from the remaining balance. Replaces amount and revokes_access.
                 revokes_access: {type: boolean, description: Whether to revoke access immediately. Defaults to true for a full refund and false for a partial one.}
                 reason: {type: string, minLength: 1, maxLength: 500}
             example:

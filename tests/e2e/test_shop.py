@@ -89,7 +89,7 @@ def test_strangers_sign_up_and_buy_by_email_telegram_and_stepik(world, mail):
         {"RUB": "1500"},
         title="Python at once",
         opening="immediate",
-        **{f"unlock_mode-{COURSE}.0.0": "on"},
+        **{f"content-{COURSE}.0.0": "on"},
     )
     world.start("box-office", APP_URL=world.gateway_url)
     school, day = School.from_world(world), in_hours(72)[:10]

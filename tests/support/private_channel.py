@@ -11,7 +11,7 @@ def sell_channel(school, channel_id, title):
     """Puts the channel alone on sale, for 300 roubles a month. Returns the product's id."""
     form = seller(school).get(f"/admin/sales/new-product?item={channel_id}")
     checkboxes = {
-        name: "on" if name.endswith(channel_id) else None for name in re.findall(r'name="(opens-[^"]*)"', form)
+        name: "on" if name.endswith(channel_id) else None for name in re.findall(r'name="(content-[^"]*)"', form)
     }
     return put_on_sale(seller(school), {"RUB": "300"}, title=title, term="month", **checkboxes)
 

@@ -79,14 +79,14 @@ def post_about_show(api, channel):
 
 def sell_channel(author, channel):
     """`author` is a Visitor. Returns the path of the product."""
-    box = re.search(rf'name="(opens-[^"]*{channel})"', author.get(f"/admin/sales/new-product?item={channel}"))[1]
+    box = re.search(rf'name="(content-[^"]*{channel})"', author.get(f"/admin/sales/new-product?item={channel}"))[1]
     return "/shop/" + put_on_sale(
         author,
         {"RUB": "300", "XTR": "150"},
         title=CLUB,
         term="month",
         description="Закрытый канал в Telegram: разборы задач и ответы на вопросы.",
-        **{f"opens-{COURSE}.0.0": None, box: "on"},
+        **{f"content-{COURSE}.0.0": None, box: "on"},
     )
 
 

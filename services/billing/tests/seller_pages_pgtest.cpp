@@ -64,7 +64,7 @@ public:
     int post_product(const std::string& id, const fields& other = {})
     {
         fields all{{"seller", base::to_string(seller)}, {"title", "All of it"}, {"description", ""},
-            {"term", "forever"}, {"price-RUB", "1 500,50"}, {"unlock_mode-5.0.0", "on"}};
+            {"term", "forever"}, {"price-RUB", "1 500,50"}, {"content-5.0.0", "on"}};
         for (const auto& [name, value] : other) {
             std::erase_if(all, [&, field = name](const auto& f) { return f.first == field; });
             all.emplace_back(name, value);
@@ -217,7 +217,7 @@ TEST_CASE("an author sets up a shop, and each setup step is checked off automati
     const auto seller = o.query_value("select seller_id from billing.seller_courses where course_id = 6");
     const auto path = "/products/" + seller_fixture::new_id();
     seller_fixture::fields product{{"seller", seller}, {"title", "All of it"}, {"description", ""},
-        {"term", "forever"}, {"price-RUB", ""}, {"unlock_mode-6.0.0", "on"}};
+        {"term", "forever"}, {"price-RUB", ""}, {"content-6.0.0", "on"}};
     CHECK(o.post_sales_form(o.egor, path, product) == 303);
     CHECK(o.post_sales_form(o.egor, path + "/state", {{"state", "on_sale"}}) == 422); // no price
     product[4].second = "1 500,50";
@@ -272,13 +272,13 @@ TEST_CASE("an author's second course joins the shop with its first product", "[s
     CHECK_THAT(o.get_page(o.author, "/new-product"), !Catch::Contains("Course 6"));
     o.sql("update billing.sellers set contact = 'clara@example.org'");
     o.author.authors_of.insert(6);
-    CHECK(page_has(o.get_page(o.author, "/new-product"), "name=\"unlock_mode-6.0.0\">"));
-    CHECK(page_has(o.get_page(o.author, "/new-product?course=6"), "name=\"unlock_mode-6.0.0\" checked>"));
+    CHECK(page_has(o.get_page(o.author, "/new-product"), "name=\"content-6.0.0\">"));
+    CHECK(page_has(o.get_page(o.author, "/new-product?course=6"), "name=\"content-6.0.0\" checked>"));
 
     const auto courses = [&] { return o.query_value("select count(*) from billing.seller_courses"); };
-    CHECK(o.post_product(seller_fixture::new_id(), {{"unlock_mode-6.0.0", "on"}, {"title", ""}}) == 422);
+    CHECK(o.post_product(seller_fixture::new_id(), {{"content-6.0.0", "on"}, {"title", ""}}) == 422);
     CHECK(courses() == "1");
-    CHECK(o.post_product(seller_fixture::new_id(), {{"unlock_mode-6.0.0", "on"}}) == 303);
+    CHECK(o.post_product(seller_fixture::new_id(), {{"content-6.0.0", "on"}}) == 303);
     CHECK(courses() == "2");
 }
 
@@ -292,7 +292,7 @@ TEST_CASE("validation errors of a product or promo code appear in the form, and 
         {{{"opening", "on_progress"}}, "only if the course is restricted to buyers"},
         {{{"term", "days"}}, "Enter an access duration"},
         {{{"term", "until"}}, "Enter the last day of access"},
-        {{{"unlock_mode-6.0.0", "on"}}, "not in your courses"},
+        {{{"content-6.0.0", "on"}}, "not in your courses"},
     };
     for (const auto& [sent, sentence] : wrong) {
         CHECK(o.post_product(seller_fixture::new_id(), sent) == 422);
@@ -605,7 +605,7 @@ TEST_CASE("a team member sells in the owner's shop, and gives away only what the
     const auto price = [&](const site::visitor& who, const std::string& roubles) {
         return o.post_sales_form(who, "/products/" + sold,
             {{"seller", shop}, {"title", "Algebra"}, {"description", ""}, {"term", "forever"},
-                {"price-RUB", roubles}, {"unlock_mode-5.0.0", "on"}});
+                {"price-RUB", roubles}, {"content-5.0.0", "on"}});
     };
     CHECK(code(member, "50", "percent") == 303);
     CHECK(code(member, "51", "percent") == 422);

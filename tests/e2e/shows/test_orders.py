@@ -47,9 +47,9 @@ def attempt_count(school, exam):
     """The product that gives one more attempt at the exam."""
     author = seller(school)
     form = author.get(f"/admin/sales/new-product?item={exam}")
-    box = re.search(rf'name="(opens-[^"]*{exam})"', form)[1]
+    box = re.search(rf'name="(content-[^"]*{exam})"', form)[1]
     with on_sale(
-        author, {"RUB": "300", "USD": "5"}, title="Попытка", **{box: "on", f"opens-{COURSE}.0.0": None}
+        author, {"RUB": "300", "USD": "5"}, title="Попытка", **{box: "on", f"content-{COURSE}.0.0": None}
     ) as product:
         yield product
 
@@ -57,7 +57,7 @@ def attempt_count(school, exam):
 @pytest.fixture
 def free(school):
     with on_sale(
-        seller(school), {"RUB": "0"}, title="Пробный поток", capacity="30", **{f"opens-{COURSE}.0.0": "on"}
+        seller(school), {"RUB": "0"}, title="Пробный поток", capacity="30", **{f"content-{COURSE}.0.0": "on"}
     ) as product:
         yield product
 

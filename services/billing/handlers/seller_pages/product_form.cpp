@@ -78,7 +78,7 @@ product_fields read_product_fields(site::form& f)
         if (auto price = f.text_or(("price-" + std::string(to_string(c))).c_str(), ""); !price.empty())
             out.prices[c] = std::move(price);
     out.opening = f.text_or("opening", "");
-    const auto opens = f.checked_boxes("unlock_mode-");
+    const auto opens = f.checked_boxes("content-");
     out.opens = {opens.begin(), opens.end()};
     return out;
 }
