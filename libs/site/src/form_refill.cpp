@@ -51,14 +51,14 @@ std::string type_of_control(const html_tag& tag)
 }
 
 // How many of the form's fields were sent. Nothing: a hidden field differs, so this is another form. A page generates
-// a new "once" each time.
+// a new idempotency key each time.
 std::optional<int> form_match_score(const tag_list& tags, tag_range form, const escaped_fields& sent)
 {
     int out = 0;
     for (auto i = form.begin; i < form.end; ++i) {
         const auto type = type_of_control(tags[i]);
         const auto name = tags[i].get("name").value_or("");
-        if (type.empty() || name == "csrf" || name == "once")
+        if (type.empty() || name == "csrf" || name == "once" || name == "idempotency_key")
             continue;
         const auto found = sent.find(name);
         const bool is_equal = found != sent.end() && found->second == tags[i].get("value").value_or("");

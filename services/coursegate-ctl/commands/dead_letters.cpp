@@ -106,7 +106,7 @@ void print_causes(const nlohmann::json& found)
 // The gateway scans only as much of a very long queue as it has memory for.
 void warn_if_truncated(const std::string& queue, const nlohmann::json& found)
 {
-    if (found.at("more").get<bool>())
+    if (found.at("has_more").get<bool>())
         fmt::print("{} has more messages that were not scanned; they appear once these are removed\n", queue);
 }
 
@@ -244,7 +244,7 @@ int run_dead_letters(runtime::environment& env, const std::vector<std::string>& 
     auto result = api.post(queue_api_path(queue), which);
     const auto asked = result;
     if (what == "redrive")
-        result = wait_for_redrive(api, result.at("watch").get<std::string>());
+        result = wait_for_redrive(api, result.at("poll_path").get<std::string>());
     if (args.has("--json"))
         fmt::print("{}\n", result.dump(2));
     else if (what == "drop")

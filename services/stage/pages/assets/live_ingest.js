@@ -14,7 +14,7 @@ const pause = (ms) => new Promise((go) => { setTimeout(go, ms); });
 
 export class BrowserStream {
   // `media()` gives the MediaStream. `reportStatus(status)` receives a state of the stream, 'connecting', 'offline' or
-  // 'busy', and at the end 'stopped', 'over', 'replaced' or 'refused'. `resumed` is the `mark` of a stream that an
+  // 'busy', and at the end 'stopped', 'ended', 'replaced' or 'refused'. `resumed` is the `mark` of a stream that an
   // earlier page began.
   constructor({ url, csrf, media, reportStatus, resumed }) {
     Object.assign(this, { url, csrf, media, reportStatus, mark: resumed, level: 0, failures: 0, isStopped: false });

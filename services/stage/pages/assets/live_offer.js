@@ -96,7 +96,7 @@ async function buyWithStars(card, offer) {
   const { parts, path, code } = termsOf(card, offer, 'XTR');
   const { pathname, searchParams } = new URL(path, window.location.href);
   const body = new URLSearchParams({
-    csrf: card.dataset.csrf, idempotency_key: String(Math.random()), payment_method: `stars XTR ${parts}`, from: searchParams.get('from'), code,
+    csrf: card.dataset.csrf, once: String(Math.random()), payment_method: `stars XTR ${parts}`, from: searchParams.get('from'), code,
   });
   const purchasePath = (await window.miniApp.request(`/app${pathname}/order`, { method: 'POST', body })).headers.get('Location');
   const invoice = purchasePath && await awaitInvoice(purchasePath);

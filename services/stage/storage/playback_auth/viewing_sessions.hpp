@@ -27,7 +27,7 @@ std::optional<viewer_access> find_viewer_access(
 struct token_decision
 {
     // "watch": the token is valid. "elsewhere": another device watches, and only a takeover gets a token. "moved":
-    // another page has taken over. "no_ticket". "returned": the user could watch and no longer can. "over": the stream
+    // another page has taken over. "no_ticket". "returned": the user could watch and no longer can. "ended": the stream
     // and its chat have ended, and the user has no recording. "cancelled". "too_often": more than 60 tokens for a
     // device within ten minutes.
     std::string verdict;
