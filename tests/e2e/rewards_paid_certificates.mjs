@@ -58,7 +58,7 @@ async function takeExam(page, answer) {
 
 async function refund(author, order, warning, checkPage) {
   await author.goto(`${site}/admin/sales/orders/${order}`);
-  await author.locator('details:has([name=closes]) summary').click();
+  await author.locator('details:has([name=revokes_access]) summary').click();
   await author.getByText(warning).waitFor();
   await author.locator('#reason').fill('передумала');
   await checkPage?.(author, 'refund');
@@ -103,7 +103,7 @@ async function buyCertificate(student, author, checkPage) {
   await checkPage(student, 'paid');
   await link(student, 'Сертификат: Python').click();
   await reloadUntil(student, button(student, 'Скачать PDF'));
-  assert.doesNotMatch(await student.evaluate(async () => (await fetch('/library')).text()), /href="\/work/);
+  assert.doesNotMatch(await student.evaluate(async () => (await fetch('/library')).text()), /href="\/homework/);
   await refund(author, order, 'сертификат будет отозван', checkPage);
   await reloadUntil(student, student.locator('.verdict.bad'));
   await checkPage(student, 'withdrawn');

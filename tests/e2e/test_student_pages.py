@@ -127,7 +127,9 @@ def test_contact_page_agrees_with_the_orders(school):
     world, buyer, friend = school.world, box_office.add_person(school), box_office.add_person(school)
     tickets = box_office.buy(school, buyer, school.show, quantity=3)
     ((order,),) = world.sql("select order_id::text from billing.orders where user_id = %s", buyer.id)
-    world.gateway("POST", f"/v1/orders/{order}/refund", {"amount": "600", "reason": "a discount", "closes": False})
+    world.gateway(
+        "POST", f"/v1/orders/{order}/refund", {"amount": "600", "reason": "a discount", "revokes_access": False}
+    )
     page = school.seller.get(f"/admin/students/{buyer.id}")
     assert "<strong>900\xa0₽</strong>" in page and order in page and school.show["show_id"] in page
 

@@ -67,7 +67,7 @@ class SalesSimulation:
                 world.sql("update billing.orders set expires_at = now() where order_id = %s and state = 'open'", order)
         elif what < 0.98:
             for order, total in self.pick_orders("paid", "order_id::text, total"):
-                payload = {"amount": str(total // 100), "closes": True, "reason": "a bad day"}
+                payload = {"amount": str(total // 100), "revokes_access": True, "reason": "a bad day"}
                 await asyncio.to_thread(call, world.gateway_url, "POST", f"/v1/orders/{order}/refund", payload, TOKEN)
         else:
             await asyncio.to_thread(self.change_limits)

@@ -106,7 +106,7 @@ class LargeSchool:
         box_office.buy(school, buyer, show)
         ids["show"], ids["ticket_order"] = show["show_id"], self._value("select order_id::text from tickets.tickets")
         add_entrance(world, show, "Main door")
-        go_live(school, show, "over")
+        go_live(school, show, "ended")
 
         ids["exam"], ids["exam_question"] = add_exam(api, COURSE)
         api("PUT", f"/v1/leaderboards/{COURSE}/settings", {"is_enabled": True})

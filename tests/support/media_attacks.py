@@ -92,7 +92,7 @@ def read_status(connection):
 def open_recording(school, show):
     """Ends a live stream an hour from now, so that its viewers get the video, the chat and the recording at once."""
     school.world.sql(
-        """update stage.streams set state = 'over', ended_at = now() + interval '1 hour' where show_id = %s;
+        """update stage.streams set state = 'ended', ended_at = now() + interval '1 hour' where show_id = %s;
         delete from stage.recordings where show_id = %s -- or stage would delete the files of viewer_paths()""",
         show["show_id"],
         show["show_id"],

@@ -100,7 +100,9 @@ def launch(school, publisher):
     kept, refunded, _unpaid = (place_order(person, f"live-{show['number']}") for person in people[:3])
     for order in (kept, refunded, place_order(people[4], "newsletter")):
         pay(school, order)
-    world.gateway("POST", f"/v1/orders/{kept}/refund", {"amount": "400", "reason": "a discount", "closes": False})
+    world.gateway(
+        "POST", f"/v1/orders/{kept}/refund", {"amount": "400", "reason": "a discount", "revokes_access": False}
+    )
     world.gateway("POST", f"/v1/orders/{refunded}/refund", {"amount": "2000", "reason": "changed their mind"})
     go_live(school, show, "ended")
     yield {"show": show, "post": post, "before": before, "kept": kept, "overview": f"/admin{show['path']}"}

@@ -26,7 +26,7 @@ def post_order(person, product, payment_method, **fields):
         f"/shop/{product}/order",
         {
             "csrf": csrf,
-            "idempotency_key": str(uuid.uuid4()),
+            "once": str(uuid.uuid4()),
             "payment_method": payment_method,
             "email": person.email,
             **fields,
@@ -56,7 +56,7 @@ class LiveSale:
             {"RUB": "1500", "XTR": "900"},
             title="Курс с наставником",
             capacity="3",
-            **{f"opens-{COURSE}.0.0": "on"},
+            **{f"content-{COURSE}.0.0": "on"},
         )
         self.set_tips_enabled(True)
         ((self.item, self.source),) = self.world.sql(

@@ -74,7 +74,7 @@ def buy_after_sign_in(school, path, product):
 
 @pytest.fixture(scope="module")
 def product(school):
-    return put_on_sale(seller(school), {"RUB": "1000"}, title="Интенсив", **{f"opens-{COURSE}.0.0": "on"})
+    return put_on_sale(seller(school), {"RUB": "1000"}, title="Интенсив", **{f"content-{COURSE}.0.0": "on"})
 
 
 @pytest.fixture
@@ -126,7 +126,9 @@ def test_clicks_count_each_person_once(school, post, codes, product):
 def test_revenue_counts_only_own_orders_less_refunds(school, post, codes, product):
     world, code = school.world, codes[1]
     kept, refunded, foreign = (buy_after_sign_in(school, f"/p/{code}", product) for _ in range(3))
-    world.gateway("POST", f"/v1/orders/{refunded}/refund", {"amount": "400", "reason": "a discount", "closes": False})
+    world.gateway(
+        "POST", f"/v1/orders/{refunded}/refund", {"amount": "400", "reason": "a discount", "revokes_access": False}
+    )
     ((own,),) = world.sql("select seller_id::text from billing.orders where order_id = %s", kept)
     rival = str(uuid.uuid4())
     world.sql("insert into billing.sellers (seller_id, name, contact) values (%s, 'Rival', 'rival@example.org')", rival)

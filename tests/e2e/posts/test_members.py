@@ -358,7 +358,7 @@ def test_membership_follows_access_to_the_course(school):
     )
     club.until(
         "both losses are seen",
-        lambda: all(club.rows("user_id = %s and loss is not null", p.id) for p in (ended, revoked)),
+        lambda: all(club.rows("user_id = %s and access_loss_cause is not null", p.id) for p in (ended, revoked)),
     )
     club.expire_grace_period()
     for person, why in ((ended, "has expired"), (revoked, "a course that was refunded or is no longer available")):
@@ -379,7 +379,7 @@ def test_returned_ticket_removes_but_mass_removal_needs_confirmation(school):
     (ticket,), *_ = [buy(school, person, show) for person in (returns, *guests)]
     club.join(*people)
     returns.send(f"/tickets/{ticket}/return", f"/tickets/{ticket}/return")
-    club.until("the loss is seen", lambda: club.rows("loss is not null"))
+    club.until("the loss is seen", lambda: club.rows("access_loss_cause is not null"))
     club.expire_grace_period()
     assert returns.phone.button(
         club.assert_removed(returns.phone, "your ticket, which was returned"), f"/app/events/{show['show_id']}"

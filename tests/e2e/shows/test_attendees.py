@@ -204,7 +204,7 @@ def test_today_names_the_next_event(school):
     add_show(school, hours=5, title="Раньше")
     webinar = add_show(school, FREE, hours=1, title="Вебинар", is_online=True, is_live=True)
     assert re.search(r"Ближайшее: Вебинар · [\w ]+ в \d\d:\d\d", author.get("/admin"))
-    world.sql("insert into stage.streams (show_id, state, ended_at) values (%s, 'over', now())", webinar["show_id"])
+    world.sql("insert into stage.streams (show_id, state, ended_at) values (%s, 'ended', now())", webinar["show_id"])
     page = author.get("/admin")
     assert "Вебинар ·" not in page and re.search(r"Ближайшее: Раньше · [\w ]+ в \d\d:\d\d \(Москва", page), page
 

@@ -119,7 +119,9 @@ def test_prepayment_gets_a_second_receipt_when_the_show_begins(school):
     assert "предоплата" in author.get(f"/admin/sales/orders/{kept}")
 
     def refund(amount, receipts):
-        world.gateway("POST", f"/v1/orders/{kept}/refund", {"amount": amount, "reason": "Не придёт", "closes": False})
+        world.gateway(
+            "POST", f"/v1/orders/{kept}/refund", {"amount": amount, "reason": "Не придёт", "revokes_access": False}
+        )
         eventually(120, "the refund has its receipt", lambda: len(receipts_of(school, kept)) == receipts)
 
     refund("500", 2)
