@@ -25,12 +25,19 @@ struct settings
     bool gzip = false;                // respond with gzip if requested
     bool grade_book_enabled = true;   // may the author's token read grades?
     bool grade_book_empty = false;    // grades are readable but empty: 200 without rows
+    bool refuses_quietly = false;     // a free course's gradebook is empty, and a dead token is a guest's
+    bool endless_pages = false;       // the gradebook's has_next stays true beyond the last row
+    int failing_page = 0;             // this page of the gradebook always answers 500
     bool learners_group_visible = true;
     bool client_secret_ok = true; // false: as if the application's secret had been changed
     int token_seconds = 36000;    // life of a token
     int stepik_per_second = 0;    // 429 above it; 0: no limit
 
     // Boomstream
+    bool quota_exceeded = false;      // addbuyer is refused
+    bool false_success = false;       // addbuyer reports success, but the buyer does not exist afterwards
+    bool empty_video_lists = false;   // listmedia and bulkinfo succeed without any video
+    bool protects_domain = false;     // the player refuses a request without a Referer
     bool api_key_ok = true;           // false: as if the project's key had been changed
     std::string list_shape = "array"; // array | item_list | item_object | rotating
     bool omit_status = false;         // leave Status out of a successful JSON response

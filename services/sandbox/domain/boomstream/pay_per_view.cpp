@@ -120,6 +120,16 @@ void project::add_media(media_item m)
         media_[at->second] = std::move(m);
 }
 
+void project::remove_media(const std::string& code)
+{
+    std::erase_if(media_, [&](const media_item& m) { return m.code == code; });
+    media_by_code_.clear();
+    for (std::size_t i = 0; i < media_.size(); ++i)
+        media_by_code_[media_[i].code] = i;
+    for (auto& s : subscriptions_)
+        std::erase(s.media, code);
+}
+
 subscription& project::add_subscription(subscription s)
 {
     if (auto* const known = find_mutable_subscription(s.code)) {

@@ -33,6 +33,7 @@ struct media_item
     std::int64_t lesson = 0; // 0: belongs to no lesson
     int seconds = 0;
     base::time_point created_at{};
+    bool is_processed = true; // until then it does not play
 };
 
 struct buyer
@@ -108,7 +109,8 @@ public:
     const media_item* find_media(std::string_view code) const;
     const subscription* find_subscription(std::string_view code) const;
 
-    void add_media(media_item m); // replaces a media item with the same code
+    void add_media(media_item m);               // replaces a media item with the same code
+    void remove_media(const std::string& code); // from its subscriptions, too; its buyers stay
     subscription& add_subscription(subscription s);
     // unknown_subscription, unknown_media. Adding twice changes nothing.
     base::result<void> attach_media(std::string_view code, std::string_view media);

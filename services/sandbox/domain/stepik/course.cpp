@@ -236,6 +236,15 @@ base::result<void> course::move_lesson(std::int64_t lesson_id, std::int64_t sect
     return {};
 }
 
+base::result<void> course::enable_step(std::int64_t step_id, bool is_enabled)
+{
+    const auto* const of = find_step(step_id).lesson;
+    if (of == nullptr)
+        return base::fail(course_errc::unknown_step, "step " + std::to_string(step_id));
+    std::ranges::find(find_mutable_lesson(of->id)->steps, step_id, &step::id)->is_enabled = is_enabled;
+    return {};
+}
+
 base::result<void> course::remove_step(std::int64_t step_id, bool stays_in_grades)
 {
     for (auto& s : sections_)

@@ -33,6 +33,7 @@ struct step
     bool review = false;          // carries the three is_review_* fields
     bool giving_finished = false; // is_review_giving_finished is already true before it is passed
     bool integer_zero = false;    // before it is passed, its score shows as 0, not 0.0
+    bool is_enabled = true;       // false: students cannot see it, although rows list it
 
     bool is_theory() const { return block == "text" || block == "video"; }
 };
@@ -108,6 +109,8 @@ public:
     // of the rows too.
     base::result<void> remove_step(std::int64_t step_id, bool stays_in_grades);             // unknown_step
     base::result<void> remove_lesson(std::int64_t lesson_id, bool stays_in_grades = false); // unknown_lesson
+
+    base::result<void> enable_step(std::int64_t step_id, bool is_enabled); // unknown_step
 
     // Steps that only students' rows still list.
     struct leftover

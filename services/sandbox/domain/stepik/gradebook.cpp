@@ -263,7 +263,7 @@ base::result<gradebook::pass_result> gradebook::pass_lesson(
         return base::fail(grade_errc::unknown_lesson, "lesson " + std::to_string(lesson_id));
     std::vector<const step*> steps;
     for (const auto& s : l->steps)
-        if (s.slot >= 0)
+        if (s.slot >= 0 && s.is_enabled)
             steps.push_back(&s);
     if (steps.empty())
         return base::fail(

@@ -100,6 +100,8 @@ struct boomstream_api::impl
             asked.activation = 0;
         p.required("media");
         p.required("email");
+        if (w.settings.quota_exceeded)
+            throw failure{"Buyer limit exceeded"};
         const auto& knob = w.settings.same_email;
         const auto rule = knob == "replaced" ? project::same_email::replaced
                           : knob == "kept"   ? project::same_email::kept
@@ -108,6 +110,8 @@ struct boomstream_api::impl
         if (!done)
             throw failure{error_message_of(done.error())};
         info.detail = asked.subscription + (done->is_new ? " + " : " = ") + asked.email;
+        if (w.settings.false_success && done->is_new)
+            static_cast<void>(of.delete_buyer(asked.subscription, done->buyer->hash, w.now()));
         return buyer_json(*done->buyer, done->is_new ? "Buyer added" : "Buyer updated", p);
     }
 
@@ -174,7 +178,7 @@ struct boomstream_api::impl
         const auto& s = require_subscription(of, p);
         auto items = json::array();
         for (const auto& code : s.media)
-            if (const auto* const m = of.find_media(code))
+            if (const auto* const m = of.find_media(code); m != nullptr && !w.settings.empty_video_lists)
                 items.push_back(subscription_media_json(*m, p));
         return json{{"Medias", std::move(items)}};
     }
@@ -286,7 +290,7 @@ struct boomstream_api::impl
         p.required("code");
         auto items = json::array();
         for (const auto& code : p.list("code"))
-            if (const auto* const m = of.find_media(code))
+            if (const auto* const m = of.find_media(code); m != nullptr && !w.settings.empty_video_lists)
                 items.push_back(media_json(*m, p));
         info.detail = std::to_string(items.size()) + " videos";
         return json{{"Items", std::move(items)}};

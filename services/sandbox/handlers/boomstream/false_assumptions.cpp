@@ -23,6 +23,9 @@ nlohmann::ordered_json violate_assumption(std::string_view id, const project& of
         throw failure{"Access denied"};
     if (id == "B6" && method == "ppv/updatebuyer")
         p.values.erase("access_expire");
+    if (const auto* s = of.find_subscription(p.text("code"));
+        id == "B16" && method == "ppv/addbuyer" && s != nullptr && p.text("activation").empty())
+        p.values["activation"] = {std::to_string(s->activation)};
     if (id == "B13")
         p.values.erase("activation");
 

@@ -20,8 +20,10 @@ struct playback_check
 playback_check check_video_access(world& w, const std::string& code, const http::request& r, bool spend)
 {
     auto* const of = w.project_with_media(code);
-    if (of == nullptr)
+    if (of == nullptr || !of->find_media(code)->is_processed)
         return {};
+    if (w.settings.protects_domain && !r.headers.get("Referer"))
+        return {of->find_media(code), playback_result::wrong_code};
     // The real player identifies devices by a cookie; here user agent and address identify a device.
     auto device =
         r.headers.get("X-Device").value_or(r.headers.get("User-Agent").value_or("") + "|" + r.remote_address);

@@ -146,6 +146,18 @@ http::response remove_step(world& w, const http::request& r)
     return control_response(json{{"removed", step_id}});
 }
 
+http::response enable_step(world& w, const http::request& r)
+{
+    fields f(r.body);
+    auto& c = require_classroom(w, f);
+    const auto step_id = f.required_integer("step", 1, any_id);
+    const bool is_enabled = f.flag("enabled").value_or(true);
+    f.reject_unknown();
+    if (const auto done = c.course.enable_step(step_id, is_enabled); !done)
+        throw_field_error("step", done.error());
+    return control_response(json{{"enabled", is_enabled}});
+}
+
 http::response remove_lesson(world& w, const http::request& r)
 {
     fields f(r.body);
@@ -209,6 +221,7 @@ std::vector<http::route> course_routes(world& w)
         {"POST", "course/add-lesson", add_lesson},
         {"POST", "course/move-lesson", move_lesson},
         {"POST", "course/remove-step", remove_step},
+        {"POST", "course/enable-step", enable_step},
         {"POST", "course/remove-lesson", remove_lesson},
         {"POST", "course/plan", set_plan},
         {"POST", "expire-tokens", expire_tokens},

@@ -1,4 +1,4 @@
-// Subscriptions at Boomstream.
+// Subscriptions and videos at Boomstream.
 #include "handlers/control/request_helpers.hpp"
 #include "handlers/control/routes.hpp"
 
@@ -61,6 +61,25 @@ http::response add_subscription(world& w, const http::request& r)
     return control_response(out, 201);
 }
 
+http::response set_video(world& w, const http::request& r)
+{
+    fields f(r.body);
+    auto& p = project_of(w, require_classroom(w, f));
+    const auto state = f.required_text("state");
+    if (state != "ready" && state != "processing" && state != "deleted")
+        throw bad_field("state", "must be ready, processing or deleted");
+    f.reject_unknown();
+    const auto& code = r.path_parameters.at("code");
+    const auto* const known = p.find_media(code);
+    auto video = known != nullptr ? *known : media_item{code, code, 0, 60, w.now()};
+    video.is_processed = state == "ready";
+    if (state == "deleted")
+        p.remove_media(code);
+    else
+        p.add_media(std::move(video));
+    return control_response(json{{"media", code}, {"state", state}});
+}
+
 } // namespace
 
 std::vector<http::route> subscription_routes(world& w)
@@ -68,6 +87,7 @@ std::vector<http::route> subscription_routes(world& w)
     static const std::vector<control_route> all{
         {"GET", "subscriptions", show_subscriptions},
         {"POST", "subscriptions", add_subscription},
+        {"PUT", "videos/{code}", set_video},
     };
     return control_routes(w, all);
 }

@@ -224,6 +224,9 @@ struct stepik_api::impl
     http::response get_current_user(const http::request&, const caller& c) const
     {
         const auto user = c.account == 0 ? std::nullopt : objects.user_json(c.account);
+        if (!user && w.settings.refuses_quietly)
+            return json_response(200, json::parse(R"({"meta": {"page": 1, "has_next": false},
+                "stepics": [{"id": 1, "user": 1, "profile": 1}], "users": [{"id": 1, "is_guest": true}]})"));
         if (!user)
             return not_authenticated();
         const auto& p = *w.find_person(c.account);
@@ -263,7 +266,8 @@ struct stepik_api::impl
         auto* const entry = w.find_course(*of);
         if (entry == nullptr)
             return not_found();
-        if (!objects.may_see_grades(c, entry->course))
+        const bool is_filtered = entry->course.is_free && w.settings.refuses_quietly;
+        if (!is_filtered && !objects.may_see_grades(c, entry->course))
             return not_permitted();
         const auto p = parse_page_params(r, w.settings);
         if (!p)
@@ -279,14 +283,18 @@ struct stepik_api::impl
             q.order.clear();
         if (w.settings.shuffle_pages && !q.user && q.order.empty())
             q.shuffled_by = w.random.next();
+        if (!q.user && p->page == w.settings.failing_page)
+            return detail_response(500, "Server error.");
         q.page = p->page;
         q.page_size = p->size;
         const auto now = w.now();
         entry->grades.reveal_due_passes(now);
-        const auto selected = w.settings.grade_book_empty ? grade_page{} : entry->grades.select_page(q);
-        if (selected.rows.empty() && p->page > 1 && w.settings.strict_pages)
+        const auto selected =
+            is_filtered || w.settings.grade_book_empty ? grade_page{} : entry->grades.select_page(q);
+        if (selected.rows.empty() && p->page > 1 && w.settings.strict_pages && !w.settings.endless_pages)
             return detail_response(404, "Invalid page.");
-        auto body = list_json_prefix("course-grades", p->page, selected.has_next, selected.has_previous);
+        auto body = list_json_prefix(
+            "course-grades", p->page, selected.has_next || w.settings.endless_pages, selected.has_previous);
         // A row of the sample course with results has 61 KB at most; reserve that, because a growing body
         // would be copied.
         body.reserve(body.size() +
