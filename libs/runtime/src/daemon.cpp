@@ -109,10 +109,18 @@ struct daemon::impl
     {
         signals.add(SIGTERM);
         signals.add(SIGINT);
+        signals.add(SIGUSR1);
         signals.async_wait([this](const boost::system::error_code& cancelled, int number) {
             if (cancelled)
                 return;
-            signals.clear();
+            if (number == SIGUSR1) {
+                for (const auto& t : timers)
+                    t->wake.set();
+                watch_signals();
+                return;
+            }
+            signals.remove(SIGTERM);
+            signals.remove(SIGINT);
             exit_on_next_signal();
             log::info("signal received, stopping", {{"signal", number}});
             begin_stop();

@@ -22,7 +22,7 @@ void start_timers(runtime::slice_daemon& daemon, const timer_targets& t, std::ch
     const std::chrono::milliseconds beat = sweep_every < 10s ? 500ms : 1000ms;
     const auto state = std::make_shared<schedule_state>();
     daemon.database().on_commit(schedule_topic, [state] { state->is_woken = true; });
-    daemon.run_periodically(beat, "schedule", [t, &daemon, state]() -> async::task<void> {
+    const auto wake = daemon.run_periodically(beat, "schedule", [t, &daemon, state]() -> async::task<void> {
         if (state->is_woken.exchange(false) || steady::now() >= state->next_tick) {
             state->last = co_await t.schedule.tick(daemon.background());
             const std::chrono::duration<double> idle(state->last.idle_seconds);
@@ -32,6 +32,12 @@ void start_timers(runtime::slice_daemon& daemon, const timer_targets& t, std::ch
         }
         if (state->last.is_leader)
             t.people.start(daemon.background(), state->last.is_budget_used_up);
+    });
+    // An idle schedule skips its ticks, so SIGUSR1 reaches it through this timer.
+    daemon.run_periodically(1h, "wake-schedule", [state, wake]() -> async::task<void> {
+        state->is_woken = true;
+        wake();
+        co_return;
     });
     daemon.run_periodically(10s, "course-health", [&watch = t.watch] { return watch.evaluate_all(); });
     daemon.run_periodically(
