@@ -275,6 +275,11 @@ void read_actions(od::object actions, course_response& course)
 
 } // namespace
 
+int grades_page::student_count() const
+{
+    return static_cast<int>(std::ranges::count(rows, false, &grade_row::is_teacher)) + malformed;
+}
+
 base::result<grades_page> parse_grades(std::string& body)
 {
     grades_page out;
@@ -495,6 +500,8 @@ base::result<list_response<step_response>> parse_steps(std::string& body)
                 s.lesson = read_id(v).value_or(0);
             else if (key == "position")
                 s.position = read_int(v);
+            else if (key == "is_enabled")
+                s.is_enabled = read_bool(v).value_or(true);
             else if (key == "block" && value_or_throw(v.type()) == json_type::object)
                 each_field(value_or_throw(v.get_object()), [&](std::string_view name, od::value& block) {
                     if (name == "name")

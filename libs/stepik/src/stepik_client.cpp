@@ -647,6 +647,21 @@ async::task<base::result<list_response<step_progress>>> stepik_client::fetch_pro
     co_return all;
 }
 
+async::task<base::result<bool>> stepik_client::is_token_of(
+    const student_access& student, std::int64_t user, call_priority l)
+{
+    const std::function<base::result<bool>(raw_response&)> parse =
+        [user](raw_response& raw) -> base::result<bool> {
+        const auto users = parse_users(raw.body);
+        if (!users.has_value())
+            return users.error();
+        return std::ranges::count(users->items, user, &user_response::id) > 0;
+    };
+    const application none;
+    co_return co_await call_with_retries<bool>(
+        none, "/api/stepics/1", "stepics", l, parse, settings_.max_attempts, &student);
+}
+
 async::task<base::result<issued_tokens>> stepik_client::refresh_tokens(
     const application& sign_in, base::secret refresh_token, call_priority l)
 {

@@ -1,4 +1,5 @@
 #include "domain/course_health.hpp"
+#include "coursegate/stepik/gradebook_visibility.hpp"
 
 #include <algorithm>
 
@@ -12,6 +13,13 @@ using texts::say;
 // The author is notified only after this many failed calls in a row.
 constexpr int min_failures_to_report = 3;
 constexpr std::size_t max_steps_listed = 5;
+
+// What counts is when the students were last read, however busy the sweep is. A page takes a second of the sweeps' half
+// of the default budget, which several courses share.
+std::chrono::seconds time_for_running_sweep(const connection_facts& f)
+{
+    return std::chrono::seconds(f.sweep_running ? 180 + 10 * std::int64_t{f.expected_pages} : 0);
+}
 
 bool lacks_gradebook(const connection_facts& f)
 {
@@ -49,9 +57,10 @@ token_state parse_token_state(std::string_view word)
 std::chrono::seconds sweep_overdue_by(const connection_facts& f, base::time_point now)
 {
     const bool has_key = f.token == token_state::ok || f.token == token_state::unknown;
-    if (f.is_paused || f.sweep_running || !has_key || !f.course_found || lacks_gradebook(f))
+    if (f.is_paused || !has_key || !f.course_found || lacks_gradebook(f))
         return std::chrono::seconds(0);
-    const auto since = f.last_good_sweep_at.value_or(f.connected_at) + f.sweep_every;
+    const auto since =
+        f.last_good_sweep_at.value_or(f.connected_at) + f.sweep_every + time_for_running_sweep(f);
     return std::max(std::chrono::seconds(0), std::chrono::duration_cast<std::chrono::seconds>(now - since));
 }
 
@@ -123,11 +132,15 @@ void add_sync_problems(const connection_facts& f, base::time_point now, std::vec
             {say("Stepik shows no lessons in this course. Check that the course has lessons and that the "
                  "owner of the Stepik application can view them.")}});
 
-    // A sweep is late after three intervals. A large course may need longer, so a sweep that makes progress is never
-    // late.
-    const auto timeout = 3 * f.sweep_every + std::chrono::minutes(1);
+    if (f.last_good_sweep_at && !f.uses_student_tokens && f.unconfirmed_absences == 0 &&
+        stepik::is_suspiciously_short(f.students + f.skipped_rows, f.learners_count))
+        out.push_back({"grade_book_empty",
+            {say(
+                "The course has students on Stepik, but its gradebook lacks most of them. Check on Stepik that the application owner is still an author or teacher of the course.")}});
+
+    const auto timeout = 3 * f.sweep_every + std::chrono::minutes(1) + time_for_running_sweep(f);
     const auto since = f.last_good_sweep_at.value_or(f.connected_at);
-    if (f.sweep_running || now - since <= timeout)
+    if (now - since <= timeout)
         return;
     phrase late{say("The first full progress sync has not finished, although the course was connected at "
                     "{when}.")};

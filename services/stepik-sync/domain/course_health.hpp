@@ -49,7 +49,10 @@ struct connection_facts
     std::optional<base::time_point> structure_synced_at;
     bool sweep_running = false; // a sweep runs and makes progress
     std::chrono::seconds sweep_every{300};
-    int lessons = 0; // in the course, as last read
+    std::optional<int> learners_count; // as the course says
+    int students = 0;                  // as the last complete sweep found
+    int expected_pages = 0;            // of the gradebook, by learners_count
+    int lessons = 0;                   // in the course, as last read
     int unreadable_lessons = 0;
     int skipped_rows = 0;                       // of the last successful sweep
     std::vector<absent_step> ungraded_step_ids; // in the structure, in no student's grades

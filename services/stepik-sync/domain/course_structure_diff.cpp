@@ -46,7 +46,8 @@ void compare_steps(const known_structure& known, const std::map<std::int64_t, co
             out.differs |= before == known_steps.end() || before->second->is_removed ||
                            std::tie(before->second->lesson_id, before->second->position,
                                before->second->block) != std::tie(l.id, s.position, s.block) ||
-                           before->second->gradable != s.gradable;
+                           before->second->gradable != s.gradable ||
+                           before->second->is_enabled != s.is_enabled;
         }
     for (const auto& s : known.steps) {
         // Keep the steps of lessons that were not read (skipped module, unreadable unit).
@@ -91,7 +92,7 @@ structure_change diff_structure(const known_structure& known, const structure_sn
         if (l.opaque) {
             if (l.steps.empty())
                 for (const known_step* s : steps_before[l.id])
-                    l.steps.push_back({s->id, s->position, s->block, s->gradable});
+                    l.steps.push_back({s->id, s->position, s->block, s->gradable, s->is_enabled});
             if (l.title.empty() && before != nullptr)
                 l.title = before->title;
         }
@@ -99,6 +100,7 @@ structure_change diff_structure(const known_structure& known, const structure_sn
             if (s.block.empty()) {
                 const auto was = known_steps.find(s.id);
                 s.block = was == known_steps.end() ? "unknown" : was->second->block;
+                s.is_enabled = was == known_steps.end() || was->second->is_enabled;
             }
             s.gradable = !is_theory(s.block) || seen_in_grades.contains(s.id);
         }

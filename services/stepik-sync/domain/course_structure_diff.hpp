@@ -19,6 +19,7 @@ struct course_step
     int position = 0;
     std::string block; // empty: Stepik did not give the step
     bool gradable = false;
+    bool is_enabled = true; // a disabled task still counts in gradable_steps(), but is not required
 };
 
 struct course_lesson
@@ -76,6 +77,7 @@ struct known_step
     std::string block;
     bool gradable = false;
     bool is_removed = false;
+    bool is_enabled = true;
 };
 struct known_structure
 {

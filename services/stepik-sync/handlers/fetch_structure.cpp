@@ -117,6 +117,7 @@ async::task<base::result<structure_facts>> fetch_course_structure(
             if (const auto found = steps_by_id.find(s.id); found != steps_by_id.end()) {
                 s.position = found->second->position.value_or(s.position);
                 s.block = found->second->block;
+                s.is_enabled = found->second->is_enabled;
             }
 
     if (course.review_summary)

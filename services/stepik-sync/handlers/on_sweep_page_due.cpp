@@ -1,5 +1,6 @@
 #include "handlers/on_sweep_page_due.hpp"
 
+#include "coursegate/stepik/gradebook_visibility.hpp"
 #include "handlers/progress_metrics.hpp"
 
 namespace coursegate::stepik_sync {
@@ -39,7 +40,7 @@ async::task<bool> on_sweep_page_due::read_page(
     const auto because = context.envelope.as_cause();
     page_saved saved;
     {
-        const auto response = co_await stepik_->fetch_grades_page(app, claim.page);
+        auto response = co_await stepik_->fetch_grades_page(app, claim.page);
         const auto code = response.has_value() ? std::error_code() : response.error().code;
         if (code == stepik_errc::rate_limited || code == stepik_errc::busy) {
             co_await sweeps_->postpone_sweep_page(claim);
@@ -65,6 +66,14 @@ async::task<bool> on_sweep_page_due::read_page(
             co_return false;
         }
         const grades_page& page = response->page;
+        const int on_page = static_cast<int>(page.rows.size()) + page.malformed;
+        const bool is_last =
+            !page.has_next || on_page == 0; // has_next is said to stay true beyond the last row
+        if (claim.page == 1 && is_last && stepik::lists_too_few(page.student_count(), claim.learners_count)) {
+            response->permit.release(); // it may be the only one
+            if (co_await ends_as_withheld(claim, app, page.student_count()))
+                co_return false;
+        }
         rows_to_save rows;
         rows.course_id = course_id;
         rows.rows = &page.rows;
@@ -72,8 +81,7 @@ async::task<bool> on_sweep_page_due::read_page(
         rows.first_sweep = claim.is_first_sweep;
         rows.read_results = parse_results;
         rows.because = because;
-        const int on_page = static_cast<int>(page.rows.size()) + page.malformed;
-        saved = co_await sweeps_->save_page(claim, !page.has_next, on_page, page.malformed, rows);
+        saved = co_await sweeps_->save_page(claim, is_last, on_page, page.malformed, rows);
         record_page_metric("ok");
         record_row_metrics(saved.rows, page.malformed, claim.is_first_sweep ? "first_sweep" : "sweep",
             std::chrono::steady_clock::now() - response->last_byte_at);
@@ -93,6 +101,20 @@ async::task<bool> on_sweep_page_due::read_page(
     co_return true;
 }
 
+async::task<bool> on_sweep_page_due::ends_as_withheld(
+    const page_claim& claim, const application& app, int students) const
+{
+    const auto course = co_await fetch_course_info(claim.course, app);
+    if (!course)
+        co_await sweeps_->fail_sweep_page(claim, true);
+    else if (stepik::is_gradebook_withheld(students, course->learners_count, !course->needed_plan.empty()))
+        co_await record_denial(
+            claim, *course, base::fail(stepik_errc::forbidden, "the gradebook lists too few students"));
+    else
+        co_return false;
+    co_return true;
+}
+
 async::task<void> on_sweep_page_due::handle_forbidden(
     const page_claim& claim, const application& app, base::error refusal) const
 {
@@ -102,10 +124,16 @@ async::task<void> on_sweep_page_due::handle_forbidden(
         co_await sweeps_->fail_sweep_page(claim, true);
         co_return;
     }
+    co_await record_denial(claim, *course, std::move(refusal));
+}
+
+async::task<void> on_sweep_page_due::record_denial(
+    const page_claim& claim, const course_response& course, base::error refusal) const
+{
     const bool uses_tokens =
-        co_await sweeps_->handle_gradebook_denied(claim, course->needed_plan, course->is_admin);
+        co_await sweeps_->handle_gradebook_denied(claim, course.needed_plan, course.is_admin);
     if (uses_tokens)
-        co_await watch_->evaluate_health(app.course_id);
+        co_await watch_->evaluate_health(course.id);
     else
         co_await watch_->record_failure(claim.course, refusal);
 }

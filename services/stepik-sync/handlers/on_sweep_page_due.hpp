@@ -38,6 +38,10 @@ private:
     // was edited.
     async::task<std::optional<course_response>> fetch_course_info(
         const course_row& known, const application& app) const;
+    // Asks the course why its gradebook has so few students. True if that has ended the sweep.
+    async::task<bool> ends_as_withheld(const page_claim& claim, const application& app, int students) const;
+    async::task<void> record_denial(
+        const page_claim& claim, const course_response& course, base::error refusal) const;
     // After a 403, the course object says why, which decides the course's source of progress.
     async::task<void> handle_forbidden(
         const page_claim& claim, const application& app, base::error refusal) const;

@@ -85,6 +85,13 @@ async::task<token_source::failure> token_source::read_enrollment(
             co_return std::nullopt;
         co_return course.error();
     }
+    if (course->is_enrolled == false && (out.context.is_enrolled || l == call_priority::urgent)) {
+        const auto is_own = co_await stepik_.is_token_of(student, out.context.stepik_user_id, l);
+        if (!is_own.has_value())
+            co_return is_own.error();
+        if (!*is_own)
+            co_return base::fail(stepik_errc::token_refused, "Stepik takes the student for a guest");
+    }
     out.has_checked_enrollment = course->is_enrolled.has_value();
     if (course->is_enrolled == true) {
         out.row = out.row.value_or(stored_row_of(out.context));

@@ -9,7 +9,8 @@ namespace coursegate::stepik_sync {
 BOOST_DESCRIBE_STRUCT(connection_facts, (),
     (uses_student_tokens, needed_plan, token_failures, token_error, course_found, can_view_grades,
         has_learners_group, failed_calls, failing_since, rate_limited_until, last_error, connected_at,
-        sweep_running, lessons, unreadable_lessons, skipped_rows, unconfirmed_absences))
+        sweep_running, lessons, unreadable_lessons, skipped_rows, unconfirmed_absences, learners_count,
+        students, expected_pages))
 
 namespace {
 
@@ -44,6 +45,7 @@ constexpr db::statement read_facts{"learning.health_facts", R"(
       coalesce(h.last_error, '') as last_error,
       c.progress_source = 'student_tokens' as uses_student_tokens, c.needed_plan, c.token_failures, c.token_error,
       c.good_sweep_ended_at, c.structure_read_at, c.unreadable_lessons, c.skipped_rows, c.unconfirmed_absences,
+      c.learners_count, c.students, coalesce(c.learners_count / nullif(c.page_rows, 0), c.last_page, 0) as expected_pages,
       (select count(*) from stepik_lessons l where l.course_id = c.course_id and l.removed_at is null)::int
       as lessons,
       coalesce(absent.lessons, '{}') as absent_lessons, coalesce(absent.positions, '{}') as absent_positions,
@@ -56,7 +58,7 @@ constexpr db::statement read_facts{"learning.health_facts", R"(
     cross join lateral (select array_agg(l.title order by l.title, s.position) as lessons,
         array_agg(s.position::bigint order by l.title, s.position) as positions
       from stepik_steps s join stepik_lessons l using (course_id, lesson_id)
-      where c.ungraded_step_ids <> '{}' and s.course_id = c.course_id and s.step_id = any (c.ungraded_step_ids)
+      where s.course_id = c.course_id and (s.step_id = any (c.ungraded_step_ids) or s.gradable and not s.is_enabled)
         and s.removed_at is null) absent
     where $1::bigint is null or c.course_id = $1)"};
 

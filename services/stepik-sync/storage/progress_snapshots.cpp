@@ -29,7 +29,7 @@ constexpr db::statement select_tasks{"learning.select_tasks", R"(
     select lesson_id, s.step_id, s.step_id in (select unnest(passed_steps) from token_readings
         where course_id = $1::bigint and stepik_user_id = $2::bigint) as is_passed
     from v_steps s join v_structure l using (course_id, lesson_id)
-    where course_id = $1::bigint and s.gradable
+    where course_id = $1::bigint and s.gradable and s.is_enabled
     order by l.module_position, l.lesson_position, lesson_id, s.position)"};
 
 // Merges the steps, because two syncs of one student may overlap.

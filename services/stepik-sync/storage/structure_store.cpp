@@ -14,7 +14,7 @@ namespace coursegate::stepik_sync {
 
 BOOST_DESCRIBE_STRUCT(
     known_lesson, (), (module_id, position, title, steps_amount, gradable_steps, is_removed))
-BOOST_DESCRIBE_STRUCT(known_step, (), (lesson_id, position, block, gradable, is_removed))
+BOOST_DESCRIBE_STRUCT(known_step, (), (lesson_id, position, block, gradable, is_removed, is_enabled))
 
 namespace {
 
@@ -56,7 +56,7 @@ constexpr db::statement read_lessons{"learning.read_lessons", R"(
       removed_at is not null as is_removed
     from stepik_lessons where course_id = $1::bigint)"};
 constexpr db::statement read_steps{"learning.read_steps",
-    "select step_id, lesson_id, position, block, gradable, removed_at is not null as is_removed "
+    "select step_id, lesson_id, position, block, gradable, is_enabled, removed_at is not null as is_removed "
     "from stepik_steps where course_id = $1::bigint"};
 constexpr db::statement read_graded_steps{"learning.read_graded_steps",
     "select distinct unnest(step_ids) as step_id from row_layouts where course_id = $1::bigint"};
@@ -81,18 +81,25 @@ constexpr db::statement upsert_lessons{"learning.upsert_lessons", R"(
     where (l.module_id, l.position, l.title, l.steps_amount, l.gradable_steps) is distinct from
       (excluded.module_id, excluded.position, excluded.title, excluded.steps_amount, excluded.gradable_steps)
       or l.removed_at is not null)"};
+// Like a deleted task, a disabled one may have been somebody's last, so the next sweep decides their row again.
+constexpr db::statement note_disabled_steps{"learning.note_disabled_steps", R"(
+    update courses set deleted_step_ids = deleted_step_ids || array(
+      select step_id from unnest($2::bigint[], $3::boolean[]) as t (step_id, is_enabled) join stepik_steps s using (step_id)
+      where s.course_id = $1 and s.is_enabled and not t.is_enabled)
+    where course_id = $1::bigint and false = any ($3))"};
 // A step that comes back, or becomes gradable, is recent again.
 constexpr db::statement upsert_steps{"learning.upsert_steps", R"(
-    insert into stepik_steps as s (course_id, step_id, lesson_id, position, block, gradable, first_seen_at)
+    insert into stepik_steps as s (course_id, step_id, lesson_id, position, block, gradable, is_enabled, first_seen_at)
     select $1::bigint, t.*, case when $7::boolean then '-infinity' else now() end
-    from unnest($2::bigint[], $3::bigint[], $4::int[], $5::text[], $6::boolean[]) as t
+    from unnest($2::bigint[], $3::bigint[], $4::int[], $5::text[], $6::boolean[], $8::boolean[]) as t
     on conflict (course_id, step_id) do update set lesson_id = excluded.lesson_id,
       position = excluded.position,
-      block = excluded.block, gradable = excluded.gradable, removed_at = null,
+      block = excluded.block, gradable = excluded.gradable, is_enabled = excluded.is_enabled, removed_at = null,
       first_seen_at = case when s.removed_at is not null or (excluded.gradable and not s.gradable)
       then excluded.first_seen_at else s.first_seen_at end
-    where (s.lesson_id, s.position, s.block, s.gradable) is distinct from
-      (excluded.lesson_id, excluded.position, excluded.block, excluded.gradable) or s.removed_at is not null)"};
+    where (s.lesson_id, s.position, s.block, s.gradable, s.is_enabled) is distinct from
+      (excluded.lesson_id, excluded.position, excluded.block, excluded.gradable, excluded.is_enabled)
+      or s.removed_at is not null)"};
 constexpr db::statement mark_modules_removed{"learning.mark_modules_removed",
     "update stepik_modules set removed_at = now() where course_id = $1::bigint "
     "and module_id = any ($2::bigint[])"};
@@ -183,7 +190,7 @@ void write_structure(db::transaction& tx, std::int64_t course_id, const course_s
     std::vector<std::int64_t> step_lessons;
     std::vector<std::int64_t> step_positions;
     std::vector<std::string> blocks;
-    std::vector<bool> step_gradable;
+    std::vector<bool> step_gradable, step_enabled;
     for (const auto& l : now.lessons) {
         ids.push_back(l.id);
         modules.push_back(l.module_id);
@@ -197,10 +204,13 @@ void write_structure(db::transaction& tx, std::int64_t course_id, const course_s
             step_positions.push_back(s.position);
             blocks.push_back(s.block);
             step_gradable.push_back(s.gradable);
+            step_enabled.push_back(s.is_enabled);
         }
     }
     tx.exec(upsert_lessons, course_id, ids, modules, positions, titles, amounts, gradable);
-    tx.exec(upsert_steps, course_id, step_ids, step_lessons, step_positions, blocks, step_gradable, is_first);
+    tx.exec(note_disabled_steps, course_id, step_ids, step_enabled);
+    tx.exec(upsert_steps, course_id, step_ids, step_lessons, step_positions, blocks, step_gradable, is_first,
+        step_enabled);
 }
 
 // If the file can't be decoded, the old cover stays; the next sync tries again.

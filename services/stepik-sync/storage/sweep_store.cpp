@@ -128,6 +128,7 @@ constexpr db::statement claim_page{"learning.claim_page", R"(
         and (p.claimed_until is null or p.claimed_until < now() or p.claimed_by = $3::uuid)
       returning s.course_id, s.is_first)
     select c.course_id, c.is_first, clock_timestamp() as claimed_at,
+      (select learners_count from courses where course_id = c.course_id),
       coalesce(h.failed_calls > 0 or h.token_state <> 'ok' or not h.can_view_grades, true) as unwell,
       v.state, v.stepik_client_id, v.stepik_client_secret_ciphertext, v.sweep_interval_seconds, v.updated_at
     from claimed c left join catalog.v_courses v using (course_id) left join course_health h using (course_id))"};
@@ -155,7 +156,7 @@ constexpr db::statement count_done{"learning.count_done",
 constexpr db::statement end_sweep{"learning.end_sweep", R"(
     update sweeps set finished_at = now(), outcome = $2::text where sweep_id = $1::uuid
       and finished_at is null
-    returning course_id, started_at, last_page, rows_read, rows_skipped,
+    returning course_id, started_at, last_page, rows_read, rows_skipped, pages_skipped,
       extract(epoch from now() - started_at)::double precision as seconds)"};
 // ungraded_step_ids: gradable steps that were known before the sweep and that no row of it lists. Rows without any
 // result (students who never opened the course) say nothing about them.
@@ -169,7 +170,7 @@ constexpr db::statement mark_sweep_succeeded{"learning.mark_sweep_succeeded", R"
     update courses set first_sweep_done_at = coalesce(first_sweep_done_at, now()),
       good_sweep_started_at = $2::timestamptz, good_sweep_ended_at = now(), last_page = $3::int,
       progress_source = 'grade_book', grade_book_refused_since = null, needed_plan = '',
-      last_sweep_good = true, students = $4::int, skipped_rows = $5::int,
+      last_sweep_good = true, students = $4::int, skipped_rows = $5::int, skipped_pages = $6::int,
       structure_due_at = case when structure_failures > 0 then least(structure_due_at, now())
       else structure_due_at end,
       ungraded_step_ids = case when not exists (select from seen) then '{}' else array(
@@ -193,6 +194,11 @@ constexpr db::statement page_failed{"learning.page_failed",
     "  retry_at = now() + $4::bigint * interval '1 second' where sweep_id = $1::uuid and page = $2::int"};
 constexpr db::statement sweep_alive{"learning.sweep_alive",
     "update sweeps set last_progress_at = now() where sweep_id = $1::uuid and finished_at is null"};
+
+constexpr db::statement count_skipped_page{"learning.count_skipped_page", R"(
+    update sweeps set pages_skipped = pages_skipped + 1 where sweep_id = $1::uuid and finished_at is null
+    returning pages_skipped, pages_done + 1 - pages_skipped as pages_read, greatest(pages_expected,
+      (select (learners_count - 1) / nullif(page_rows, 0) + 1 from courses c where c.course_id = sweeps.course_id)) as pages_expected)"};
 
 constexpr db::statement select_previous_page{"learning.select_previous_page", R"(
     select coalesce(s.last_page < $2::int, false) or s.finished_at is not null as ends_before,
@@ -235,7 +241,8 @@ bool finish_sweep(
     if (std::string_view(outcome) == "good") {
         const auto started_at = db::get<base::time_point>(row, "started_at");
         tx.exec(mark_sweep_succeeded, course_id, started_at, db::get<int>(row, "last_page"),
-            db::get<int>(row, "rows_read"), db::get<int>(row, "rows_skipped"));
+            db::get<int>(row, "rows_read"), db::get<int>(row, "rows_skipped"),
+            db::get<int>(row, "pages_skipped"));
         enqueue_student_lookups(tx, course_id, started_at);
         enqueue_email_lookups(tx, course_id);
     }
@@ -246,26 +253,11 @@ bool finish_sweep(
     return true;
 }
 
-// Records a page's failure: the page backs off, or the sweep fails.
-void record_page_failure(db::transaction& tx, const page_claim& claim, bool is_permanent = false)
-{
-    const auto rows = tx.exec(lock_page, claim.sweep_id, claim.page);
-    if (rows.empty())
-        return; // the page is done or the sweep ended meanwhile
-    const int failures = db::get<int>(rows[0], "failures") + 1;
-    const auto how_long = page_backoff(failures);
-    if (is_permanent || !how_long) {
-        finish_sweep(tx, claim.sweep_id, "failed", nullptr);
-        return;
-    }
-    tx.exec(page_failed, claim.sweep_id, claim.page, failures, static_cast<std::int64_t>(how_long->count()));
-    tx.exec(sweep_alive, claim.sweep_id);
-}
-
 struct page_facts
 {
     int read = 0, changed = 0, skipped = 0, passes = 0;
     std::optional<int> last_page;
+    bool is_skipped = false;
 };
 
 // The done mark, and what follows from it: the next pages, or the end of the sweep.
@@ -287,7 +279,9 @@ void mark_page_done(db::transaction& tx, const page_claim& claim, const page_fac
         return;
     }
     const int scheduled = db::get<int>(row, "pages_scheduled");
-    const int wanted = pages_to_schedule(claim.page, scheduled, db::get<int>(row, "pages_expected"));
+    // After a skipped page only the next one is tried, in case Stepik is down.
+    const int wanted =
+        pages_to_schedule(claim.page, scheduled, facts.is_skipped ? 0 : db::get<int>(row, "pages_expected"));
     if (wanted <= scheduled)
         return;
     tx.exec(insert_pages, claim.sweep_id, scheduled + 1, wanted);
@@ -297,6 +291,39 @@ void mark_page_done(db::transaction& tx, const page_claim& claim, const page_fac
     // because waiting for the next plan would limit the sweep to one page a second.
     if (wanted == scheduled + 1)
         publish_due_pages(tx, claim.course.course_id, 1, db::get<std::int64_t>(row, "term"), because);
+}
+
+// False if the sweep has to fail instead. The students of a skipped page are looked up one by one after the sweep.
+bool skip_page(db::transaction& tx, const page_claim& claim)
+{
+    const auto rows = tx.exec(count_skipped_page, claim.sweep_id);
+    if (rows.empty())
+        return false;
+    const int expected = db::get<int>(rows[0], "pages_expected");
+    if (!may_skip_page(db::get<int>(rows[0], "pages_skipped"), db::get<int>(rows[0], "pages_read"), expected))
+        return false;
+    page_saved ignored;
+    mark_page_done(tx, claim,
+        {.last_page = claim.page >= expected ? std::optional(claim.page) : std::nullopt, .is_skipped = true},
+        {}, ignored);
+    return true;
+}
+
+// Records a page's failure: the page backs off or is skipped, or the sweep fails.
+void record_page_failure(db::transaction& tx, const page_claim& claim, bool is_permanent = false)
+{
+    const auto rows = tx.exec(lock_page, claim.sweep_id, claim.page);
+    if (rows.empty())
+        return; // the page is done or the sweep ended meanwhile
+    const int failures = db::get<int>(rows[0], "failures") + 1;
+    const auto how_long = page_backoff(failures);
+    if (is_permanent || !how_long) {
+        if (is_permanent || !skip_page(tx, claim))
+            finish_sweep(tx, claim.sweep_id, "failed", nullptr);
+        return;
+    }
+    tx.exec(page_failed, claim.sweep_id, claim.page, failures, static_cast<std::int64_t>(how_long->count()));
+    tx.exec(sweep_alive, claim.sweep_id);
 }
 
 // One transaction of the schedule's leader.
@@ -467,6 +494,7 @@ async::task<std::optional<page_claim>> sweep_store::claim_sweep_page(
         out.sweep_id = e.sweep_id;
         out.page = e.page;
         out.is_first_sweep = db::get<bool>(rows[0], "is_first");
+        out.learners_count = db::get_optional<int>(rows[0], "learners_count");
         out.was_unhealthy = db::get<bool>(rows[0], "unwell");
         out.course = read_course(rows[0], db::get<std::int64_t>(rows[0], "course_id"));
         return out;

@@ -27,8 +27,9 @@ struct page_claim
     base::uuid sweep_id;
     int page = 0;
     bool is_first_sweep = false;
-    bool was_unhealthy = false;    // the connection's health has an error to clear if this page works
-    base::time_point claimed_at{}; // the database's clock at claimed_here
+    std::optional<int> learners_count{}; // as the course last said
+    bool was_unhealthy = false;          // the connection's health has an error to clear if this page works
+    base::time_point claimed_at{};       // the database's clock at claimed_here
     std::chrono::steady_clock::time_point claimed_here{};
 
     // Converts this process's steady time to database time, which orders rows read by different instances.

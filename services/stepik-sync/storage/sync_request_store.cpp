@@ -37,6 +37,9 @@ constexpr db::statement delete_check{"learning.delete_check",
     "delete from student_checks where course_id = $1::bigint and stepik_user_id = "
     "$2::bigint and request_id = $3::uuid"};
 
+// Without a gradebook, an idle student would not be read again for hours.
+constexpr db::statement reset_poll_backoff{"learning.reset_poll_backoff",
+    "update enrollments set poll_backoff = 1 where course_id = $1::bigint and stepik_user_id = $2::bigint"};
 constexpr db::statement finish_request{"learning.finish_request",
     "update sync_requests set finished_at = now(), outcome = $2::text, detail = $3::text "
     "where request_id = $1::uuid and finished_at is null returning finished_at"};
@@ -120,6 +123,7 @@ async::task<void> request_store::fail_request(
     const events::sync_requested& e, std::string detail, events::cause because)
 {
     const auto body = [&](db::transaction& tx) {
+        tx.exec(reset_poll_backoff, e.course_id, e.stepik_user_id);
         tx.exec(delete_check, e.course_id, e.stepik_user_id, e.request_id);
         finish_and_publish_response(tx, e, "failed", {}, detail, because);
     };

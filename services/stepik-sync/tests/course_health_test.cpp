@@ -100,6 +100,8 @@ TEST_CASE("transient conditions are not problems")
 
     f.last_good_sweep_at = noon - 5h; // a big course's sweep that is making progress
     f.sweep_running = true;
+    CHECK_FALSE(diagnose_connection(f, noon).empty()); // a small course's would never end
+    f.expected_pages = 5000;
     CHECK(diagnose_connection(f, noon).empty());
 }
 
@@ -110,6 +112,8 @@ TEST_CASE("a sweep is overdue only if no known problem blocks it")
     f.last_good_sweep_at = noon - 20min;
     CHECK(sweep_overdue_by(f, noon) == 15min);
     f.sweep_running = true;
+    CHECK(sweep_overdue_by(f, noon) == 12min);
+    f.expected_pages = 100;
     CHECK(sweep_overdue_by(f, noon) == 0s);
     f.sweep_running = false;
     f.token = token_state::wrong_secret; // its author has to do something

@@ -190,6 +190,7 @@ private:
         on("GET", "/api/members", &stub_stepik::serve_members);
         on("GET", "/api/users/{id}", &stub_stepik::serve_public_profile);
         on("GET", "/api/progresses", &stub_stepik::serve_progresses);
+        on("GET", "/api/stepics/1", &stub_stepik::serve_current_user);
         on("GET", "/api/sections", &stub_stepik::serve_sections);
         on("GET", "/api/units", &stub_stepik::serve_units);
         on("GET", "/api/lessons", &stub_stepik::serve_lessons);
@@ -260,6 +261,13 @@ private:
             if (owner != access_tokens.end() && s.id == owner->second)
                 return &s;
         return nullptr;
+    }
+
+    http::response serve_current_user(http::request& r)
+    {
+        auto users = nlohmann::ordered_json::array();
+        users.push_back({{"id", access_tokens.at(r.headers.get("Authorization")->substr(7))}});
+        return json_response(list_page_json(false, "users", std::move(users)));
     }
 
     http::response serve_progresses(http::request& r)

@@ -489,6 +489,39 @@ TEST_CASE_METHOD(world, "a 15-minute pause keeps no message waiting and fails no
     CHECK(query_value("select count(*) from sweeps where outcome = 'good'") == "2");
 }
 
+TEST_CASE_METHOD(world, "a page that keeps failing costs only its own rows, and is reported until it works")
+{
+    stub.page_size = 1;
+    for (int i = 0; i < 4; ++i)
+        stub.add_student(ann + i);
+    initial_sync();
+    sql("update courses set sweep_due_at = now()");
+    run_schedule_tick();
+    sql("update sweep_pages set failures = 6");
+    for (int i = 0; i < 3; ++i)
+        stub.overrides["/api/course-grades"].push_back(http::response::html(500, "error"));
+    deliver_work();
+    CHECK(query_value("select outcome || ' ' || rows_read from sweeps order by started_at desc limit 1") ==
+          "good 3");
+    CHECK(query_value("select string_agg(kind || ' ' || people, '') from v_problems") ==
+          "gradebook_incomplete 1");
+    run_full_sweep();
+    CHECK(query_value("select count(*) from v_problems") == "0");
+}
+
+TEST_CASE_METHOD(
+    world, "an empty page ends a sweep, and an empty gradebook of a course with students is a problem")
+{
+    for (int i = 0; i < 3; ++i)
+        stub.add_student(ann + i);
+    for (int i = 0; i < 5; ++i)
+        stub.overrides["/api/course-grades"].push_back(http::response::text(
+            200, R"({"meta": {"page": 1, "has_next": true}, "course-grades": []})", "application/json"));
+    initial_sync();
+    CHECK(query_value("select outcome || ' ' || last_page from sweeps") == "good 1");
+    CHECK(problem_names() == "grade_book_empty");
+}
+
 TEST_CASE_METHOD(world, "failed pages are retried after a backoff; a sweep that keeps failing ends as failed")
 {
     stub.add_student(ann);

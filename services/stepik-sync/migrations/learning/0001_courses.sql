@@ -30,6 +30,7 @@ create table courses (
     good_sweep_started_at timestamptz, -- steps first seen after this are recent
     good_sweep_ended_at timestamptz,
     skipped_rows int not null default 0, -- rows of the last successful sweep that could not be read
+    skipped_pages int not null default 0, -- of the last complete sweep; Stepik kept failing on them
     students int not null default 0, -- rows of the last successful sweep
     ungraded_step_ids bigint[] not null default '{}', -- gradable steps that no row of it had
     deleted_step_ids bigint[] not null default '{}', -- since the last sweep began: students who lacked one are re-evaluated
@@ -72,6 +73,7 @@ create table stepik_steps (
     -- '-infinity' for what the course's first sync found: only later additions can be newer than a grades row.
     first_seen_at timestamptz not null,
     removed_at timestamptz,
+    is_enabled boolean not null default true, -- false: students cannot see it, so it is not required
     primary key (course_id, step_id)
 );
 create index stepik_steps_young on stepik_steps (course_id, first_seen_at) where gradable and removed_at is null;
@@ -100,3 +102,5 @@ create table step_sources (
     block text not null, -- JSON as Stepik sent it, with the right answers; empty: Stepik did not give the step
     primary key (course_id, step_id)
 );
+
+create index stepik_steps_disabled on stepik_steps (course_id, lesson_id) where not is_enabled;

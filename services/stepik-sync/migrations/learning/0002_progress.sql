@@ -16,6 +16,7 @@ create table enrollments (
     in_first_sweep boolean not null, -- found by the course's first sweep
     discovery_source uuid not null, -- the transaction that inserted it, which publishes student_enrolled
     left_at timestamptz, -- Stepik said that there is no row (any more)
+    unconnected_since timestamptz, -- the course needs the student's own token, and there is none
     is_teacher boolean not null default false, -- staff of the course: no progress is kept
     -- The start for counting days in the course, if it differs from date_joined: a returning student continues where
     -- they stopped, so the time away is added.
@@ -137,3 +138,5 @@ create table email_lookups (
     check ((looked_up_at is null) = (outcome is null))
 );
 create index email_lookups_next on email_lookups (not_found_count, due_at desc);
+
+create index enrollments_unconnected on enrollments (course_id) where unconnected_since is not null;

@@ -17,6 +17,7 @@ create table sweeps (
     rows_read int not null default 0,
     rows_changed int not null default 0,
     rows_skipped int not null default 0,
+    pages_skipped int not null default 0, -- among pages_done
     passes int not null default 0,
     finished_at timestamptz,
     outcome text check (outcome in ('good', 'failed', 'refused', 'abandoned')),

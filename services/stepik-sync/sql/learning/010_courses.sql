@@ -9,7 +9,7 @@ create or replace view v_structure as
 
 -- The position of each step, so that pages can say "step 3" instead of Stepik's id.
 create or replace view v_steps as
-    select s.course_id, s.lesson_id, s.step_id, s.position, s.gradable
+    select s.course_id, s.lesson_id, s.step_id, s.position, s.gradable, s.is_enabled
     from stepik_steps s
     join stepik_lessons l using (course_id, lesson_id)
     where s.removed_at is null and l.removed_at is null;
@@ -28,3 +28,16 @@ create or replace view v_step_readings as select course_id, request_id, outcome,
 create or replace view v_step_sources as
     select course_id, step_id, b.block, s.position, lesson_id, l.lesson_title, l.module_position, l.lesson_position
     from step_sources b join v_steps s using (course_id, step_id) join v_structure l using (course_id, lesson_id);
+
+-- Lessons that have tasks, but none that a student can see.
+create or replace view v_disabled_lessons as
+    select course_id, lesson_id, l.module_id, l.title from stepik_steps s join stepik_lessons l using (course_id, lesson_id)
+    where not s.is_enabled and s.gradable and s.removed_at is null and l.removed_at is null
+    group by course_id, lesson_id, l.module_id, l.title, l.gradable_steps having count(*) = l.gradable_steps;
+
+-- Lessons that were added after the course was connected.
+create or replace view v_added_lessons as
+    select course_id, lesson_id, title, first_seen_at
+    from (select course_id, lesson_id, title, first_seen_at, removed_at,
+        min(first_seen_at) over (partition by course_id) as connected_at from stepik_lessons) l
+    where first_seen_at > connected_at and removed_at is null;

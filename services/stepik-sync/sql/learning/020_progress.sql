@@ -28,3 +28,9 @@ create or replace view v_sync_requests as
 -- account.
 create or replace view v_email_lookups as
     select user_id, course_id, looked_up_at, outcome, due_at as next_at, stepik_user_id from email_lookups;
+
+-- Students with an account whose passes cannot be seen. After a month they count as having stopped studying.
+create or replace view v_unconnected_students as
+    select course_id, stepik_user_id, unconnected_since from enrollments e join v_token_courses using (course_id)
+    where unconnected_since > now() - interval '30 days' and left_at is null
+      and not exists (select from student_tokens t where t.stepik_user_id = e.stepik_user_id and t.lost_at is null);

@@ -43,8 +43,15 @@ create or replace view v_problems as
     select case when problem_names && '{unreadable_key,wrong_secret,token_refused,course_not_found,grade_book_not_visible}' then 'stepik'
                 when 'stepik_unreachable' = any (problem_names) then 'stepik_unavailable'
                 when problem_names && '{sweep_too_old,not_reported}'
-                    and not problem_names && '{structure_empty,students_missing}' then 'sweeps_late'
+                    and not problem_names && '{structure_empty,students_missing,grade_book_empty}' then 'sweeps_late'
                 else 'stepik' end as kind,
-           course_id, null as user_id, null as since, null as n, students as people, null as detail,
+           course_id, null::uuid as user_id, null::timestamptz as since, null::bigint as n,
+           students as people, null as detail,
            coalesce(reasons, to_jsonb(problems)) as reasons
-    from v_course_health where not ok and (problems <> '{}' or problem_names <> '{}');
+    from v_course_health where not ok and (problems <> '{}' or problem_names <> '{}')
+    union all
+    select 'gradebook_incomplete', course_id, null, null, null, skipped_pages * page_rows, null, null
+    from courses where skipped_pages > 0
+    union all
+    select 'students_not_connected', course_id, null, min(unconnected_since), null, count(*)::int, null, null
+    from v_unconnected_students group by course_id;

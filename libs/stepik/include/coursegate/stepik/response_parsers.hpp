@@ -22,6 +22,8 @@ struct grades_page
     bool has_next = false;
     int malformed = 0;       // rows left out
     std::string first_error; // what was wrong with the first such row; never quotes its values
+
+    int student_count() const; // the rows that are not of staff
 };
 
 // `body` must outlive the page. Its capacity is extended where simdjson needs padding after the text.
@@ -86,6 +88,7 @@ struct step_response
     std::int64_t lesson = 0;
     std::optional<int> position;
     std::string block;
+    bool is_enabled = true; // false: students cannot see it, as when the plan lacks a feature
 };
 
 // An object of /api/step-sources: a step as its editors see it, with the right answers.

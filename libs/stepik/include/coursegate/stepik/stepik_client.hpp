@@ -142,6 +142,10 @@ public:
     async::task<base::result<list_response<step_progress>>> fetch_progresses(
         const student_access& student, std::vector<std::int64_t> step_ids, call_priority l);
 
+    // Stepik may answer a dead token as it answers a guest, who has another ID.
+    async::task<base::result<bool>> is_token_of(
+        const student_access& student, std::int64_t user, call_priority l);
+
     // Tried once, because Stepik may accept a refresh token only once. `sign_in` is the application that the
     // student has authorised. Errors: not_connected (the refresh token is invalid), wrong_secret.
     async::task<base::result<issued_tokens>> refresh_tokens(
