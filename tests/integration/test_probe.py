@@ -13,9 +13,26 @@ from support.world import COURSE, World, eventually
 
 pytestmark = pytest.mark.modules()
 
-ASSUMPTIONS = [f"S{n}" for n in range(13)] + [f"B{n}" for n in range(1, 16)]
+ASSUMPTIONS = [f"S{n}" for n in range(13)] + [f"B{n}" for n in range(1, 17)]
 NEED_MANUAL_CHECK = {"S2", "S6", "S7", "S8", "B9"}
-HAVE_A_FALLBACK = {"S1", "S2", "S4", "S5", "S6", "S7", "S8", "S9", "S10", "S12", "B2", "B10", "B12", "B13", "B15"}
+HAVE_A_FALLBACK = {
+    "S1",
+    "S2",
+    "S4",
+    "S5",
+    "S6",
+    "S7",
+    "S8",
+    "S9",
+    "S10",
+    "S12",
+    "B2",
+    "B10",
+    "B12",
+    "B13",
+    "B15",
+    "B16",
+}
 OWN_SWITCHES = {
     "S1": ("POST", "/course/plan", {"free": True}),
     "S2": ("PUT", "/settings", {"staleness_ms": 3_600_000}),
@@ -93,7 +110,7 @@ def test_nothing_is_written_without_consent(world, probe, typed):
 
 def test_the_person_overrules_the_players_config(world, probe):
     with intercepting_proxy(world.sandbox_url, lambda path, body: b'{"mediaData": null}') as player:
-        assert probe.run("--yes", BOOMSTREAM_PLAY_URL=player, **NO_STEPIK)["B8"] == "fails"
+        assert probe.run("--yes", BOOMSTREAM_PLAY_URL=player, **NO_STEPIK)["B8"] == "not_tested"
         assert names_with_verdict("holds", probe.run("--yes", "--person", BOOMSTREAM_PLAY_URL=player, **NO_STEPIK)) >= {
             "B7",
             "B8",
@@ -104,6 +121,19 @@ def test_the_person_overrules_the_players_config(world, probe):
         return "no" if "Mini App" in question else probe.act(question)
 
     assert probe.run("--yes", "--person", reply=fails_in_telegram, **NO_STEPIK)["B8"] == "fails"
+
+
+def test_the_player_is_asked_with_the_sites_referer(world, probe):
+    world.control("PUT", "/settings", {"protects_domain": True})
+    assert probe.run("--yes", APP_URL="https://school.example", **NO_STEPIK)["B8"] == "holds", probe.output
+
+
+def test_a_gradebook_that_shows_less_is_not_available(world, probe):
+    world.control("PUT", "/settings", {"grade_book_empty": True})
+    assert names_with_verdict("fails", probe.run()) == {"S0", "S1"}, probe.output
+    world.control("PUT", "/settings", {"grade_book_empty": False, "refuses_quietly": True})
+    world.control("POST", "/course/plan", {"free": True})
+    assert names_with_verdict("fails", probe.run()) == {"S1"}, probe.output
 
 
 def test_planted_secrets_never_reach_the_report(world, probe):
@@ -214,7 +244,7 @@ def test_the_button_survives_a_crash_and_the_last_result_is_shown(world, probe):
     world.control("PUT", "/settings", {"false_assumption": ""})
     probe.run("--yes", MIGRATE_DATABASE_URL=world.database_url())
     assert ": passed" in author.get(page)
-    assert f"ok      probe\n        course {COURSE}: 23 passed, 0 failed" in world.ctl("doctor", check=False).stdout
+    assert f"ok      probe\n        course {COURSE}: 24 passed, 0 failed" in world.ctl("doctor", check=False).stdout
 
 
 def test_the_key_check_is_not_good_if_a_needed_call_is_refused(world, probe):

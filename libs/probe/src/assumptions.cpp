@@ -93,6 +93,8 @@ constexpr assumption all_assumptions[] = {
             "subscription named CG-test-….")},
     {"B15", has_fallback, say("The course form accepts the Boomstream key."),
         say("The form reports a problem with keys that work. Save them anyway, and send the report to the developers.")},
+    {"B16", has_fallback, say("Adding a buyer again does not give them more devices."),
+        say("Students may get more devices than the subscription allows. Send the report to the developers.")},
 };
 
 constexpr base::enum_names<verdict, 4> verdict_names{{{{verdict::not_tested, "not_tested"},

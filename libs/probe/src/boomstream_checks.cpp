@@ -28,7 +28,7 @@ async::task<void> boomstream_checks::run()
 
     if (!given.may_write || given.videos.size() < 2) {
         s_.skip_assumptions(
-            {"B2", "B3", "B4", "B5", "B6", "B7", "B8", "B9", "B10", "B11", "B12", "B13", "B14", "B15"},
+            {"B2", "B3", "B4", "B5", "B6", "B7", "B8", "B9", "B10", "B11", "B12", "B13", "B14", "B15", "B16"},
             "Requires two videos and consent to create test subscriptions.");
         if (!all->empty())
             co_await check_lists(given.subscription.empty() ? all->front().code : given.subscription);

@@ -37,6 +37,7 @@ private:
     async::task<bool> add_buyer(std::string_view id, const buyer& b);
     async::task<void> check_buyers();
     async::task<void> check_devices(buyer b);
+    async::task<void> check_repeat_keeps_devices(buyer b);
     async::task<void> check_idempotency(const buyer& b);
     async::task<void> check_expiry(buyer b);
     async::task<void> check_deletion(const buyer& b);
@@ -44,6 +45,7 @@ private:
     async::task<void> check_shared_code();
 
     // The player: playback_checks.cpp
+    async::task<base::result<http::client_response>> fetch_player_config(const buyer& b);
     async::task<bool> expect_playback(std::string_view id, buyer b, bool should_play, std::string detail);
     async::task<void> check_code_required(const buyer& b);
     async::task<void> check_views(std::string instruction, buyer b);

@@ -92,6 +92,7 @@ async::task<void> boomstream_checks::check_idempotency(const buyer& b)
 
 async::task<void> boomstream_checks::check_devices(buyer b)
 {
+    co_await check_repeat_keeps_devices(b);
     s_.succeeded("B13", co_await client_.fetch_activations(b));
     b.activations = visitors_devices;
     if (!s_.succeeded("B13", co_await client_.extend(b)))
@@ -159,6 +160,21 @@ async::task<void> boomstream_checks::check_shared_code()
     if (const auto entries = co_await list_buyer_entries(in_a); entries && entries->empty())
         s_.record_verdict("B2", verdict::fails, "The code was removed from its first subscription.");
     co_await expect_playback("B2", in_b, true, "The code does not work in its second subscription.");
+}
+
+// A stalled player repeats addbuyer. If that refilled the devices, one code could be shared without limit.
+async::task<void> boomstream_checks::check_repeat_keeps_devices(buyer b)
+{
+    constexpr int few_devices = 3;
+    auto lowered = b;
+    lowered.activations = few_devices;
+    co_await client_.extend(lowered);
+    if (co_await activations_left(b) != few_devices)
+        co_return; // B4 or B13 says why
+    b.activations.reset();
+    if (s_.succeeded("B16", co_await client_.grant(b)))
+        s_.record_expectation(
+            "B16", co_await activations_left(b) <= few_devices, "Recovery rose after the repeated call.");
 }
 
 } // namespace coursegate::probe

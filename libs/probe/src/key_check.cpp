@@ -1,4 +1,5 @@
 #include "coursegate/probe/key_check.hpp"
+#include "coursegate/stepik/gradebook_visibility.hpp"
 
 #include <algorithm>
 
@@ -72,6 +73,9 @@ async::task<stepik_key_check> check_stepik_keys(stepik::stepik_client& client, s
         const auto refusal = out.is_managed ? grade_book_refused : grade_book_not_visible;
         out.problems.push_back(problem_of(row.error(), needs_plan ? grade_book_needs_plan : refusal));
     }
+    else if (!row->page.has_next &&
+             stepik::is_gradebook_withheld(row->page.student_count(), course->learners_count, needs_plan))
+        out.problems.push_back(grade_book_needs_plan);
     if (!course->learners_group)
         out.problems.push_back(learners_not_visible);
     if (!may_be_saved(out.problems, false))

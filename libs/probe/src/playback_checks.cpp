@@ -24,17 +24,25 @@ bool offers_media(const http::client_response& response)
 
 } // namespace
 
+// A project may allow playback only on the school's domain, so this asks as the site does.
+async::task<base::result<http::client_response>> boomstream_checks::fetch_player_config(const buyer& b)
+{
+    http::client_request request;
+    request.url = player_url(s_.given, b, "/config");
+    if (!s_.given.site_url.empty())
+        request.headers.set("Referer", s_.given.site_url + "/");
+    request.retries = 1;
+    request.max_redirects = 2;
+    co_return co_await s_.web.send(std::move(request));
+}
+
 // Returns false if /config disagrees or does not respond.
 async::task<bool> boomstream_checks::expect_playback(
     std::string_view id, buyer b, bool should_play, std::string detail)
 {
     bool agrees = true;
     if (trusts_config_) {
-        http::client_request request;
-        request.url = player_url(s_.given, b, "/config");
-        request.retries = 1;
-        request.max_redirects = 2;
-        const auto response = co_await s_.web.send(std::move(request));
+        const auto response = co_await fetch_player_config(b);
         if (s_.is_unavailable()) { // the player is another server, so the checks of the API continue
             s_.record_verdict(id, verdict::interrupted, s_.describe_last_call(), source::player_config);
             agrees = false;
@@ -55,6 +63,11 @@ async::task<bool> boomstream_checks::expect_playback(
 
 async::task<void> boomstream_checks::check_code_required(const buyer& b)
 {
+    if (const auto own = co_await fetch_player_config(b); !s_.is_unavailable() && !offers_media(*own)) {
+        trusts_config_ = false;
+        s_.skip_assumptions({"B8"},
+            "/config refuses even the right code, as it does under domain protection. Watch a lesson on the site to test this.");
+    }
     auto stranger = b;
     stranger.hash = {};
     trusts_config_ &= co_await expect_playback("B8", stranger, false, "The video plays without a code.");

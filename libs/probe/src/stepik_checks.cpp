@@ -2,6 +2,7 @@
 
 #include "coursegate/probe/key_check.hpp"
 #include "coursegate/stepik/email_match.hpp"
+#include "coursegate/stepik/gradebook_visibility.hpp"
 
 #include <fmt/format.h>
 
@@ -78,6 +79,8 @@ async::task<bool> stepik_checks::read_structure()
     if (!s_.succeeded("S0", course))
         co_return false;
     learners_group_ = course->learners_group;
+    learners_count_ = course->learners_count;
+    needs_plan_ = !course->needed_plan.empty();
     may_use_tokens_ = !course->needed_plan.empty() || course->is_admin;
     const auto sections = co_await client_.fetch_sections(app_, course->sections);
     if (!s_.succeeded("S0", sections))
@@ -101,7 +104,7 @@ async::task<bool> stepik_checks::read_structure()
     for (const auto& step : steps->items)
         if (stepik::is_theory(step.block))
             theory_.insert(step.id);
-        else
+        else if (step.is_enabled)
             tasks_.push_back(step.id);
     if (steps->items.empty())
         s_.stop_if_unavailable("S0"); // the client reports objects behind a 5xx as missing
@@ -119,7 +122,18 @@ async::task<void> stepik_checks::check_gradebook()
                 "The gradebook is unavailable for a reason other than the Stepik plan.");
         co_return;
     }
-    s_.record_verdict("S1", verdict::holds);
+    const int students = first->page.student_count();
+    if (!first->page.has_next || students == 0) {
+        has_gradebook_ = !stepik::is_gradebook_withheld(students, learners_count_, needs_plan_);
+        if (has_gradebook_ && stepik::is_suspiciously_short(students, learners_count_)) {
+            has_gradebook_ = false;
+            s_.record_verdict(
+                "S0", verdict::fails, "The course has learners, but its gradebook lacks most of them.");
+        }
+    }
+    if (!s_.record_expectation(
+            "S1", has_gradebook_, "The gradebook lists fewer students than the course has."))
+        co_return;
     check_tasks(first->page);
     if (first->page.rows.empty()) {
         s_.skip_assumptions({"S4", "S10", "S11"}, "The gradebook is empty.");

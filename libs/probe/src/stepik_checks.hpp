@@ -58,6 +58,8 @@ private:
     std::optional<std::int64_t> learners_group_;
     ids tasks_;
     std::set<std::int64_t> theory_;
+    std::optional<int> learners_count_;
+    bool needs_plan_ = false;
     bool may_use_tokens_ = false;
     bool has_gradebook_ = false;
     std::optional<std::int64_t> any_student_;  // from the gradebook
