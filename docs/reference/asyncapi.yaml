@@ -986,7 +986,7 @@ channels:
                 data: {$ref: '../../proto-schemas/events/audit_requested.v1.schema.json'}
   device_reset_requested.v1:
     description: >-
-      A student's remaining Boomstream device activations must be checked because playback failed, or staff reset the device limit.
+      A student's access at Boomstream must be repaired because playback failed, or staff reset the device limit.
     x-published-by: [web-gateway]
     x-read-by:
       - {service: boomstream-grant, queue: boomstream-grant.requests}

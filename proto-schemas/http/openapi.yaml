@@ -3034,6 +3034,7 @@ paths:
               additionalProperties: false
               required: [parts]
               properties:
+                remove_previous: {type: boolean, default: false, description: "Stops replaced videos at once. By default, each student keeps them until the new ones play."}
                 parts:
                   type: array
                   maxItems: 50
@@ -6240,6 +6241,7 @@ components:
         - requested
         - retrying
         - needs_author
+        - video_unavailable
         - being_decided
 
     AccessExplanation:

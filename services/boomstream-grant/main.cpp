@@ -32,7 +32,8 @@ try {
     daemon.run_periodically(15s, "migrate-group-buyers", [&] { return grants.migrate_from_groups(); });
     daemon.run_when(
         video_metadata_is_due, "fetch-video-metadata", [&] { return grants.sync_video_metadata(); });
-    daemon.run_periodically(10min, "schedule-daily-audits", [&] { return grants.request_daily_audits(); });
+    daemon.run_when(video_count_is_due, "count-video-students", [&] { return grants.count_students(); });
+    daemon.run_periodically(1min, "schedule-daily-audits", [&] { return grants.request_daily_audits(); });
 
     return daemon.run({grants});
 }

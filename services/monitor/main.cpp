@@ -52,7 +52,6 @@ try {
     daemon.run_when(log_has_new_events, "event-log", [&] { return parts.process_new_events(); });
     daemon.run_periodically(2s, "queues", [&] { return queues.check_queues(); });
     daemon.run_periodically(10s, "parts", [&] { return parts.check_components(); });
-    daemon.run_periodically(30s, "problems", [&] { return parts.count_problems(); });
     daemon.run_periodically(30s, "pace", [&] { return parts.update_latency_metrics(); });
     daemon.run_periodically(canary_config.interval, "canary", [&] { return student.run_check(); });
     daemon.run_periodically(

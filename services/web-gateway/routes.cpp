@@ -18,6 +18,7 @@
 #include "handlers/catalog/rules_api.hpp"
 #include "handlers/catalog/setup_checklist.hpp"
 #include "handlers/catalog/subscription_pages.hpp"
+#include "handlers/catalog/video_remedies.hpp"
 #include "handlers/catalog/video_selection_page.hpp"
 #include "handlers/event_log/grant_stream_api.hpp"
 #include "handlers/help/faq_editor.hpp"
@@ -41,6 +42,7 @@
 #include "handlers/operations/grant_list_api.hpp"
 #include "handlers/operations/health_page.hpp"
 #include "handlers/operations/live_grants.hpp"
+#include "handlers/operations/problem_students.hpp"
 #include "handlers/operations/today_agenda.hpp"
 #include "handlers/operations/today_page.hpp"
 #include "handlers/operations/unlock_latency.hpp"
@@ -476,6 +478,7 @@ std::vector<http::route> routes(gateway& g)
         {"GET", "/admin/school", with_staff_auth(g, branding_page)},
         {"POST", "/admin/school", with_staff_auth(g, branding_form), site::image_body_limit},
         {"GET", "/admin/problems", with_staff_auth(g, right::students, health_page)},
+        {"GET", "/admin/problems/students", with_staff_auth(g, right::students, problem_students_page)},
         {"GET", "/admin/problems/failures", with_staff_auth(g, right::students, failures_page)},
         {"POST", "/admin/problems/failures", with_staff_auth(g, right::students, retry_failed_grants_form)},
         {"POST", "/admin/problems/audits", with_staff_auth(g, right::students, reconcile_form)},
@@ -548,8 +551,8 @@ std::vector<http::route> routes(gateway& g)
             table_limit},
         {"POST", "/admin/courses/{course_id}/media/lesson",
             with_staff_auth(g, right::course, media_lesson_form), list_limit},
-        {"POST", "/admin/courses/{course_id}/media/codes",
-            with_staff_auth(g, right::course, verify_media_codes_form)},
+        {"POST", "/admin/courses/{course_id}/media/remedy",
+            with_staff_auth(g, right::course, video_remedy_form)},
         {"GET", "/admin/courses/{course_id}/media/csv", with_staff_auth(g, right::course, media_csv)},
         {"GET", "/admin/courses/{course_id}/media/select",
             with_staff_auth(g, right::course, media_choice_page)},

@@ -156,10 +156,11 @@ await onEachScreen(site, async (page, screen) => {
   await checkPage('media-difference');
   await page.getByRole('button', { name: 'Save and remove omitted videos' }).click();
   await page.getByText('Videos saved.').waitFor();
-  await page.getByText('Compare with Boomstream').click();
-  await page.getByRole('button', { name: 'Verify codes in Boomstream' }).click();
-  await page.getByRole('heading', { name: 'Boomstream videos not attached to a lesson' }).waitFor();
-  assert.equal(await page.locator('.video', { hasText: '· found' }).count(), wanted.length);
+  const deadline = Date.now() + 60_000;
+  while (await page.locator('.video', { hasText: '· ready to play' }).count() !== wanted.length) {
+    assert.ok(Date.now() < deadline, 'each video gets its status');
+    await page.reload();
+  }
   await checkPage('media');
 
   // one more video, where its lesson stands

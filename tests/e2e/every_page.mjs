@@ -13,7 +13,7 @@ await mkdir(images, { recursive: true });
 // Routes that do not return a page.
 const notPages = [
   /\/live\/recording\/download$/, // a file; tests/e2e/live/test_recording.py
-  /\/(stream|updates|csv|ics|expiries\.ics|receipt|file|light)$/, // event streams, downloads and plain-text status
+  /\/(stream|updates|csv|ics|expiries\.ics|receipt|file|indicator)$/, // event streams, downloads and plain-text status
   /^\/(app\/)?play\//, // one use each; tests/e2e/test_site.py
   /^\/certificates\/(keys\/|issuer$|achievements\/|revocations$|.*\.jws$)/, // for validators; tests/e2e/rewards
   /^\/(tickets\/\{id\}|accept-ticket)\//, // need a ticket; tests/e2e/shows/test_tickets.py
@@ -30,7 +30,7 @@ const notPages = [
   /\/live\/status$/, // for the studio's script; tests/e2e/live
   /^\/app(\/|$)/, // inside Telegram; tests/e2e/test_mini_app.py
   /^\/login\/(google|telegram|stepik)/, // off without their settings; tests/e2e/test_identities.py
-  /^\/(assets\/|openapi\.yaml|healthz|me$|profile\/data$|dashboard\/courses$)/,
+  /^\/(assets\/|openapi\.yaml|healthz|me$|profile\/export$|dashboard\/courses$)/,
 ];
 const filled = { '{course_id}': course, '{lesson_id}': lesson, '{id}': { lessons: lesson, students: student, messages: broadcast, channels: channel, posts: post }, '{redrive_id}': redrive, '{provider}': 'transfer' };
 Object.assign(filled, { '{code}': rewards.code, '{question}': rewards.question });
@@ -44,6 +44,7 @@ const addresses = {
 };
 const queries = {
   '/admin/problems/failures': `course=${course}&for=itself&reason=`,
+  '/admin/problems/students': `course=${course}&kind=video_missing`,
   '/admin/problems/external-buyers': `course=${course}`,
   '/admin/analytics/students': `course=${course}&show=enrolled`,
   '/admin/courses/connect': `course=${course}`,
@@ -106,7 +107,7 @@ async function sellSomething(page) {
   assert.equal(await page.getByLabel('Title').inputValue(), 'Homework review');
   await page.waitForLoadState();
   assert.equal(await page.getByRole('checkbox', { checked: true }).count(), 1); // the package, and no course by mistake
-  await page.locator(`[name="opens-${course}.0.0"]`).check();
+  await page.locator(`[name="content-${course}.0.0"]`).check();
   await page.goto(`${site}/shop/${await putOnSale(page, 'Python with homework reviews', '4900')}`);
   await page.getByRole('button', { name: /^Buy for/ }).click();
   await page.getByRole('heading', { name: 'Waiting for your transfer' }).waitFor();

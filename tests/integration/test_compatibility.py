@@ -88,7 +88,7 @@ def test_each_incompatible_change_is_named(tree):
         (EVENT, '"currency": {', '"unit": {', "refund_succeeded.v1.currency was removed"),
         (EVENT, '"type": "integer"', '"type": "string"', "refund_succeeded.v1.number: `type`"),
         (EVENT, '"minLength": 1', '"minLength": 0', "refund_succeeded.v1.title: `minLength`"),
-        ("proto-schemas/events/undo_requested.v1.schema.json", '"revoke"]', '"revoke", "skip"]', "`enum`"),
+        ("proto-schemas/events/undo_requested.v1.schema.json", '"reset"]', '"reset", "skip"]', "`enum`"),
         (API, "  /v1/guest-links:", "  /v1/links:", "GET /v1/guest-links was removed"),
         (API, "operationId: listGuests", "operationId: getGuests", "GET /v1/guests: `operationId`"),
         (API, "x-stability: stable", "x-stability: beta", "GET /v1/guests is no longer stable"),

@@ -61,6 +61,7 @@ QUERIES = {
     "/admin/analytics/students/csv": "course={course}&show=enrolled",
     "/admin/students/{id}/merge": "from={other_student}",
     "/admin/problems/external-buyers": "course={course}",
+    "/admin/problems/students": "course={course}&kind=video_missing",
     "/admin/problems/failures": "course={course}&for=person&reason=",
     "/admin/new-message": "audience=contacts",
 }

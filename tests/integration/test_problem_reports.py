@@ -93,6 +93,20 @@ def stream_sql(number, state, break_sql, fix_sql):
     )
 
 
+def lesson_sql(lesson, first_seen_at="2020-01-01"):
+    return f"insert into learning.stepik_lessons values (5, {lesson}, 1, {lesson}, 'Урок', 1, 1, '{first_seen_at}');"
+
+
+def video_sql(lesson, status, more=""):
+    return (
+        f"{lesson_sql(lesson)} insert into catalog.lesson_media values (5, {lesson}, 1, 'VIDEO0{lesson}');"
+        " insert into access.media (course_id, boom_media, status, status_since, earned_count)"
+        f" values (5, 'VIDEO0{lesson}', '{status}', now() - interval '1 hour', 1); {more}",
+        "delete from access.media; delete from catalog.lesson_media; delete from learning.stepik_steps;"
+        " delete from learning.stepik_lessons",
+    )
+
+
 INJECTIONS = {  # kind: (SQL that causes it, SQL that fixes it). A course has one sync problem at a time.
     "stepik": unreadable_course_sql(5, "wrong_secret"),
     "stepik_unavailable": unreadable_course_sql(6, "stepik_unreachable"),
@@ -104,6 +118,30 @@ INJECTIONS = {  # kind: (SQL that causes it, SQL that fixes it). A course has on
         "insert into access.provider_health (course_id, ok) values (5, false)",
         "delete from access.provider_health",
     ),
+    "video_missing": video_sql(11, "missing"),
+    "video_not_in_subscription": video_sql(12, "not_in_subscription"),
+    "video_processing": video_sql(13, "processing"),
+    "video_not_checked": video_sql(14, "not_checked"),
+    "lesson_disabled": video_sql(
+        15, "ready", "insert into learning.stepik_steps values (5, 1, 15, 1, 'choice', true, now(), null, false)"
+    ),
+    "lesson_without_video": (lesson_sql(16) + lesson_sql(17, "2021-01-01"), "delete from learning.stepik_lessons"),
+    "gradebook_incomplete": (
+        "update learning.courses set skipped_pages = 1 where course_id = 5",
+        "update learning.courses set skipped_pages = 0",
+    ),
+    "students_not_connected": (
+        "update learning.courses set progress_source = 'student_tokens' where course_id = 5;"
+        " insert into learning.enrollments (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep,"
+        " discovery_source, unconnected_since) values (5, 1, '2020-01-01', now(), true, gen_random_uuid(), now())",
+        "delete from learning.enrollments; update learning.courses set progress_source = 'grade_book'",
+    ),
+    "audit_failing": (
+        "insert into access.audits (request_id, course_id, dry_run, max_repairs, actor, state, requested_at, finished_at)"
+        " values (gen_random_uuid(), 5, true, 0, '', 'failed', now() - interval '3 days', now())",
+        "delete from access.audits",
+    ),
+    "repeats_stopped": finding_sql("repeats_stopped"),
     "grants_failing": overdue_call_sql("pending", 3),
     "revocations_failing": overdue_call_sql("closing", 3),
     "calls_late": overdue_call_sql("pending", 0),
@@ -192,7 +230,7 @@ INJECTIONS = {  # kind: (SQL that causes it, SQL that fixes it). A course has on
         2, "live", "insert into stage.recording_pauses default values", "delete from stage.recording_pauses"
     ),
     "recording_failed": stream_sql(
-        3, "over", "update stage.recordings set state = 'failed', problem = 'broken'", "delete from stage.recordings"
+        3, "ended", "update stage.recordings set state = 'failed', problem = 'broken'", "delete from stage.recordings"
     ),
     "origin_down": (
         "insert into tickets.shows (show_id, course_id, title, starts_at, ends_at, time_zone, is_online, is_live, state, updated_at)"
@@ -309,10 +347,8 @@ def test_a_fault_is_shown_to_its_readers_only(world, readers, inject, name):
             ), f"{name}, {reader.role}, {place}: “{sentence}” is {'missing' if reader.should_see(kind) else 'shown'}"
             english = re.search(r"\b[a-z]+ [a-z]+ [a-z]+\b", text)
             assert not english, f"{name}, {reader.role}, {place}: English among Russian: {english and english[0]}"
-    if "author" in kind["for"] and "operator" in kind["for"]:
-        assert (
-            readers[0].page("/admin/problems").count(translate_to_russian("Stepik and Boomstream are responding.")) == 2
-        ), f"{name}: its course is shown as working"
+    if "author" in kind["for"]:
+        assert translate_to_russian("All systems operational") not in readers[0].page("/admin/problems")
     assert translate_to_russian(kind["advice"]) in readers[2].page("/admin"), f"{name}: Today has no remedy"
     reported = [(fault["kind"], fault["advice"]) for fault in world.gateway("GET", "/v1/problems")["problems"]]
     assert reported == [(name, kind["advice"])], f"{name}: the API reports {reported}"
@@ -333,14 +369,13 @@ def test_a_disabled_wal_archive_reaches_health_status_and_doctor(world, readers)
 
 
 def fault_metrics(world):
-    metrics = call(f"http://127.0.0.1:{world.admin_ports['monitor']}", "GET", "/metrics")[1]
+    metrics = call(f"http://127.0.0.1:{world.admin_ports['web-gateway']}", "GET", "/metrics")[1]
     return {
         kind: float(count) for kind, count in re.findall(r'^coursegate_problems\{kind="(\w+)"\} (\S+)$', metrics, re.M)
     }
 
 
 def test_all_faults_reach_status_doctor_metric_and_bot(world, readers, inject):
-    world.start("monitor")
     eventually(60, "the metric is 0 for each kind", lambda: fault_metrics(world) == dict.fromkeys(KINDS, 0))
     for name in INJECTIONS:
         inject(name)
@@ -348,7 +383,7 @@ def test_all_faults_reach_status_doctor_metric_and_bot(world, readers, inject):
     of_operators = {name: kind for name, kind in KINDS.items() if "operator" in kind["for"]}
     assert not status["ok"] and sorted(f["kind"] for f in status["problems"]) == sorted(
         of_operators
-    ), f"status reports {status['faults']}"
+    ), f"status reports {status['problems']}"
     for name, kind in KINDS.items():
         sentence = kind["says"][0].replace("{n}", "1").rstrip(".")
         pages = [f["runbook"].split("#")[1] for f in doctor["findings"] if sentence in f["what"]]

@@ -29,6 +29,10 @@ VARIABLE = [
     (re.compile(r"\b\d+ (s|с|seconds?|сек\w*)\b"), "<seconds>"),
     (re.compile(r"just now|только что|(?<!, )щойно|\b\d+ (minute|минут|хвилин)\w* (ago|назад|тому)"), "<moments ago>"),
     (re.compile(r"(today|сегодня|сьогодні|\b\d+ \w+( (?!2090)\d{4})?) (at|в|об?) \d\d:\d\d(?= \()"), "<soon>"),
+    (
+        re.compile(r": \d+ (of|из|із) \d+(\. [^:]+: ).* UTC\..*"),
+        r": <ready> \1 <earned>\2<time>.",
+    ),  # counted each minute
     (re.compile(r"http://\S+/p/\w+"), "<the post's link>"),
 ]
 CLOCK = re.compile(r"(?<= )\d\d:\d\d$")  # at the end of a button: what time it is there

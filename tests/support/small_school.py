@@ -91,6 +91,7 @@ def add_core_samples(school):
         f"/admin/students/imports/{imported}/csv",
         f"/admin/students/{ids['student']}/merge?from={classmate['id']}",
         f"/admin/problems/external-buyers?course={COURSE}",
+        f"/admin/problems/students?course={COURSE}&kind=video_missing",
         f"/admin/problems/failures?course={COURSE}&for=itself&reason=",
         "/team-invitations/" + re.search(r"team-invitations(?:/|&#x2F;)([\w-]+)", author.send(team, team))[1],
     ]

@@ -126,14 +126,15 @@ TEST_CASE("a grant is confirmed only when all its videos have buyers, and stays 
         co_await c.wait_for_address_trial();
         REQUIRE(c.boomstream_project().detach_media("SINGLE1", c.video_code(1)).has_value());
         co_await c.record_and_deliver_pass(101, 11);
-        co_await c.wait_until_idle();
-        CHECK(c.query_value("select detail from access.v_problems where kind = 'refused'") ==
-              "Media not found");
+        co_await c.pass_time_until("it is rejected, and the other video is not", [&] {
+            return c.query_value("select max(reason) from access.buyers where failures > 1") ==
+                       "Media not found" &&
+                   c.live_buyers_in("SINGLE1").size() == 1;
+        });
         CHECK(c.count_events("grant_issued") == 0);
         c.check_own_codes(0);
 
         REQUIRE(c.boomstream_project().attach_media("SINGLE1", c.video_code(1)).has_value());
-        co_await c.request_manual_change(c.anna, 11, true);
         co_await c.wait_until_idle();
         c.check_own_codes(2);
 

@@ -70,8 +70,11 @@ async::task<call_result<T>> boomstream_client::call_api(const std::string& metho
     request.body = serialize_body(body);
     request.deadline = settings_.deadline;
     request.max_response_bytes = max_response_bytes;
-    if (method == "listbuyers") // a long list that keeps failing must not open the circuit for grants
-        request.upstream = "boomstream-lists";
+    if (method == "listbuyers") {
+        request.deadline = settings_.deadline * buyer_list_deadline_factor;
+        request.upstream =
+            "boomstream-lists"; // a list that keeps failing must not open the circuit for grants
+    }
     auto sent = co_await web_.send(std::move(request));
     if (sent.has_value()) {
         const answers::redacted_secrets secrets{api_key, hash};
@@ -214,6 +217,18 @@ async::task<call_result<std::vector<video_info>>> boomstream_client::video_detai
     body["code"] = media;
     co_return co_await call_api(
         method, body, api_key, no_hash, answers::parse_video_details, max_response_size, "media");
+}
+
+async::task<call_result<bool>> boomstream_client::has_video(base::secret api_key, std::string media)
+{
+    const std::string method = "info";
+    auto body = common_parameters(settings_);
+    body["code"] = media;
+    const auto found =
+        co_await call_api(method, body, api_key, no_hash, answers::parse_success, max_response_size, "media");
+    if (!found.has_value() && !found.error().needs_person)
+        co_return found.error();
+    co_return found.has_value();
 }
 
 // Each call names a subscription that does not exist. If Boomstream objects to that, it has let the key use the method.

@@ -37,6 +37,12 @@ bool needs_manual_fix(std::string_view provider_message)
            contains_any(provider_message, phrases);
 }
 
+bool is_video_not_found(std::string_view provider_message)
+{
+    static constexpr std::array<std::string_view, 2> phrases{"media", "video"};
+    return needs_manual_fix(provider_message) && contains_any(provider_message, phrases);
+}
+
 bool is_parameter_error(std::string_view provider_message)
 {
     static constexpr std::array<std::string_view, 3> phrases{"parameter", "code", "not exist"};

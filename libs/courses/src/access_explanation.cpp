@@ -26,6 +26,21 @@ constexpr explanation_texts no_devices{
         "only on devices you have already used."),
     say("Watch on one of those devices, or ask the course author to allow more.")};
 
+explanation_texts texts_for_unavailable_video(const access_trail& t)
+{
+    const auto status = std::ranges::find_if(t.media, [&](const media_part& part) {
+        return is_unavailable(t, part);
+    })->status;
+    if (status == video_status::processing)
+        return {say("Boomstream is still processing the video for “{lesson}”."),
+            say("Check back in a few minutes.")};
+    return {
+        status == video_status::missing
+            ? say("The video for “{lesson}” is missing from Boomstream.")
+            : say("The video for “{lesson}” cannot play, because the author has to add it to the course in Boomstream."),
+        say("You keep your access. The author can see this problem.")};
+}
+
 // NOLINTNEXTLINE(readability-function-size): this is a table.
 explanation_texts texts_for_stage(stage s, const access_trail& t)
 {
@@ -122,6 +137,8 @@ explanation_texts texts_for_stage(stage s, const access_trail& t)
     case stage::needs_author:
         return {say("The video for “{lesson}” could not be unlocked. The author needs to fix this."),
             write_to_author};
+    case stage::video_unavailable:
+        return texts_for_unavailable_video(t);
     case stage::being_decided:
         return {say("All set. The video for “{lesson}” is about to unlock."),
             say("Reload the page in a minute.")};

@@ -14,6 +14,23 @@ const std::optional<std::string>& assigned_subscription(const access_trail& t, c
     return part.subscription_code ? part.subscription_code : t.course.default_subscription;
 }
 
+const trail_grant* grant_of_video(const access_trail& t, const media_part& part, const std::string& video)
+{
+    const trail_grant* former = nullptr;
+    for (const auto& g : t.grants) {
+        if (g.state != "confirmed")
+            continue;
+        const bool has_video = std::ranges::find(g.videos, video) != g.videos.end();
+        // A replaced video may never have been in the group, so there the grant has to name it.
+        const bool is_in_group = g.has_group_code && video == part.boom_media;
+        if (g.subscription_code == assigned_subscription(t, part) && (has_video || is_in_group))
+            return &g;
+        if (has_video)
+            former = &g;
+    }
+    return former;
+}
+
 // The video was added to an unlocked lesson, and its own code is still being created.
 bool awaits_code(const access_trail& t, const media_part& part)
 {
@@ -25,6 +42,8 @@ bool awaits_code(const access_trail& t, const media_part& part)
 // The stage that follows from the grants alone; empty if the rules must decide.
 std::optional<stage> stage_of_grants(const access_trail& t)
 {
+    if (std::ranges::any_of(t.media, [&](const media_part& part) { return is_unavailable(t, part); }))
+        return stage::video_unavailable;
     if (std::ranges::all_of(
             t.media, [&](const media_part& part) { return playing_grant(t, part) != nullptr; }))
         return stage::open; // even while it moves to another subscription
@@ -117,35 +136,45 @@ bool trail_student::must_connect_for(std::int64_t course_id) const
 
 std::string_view to_string(stage s)
 {
-    static constexpr base::enum_names<stage, 26> all{
-        {{{stage::open, "open"}, {stage::revoked, "revoked"}, {stage::access_ended, "access_ended"},
-            {stage::left_course, "left_course"}, {stage::teaches, "teaches"}, {stage::no_video, "no_video"},
-            {stage::no_subscription, "no_subscription"}, {stage::no_account, "no_account"},
-            {stage::no_stepik_account, "no_stepik_account"}, {stage::no_code, "no_code"},
-            {stage::course_paused, "course_paused"}, {stage::not_enrolled, "not_enrolled"},
-            {stage::not_connected, "not_connected"}, {stage::stepik_unreadable, "stepik_unreadable"},
-            {stage::purchase_required, "purchase_required"}, {stage::steps_missing, "steps_missing"},
-            {stage::waits_for_days, "waits_for_days"}, {stage::waits_for_previous, "waits_for_previous"},
-            {stage::waits_for_author, "waits_for_author"}, {stage::cannot_be_passed, "cannot_be_passed"},
-            {stage::not_in_course, "not_in_course"}, {stage::pending, "pending"},
-            {stage::requested, "requested"}, {stage::retrying, "retrying"},
-            {stage::needs_author, "needs_author"}, {stage::being_decided, "being_decided"}}}};
+    static constexpr base::enum_names<stage, 27> all{{{{stage::open, "open"}, {stage::revoked, "revoked"},
+        {stage::access_ended, "access_ended"}, {stage::left_course, "left_course"},
+        {stage::teaches, "teaches"}, {stage::no_video, "no_video"},
+        {stage::no_subscription, "no_subscription"}, {stage::no_account, "no_account"},
+        {stage::no_stepik_account, "no_stepik_account"}, {stage::no_code, "no_code"},
+        {stage::course_paused, "course_paused"}, {stage::not_enrolled, "not_enrolled"},
+        {stage::not_connected, "not_connected"}, {stage::stepik_unreadable, "stepik_unreadable"},
+        {stage::purchase_required, "purchase_required"}, {stage::steps_missing, "steps_missing"},
+        {stage::waits_for_days, "waits_for_days"}, {stage::waits_for_previous, "waits_for_previous"},
+        {stage::waits_for_author, "waits_for_author"}, {stage::cannot_be_passed, "cannot_be_passed"},
+        {stage::not_in_course, "not_in_course"}, {stage::pending, "pending"}, {stage::requested, "requested"},
+        {stage::retrying, "retrying"}, {stage::needs_author, "needs_author"},
+        {stage::video_unavailable, "video_unavailable"}, {stage::being_decided, "being_decided"}}}};
     return all.name_of(s);
+}
+
+const std::string& playing_video(const access_trail& t, const media_part& part)
+{
+    if (part.previous_videos.empty() ||
+        (part.was_ready && grant_of_video(t, part, part.boom_media) != nullptr))
+        return part.boom_media;
+    for (const auto& previous : part.previous_videos)
+        if (grant_of_video(t, part, previous) != nullptr)
+            return previous;
+    return part.boom_media;
+}
+
+bool is_unavailable(const access_trail& t, const media_part& part)
+{
+    if (!prevents_playback(part.status) || playing_video(t, part) != part.boom_media)
+        return false;
+    // The status is about the assigned subscription. A student who is still in the former one can watch.
+    return part.status != video_status::not_in_subscription ||
+           subscription_of(t, part) == assigned_subscription(t, part);
 }
 
 const trail_grant* playing_grant(const access_trail& t, const media_part& part)
 {
-    const trail_grant* former = nullptr;
-    for (const auto& g : t.grants) {
-        if (g.state != "confirmed")
-            continue;
-        const bool has_video = std::ranges::find(g.videos, part.boom_media) != g.videos.end();
-        if (g.subscription_code == assigned_subscription(t, part) && (has_video || g.has_group_code))
-            return &g;
-        if (has_video)
-            former = &g;
-    }
-    return former;
+    return grant_of_video(t, part, playing_video(t, part));
 }
 
 std::optional<std::string> subscription_of(const access_trail& t, const media_part& part)

@@ -89,7 +89,9 @@ std::optional<std::size_t> find_entitlement(const student_status& who, const unl
     std::optional<std::size_t> out;
     for (std::size_t i = 0; i < who.entitlements.size(); ++i) {
         const auto& e = who.entitlements[i];
-        const bool is_meant = e.lesson_id == 0 ? !l.is_removed || there.lent : e.lesson_id == l.lesson_id;
+        const bool has_moved_here = there.lent && std::ranges::count(l.former_lesson_ids, e.lesson_id) > 0;
+        const bool is_meant =
+            e.lesson_id == 0 ? !l.is_removed || there.lent : e.lesson_id == l.lesson_id || has_moved_here;
         if (is_meant && e.follows_unlock_rules == follows_unlock_rules && e.is_active_at(now) &&
             (!out || end(e) > end(who.entitlements[*out])))
             out = i;
@@ -240,6 +242,8 @@ std::vector<unlock_conditions> unlock_conditions_of(const std::vector<lesson>& s
     for (const auto& m : media)
         if (const auto position = positions.find(m.lesson_id); position != positions.end()) {
             out[position->second].has_video = true;
+            std::ranges::copy(
+                m.former_lesson_ids, std::back_inserter(out[position->second].former_lesson_ids));
             out[position->second].names_subscription |= m.subscription_code.has_value();
         }
     return out;

@@ -288,8 +288,9 @@ private:
         out.path = lesson_path(t);
         out.state = l.seen;
         out.icon = icon_of(l.at);
-        out.state_label = l.at == stage::no_video ? text(state_label_of(l.at))
-                                                  : state_labels_[static_cast<std::size_t>(l.seen)];
+        out.state_label = l.at == stage::no_video || l.at == stage::video_unavailable
+                              ? text(state_label_of(l.at))
+                              : state_labels_[static_cast<std::size_t>(l.seen)];
         out.sentence = std::move(explanation.sentence);
         out.video = make_video_view(t, l.seen == display_state::open);
         out.solved = t.progress ? t.progress->steps_passed : 0;

@@ -156,13 +156,16 @@ std::string_view state_label_of(display_state l)
 
 std::string_view icon_of(stage s)
 {
-    return s == stage::no_video ? "no_video" : to_string(display_state_of(s));
+    return s == stage::no_video || s == stage::video_unavailable ? "no_video"
+                                                                 : to_string(display_state_of(s));
 }
 
 std::string_view state_label_of(stage s)
 {
     if (s == stage::no_video)
         return say("no video yet");
+    if (s == stage::video_unavailable)
+        return say("video unavailable");
     return state_label_of(display_state_of(s));
 }
 
@@ -276,7 +279,8 @@ void for_each_lesson(const student_snapshot& v, const student_course& c,
         // The student only has to wait: the lesson unlocks with the previous lesson, which is unlocked or unlocking.
         const bool follows = at == stage::waits_for_previous && t.current_verdict.allowed_by;
         const auto seen = follows ? display_state::moving : display_state_of(at);
-        if (l.lesson.is_removed && seen == display_state::locked && l.lesson.id != named)
+        if (l.lesson.is_removed && seen == display_state::locked && at != stage::video_unavailable &&
+            l.lesson.id != named)
             continue; // the lesson has left the course and is not unlocked for this student
         show({t, at, seen, follows});
         if (!l.lesson.is_removed)

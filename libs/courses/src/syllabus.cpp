@@ -4,7 +4,9 @@
 
 namespace coursegate::courses {
 
-BOOST_DESCRIBE_STRUCT(media_part, (), (lesson_id, part, boom_media, subscription_code, title, seconds))
+BOOST_DESCRIBE_STRUCT(media_part, (),
+    (lesson_id, part, boom_media, subscription_code, title, seconds, was_ready, previous_videos,
+        former_lesson_ids))
 BOOST_DESCRIBE_STRUCT(access_rule, (), (scope, scope_id, days))
 
 namespace {
@@ -16,8 +18,10 @@ constexpr db::statement select_structure{"learning.structure", R"(
     order by module_position, module_id, lesson_position, lesson_id)"};
 
 constexpr db::statement select_media{"catalog.media", R"(
-    select m.lesson_id, m.part, m.boom_media, m.subscription_code, m.title, v.seconds, v.poster_id
+    select m.lesson_id, m.part, m.boom_media, m.subscription_code, m.title, v.seconds, v.poster_id,
+      coalesce(s.status, '') as status, coalesce(s.was_ready, false) as was_ready, m.previous_videos, m.former_lesson_ids
     from catalog.v_lesson_media m left join access.v_media v using (course_id, boom_media)
+    left join access.v_video_statuses s using (course_id, boom_media)
     where m.course_id = $1 order by m.lesson_id, m.part)"};
 
 constexpr db::statement select_rules{"catalog.rules",
@@ -62,6 +66,7 @@ std::vector<media_part> load_course_media(db::transaction& tx, std::int64_t cour
     std::vector<media_part> out;
     for (const auto& r : tx.exec(select_media, course_id)) {
         auto m = db::read<media_part>(r);
+        m.status = parse_video_status(db::get<std::string>(r, "status"));
         if (const auto poster = db::get_optional<std::string>(r, "poster_id"))
             m.poster = "/posters/" + *poster;
         out.push_back(std::move(m));

@@ -181,8 +181,9 @@ private:
             return {cause::manual, manual_.at(l.lesson_id).at, false, {}};
         case reason::entitled:
             return {cause::entitled, done_.entitlements[*v.entitlement].since, false, {}};
-        case reason::stays_open:
-            return {cause::on_pass, held_.at(l.lesson_id).since, false, {}};
+        case reason::stays_open: // a video that has moved here was not earned by a pass of this lesson
+            return {done_.passed.contains(l.lesson_id) ? cause::on_pass : cause::backfill,
+                held_.at(l.lesson_id).since, false, {}};
         default:
             throw std::logic_error("boomstream-grant: unlock reason does not grant access");
         }

@@ -21,6 +21,8 @@ namespace coursegate::boomstream_grant {
 
 // The source of an entitlement that only tests whether videos unlock. Its grants have this as `entitled_by`.
 inline constexpr const char* canary_source = "canary";
+// The `entitled_by` of a grant that was reset to follow the rules: it ends unless something unlocks its lesson now.
+inline constexpr const char* rules_source = "rules";
 
 using courses::reason;
 

@@ -103,6 +103,12 @@ private:
     void retry_grant(planned_grant& g);
     // Gives the grant the videos that its lesson has in its subscription now.
     void sync_grant_videos(planned_grant& g);
+
+    // video_changes.cpp
+    void inherit_moved_videos(const course_settings& course, std::map<std::int64_t, existing_access>& held);
+    bool has_video_in_lesson(const course_settings& course, const courses::media_part& part) const;
+    void keep_outgoing_videos(const planned_grant& g, coverage& next) const;
+
     void record_coverage_changes();
 
     // --- Buyers, scope by scope ---

@@ -117,14 +117,17 @@ void planner::plan_course(const course_settings& course)
         }
         auto [it, first] = held.try_emplace(g.lesson_id, existing_access{false, g.queued_at, false});
         it->second.confirmed = it->second.confirmed || g.state == grant_state::confirmed;
+        if (g.entitled_by == rules_source)
+            it->second.has_lapsed = true;
         // A grant whose revoke was undone counts as unlocked: it is unlocked, or is being reopened.
-        if ((undone && !undone->grant) || g.state == grant_state::confirmed ||
-            g.state == grant_state::requested)
+        else if ((undone && !undone->grant) || g.state == grant_state::confirmed ||
+                 g.state == grant_state::requested)
             (g.entitled_by.empty() ? it->second.is_asked : it->second.is_entitlement_only) = true;
         if (g.state == grant_state::confirmed || g.state == grant_state::requested)
             it->second.grants.emplace(g.subscription, g.covers);
         it->second.since = std::min(it->second.since, g.queued_at);
     }
+    inherit_moved_videos(course, held);
     for (const auto& [key, r] : last_)
         if (key.first == course.id)
             manual[key.second] = manual_decision{r->grant, r->actor, r->reason, r->at};
@@ -249,7 +252,8 @@ void planner::revoke_lapsed_grants(std::int64_t course_id, const lesson_decision
         else if (g.state == grant_state::confirmed && !g.closing) { // an asked grant waits for its call
             g.to_close = true;
             g.actor = student_.grants[i].entitled_by;
-            g.why = "The entitlement that granted access has ended.";
+            g.why = g.actor == rules_source ? "No access rule unlocks the lesson."
+                                            : "The entitlement that granted access has ended.";
         }
     }
 }
@@ -299,7 +303,9 @@ void planner::leave_former_subscriptions()
                        g.covers.playable_scopes == g.covers.scopes;
             });
         };
-        if (d.desired.empty() || !std::all_of(d.desired.begin(), d.desired.end(), is_open_in))
+        if (d.desired.empty() || !std::all_of(d.desired.begin(), d.desired.end(), is_open_in) ||
+            std::ranges::any_of(
+                courses_.at(key.first)->media.at(key.second), &courses::media_part::awaits_replacement))
             continue;
         for (const auto i : mine) {
             auto& g = grants_[i];
@@ -427,6 +433,7 @@ void planner::sync_grant_videos(planned_grant& g)
             (next.videos.empty() && has_left_subscription(course, g.subscription)))
             next.scopes = next.videos;
     }
+    keep_outgoing_videos(g, next);
     if (g.state == grant_state::requested && next.scopes != g.covers.scopes)
         recheck_soon(); // the call in flight finds its grant by these scopes
     else

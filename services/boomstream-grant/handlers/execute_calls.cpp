@@ -47,6 +47,7 @@ async::task<call_outcome> workers::send_call(call c)
     r.made = std::move(c);
     r.made.what = access{};
     r.made.what.subscription = what.subscription;
+    r.made.what.media = what.media;
     r.made.what.activations = what.activations;
     r.made.what.ends_at = what.ends_at;
     const bool had_alias = what.has_alias;
@@ -64,13 +65,17 @@ async::task<call_outcome> workers::send_call(call c)
                 // Boomstream ignores our code even for a generated address, so don't retry automatically.
                 r.refused->code = outcome::rejected;
                 r.refused->needs_person = true;
+                r.is_final = true;
             }
             break;
         }
         case call_kind::extend: {
-            const auto got = co_await provider_.extend(std::move(what));
-            if (got.has_value())
+            const auto got = co_await (
+                r.made.is_repeat ? provider_.grant(std::move(what)) : provider_.extend(std::move(what)));
+            if (got.has_value()) {
                 r.ends_at = got->ends_at;
+                r.activations_left = got->activations_left;
+            }
             else
                 r.refused = got.error();
             break;

@@ -20,6 +20,7 @@
 #include "storage/grant_requests.hpp"
 #include "storage/group_subscription_migration.hpp"
 #include "storage/provider_call_queue.hpp"
+#include "storage/video_metadata.hpp"
 
 #include <algorithm>
 
@@ -120,6 +121,9 @@ struct on_course_changed
         auto body = [&e](db::transaction& tx) {
             delete_obsolete_findings(tx, e.course_id);
             wake_jobs(tx);
+            if constexpr (std::is_same_v<E, events::lesson_media_changed>)
+                for (const auto lesson_id : e.lesson_ids)
+                    request_video_checks(tx, e.course_id, lesson_id);
             return mark_course_dirty(tx, e.course_id);
         };
         const int named = co_await db.transact(body);
@@ -142,6 +146,7 @@ struct on_course_connected
             const int named = mark_course_dirty(tx, e.course_id);
             delete_obsolete_findings(tx, e.course_id);
             schedule_key_probe_now(tx, e.course_id);
+            request_video_checks(tx, e.course_id);
             retry_blocked_calls(tx, e.course_id);
             retry_group_migrations(tx, e.course_id);
             wake_jobs(tx);

@@ -16,6 +16,7 @@
 #include "storage/external_buyers.hpp"
 #include "storage/grant_requests.hpp"
 #include "storage/request_verification.hpp"
+#include "storage/stalled_players.hpp"
 
 namespace coursegate::boomstream_grant {
 
@@ -27,11 +28,11 @@ constexpr auto requests_queue = "boomstream-grant.requests";
 void handle_waiting_student(db::transaction& tx, const events::device_reset_requested& e)
 {
     mark_user_dirty(tx, e.user_id, call_priority::fresh); // the grant may not be planned yet
-    prioritize_awaited_lessons(tx, {e.user_id});
     if (is_wait_request(tx, e.request_id))
         finish_buyer_request(tx, e.request_id, true, "Boomstream requests for this lesson were prioritized.");
     else
-        request_device_check(tx, e.request_id, *e.lesson_id);
+        repair_playback(tx, e.user_id, e.course_id, *e.lesson_id);
+    prioritize_awaited_lessons(tx, {e.user_id});
 }
 
 // The consumer logs it as a dead letter.
@@ -92,15 +93,16 @@ struct on_undo_requested
         r.course_id = e.course_id;
         r.lesson_id = e.lesson_id;
         r.grant = e.kind == "grant";
+        const bool is_reset = e.kind == "reset";
         r.actor = e.actor;
         r.at = context.envelope.time;
         const auto message = context.message_id();
-        const recorded_request written{e.request_id, e.kind, e.course_id, e.lesson_id, e.user_id, true};
+        const recorded_request written{e.request_id, e.kind, e.course_id, e.lesson_id, e.user_id, !is_reset};
         auto body = [&](db::transaction& tx) {
             if (!is_request_recorded(tx, written))
                 return false;
             if (outbox::is_first_delivery(tx, context.handler, message))
-                undo_grant_request(tx, e.user_id, r);
+                (is_reset ? reset_lesson : undo_grant_request)(tx, e.user_id, r);
             return true;
         };
         const bool is_known = co_await db.transact(body);
@@ -148,7 +150,8 @@ struct on_device_reset_requested
     {
         buyer_request r;
         r.request_id = e.request_id;
-        r.kind = e.lesson_id ? "look" : "renew";
+        r.kind = e.lesson_id ? "playback" : "renew";
+        r.lesson_id = e.lesson_id;
         r.course_id = e.course_id;
         r.user_id = e.user_id;
         r.actor = e.actor;

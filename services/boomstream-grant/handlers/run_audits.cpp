@@ -1,6 +1,7 @@
 // Audits compare Boomstream's lists with our rows and repair some of the differences.
 #include "handlers/workers.hpp"
 
+#include "coursegate/boomstream/boomstream_client.hpp"
 #include "coursegate/log/log.hpp"
 #include "storage/secret_encryption.hpp"
 #include "storage/unconfirmed_calls.hpp"
@@ -83,7 +84,8 @@ async::task<std::chrono::microseconds> workers::run_next_audit()
 // Longer than any step between two renewals of the claim.
 std::chrono::seconds workers::audit_lease_duration() const
 {
-    return std::chrono::seconds(120) + std::chrono::ceil<std::chrono::seconds>(settings_.call_deadline);
+    return std::chrono::seconds(120) + std::chrono::ceil<std::chrono::seconds>(
+                                           settings_.call_deadline * boomstream::buyer_list_deadline_factor);
 }
 
 async::task<call_result<std::vector<listed_buyer>>> workers::list_for_audit(

@@ -1,9 +1,11 @@
-// Fetches the lengths and posters of attached videos, for pages: one call for up to twenty videos, and one call for
-// each new poster. All calls use the backfill queue, so calls that unlock a video go first.
+// Fetches the status, length and poster of attached videos: two calls for up to twenty videos, and one for each new poster
+// or absent video. All calls use the backfill queue, so calls that unlock a video go first.
+#include "domain/video_check.hpp"
 #include "handlers/workers.hpp"
 
 #include "coursegate/images/image_reencoding.hpp"
 #include "coursegate/log/log.hpp"
+#include "storage/rejected_calls.hpp"
 
 #include <algorithm>
 
@@ -21,7 +23,7 @@ async::task<void> workers::sync_video_metadata()
     calls_.spawn("videos", [this, due = std::move(*due)] { return fetch_video_metadata(due); });
 }
 
-// After a crash at any point, the videos not yet stored are fetched again when their ten-minute claim
+// After a crash at any point, the videos not yet stored are fetched again when their claim
 // expires.
 async::task<void> workers::fetch_video_metadata(videos_due due)
 {
@@ -35,22 +37,26 @@ async::task<void> workers::fetch_video_metadata(videos_due due)
     if (!permit)
         co_return;
     auto key = due.api_key;
-    auto media = due.media;
-    const auto known = co_await provider_.video_details(std::move(key), std::move(media));
+    std::vector<std::string> media;
+    for (const auto& video : due.videos)
+        media.push_back(video.boom_media);
+    auto known = co_await provider_.video_details(std::move(key), std::move(media));
     permit.reset();
+    if (!known.has_value() && known.error().needs_person)
+        known = std::vector<video_info>(); // one unknown code may fail the whole call
     if (!known.has_value()) {
         log::warning("could not fetch video metadata from Boomstream",
             {{"course_id", due.course_id}, {"message", known.error().message}});
         co_return;
     }
+    co_await check_videos(due, *known);
     auto note = [&](db::transaction& tx) { save_video_metadata(tx, due, *known); };
     co_await db_.transact(note);
 
     std::vector<stored_poster> posters;
     for (const auto& v : *known) {
-        const auto at = std::find(due.media.begin(), due.media.end(), v.media) - due.media.begin();
-        if (stopping_ || static_cast<std::size_t>(at) == due.media.size() ||
-            due.poster_urls[static_cast<std::size_t>(at)] == v.poster_url)
+        const auto stored = std::ranges::find(due.videos, v.media, &due_video::boom_media);
+        if (stopping_ || stored == due.videos.end() || stored->poster_url == v.poster_url)
             continue;
         stored_poster p;
         p.media = v.media;
@@ -67,6 +73,45 @@ async::task<void> workers::fetch_video_metadata(videos_due due)
         co_return;
     auto keep = [&](db::transaction& tx) { save_posters(tx, due.course_id, posters); };
     co_await db_.transact(keep);
+}
+
+async::task<void> workers::check_videos(videos_due& due, const std::vector<video_info>& known)
+{
+    std::map<std::string, call_result<std::vector<video_info>>> lists; // by subscription
+    for (auto& video : due.videos) {
+        video_evidence evidence{.is_rejected = video.is_rejected};
+        if (const auto found = std::ranges::find(known, video.boom_media, &video_info::media);
+            found != known.end())
+        {
+            evidence.exists = true;
+            evidence.is_processed = found->is_processed;
+        }
+        else if (const auto permit = co_await acquire_permit(call_priority::backfill))
+            if (const auto exists = co_await provider_.has_video(due.api_key, video.boom_media);
+                exists.has_value())
+                evidence.exists = *exists;
+
+        const auto& subscription = video.subscription_code;
+        if (!subscription.empty() && !lists.contains(subscription))
+            if (const auto permit = co_await acquire_permit(call_priority::backfill))
+                lists.emplace(subscription, co_await provider_.list_videos(due.api_key, subscription));
+        if (const auto list = lists.find(subscription); list != lists.end() && list->second.has_value()) {
+            const auto listed = std::ranges::find(*list->second, video.boom_media, &video_info::media);
+            evidence.is_listed = listed != list->second->end();
+            if (*evidence.is_listed && !evidence.is_processed)
+                evidence.is_processed = listed->is_processed;
+            evidence.is_list_empty = list->second->empty();
+        }
+        else if (list != lists.end() && list->second.error().needs_person)
+            evidence.is_listed = false; // the subscription itself is gone
+        video.status = status_from(evidence);
+    }
+}
+
+async::task<void> workers::count_students()
+{
+    co_await db_.autocommit(retry_sample_calls);
+    co_await db_.autocommit(count_video_students);
 }
 
 // Never log or expose the URL: it may contain the video's code.

@@ -75,7 +75,6 @@ workers::workers(
     auto& free_videos = loops_.add("free videos", [this] { return sync_next_free_video(); });
     free_videos.set_stall_timeout(long_round_timeout);
     db.on_commit(free_videos_topic, free_videos.waker());
-    db.on_commit(device_checks_topic, unresolved_.waker());
 }
 
 workers::~workers() = default;

@@ -74,7 +74,8 @@ public:
     async::task<void> request_daily_audits();
     async::task<void> migrate_shared_codes(); // every 15 s, see storage/shared_code_migration.hpp
     async::task<void> migrate_from_groups();  // every 15 s, see storage/group_subscription_migration.hpp
-    async::task<void> sync_video_metadata();  // lengths and posters, see storage/video_metadata.hpp
+    async::task<void> sync_video_metadata();  // statuses, lengths and posters, see storage/video_metadata.hpp
+    async::task<void> count_students();
 
     // Lets the pool check for work once a second, instead of each idle loop at `poll`. Call it before start().
     void sleep_until_work_is_due();
@@ -122,7 +123,6 @@ private:
 
     // refresh_buyers.cpp
     async::task<void> refresh_buyers();
-    async::task<void> refresh_buyer_list(std::int64_t course_id, std::string subscription);
     async::task<void> fetch_device_limit(access buyer);
 
     // run_probe_and_free_video_jobs.cpp
@@ -133,6 +133,7 @@ private:
 
     // sync_video_metadata.cpp
     async::task<void> fetch_video_metadata(videos_due due);
+    async::task<void> check_videos(videos_due& due, const std::vector<video_info>& known);
     async::task<std::optional<std::string>> load_poster(const std::string& media, std::string url);
 
     // run_audits.cpp

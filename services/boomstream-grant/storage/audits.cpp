@@ -1,4 +1,5 @@
 #include "storage/audits.hpp"
+#include "storage/video_metadata.hpp"
 
 #include "coursegate/db/rows.hpp"
 #include "coursegate/events/audit_completed.hpp"
@@ -145,6 +146,7 @@ std::vector<base::uuid> buyer_ids_of_kind(const std::vector<finding>& findings, 
 void add_audit(db::transaction& tx, const audit_request& a)
 {
     tx.exec(insert_audit, a.request_id, a.course_id, a.dry_run, std::max(0, a.max_repairs), a.actor);
+    request_video_checks(tx, a.course_id);
     tx.wake_after_commit(audits_topic);
 }
 

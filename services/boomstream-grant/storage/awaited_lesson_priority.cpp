@@ -16,8 +16,9 @@ constexpr db::statement prioritize_awaited{"access.prioritize_awaited", R"(
       join buyers b on b.user_id = g.user_id and b.subscription_code = g.subscription_code and b.scope = any (g.scopes)
       where r.kind = 'devices' and r.user_id = any (array(select unnest($1::uuid[])))
         and r.requested_at > now() - interval '1 minute'
-        and b.scope <> all (g.playable_scopes) and (not g.is_migration or g.state = 'confirmed')
-        and b.state = 'pending' and b.due_at <= clock_timestamp()
+        and (b.state = 'live' or b.state = 'pending' and b.scope <> all (g.playable_scopes)
+          and (not g.is_migration or g.state = 'confirmed'))
+        and b.due_at <= clock_timestamp()
       for update of b skip locked))"};
 
 constexpr db::statement select_wait_request{

@@ -1,4 +1,4 @@
-// User requests about buyers: look up the devices left, allow new devices, decide on external buyers. Each request is
+// User requests about buyers: repair playback, allow new devices, decide on external buyers. Each request is
 // a row under its request id, so a redelivered message changes nothing. access.v_buyer_requests shows the outcome.
 #pragma once
 
@@ -12,15 +12,14 @@
 
 namespace coursegate::boomstream_grant {
 
-inline constexpr const char* device_checks_topic = "access.looks";
-
 struct buyer_request
 {
     base::uuid request_id{};
-    std::string kind; // look, renew, take_over, leave
+    std::string kind; // playback, renew, take_over, leave
     std::int64_t course_id = 0;
     std::optional<base::uuid> user_id{};
     std::string actor;
+    std::optional<std::int64_t> lesson_id{}; // of a playback request
 };
 
 // False: the request already exists. finish_buyer_request() ends a request at once, with `detail` as its
@@ -28,21 +27,6 @@ struct buyer_request
 bool add_buyer_request(db::transaction& tx, const buyer_request& r);
 void finish_buyer_request(
     db::transaction& tx, const base::uuid& request_id, bool is_done, const std::string& detail);
-
-// A student's player did not start: the lists of the lesson's subscriptions are to be read, each once.
-void request_device_check(db::transaction& tx, const base::uuid& request_id, std::int64_t lesson_id);
-
-// Lists that request_device_check() requests wait for. Each list goes to one instance, which starts the subscription's
-// 5 s rate limit. Requests that got no list within a minute are rejected here.
-struct requested_list
-{
-    std::int64_t course_id = 0;
-    std::string subscription;
-};
-std::vector<requested_list> claim_requested_lists(db::transaction& tx);
-// Records that the list was read, and stored in this transaction. A long list is expensive, so the next one
-// waits a second for each 1,000 buyers.
-void record_list_read(db::transaction& tx, const std::string& subscription, std::int64_t buyers);
 
 // Marks requests for new devices as done once their calls are made.
 void finish_device_renewals(db::transaction& tx);

@@ -1,10 +1,14 @@
 #include "coursegate/base/encoding.hpp"
+#include "coursegate/boomstream/error_classification.hpp"
 #include "coursegate/texts/catalogue.hpp"
 #include "domain/grant_transitions.hpp"
 #include "storage/api_key_health.hpp"
 #include "storage/call_settlement.hpp"
 #include "storage/group_subscription_migration.hpp"
+#include "storage/rejected_calls.hpp"
 #include "storage/shared_code_migration.hpp"
+#include "storage/stalled_players.hpp"
+#include "storage/video_metadata.hpp"
 
 #include <algorithm>
 
@@ -20,8 +24,11 @@ constexpr db::statement mark_unknown{"access.mark_unknown", R"(
     from unnest($1::uuid[], $2::bigint[], $3::text[]) as t (buyer_id, call_number, reason)
     where b.buyer_id = t.buyer_id and b.call_number = t.call_number and b.request_deadline is not null)"};
 
-constexpr db::statement select_attempts{"access.select_attempts",
-    "select buyer_id, failures, unsent_count, now() as at from buyers where buyer_id = any($1::uuid[])"};
+constexpr db::statement select_attempts{"access.select_attempts", R"(
+    select buyer_id, failures, unsent_count, now() as at, state <> 'closing' and exists (select from media m
+        where (m.course_id, m.boom_media, m.subscription_code) = (b.course_id, b.scope, b.subscription_code)
+          and m.status in ('missing', 'not_in_subscription')) as awaits_video
+    from buyers b where buyer_id = any($1::uuid[]))"};
 
 constexpr db::statement requeue_grants{"access.requeue_grants", R"(
     update grants g set state = 'pending', next_attempt_at = t.due_at, provider_reason = nullif(t.reason, ''),
@@ -45,6 +52,7 @@ struct attempt_counts
 {
     int failures = 0, misses = 0;
     base::time_point now{};
+    bool awaits_video = false;
 };
 
 std::map<base::uuid, attempt_counts> load_attempt_counts(
@@ -55,8 +63,8 @@ std::map<base::uuid, attempt_counts> load_attempt_counts(
         ids.push_back(r->made.buyer_id);
     std::map<base::uuid, attempt_counts> out;
     for (const auto& row : tx.exec(select_attempts, ids))
-        out[get<base::uuid>(row, "buyer_id")] = {
-            get<int>(row, "failures"), get<int>(row, "unsent_count"), get<base::time_point>(row, "at")};
+        out[get<base::uuid>(row, "buyer_id")] = {get<int>(row, "failures"), get<int>(row, "unsent_count"),
+            get<base::time_point>(row, "at"), get<bool>(row, "awaits_video")};
     return out;
 }
 
@@ -67,10 +75,11 @@ std::optional<base::time_point> next_retry_time(const call_outcome& r, const att
         return t.now; // held back by the course's health, not by a clock
     if (r.refused->code != outcome::rejected)
         return t.now + r.refused->wait.value_or(backoff_after_unsent(t.misses + 1, random_jitter()));
-    // A video added to an unlocked lesson has no failed grant that a person could try again.
-    const bool is_added_video = r.made.replaces && r.made.scope != whole_group;
-    if (r.made.kind == call_kind::grant && r.refused->needs_person && !is_added_video)
+    if (r.is_final &&
+        !r.made.replaces) // an unlocked lesson has no failed grant that a person could try again
         return std::nullopt;
+    if (t.awaits_video) // the check of the video resumes it, so its students do not use up the budget
+        return t.now + std::chrono::days(1);
     return t.now + backoff_after_rejection(t.failures + 1, random_jitter());
 }
 
@@ -92,6 +101,8 @@ void record_failed_calls(db::transaction& tx, settlement& s, const std::vector<c
         due.push_back(next_retry_time(*r, t == before.end() ? attempt_counts() : t->second));
         rejected.push_back(r->refused->code == outcome::rejected);
         reasons.push_back(r->refused->message);
+        if (r->refused->needs_person && !r->is_final)
+            record_rejected_video(tx, r->made.course_id, r->made.what.media);
     }
     std::vector<base::uuid> failing, waiting;
     std::vector<std::string> failing_reasons, waiting_reasons;
@@ -111,6 +122,13 @@ void record_failed_calls(db::transaction& tx, settlement& s, const std::vector<c
         tx.exec(use_alias, others);
     if (!waiting.empty())
         tx.exec(requeue_grants, waiting, waiting_reasons, db::timestamp_array(waiting_due));
+}
+
+// A buyer that is wrongly taken for gone would never be deleted, so a refusal that names the video does not count.
+bool is_buyer_unknown(const call_outcome& r)
+{
+    return r.made.kind == call_kind::extend && !r.made.is_repeat && r.refused->needs_person &&
+           !boomstream::is_video_not_found(r.refused->message);
 }
 
 void add_granted_call(added_buyers& all, const call_outcome& r)
@@ -179,7 +197,7 @@ settlement_result save_call_results(db::transaction& tx, const std::vector<call_
             extended_to.emplace_back(made.what.ends_at);
             extended_ends.push_back(r.ends_at);
         }
-        else if (made.kind == call_kind::extend && r.refused->needs_person) { // "… not found"
+        else if (is_buyer_unknown(r)) {
             lost.add(made.buyer_id, made.call_number);
             lost_reasons.push_back(r.refused->message);
         }
@@ -199,6 +217,8 @@ settlement_result save_call_results(db::transaction& tx, const std::vector<call_
     s.out.has_due_calls = granted.replaces; // the old buyer is to be deleted
     s.record_extensions(extended, extended_to, extended_ends);
     s.record_device_renewals(renewed, renewed_devices);
+    record_repeated_calls(tx, results);
+    resume_rejected_calls(tx, results);
     s.record_missing_buyers(lost, lost_reasons);
     s.record_deletions(buried);
     s.out.unknown = !unknown.empty();

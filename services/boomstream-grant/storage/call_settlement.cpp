@@ -180,7 +180,7 @@ settlement::settlement(db::transaction& tx, const std::vector<base::uuid>& users
         all.push_back({release_incomplete, {made.ids}});
     const auto results = db::exec_by_key(tx, "access.confirm_calls", all);
     for (const auto& row : results[0])
-        if (get<bool>(row, "look_again"))
+        if (get<bool>(row, "look_again") || (replaces && added.per_video)) // a replaced video may go now
             to_recheck_.push_back(get<base::uuid>(row, "user_id"));
     if (!made.empty())
         add_issued_events(results[confirming]);

@@ -54,7 +54,7 @@ constexpr db::statement select_pending_work{"access.select_pending_work", R"(
 
 constexpr db::statement retry_waiting_calls{"access.retry_waiting_calls",
     "update buyers set due_at = now(), failures = 0"
-    " where course_id = $1 and state = 'pending' and due_at is null and request_deadline is null"};
+    " where course_id = $1 and state = 'pending' and (due_at is null or failures > 0) and request_deadline is null"};
 
 constexpr db::statement lock_free_students{"access.lock_free_students",
     "select user_id from students where user_id = any($1::uuid[]) order by user_id for update skip locked"};
@@ -62,6 +62,11 @@ constexpr db::statement lock_free_students{"access.lock_free_students",
 // OFFSET keeps the planner from hashing all live buyers instead of looking one up.
 constexpr db::statement select_call_parts{"access.select_call_parts", R"(
     select b.buyer_id, b.hash_ciphertext, b.ends_at, b.replaced_buyer_id is not null as is_migration, u.email,
+      b.is_repeat and not b.renew as is_repeat,
+      -- A call for a group may name any of its videos, so one that is missing or replaced must not hold up the others.
+      case when b.scope = '*' then (select m.boom_media from media m where m.course_id = b.course_id
+        and m.subscription_code = b.subscription_code and (m.status = 'ready' or m.status = 'not_checked' and m.boom_media = b.boom_media)
+        order by m.is_rejected, m.boom_media <> b.boom_media limit 1) end as group_video,
       case when b.renew then coalesce(nullif(l.activations, 0), nullif(b.max_activations, 0), 0) end as activations,
       exists (select from grants g where g.user_id = b.user_id and g.subscription_code = b.subscription_code
         and b.scope = any (g.scopes) and g.state = 'confirmed') or exists (select from buyers o where o.user_id = b.user_id
@@ -76,7 +81,7 @@ constexpr db::statement select_call_parts{"access.select_call_parts", R"(
 // row was locked. The first call decides the buyer's address permanently.
 constexpr db::statement mark_in_flight{"access.mark_in_flight", R"(
     update buyers b set state = case when b.state = 'pending' then 'requested' else b.state end,
-      due_at = null, is_deferred = false, call_number = b.call_number + 1, requested_at = clock_timestamp(),
+      due_at = null, is_deferred = false, is_repeat = false, call_number = b.call_number + 1, requested_at = clock_timestamp(),
       request_deadline = now() + $3::bigint * interval '1 millisecond', verify_after = null,
       failing_since = case when b.failures + b.unsent_count > 0 then coalesce(b.failing_since, b.requested_at) end,
       uses_alias_email = b.uses_alias_email or (b.scope <> '*' and b.call_number = 0 and b.state = 'pending' and not exists (select from duplicate_email_probes a
@@ -167,6 +172,8 @@ std::vector<call> in_fair_order(const due_order& all, const fair_scheduler& shar
 
 void read_call_columns(const pqxx::row& row, call& c)
 {
+    c.is_repeat = c.kind == call_kind::extend && get<bool>(row, "is_repeat");
+    c.what.media = get_optional<std::string>(row, "group_video").value_or(c.what.media);
     c.replaces = get<bool>(row, "replaces");
     c.moves = c.kind == call_kind::grant && get<bool>(row, "is_migration");
     const auto is_first_move = get_optional<bool>(row, "is_first_move");

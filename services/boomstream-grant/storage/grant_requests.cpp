@@ -31,6 +31,37 @@ constexpr db::statement undo_lost{"access.undo_lost_requests", R"(
       and h.undone_at < now() - interval '1 minute'
     returning r.user_id)"};
 
+constexpr db::statement lock_reset_students{"access.lock_reset_students",
+    "select from students where user_id = any ($1::uuid[]) order by user_id for update"};
+
+// From here on a grant is like one whose purchase has ended (rules_source): whatever unlocks its lesson adopts it, and
+// otherwise it is revoked without a lock. A later manual decision has the last word.
+constexpr db::statement apply_resets{"access.apply_resets", R"(
+    with ended as (
+      update requests r set at = now(), state = case when kind = 'reset' then 'done' else 'refused' end,
+        detail = 'The lesson follows the access rules.'
+      where user_id = any ($1::uuid[]) and state = 'pending' and exists (select from requests x where x.kind = 'reset'
+        and (x.user_id, x.course_id, x.lesson_id) = (r.user_id, r.course_id, r.lesson_id) and x.requested_at >= r.requested_at)
+      returning r.*)
+    update grants g set entitled_by = 'rules', updated_at = now(),
+      revoked_by = case when g.revoked_by is not null then 'rules' end
+    from ended r where r.kind = 'reset' and (g.user_id, g.course_id, g.lesson_id) = (r.user_id, r.course_id, r.lesson_id)
+      and not exists (select from requests x where (x.user_id, x.course_id, x.lesson_id) = (r.user_id, r.course_id, r.lesson_id)
+        and x.kind in ('grant', 'revoke') and x.requested_at > r.requested_at))"};
+
+// The rule's own event may come later, and the workers must not judge by the rules that they have cached. Like
+// mark_course_dirty, run this before any student is queued or locked.
+constexpr db::statement outdate_reset_courses{"access.outdate_reset_courses", R"(
+    insert into course_versions as v (course_id)
+    select distinct course_id from requests where user_id = any ($1::uuid[]) and kind = 'reset' and state = 'pending' order by 1
+    on conflict (course_id) do update set version = v.version + 1)"};
+
+void finish_resets(db::transaction& tx, const std::vector<base::uuid>& user_ids)
+{
+    tx.exec(lock_reset_students, user_ids);
+    tx.exec(apply_resets, user_ids);
+}
+
 constexpr db::statement redact_reasons{"access.redact_reasons", R"(
     with gone as (select user_id from accounts.v_users where user_id = any($1::uuid[]) and not has_code),
       closed as (update grants g set revoke_reason = '' from gone
@@ -46,6 +77,7 @@ void add_grant_request(db::transaction& tx, const base::uuid& user_id, const gra
     tx.exec(insert_grant_request, r.request_id, r.grant ? "grant" : "revoke", user_id, r.course_id,
         r.lesson_id, r.actor, r.reason, r.at, message_to_student);
     mark_user_dirty(tx, user_id, call_priority::fresh);
+    finish_resets(tx, {user_id}); // a later reset may have arrived first
 }
 
 void recover_lost_requests(db::transaction& tx)
@@ -54,8 +86,20 @@ void recover_lost_requests(db::transaction& tx)
     for (const auto& lost : {insert_lost, undo_lost})
         for (const auto& row : tx.exec(lost))
             people.push_back(db::get<base::uuid>(row, "user_id"));
-    if (!people.empty())
-        mark_users_dirty(tx, people, call_priority::fresh);
+    if (people.empty())
+        return;
+    tx.exec(outdate_reset_courses, people);
+    mark_users_dirty(tx, people, call_priority::fresh);
+    finish_resets(tx, people);
+}
+
+void reset_lesson(db::transaction& tx, const base::uuid& user_id, const grant_request& r)
+{
+    tx.exec(insert_grant_request, r.request_id, "reset", user_id, r.course_id, r.lesson_id, r.actor, r.reason,
+        r.at, nullptr);
+    tx.exec(outdate_reset_courses, std::vector{user_id});
+    mark_user_dirty(tx, user_id, call_priority::fresh);
+    finish_resets(tx, {user_id});
 }
 
 void undo_grant_request(db::transaction& tx, const base::uuid& user_id, const grant_request& r)
@@ -63,6 +107,7 @@ void undo_grant_request(db::transaction& tx, const base::uuid& user_id, const gr
     tx.exec(undo_request, r.request_id, r.grant ? "undone_grant" : "undone_revoke", user_id, r.course_id,
         r.lesson_id, r.actor, r.at);
     mark_user_dirty(tx, user_id, call_priority::fresh);
+    finish_resets(tx, {user_id});
 }
 
 void redact_deleted_accounts(db::transaction& tx, const std::vector<base::uuid>& accounts)

@@ -24,4 +24,8 @@ void recover_lost_requests(db::transaction& tx);
 // Erases the reasons and the explanations for students from the rows of deleted accounts.
 void redact_deleted_accounts(db::transaction& tx, const std::vector<base::uuid>& accounts);
 
+// Lets the lesson follow the rules again. Earlier manual decisions no longer count, in whatever order they arrive, and
+// the lesson no longer stays unlocked merely because it was. Locks the student.
+void reset_lesson(db::transaction& tx, const base::uuid& user_id, const grant_request& r);
+
 } // namespace coursegate::boomstream_grant

@@ -175,7 +175,7 @@ constexpr db::statement reschedule_buyers{"access.reschedule_buyers", R"(
 // Buyers with the nearest end go first: the update is due 30 days before the end, so from that date it goes
 // before passes queued later. Earlier it is not urgent. If a call is in flight, another call follows it.
 constexpr db::statement update_expiries{"access.move_ends", R"(
-    update buyers b set ends_at = t.ends_at, extend = b.state <> 'pending' or b.is_uncertain,
+    update buyers b set ends_at = t.ends_at, is_repeat = false, extend = b.state <> 'pending' or b.is_uncertain,
       priority = case when b.state = 'live' and not b.extend then 'backfill' else b.priority end,
       due_at = case when b.state = 'live' and b.request_deadline is null
         then least(now(), least(b.ends_at, t.ends_at) - interval '30 days') else b.due_at end

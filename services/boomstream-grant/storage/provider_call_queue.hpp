@@ -48,6 +48,7 @@ struct call
     bool moves = false;         // see shared_code_migration.hpp
     bool leaves_group = false;  // see group_subscription_migration.hpp
     bool is_first_move = false; // of those, and Boomstream's list must confirm it
+    bool is_repeat = false;     // an `extend` that is sent as addbuyer: see stalled_players.hpp
     access what;                // for a revoke only key, subscription and hash count
 };
 
@@ -61,6 +62,7 @@ struct call_outcome
     std::optional<call_error> refused;       // nullopt: it succeeded
     std::optional<base::time_point> ends_at; // as returned by Boomstream
     std::optional<int> activations_left{};   // as returned by Boomstream
+    bool is_final = false;                   // rejected, and no retry can help
 };
 
 struct claimed_calls
@@ -79,7 +81,7 @@ claimed_calls claim_calls(db::transaction& tx, const base::keyring& keys,
 // Marks the grants as asked that wait for the buyers $1 (uuid[]), whose calls have just been claimed.
 extern const db::statement mark_grants_asked;
 
-// Makes the course's calls that wait for manual action due again. Call it when the course's connection changes.
+// Makes the course's rejected calls due again. Call it when the course's connection changes.
 void retry_blocked_calls(db::transaction& tx, std::int64_t course_id);
 
 // Whether this queue has a dirty student or a due call.

@@ -87,7 +87,9 @@ constexpr db::statement select_buyers{"access.select_buyers", R"(
 constexpr db::statement select_requests{"access.select_orders", R"(
     select request_id, user_id, course_id, lesson_id, kind in ('grant', 'undone_grant') as is_grant,
       kind in ('undone_grant', 'undone_revoke') as is_undone, actor, reason, requested_at,
-      state = 'pending' as pending from requests where user_id = any (array(table named_students)))"};
+      state = 'pending' as pending from requests r where user_id = any (array(table named_students))
+      and not exists (select from requests x where (x.user_id, x.course_id, x.lesson_id) = (r.user_id, r.course_id, r.lesson_id)
+        and x.kind = 'reset' and x.requested_at >= r.requested_at))"};
 
 constexpr db::statement select_decisions{"access.select_decisions", R"(
     select user_id, course_id, lesson_id, open, reason, detail from lesson_decisions

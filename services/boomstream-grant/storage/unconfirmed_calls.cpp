@@ -25,7 +25,7 @@ constexpr db::statement select_unresolved{"access.select_unresolved", R"(
         select q.course_id from provider_health q join catalog.v_courses c using (course_id)
         where q.ok and c.state = 'connected' and (select max(last_ok_at) from provider_health) < now() - interval '1 minute'
         order by q.last_ok_at limit 1))) as courses,
-      exists (select from buyer_requests where kind = 'look' and state = 'pending') or exists (select from buyers b
+      exists (select from buyer_requests where kind = 'playback' and state = 'pending') or exists (select from buyers b
         left join subscription_lists l using (subscription_code) where b.state = 'live'
           and b.max_activations = 0 and not b.renew
           and (l.activations > 0 or coalesce(l.fetch_activations_at, '-infinity') <= now())) as buyers)"};

@@ -1,5 +1,7 @@
 #include "storage/video_metadata.hpp"
+#include "storage/dirty_students.hpp"
 
+#include "coursegate/db/rows.hpp"
 #include "coursegate/db/transaction.hpp"
 #include "storage/course_settings.hpp"
 #include "storage/secret_encryption.hpp"
@@ -7,14 +9,19 @@
 #include <algorithm>
 
 namespace coursegate::boomstream_grant {
+BOOST_DESCRIBE_STRUCT(due_video, (), (boom_media, subscription_code, poster_url, is_rejected))
+
 namespace {
 
 constexpr int video_batch_size = 20;
 
 constexpr db::statement add_attached{"access.add_attached_media", R"(
-    insert into media (course_id, boom_media) select course_id, boom_media from catalog.v_lesson_media v
-    where not exists (select from media m where m.course_id = v.course_id and m.boom_media = v.boom_media)
-    on conflict do nothing)"};
+    insert into media (course_id, boom_media, subscription_code)
+    select course_id, boom_media, effective_subscription from catalog.v_lesson_media v
+    where not exists (select from media m where m.course_id = v.course_id and m.boom_media = v.boom_media
+      and m.subscription_code is not distinct from v.effective_subscription) order by 1, 2
+    on conflict (course_id, boom_media) do update
+      set subscription_code = excluded.subscription_code, next_fetch_at = now(), is_rejected = false)"};
 
 constexpr db::statement delete_detached{"access.delete_detached", R"(
     delete from media m where not exists (select from catalog.v_lesson_media v
@@ -24,33 +31,78 @@ constexpr db::statement select_courses_with_due_media{"access.courses_with_due_m
     "select course_id from media where next_fetch_at <= now() and course_id = any($1::bigint[]) order by next_fetch_at limit 1"};
 
 constexpr db::statement claim_due{"access.claim_due", R"(
-    update media set next_fetch_at = now() + interval '10 minutes'
+    update media set next_fetch_at = now() + interval '2 minutes'
     where (course_id, boom_media) in (select course_id, boom_media from media
       where course_id = $1 and next_fetch_at <= now() order by next_fetch_at, boom_media limit $2 for update skip locked)
-    returning boom_media, poster_url)"};
+    returning boom_media, coalesce(subscription_code, '') as subscription_code, poster_url, is_rejected)"};
 
-// A video whose poster changed stays claimed until the new poster is stored.
-constexpr db::statement record_known{"access.record_known", R"(
-    update media m set seconds = nullif(t.seconds, 0), next_fetch_at = case when t.poster_url <> m.poster_url then m.next_fetch_at
-        else now() + case when t.seconds = 0 then interval '1 hour' else interval '7 days' end end
-    from unnest($2::text[], $3::bigint[], $4::text[]) as t (boom_media, seconds, poster_url)
-    where m.course_id = $1 and m.boom_media = t.boom_media)"};
+// Until a changed poster is stored, the video is due again in ten minutes.
+constexpr db::statement record_video_check{"access.record_video_check", R"(
+    update media m set seconds = coalesce($4::int, m.seconds), status = coalesce($5, m.status),
+      status_since = case when $5 <> m.status then now() else m.status_since end,
+      checked_at = case when $5 is null then m.checked_at else now() end,
+      was_ready = m.was_ready or ($5 = 'ready') is true, is_rejected = m.is_rejected and ($5 = 'ready') is not true,
+      next_count_at = now(), next_fetch_at = case when $5 is distinct from 'ready' then m.next_fetch_at
+        else now() + case when $6 <> m.poster_url then interval '10 minutes' else interval '12 hours' end end
+    from media old
+    where m.course_id = $1 and m.boom_media = $2 and coalesce(m.subscription_code, '') = $3
+      and (old.course_id, old.boom_media) = (m.course_id, m.boom_media)
+    returning (m.status, m.seconds) is distinct from (old.status, old.seconds) as has_changed,
+      m.status = 'ready' and old.status <> 'ready' as has_become_ready,
+      m.was_ready and not old.was_ready and exists (select from catalog.v_lesson_media v
+        where v.course_id = $1 and v.boom_media = $2 and v.previous_videos <> '{}') as completes_replacement)"};
 
-constexpr db::statement postpone_unknown{"access.postpone_unknown",
-    "update media set next_fetch_at = now() + interval '1 hour' where course_id = $1 and boom_media = any($2::text[])"};
+constexpr db::statement resume_calls_of_video{"access.resume_calls_of_video", R"(
+    update buyers set due_at = now() where buyer_id in (select buyer_id from buyers
+      where course_id = $1 and failures + unsent_count > 0 and scope in ('*', $2) and due_at > now() and state <> 'closing'
+      for update skip locked))"};
+
+// These three skip locked rows: their callers hold other locks, and a later failure or timer asks again.
+constexpr db::statement expedite_video_checks{"access.expedite_video_checks", R"(
+    update media set next_fetch_at = least(next_fetch_at, greatest(now(), checked_at + interval '10 seconds'))
+    where course_id = $1 and boom_media in (select boom_media from media where course_id = $1 and boom_media in (
+      select boom_media from catalog.v_lesson_media where course_id = $1 and lesson_id = coalesce($2::bigint, lesson_id))
+      for update skip locked))"};
+
+constexpr db::statement mark_video_rejected{"access.mark_video_rejected", R"(
+    update media set is_rejected = true, next_fetch_at = least(next_fetch_at, greatest(now(), checked_at + interval '10 seconds'))
+    where course_id = $1 and boom_media in (
+      select boom_media from media where course_id = $1 and boom_media = $2 and not is_rejected for update skip locked))"};
+
+// The conditions repeat those of the partial indexes, so that only the students who wait are read from the tables, and
+// once for all videos. Counts fall due on the full minute, so that an idle school counts in one burst.
+constexpr db::statement update_video_counts{"access.update_video_counts", R"(
+    with due as (select course_id, boom_media, lesson_id from (select course_id, boom_media from media where next_count_at <= now()
+        order by next_count_at, course_id limit $1 for update skip locked) m left join catalog.v_lesson_media using (course_id, boom_media)),
+    unfinished as materialized (select course_id, lesson_id, count(*) as n from grants
+      where course_id = any (array(select course_id from due)) and state in ('pending', 'requested', 'failed') and not is_migration
+        and entitled_by is distinct from 'canary' group by 1, 2),
+    waiting as materialized (select b.course_id, due.boom_media, count(*) as n
+      from v_waiting_buyers b join due on due.course_id = b.course_id and b.scope in ('*', due.boom_media)
+      join grants g on (g.user_id, g.course_id, g.lesson_id, g.subscription_code) = (b.user_id, b.course_id, due.lesson_id, b.subscription_code)
+      where g.state = 'confirmed' and (b.state = 'live' or b.scope <> all (g.playable_scopes)) group by 1, 2)
+    update media m set next_count_at = date_trunc('minute', now()) + interval '1 minute',
+      earned_count = coalesce(u.n, 0) + (select count(distinct user_id) from grants g where g.course_id = m.course_id
+        and g.lesson_id = due.lesson_id and g.state = 'confirmed' and g.entitled_by is distinct from 'canary'),
+      waiting_count = coalesce(u.n, 0) + coalesce(w.n, 0)
+    from due left join unfinished u using (course_id, lesson_id) left join waiting w using (course_id, boom_media)
+    where (m.course_id, m.boom_media) = (due.course_id, due.boom_media))"};
 
 constexpr db::statement update_poster{"access.update_poster", R"(
     update media set poster_url = $3, poster = $4, poster_id = case when $4::bytea is not null then gen_random_uuid() end,
-      next_fetch_at = now() + interval '7 days' where course_id = $1 and boom_media = $2)"};
+      next_fetch_at = case when status = 'ready' and next_fetch_at > now() + interval '2 minutes'
+        then checked_at + interval '12 hours' else next_fetch_at end
+    where course_id = $1 and boom_media = $2)"};
 
 constexpr db::statement bump_media_version{"access.raise_media_version",
     "insert into media_versions as v (course_id) values ($1) on conflict (course_id) do update set version = v.version + 1"};
 
 } // namespace
 
-const db::due_condition video_metadata_is_due{std::chrono::seconds(4), R"(
+const db::due_condition video_metadata_is_due{std::chrono::seconds(2), R"(
     (select min(next_fetch_at) from media) <= now() or exists (select from media m
-      full join catalog.v_lesson_media v using (course_id, boom_media) where m.course_id is null or v.course_id is null))"};
+      full join catalog.v_lesson_media v using (course_id, boom_media) where m.course_id is null or v.course_id is null
+        or m.subscription_code is distinct from v.effective_subscription))"};
 
 std::optional<videos_due> claim_due_videos(db::transaction& tx, const base::keyring& keys)
 {
@@ -66,34 +118,58 @@ std::optional<videos_due> claim_due_videos(db::transaction& tx, const base::keyr
         return std::nullopt;
     videos_due out;
     out.course_id = db::get<std::int64_t>(due[0], "course_id");
-    for (const auto& r : tx.exec(claim_due, out.course_id, video_batch_size)) {
-        out.media.push_back(db::get<std::string>(r, "boom_media"));
-        out.poster_urls.push_back(db::get<std::string>(r, "poster_url"));
-    }
+    for (const auto& row : tx.exec(claim_due, out.course_id, video_batch_size))
+        out.videos.push_back(db::read<due_video>(row));
     const auto course = std::find_if(
         courses.begin(), courses.end(), [&](const course_row& c) { return c.course_id == out.course_id; });
     std::string problem;
     out.api_key = decrypt_api_key(keys, *course, problem);
-    if (out.api_key.empty() || out.media.empty())
+    if (out.api_key.empty() || out.videos.empty())
         return std::nullopt;
     return out;
 }
 
 void save_video_metadata(db::transaction& tx, const videos_due& asked, const std::vector<video_info>& known)
 {
-    std::vector<std::string> media;
-    std::vector<std::int64_t> seconds; // 0: not known
-    std::vector<std::string> poster_urls;
-    auto unknown = asked.media;
-    for (const auto& v : known) {
-        media.push_back(v.media);
-        seconds.push_back(v.seconds.value_or(0));
-        poster_urls.push_back(v.poster_url);
-        std::erase(unknown, v.media);
+    bool has_changed = false, completes_replacement = false;
+    for (const auto& video : asked.videos) {
+        const auto found = std::ranges::find(known, video.boom_media, &video_info::media);
+        const auto details = found == known.end()
+                                 ? video_info{.media = video.boom_media, .poster_url = video.poster_url}
+                                 : *found;
+        const auto status =
+            video.status ? std::optional<std::string>(to_string(*video.status)) : std::nullopt;
+        for (const auto& row : tx.exec(record_video_check, asked.course_id, video.boom_media,
+                 video.subscription_code, details.seconds, status, details.poster_url))
+        {
+            has_changed |= db::get<bool>(row, "has_changed");
+            completes_replacement |= db::get<bool>(row, "completes_replacement");
+            if (db::get<bool>(row, "has_become_ready"))
+                tx.exec(resume_calls_of_video, asked.course_id, video.boom_media);
+        }
     }
-    tx.exec(record_known, asked.course_id, media, seconds, poster_urls);
-    tx.exec(postpone_unknown, asked.course_id, unknown);
-    tx.exec(bump_media_version, asked.course_id);
+    if (has_changed)
+        tx.exec(bump_media_version, asked.course_id);
+    if (completes_replacement)
+        mark_course_dirty(tx, asked.course_id);
+}
+
+void request_video_checks(db::transaction& tx, std::int64_t course_id, std::optional<std::int64_t> lesson_id)
+{
+    tx.exec(expedite_video_checks, course_id, lesson_id);
+}
+
+void record_rejected_video(db::transaction& tx, std::int64_t course_id, const std::string& boom_media)
+{
+    tx.exec(mark_video_rejected, course_id, boom_media);
+}
+
+const db::due_condition video_count_is_due{
+    std::chrono::seconds(2), "exists (select from media where next_count_at <= now())"};
+
+void count_video_students(db::transaction& tx)
+{
+    tx.exec(update_video_counts, video_batch_size);
 }
 
 void save_posters(db::transaction& tx, std::int64_t course_id, const std::vector<stored_poster>& posters)

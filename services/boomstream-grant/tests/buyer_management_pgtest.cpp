@@ -108,7 +108,8 @@ TEST_CASE("a reached device limit is detected by one check, and devices are adde
         const auto check_id = co_await s.request_devices(11);
         co_await s.until("looked up", [&] { return s.outcome_of(check_id) == "done"; });
         CHECK(s.count_at_device_limit() == 1);
-        CHECK(s.stub.calls["listbuyers"] == 1);
+        CHECK(s.stub.calls["listbuyers"] == 0);
+        CHECK(s.remote_buyer("111111111").recovery == "0");
         CHECK(s.stub.calls["updatebuyer"] == 0); // devices are never added automatically
 
         const auto gift = co_await s.request_devices(std::nullopt);
@@ -118,6 +119,33 @@ TEST_CASE("a reached device limit is detected by one check, and devices are adde
         CHECK(s.grant_states_of(s.ann, 11) == "confirmed");
     });
     CHECK(s.stub.calls["updatebuyer"] == 1);
+}
+
+TEST_CASE("a stalled player repeats its buyer's call once a minute, until a repeat has added devices")
+{
+    school s;
+    const auto stall = [&](bool a_minute_later) -> async::task<void> {
+        if (a_minute_later)
+            s.sql("update access.buyers set repeated_at = now() - interval '61 seconds'");
+        const auto id = co_await s.request_devices(11);
+        co_await s.until("repaired", [&] { return s.outcome_of(id) == "done"; });
+    };
+    const std::string reported = "select count(*) from access.v_problems where kind = 'repeats_stopped'";
+    s.run_scenario([&]() -> async::task<void> {
+        co_await s.unlock_lesson();
+        s.stub.buyers["SUB11"].clear(); // as after a false "Success"
+        co_await stall(false);
+        co_await stall(false);
+        CHECK(s.remote_buyer("111111111").added == 1);
+        CHECK(s.query_number(reported) == 0);
+
+        s.remote_buyer("111111111").recovery = "40";
+        co_await stall(true);
+        CHECK(s.query_number(reported) == 1);
+        co_await stall(true);
+        CHECK(s.remote_buyer("111111111").added == 2);
+        CHECK(s.stub.calls["updatebuyer"] == 1);
+    });
 }
 
 TEST_CASE("a lost call for more devices is retried")

@@ -256,3 +256,21 @@ TEST_CASE("grants survive the removal of their entitling slice, which controls t
         co_await w.wait_for_grant_state(w.anna, 11, "revoked");
     });
 }
+
+TEST_CASE("a buyer of one lesson keeps its video when it moves, until the purchase ends")
+{
+    shop w;
+    w.add_lesson(13);
+    w.run_scenario([&]() -> async::task<void> {
+        co_await w.buy("11");
+        co_await w.wait_for_grant_state(w.anna, 11, "confirmed");
+        w.sql(
+            "update catalog.lesson_media set lesson_id = 13, former_lesson_ids = '{11}' where lesson_id = 11");
+        co_await w.deliver_media_changed();
+        co_await w.wait_for_grant_state(w.anna, 13, "confirmed");
+
+        co_await w.revoke_purchase();
+        co_await w.wait_for_grant_state(w.anna, 13, "revoked");
+        co_await w.until("the code is deleted", [&] { return w.stub.count_buyers("SUB11") == 0; });
+    });
+}

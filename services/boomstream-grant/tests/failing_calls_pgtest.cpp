@@ -87,7 +87,9 @@ TEST_CASE_METHOD(failing_world, "which four-minute-old calls are reported as a p
     CHECK(
         fault_with("state = 'requested', due_at = null, request_deadline = created_at") == "grants_failing");
     CHECK(fault_with("failures = 1, due_at = null") == "grants_failing");
-    CHECK(fault_with("state = 'live', extend = true, failures = 3") == "revocations_failing");
+    CHECK(fault_with("state = 'live', extend = true, failures = 3, end_date = '2200-01-01'") ==
+          "revocations_failing");
+    CHECK(fault_with("state = 'live', extend = true, failures = 3, end_date = now()") == "grants_failing");
 
     sql("update access.provider_health set last_ok_at = now() - interval '4 minutes'");
     CHECK(fault_with("priority = 'backfill'") == "calls_late");

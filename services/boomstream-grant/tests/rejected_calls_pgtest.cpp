@@ -26,7 +26,7 @@ TEST_CASE("a rejected grant fails with the provider's message and is retried")
     CHECK(w.count_events("grant_issued") == 1);
 }
 
-TEST_CASE("a not-found error is not retried until a manual request")
+TEST_CASE("a not-found error is retried like any other rejection")
 {
     world w;
     add_small_course(w);
@@ -35,14 +35,7 @@ TEST_CASE("a not-found error is not retried until a manual request")
     w.run_scenario([&]() -> async::task<void> {
         co_await w.record_and_deliver_pass(101, 11);
         co_await w.wait_for_grant_state(anna, 11, "failed");
-        CHECK(w.query_value("select next_attempt_at from access.v_grants") == "(none)");
-        CHECK(w.is_idle());
-        co_await w.daemons[0]->grants.enqueue_unfinished_students();
-        co_await w.until("quiet", [&] { return w.is_idle(); });
-        CHECK(w.grant_states_of(anna, 11) == "failed"); // no automatic retry
-        const auto request = co_await w.request_manual_change(anna, 11, true);
         co_await w.wait_for_grant_state(anna, 11, "confirmed");
-        co_await w.until("answer", [&] { return w.request_state(request) == "done"; });
     });
     CHECK(w.stub.calls["addbuyer"] == 2);
 }

@@ -148,6 +148,12 @@ private:
     async::task<http::response> handle_request(http::request& q)
     {
         const auto method = q.path_parameters.at("method");
+        if (method == "listmedia") {
+            auto medias = nlohmann::json::array();
+            for (const auto& [code, details] : videos)
+                medias.push_back({{"Code", code}});
+            co_return http::response::json(200, {{"Status", "Success"}, {"Medias", medias}});
+        }
         ++calls[method];
         const auto body = nlohmann::json::parse(q.body);
         const auto sent_key = q.headers.get("Authorization").value_or("").substr(7);

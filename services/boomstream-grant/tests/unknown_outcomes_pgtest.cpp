@@ -92,10 +92,9 @@ TEST_CASE("a rejection of the repeated call ends the waiting with the reason")
         w.expire_call_claims();
         co_await w.wait_for_grant_state(anna, 11, "failed");
         CHECK(w.query_value("select provider_reason from access.v_grants") == "Subscription not found");
-        CHECK(w.query_value("select next_attempt_at from access.v_grants") == "(none)");
-        CHECK(w.is_idle());
+        co_await w.wait_for_grant_state(anna, 11, "confirmed");
     });
-    CHECK(w.stub.calls["addbuyer"] == 2);
+    CHECK(w.stub.calls["addbuyer"] == 3);
 }
 
 TEST_CASE("a call whose outcome has been unknown for long is retried less and less often")

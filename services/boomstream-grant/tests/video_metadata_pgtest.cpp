@@ -65,6 +65,10 @@ TEST_CASE("attached videos soon get their length and poster, with one Boomstream
         CHECK(v.stored_metadata("MEDIA012") == "f"); // still processing, and its poster is not an image
         CHECK(v.stored_metadata("MEDIA013") == "f"); // unknown to Boomstream
         CHECK(v.query_value("select octet_length(poster) < 40960 from access.v_posters") == "t");
+        // The stub does not answer media/info, and only an explicit answer makes a video missing.
+        CHECK(v.query_value(
+                  "select string_agg(status, ' ' order by boom_media) from access.v_video_statuses") ==
+              "ready ready not_checked");
         const auto version = v.query_value("select version from access.v_media_versions");
 
         co_await v.daemons.at(0)->grants.sync_video_metadata();

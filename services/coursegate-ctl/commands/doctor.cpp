@@ -331,6 +331,9 @@ void check_operations(diagnostics& x, db::session& owner)
                 "append the previous key (SECRET_KEY=current,old) and restart", "settingsmissing");
     const auto state = read_system_state(owner);
     x.has_read_faults = true;
+    for (const auto& course : state.readiness)
+        x.notes["work"].push_back(
+            fmt::format("course {}: {}", course.course_id, in_english(course.sentences())));
     if (!state.writes_paused.empty())
         x.add_finding("Boomstream updates are paused " + state.writes_paused,
             "coursegate-ctl boomstream resume --reason …", "writespaused");

@@ -68,6 +68,7 @@ system_state read_system_state(db::session& owner)
             c.provider_problem = db::get<std::string>(row, "problem");
             out.courses.push_back(std::move(c));
         }
+        out.readiness = faults::load_readiness(tx);
         out.faults = faults::read_by_course(tx, {.operators = true});
         if (slices::is_enabled("monitor"))
             for (const auto& row : tx.exec(read_outages))

@@ -4,6 +4,7 @@
 #include "coursegate/base/clock.hpp"
 #include "coursegate/db/pool.hpp"
 #include "coursegate/faults/faults.hpp"
+#include "coursegate/faults/readiness.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -47,6 +48,7 @@ struct system_state
     std::vector<grant_count> grants;
     std::vector<outbox_state> outboxes;
     std::vector<course_state> courses;
+    std::vector<faults::course_readiness> readiness;
     std::vector<faults::fault> faults; // those that operators read, one for each course and kind
     std::vector<std::string> broken;   // "videos since 2026-01-02T03:04:05Z": current outages, from monitor
 };

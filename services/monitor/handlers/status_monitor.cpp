@@ -1,6 +1,5 @@
 #include "handlers/status_monitor.hpp"
 
-#include "coursegate/faults/faults.hpp"
 #include "coursegate/log/log.hpp"
 #include "coursegate/metrics/metrics.hpp"
 #include "storage/component_status.hpp"
@@ -22,18 +21,6 @@ void update_component_metrics(const std::set<std::string>& broken)
             .set(broken.contains(std::string(part)) ? 0 : 1);
 }
 
-void update_problem_metrics(const std::vector<faults::fault>& all)
-{
-    for (const auto& kind : faults::kinds()) {
-        std::int64_t count = 0;
-        for (const auto& f : all)
-            count += f.kind == &kind ? f.rows : 0;
-        metrics::get_gauge(
-            "coursegate_problems", "Current problems reported by the slices", {{"kind", kind.name}})
-            .set(static_cast<double>(count));
-    }
-}
-
 } // namespace
 
 status_monitor::status_monitor(
@@ -43,12 +30,6 @@ status_monitor::status_monitor(
     metrics::get_gauge(
         "coursegate_access_target_seconds", "Target time to unlock a video after its lesson is passed")
         .set(static_cast<double>(target.count()));
-}
-
-async::task<void> status_monitor::count_problems()
-{
-    auto body = [](db::transaction& tx) { return faults::read_by_course(tx, faults::everybody); };
-    update_problem_metrics(co_await db_.read_once(body));
 }
 
 async::task<void> status_monitor::check_components()

@@ -20,7 +20,6 @@ public:
     // A component counts as broken after two failed checks in a row. Throws base::dependency_down if the database is
     // down.
     async::task<void> check_components();
-    async::task<void> count_problems(); // for the metric coursegate_problems
     // Reads the new events in the event log. An event that can't be counted is skipped.
     async::task<void> process_new_events();
     async::task<void> update_latency_metrics();

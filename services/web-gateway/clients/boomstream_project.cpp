@@ -71,6 +71,12 @@ async::task<boomstream_file> boomstream_project::create_upload_url(base::secret 
                               : boomstream_file{probe::problem_of(url.error())};
 }
 
+async::task<bool> boomstream_project::lacks_video(base::secret api_key, std::string code)
+{
+    const auto exists = co_await client_.has_video(std::move(api_key), std::move(code));
+    co_return exists.has_value() && !*exists;
+}
+
 // After a refusal the list decides, because the response to a video that is added twice is unknown.
 async::task<std::optional<credential_problem>> boomstream_project::add_video(
     base::secret api_key, std::string subscription, std::string code)

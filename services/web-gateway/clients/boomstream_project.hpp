@@ -56,6 +56,8 @@ public:
     // As list_videos(), and also sets `kind`.
     async::task<subscription_view> describe_subscription(base::secret api_key, std::string subscription);
 
+    // True only if Boomstream says that the project has no such video.
+    async::task<bool> lacks_video(base::secret api_key, std::string code);
     // The file with this title among the hundred newest of the project's top folder.
     async::task<boomstream_file> find_file_by_title(base::secret api_key, std::string title);
     // Sets `upload_url`, which takes one file without a key.

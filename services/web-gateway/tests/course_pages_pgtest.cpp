@@ -291,7 +291,7 @@ TEST_CASE("the owner of a free course connects it, and is told who will be visib
         return o.call_api("POST", "/v1/courses/10/key-checks",
             R"({"stepik_client_id": "right-id", "stepik_client_secret": "right-secret"})");
     };
-    CHECK(try_keys().size("/problems") == 0); // the flag is off, but Stepik responds
+    CHECK_THAT(try_keys().at("/problems/0/sentence"), Catch::Contains("Enterprise")); // a 200 without rows
     o.stubs.sees_grades = false;
     CHECK(try_keys().at("/is_valid") == "true");
     CHECK_THAT(try_keys().at("/problems/0/sentence"), Catch::Contains("Enterprise"));
@@ -371,15 +371,7 @@ TEST_CASE("a pasted table is shown as a difference and saved as it was shown")
                                                   "502,1,BBBBBBBB\n503,1,CCCCCCCC,SCCCCCCCC\n");
     CHECK(same.contains("The table contains no changes.")); // a lesson that is gone keeps its row
 
-    const auto codes = o.at.post("/admin/courses/5/media/codes", {{"csrf", o.csrf}});
-    CHECK(codes.contains("found"));
-    CHECK(codes.contains("Video not found in this Boomstream subscription."));
-    CHECK(codes.contains("Boomstream videos not attached to a lesson"));
-    CHECK(codes.contains("ZZZZZZZZ"));
     CHECK(has(o.call_api("GET", "/v1/courses/5/videos").text, "ZZZZZZZZ"));
-    o.stubs.is_down = true;
-    CHECK(o.at.post("/admin/courses/5/media/codes", {{"csrf", o.csrf}})
-            .contains("Boomstream is not responding correctly."));
 }
 
 TEST_CASE("videos are matched to lessons by title, and pasting never implicitly removes unlisted videos")

@@ -47,7 +47,7 @@ TEST_CASE("failed grants are grouped by cause, with the affected students")
     CHECK(page.contains("1 video, 1 person waiting")); // and one that is
     CHECK(page.contains("next retry"));
     CHECK(page.contains("Missing in Boomstream: 3; unexpected: 1; expiring too early: 2."));
-    CHECK(page.contains("Stepik and Boomstream are responding."));
+    CHECK(page.contains("Earned videos that are ready: "));
     CHECK_FALSE(page.contains("/admin/problems/audits")); // support is read-only
     const auto people = c.b.get(failed_grants_fixture::failures_page_url("5", "person"));
     CHECK(people.contains("anna@example.org"));

@@ -117,6 +117,8 @@ create table buyers (
     -- Wanted or closing after a call of unknown outcome, so Boomstream may or may not have it.
     is_uncertain boolean not null default false,
     failing_since timestamptz, -- the first of several unsuccessful calls in a row; valid while failures + misses > 0
+    is_repeat boolean not null default false, -- with `extend`: the next call repeats addbuyer (storage/stalled_players.hpp)
+    repeated_at timestamptz, -- when a stalled player last asked for that
     constraint buyers_asked check (state <> 'requested' or request_deadline is not null),
     constraint buyers_known_hash check (state not in ('requested', 'live', 'closing') or hash_ciphertext is not null)
 ) with (fillfactor = 60);
@@ -153,6 +155,7 @@ create table lesson_decisions (
     decided_at timestamptz not null default now(),
     primary key (user_id, course_id, lesson_id)
 ) with (fillfactor = 85);
+create index lesson_decisions_without_video on lesson_decisions (course_id, lesson_id) where reason = 'no_video';
 
 -- When a video of a subscription was first seen attached to a lesson: passes older than that are backfill.
 create table media_first_seen (
@@ -177,7 +180,7 @@ create table requests (
     detail text not null default '',
     at timestamptz not null default now(), -- of `state`
     message_to_student text, -- what the student reads; the reason is for colleagues
-    constraint requests_kind_check check (kind in ('grant', 'revoke', 'undone_grant', 'undone_revoke'))
+    constraint requests_kind_check check (kind in ('grant', 'revoke', 'undone_grant', 'undone_revoke', 'reset'))
 );
 create index requests_of_student on requests (user_id);
 create index requests_pending on requests (at) where state = 'pending';

@@ -59,11 +59,11 @@ create table subscription_lists (
 -- User requests about buyers. Rows are kept 30 days.
 create table buyer_requests (
     request_id uuid primary key,
-    kind text not null check (kind in ('look', 'renew', 'take_over', 'leave')),
+    kind text not null check (kind in ('playback', 'renew', 'take_over', 'leave')),
     course_id bigint not null,
     user_id uuid,
     actor text not null,
-    subscriptions text[] not null default '{}', -- for kind 'look': the subscriptions whose lists are still to be read
+    lesson_id bigint, -- for kind 'playback': the lesson whose player has stalled
     state text not null default 'pending' check (state in ('pending', 'done', 'refused')),
     detail text not null default '',
     at timestamptz not null default now() -- of `state`
@@ -89,7 +89,7 @@ create index external_buyers_of_course on external_buyers (course_id, email);
 -- Unresolved audit findings that need manual action.
 create table audit_findings (
     course_id bigint not null,
-    kind text not null check (kind in ('subscription_gone', 'buyers_missing')),
+    kind text not null check (kind in ('subscription_gone', 'buyers_missing', 'repeats_stopped')),
     subscription_code text not null default '',
     buyers int not null default 0,
     detail text not null default '',

@@ -1,6 +1,6 @@
 -- Video metadata for pages, and the buyers through which visitors watch free lessons.
 
--- Durations and posters. Fetched soon after a video is attached, and rarely refreshed.
+-- The status, duration and poster of each attached video (storage/video_metadata.hpp).
 create table media (
     course_id bigint not null, -- whose key reads it
     boom_media text not null,
@@ -9,6 +9,16 @@ create table media (
     poster_id uuid, -- our ID, which changes with the image; null: no poster
     poster bytea, -- JPEG, at most 40 KB
     next_fetch_at timestamptz not null default now(), -- when to refresh
+    subscription_code text, -- for which `status` holds
+    status text not null default 'not_checked'
+        check (status in ('not_checked', 'ready', 'processing', 'missing', 'not_in_subscription')),
+    status_since timestamptz not null default now(),
+    checked_at timestamptz, -- the last conclusive answer
+    was_ready boolean not null default false,
+    is_rejected boolean not null default false, -- a buyer's call got "not found" since the video was last ready
+    earned_count int not null default 0, -- students who have earned the video
+    waiting_count int not null default 0, -- those of them whose buyer Boomstream has not confirmed
+    next_count_at timestamptz not null default now(),
     primary key (course_id, boom_media)
 );
 create index media_due on media (next_fetch_at);

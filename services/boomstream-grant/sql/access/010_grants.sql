@@ -29,7 +29,7 @@ create or replace view v_requests as
 -- is only disabled held no entitlements, so its grants are revoked as usual.
 create or replace function keep_grants_of_removed_slices(known text[]) returns void language sql as
     $$ update access.grants set entitled_by = null
-    where entitled_by <> all (known) and entitled_by <> 'canary' and revoked_by is null $$;
+    where entitled_by <> all (known) and entitled_by not in ('canary', 'rules') and revoked_by is null $$;
 
 -- An entitlement with the source 'canary' only tests that videos unlock. Its grants have that value as entitled_by,
 -- and stay out of v_grants, and so out of authors' lists.
@@ -39,3 +39,6 @@ create or replace view v_trials as
 -- The students whom this transaction has taken from `reconcile_queue` (storage/student_batch_loader.cpp).
 create or replace view named_students as
     select unnest(nullif(current_setting('coursegate.named', true), '')::uuid[]) as user_id;
+
+-- Students who have earned a lesson that has no video.
+create or replace view v_students_without_video as select course_id, lesson_id, user_id from lesson_decisions where reason = 'no_video';

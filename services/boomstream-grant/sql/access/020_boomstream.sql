@@ -31,7 +31,7 @@ create or replace view v_audits as
 
 -- How many buyers at Boomstream have yet to get a course's new access expiry.
 create or replace view v_pending_expiry_updates as
-    select course_id, count(*)::int as waiting from buyers where extend and state <> 'closing' group by course_id;
+    select course_id, count(*)::int as waiting from buyers where extend and not is_repeat and state <> 'closing' group by course_id;
 
 create or replace view v_buyer_requests as select request_id, user_id, course_id, state, detail, at from buyer_requests;
 
@@ -47,12 +47,19 @@ create or replace view v_exhausted_activations as
 
 create or replace view v_audit_findings as
     select course_id, kind, subscription_code, buyers, detail, since from audit_findings
+    where kind <> 'repeats_stopped' or since > now() - interval '1 day' -- it is news, and has no remedy
     union all
     select course_id, 'external_buyers', '', count(*)::int, '', min(found_at) from external_buyers where not is_ignored
     group by course_id
     union all
     select course_id, 'codes_shared', '', (select count(*)::int from buyers where migration_due_at is not null and state = 'live'), detail, since
     from code_migrations where state = 'stopped';
+
+-- Buyers whose code does not play until a call succeeds: new ones, and those that have expired at Boomstream but not here.
+create or replace view v_waiting_buyers as
+    select user_id, course_id, subscription_code, scope, state from buyers
+    where (due_at is not null or request_deadline is not null) and ends_at > now()
+      and (state in ('pending', 'requested') or state = 'live' and end_date < now());
 
 -- Pending writes to Boomstream. Excludes old buyers that are kept temporarily beside their replacements.
 create or replace view v_waiting_calls as

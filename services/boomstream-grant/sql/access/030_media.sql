@@ -2,6 +2,13 @@
 
 create or replace view v_media as select course_id, boom_media, seconds, poster_id from media;
 
+-- The counts are of students, and at most a minute or two old.
+create or replace view v_video_statuses as
+    select course_id, boom_media, status, status_since, checked_at, was_ready, earned_count,
+           case when status = 'ready' then greatest(earned_count - waiting_count, 0) else 0 end as ready_count,
+           next_count_at < now() - interval '5 minutes' as is_count_stale
+    from media;
+
 create or replace view v_media_versions as select course_id, version from media_versions;
 
 create or replace view v_posters as select poster_id, course_id, boom_media, poster from media where poster_id is not null;
@@ -19,3 +26,10 @@ create or replace view v_free_lessons as
     select course_id, lesson_id from free_videos v where is_wanted group by course_id, lesson_id
     having bool_and(exists (select from visitor_buyers b where b.free_video_id = v.free_video_id and b.is_live
         and b.day >= (now() at time zone 'UTC')::date - 1));
+
+-- Rejected calls that may be tried before their time (storage/rejected_calls.hpp). Those of a broken video wait for it.
+create or replace view backed_off_calls as
+    select buyer_id, course_id, requested_at from buyers b
+    where failures + unsent_count > 0 and failures > 0 and due_at > now() and requested_at < now() - interval '1 minute'
+      and not exists (select from media m where (m.course_id, m.boom_media) = (b.course_id, b.scope)
+                                            and m.status in ('missing', 'not_in_subscription'));

@@ -3,6 +3,7 @@
 #include "handlers/staff/incident_alerts.hpp"
 #include "handlers/staff/screens.hpp"
 
+#include "coursegate/faults/readiness.hpp"
 #include "coursegate/site/course_titles.hpp"
 
 #include <nlohmann/json.hpp>
@@ -16,6 +17,19 @@ using texts::say;
 
 constexpr std::size_t max_causes = 8;
 constexpr std::size_t max_queues = 8;
+
+// The courses with the largest shortfall, as many as leave room for the problems.
+std::string format_readiness(const texts::localizer& v, std::vector<faults::course_readiness> courses)
+{
+    constexpr std::size_t max_courses = 3;
+    std::ranges::stable_sort(courses, {}, [](const auto& course) { return course.ready - course.earned; });
+    courses.resize(std::min(courses.size(), max_courses));
+    std::string out;
+    for (const auto& course : courses)
+        out +=
+            "\n<b>" + escape_truncated(course.course_title, 80) + "</b>. " + translate(v, course.sentences());
+    return out;
+}
 
 std::string failure_reason(const texts::localizer& v, const failure_group& f)
 {
@@ -71,10 +85,11 @@ async::task<response> show_problems(bot_context& ctx, const update_context& t, c
         is_broker_away = true;
     }
     std::vector<site::course_title> courses;
-    std::string broken;
+    std::string broken, readiness;
     auto read = [&](db::transaction& tx) {
         courses = site::course_titles(tx, rights.viewable_courses());
         broken = format_problem_list(t.tr, faults::read_by_course(tx, faults::readers_for_rights(rights)));
+        readiness = format_readiness(t.tr, faults::load_readiness(tx, rights.viewable_courses()));
     };
     co_await ctx.db.snapshot(read);
     const auto& v = t.tr;
@@ -82,7 +97,7 @@ async::task<response> show_problems(bot_context& ctx, const update_context& t, c
         co_return response::edit_or_send(t, gateway_error_message(v, failures.error_code));
 
     message m;
-    m.html = "<b>" + v.text(say("Problems")) + "</b>";
+    m.html = "<b>" + v.text(say("Problems")) + "</b>" + readiness;
     if (!broken.empty())
         m.html += "\n" + broken;
     for (std::size_t i = 0; i < std::min(failures->size(), max_causes); ++i) {

@@ -207,4 +207,30 @@ std::vector<subscription_use> subscriptions_exposed_by(const media_catalog& medi
     return out;
 }
 
+media_part with_history(const media_catalog& media, media_part row)
+{
+    constexpr std::size_t max_previous_videos = 20;
+    for (const auto& old : media.existing) {
+        if (old.lesson_id != row.lesson_id || old.part != row.part)
+            continue;
+        row.previous_videos = old.previous_videos;
+        row.former_lesson_ids = old.former_lesson_ids;
+        // A video that does not play is no substitute for its replacement.
+        if (old.boom_media != row.boom_media && !prevents_playback(old.status))
+            row.previous_videos.insert(
+                old.was_ready ? row.previous_videos.begin() : row.previous_videos.end(), old.boom_media);
+        row.previous_videos.resize(std::min(row.previous_videos.size(), max_previous_videos));
+    }
+    return row;
+}
+
+std::vector<lesson> lessons_without_videos(const media_catalog& media)
+{
+    auto out = media.structure;
+    std::erase_if(out, [&](const lesson& l) {
+        return l.is_removed || std::ranges::count(media.existing, l.id, &media_part::lesson_id) > 0;
+    });
+    return out;
+}
+
 } // namespace coursegate::web_gateway

@@ -81,4 +81,10 @@ std::vector<subscription_use> subscription_uses(const media_catalog& media);
 // The subscriptions that would expose more lessons after the plan than they do now.
 std::vector<subscription_use> subscriptions_exposed_by(const media_catalog& media, const media_plan& plan);
 
+// `row` with the previous_videos and former_lesson_ids that it inherits from the part in its place.
+media_part with_history(const media_catalog& media, media_part row);
+
+// The current lessons to which videos can move.
+std::vector<lesson> lessons_without_videos(const media_catalog& media);
+
 } // namespace coursegate::web_gateway

@@ -33,4 +33,28 @@ std::vector<access_rule> replace_rule(std::vector<access_rule> rules, const std:
     return rules;
 }
 
+std::vector<std::int64_t> lessons_unlocked_only_by(const courses::course& c,
+    const std::vector<unlock_conditions>& before, const std::vector<unlock_conditions>& after,
+    const student_status& who, base::time_point now)
+{
+    const auto is_held = [](const lesson_status& lesson) { return lesson.granted || lesson.lent; };
+    if (std::ranges::none_of(who.lessons, is_held))
+        return {};
+    // Leaving and the end of access would hide what the rules say, and both can be reversed.
+    auto running = c;
+    running.access_until.reset();
+    auto newcomer = who;
+    newcomer.has_left = false;
+    newcomer.own_end.reset();
+    for (auto& lesson : newcomer.lessons)
+        lesson.granted = lesson.lent = false;
+    const auto is = evaluate_access(running, before, newcomer, now);
+    const auto would_be = evaluate_access(running, after, newcomer, now);
+    std::vector<std::int64_t> out;
+    for (std::size_t i = 0; i < after.size(); ++i)
+        if (is_held(who.lessons[i]) && is[i].allowed_by && !would_be[i].allowed_by)
+            out.push_back(after[i].lesson_id);
+    return out;
+}
+
 } // namespace coursegate::web_gateway

@@ -25,4 +25,10 @@ bool is_outside_course(const student_status& who);
 std::vector<access_rule> replace_rule(std::vector<access_rule> rules, const std::string& scope,
     std::int64_t scope_id, const std::optional<access_rule>& rule);
 
+// The student's unlocked lessons that `before` allows, and that nothing would unlock under `after`: no rule, pass,
+// purchase or manual grant.
+std::vector<std::int64_t> lessons_unlocked_only_by(const courses::course& c,
+    const std::vector<unlock_conditions>& before, const std::vector<unlock_conditions>& after,
+    const student_status& who, base::time_point now);
+
 } // namespace coursegate::web_gateway

@@ -73,13 +73,6 @@ std::string_view subscription_lookup::video_problem(const media_catalog& media, 
     return is_there ? std::string_view() : say("Video not found in this Boomstream subscription.");
 }
 
-bool subscription_lookup::is_verified(const media_catalog& media, const media_part& m) const
-{
-    const auto& code = subscription_of(media, m);
-    return code && subscriptions.contains(*code) && !subscriptions.at(*code).error &&
-           subscriptions.at(*code).videos;
-}
-
 async::task<subscription_lookup> fetch_used_subscriptions(
     gateway& g, const media_view& v, const std::vector<media_part>& rows)
 {

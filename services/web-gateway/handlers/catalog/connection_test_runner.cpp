@@ -38,6 +38,7 @@ probe_runner::probe_runner(async::executor ex, gateway& g, std::string stepik_ur
     common_.stepik_url = std::move(stepik_url);
     common_.boomstream_url = std::move(boomstream_url);
     common_.player_url = std::move(player_url);
+    common_.site_url = g_.urls.site;
     loop_.set_stall_timeout(2 * probe_lease);
     g.db.wake_when(probe_is_due, loop_.waker());
 }

@@ -156,6 +156,7 @@ async::task<http::response> put_lesson_media_route(gateway& g, api_call& c)
     std::vector<media_part> parts;
     for (auto& row : body.objects("parts", max_parts_per_request))
         parts.push_back(parse_media_part(row, lesson_id));
+    const bool removes_previous = body.optional_flag("remove_previous").value_or(false);
     c.by.why = body.optional_reason();
     body.reject_unread_fields();
 
@@ -166,6 +167,8 @@ async::task<http::response> put_lesson_media_route(gateway& g, api_call& c)
             const auto& reason = *plan.rows[*bad].reason;
             throw reason.field() == "lesson_id" ? reason : error_at_row(reason, "parts", *bad);
         }
+        if (removes_previous)
+            remove_previous_videos(tx, c.by, course_id, lesson_id);
         const auto media = load_media_catalog(tx, course);
         nlohmann::json out;
         out["course_id"] = course_id;

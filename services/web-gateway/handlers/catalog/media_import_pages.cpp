@@ -393,20 +393,6 @@ async::task<http::response> media_csv(gateway& g, http::request& request, const 
     co_return csv_response("course-" + std::to_string(id) + "-videos.csv", std::move(out));
 }
 
-async::task<http::response> verify_media_codes_form(gateway& g, http::request& request, const visitor& who)
-{
-    const auto id = path_id(request, "course_id");
-    require_can_edit(who, id);
-    auto f = submitted_form(request);
-    f.reject_unread_fields();
-    auto body = [&](db::transaction& tx) { return read_media_view(tx, g, id); };
-    const auto v = co_await g.db.snapshot(body);
-    const auto at_boomstream = co_await fetch_all_subscriptions(g, v);
-    media_page_state what;
-    what.at_boomstream = &at_boomstream;
-    co_return render_media(g, who, v, what);
-}
-
 async::task<http::response> list_project_videos_route(gateway& g, api_call& c)
 {
     const auto id = path_id(c.request, "course_id");

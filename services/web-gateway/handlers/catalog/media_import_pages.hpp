@@ -15,8 +15,6 @@ async::task<http::response> preview_media_changes(
     gateway& g, const visitor& who, std::int64_t course_id, std::string text);
 // GET /admin/courses/{course_id}/media/csv: every lesson, to be filled in and uploaded again
 async::task<http::response> media_csv(gateway& g, http::request& request, const visitor& who);
-// POST /admin/courses/{course_id}/media/codes: asks Boomstream; changes nothing
-async::task<http::response> verify_media_codes_form(gateway& g, http::request& request, const visitor& who);
 
 // ---- For API clients ----
 

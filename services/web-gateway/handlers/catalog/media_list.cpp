@@ -10,6 +10,7 @@
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/page_translator.hpp"
 #include "coursegate/site/request_reader.hpp"
+#include "coursegate/site/text_validation.hpp"
 #include "coursegate/site/validation.hpp"
 
 #include <nlohmann/json.hpp>
@@ -21,7 +22,6 @@
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr std::size_t max_listed = 200; // videos of a subscription that belong to no lesson
 constexpr int max_part_number = 99;
 
 std::string subscription_usage_text(const page_translator& tr, const subscription_use& u)
@@ -86,6 +86,14 @@ public:
     }
 
 private:
+    std::string effect_of_adding(const std::optional<std::string>& subscription) const
+    {
+        return tr_.text(
+            type_of_subscription(v_.media, subscription.value_or("")) == "single"
+                ? say("Once a video is in the subscription, it needs an access code wherever it is embedded.")
+                : say("Once a video is in the subscription, it needs an access code wherever it is embedded, and the codes of all buyers in the group play it."));
+    }
+
     nlohmann::json video_json(const media_part& m) const
     {
         nlohmann::json out;
@@ -94,13 +102,12 @@ private:
         out["length"] = m.seconds ? format_video_time(*m.seconds) : std::string();
         out["poster"] = m.poster;
         out["subscription"] = m.subscription_code.value_or("");
-        if (state_.at_boomstream == nullptr)
-            return out;
-        const auto error = state_.at_boomstream->video_problem(v_.media, m);
-        out["fault"] = error.empty() ? std::string() : tr_.text(error);
-        if (error.empty())
-            out["checked"] =
-                tr_.text(state_.at_boomstream->is_verified(v_.media, m) ? say("found") : say("not checked"));
+        out["lesson_id"] = m.lesson_id;
+        out["status"] = tr_.text(label_of(m.status));
+        out["is_broken"] = prevents_playback(m.status);
+        out["is_replacing"] = m.awaits_replacement();
+        if (m.status == courses::video_status::not_in_subscription)
+            out["adding_effect"] = effect_of_adding(subscription_of(v_.media, m));
         return out;
     }
 
@@ -115,6 +122,7 @@ private:
             for (const auto* m : own->second)
                 out["videos"].push_back(video_json(*m));
         out["missing"] = own == parts_.end();
+        out["awaits_video"] = std::ranges::count(v_.lessons_awaiting_video, l.id) > 0;
         out["poster"] = out["missing"] ? std::string() : own->second.front()->poster;
         if (state_.edited && state_.edited->lesson_id == l.id)
             out["editing"] = edit_form_json(l);
@@ -125,6 +133,7 @@ private:
     {
         const auto& e = *state_.edited;
         nlohmann::json out;
+        out["attaching_effect"] = effect_of_adding(v_.media.default_subscription);
         out["wrong_video"] = e.error;
         out["fields"] = nlohmann::json::array();
         const auto add = [&](int part, const std::string& otherwise, std::string label) {
@@ -175,27 +184,6 @@ nlohmann::json subscriptions_json(const page_translator& tr, const media_catalog
     return out;
 }
 
-// Videos that Boomstream has in the course's subscriptions and that belong to no lesson.
-nlohmann::json unattached_videos_json(const media_view& v, const subscription_lookup& at_boomstream)
-{
-    std::set<std::string> attached;
-    for (const auto& m : v.media.existing)
-        attached.insert(m.boom_media);
-    auto out = nlohmann::json::array();
-    for (const auto& [code, view] : at_boomstream.subscriptions) {
-        if (!view.videos)
-            continue;
-        for (const auto& video : *view.videos) {
-            if (out.size() == max_listed)
-                return out;
-            if (attached.contains(video.code))
-                continue;
-            out.push_back({{"code", video.code}, {"video_title", video.title}, {"subscription", code}});
-        }
-    }
-    return out;
-}
-
 // The form's content: the wanted code per part, empty to remove the part. Part 0 adds a new part.
 struct lesson_videos_input
 {
@@ -208,6 +196,25 @@ void validate_entered_codes(lesson_videos_input& w)
 {
     for (const auto& [part, text] : w.entered)
         w.codes[part] = text.empty() ? std::string() : validate_media_code(text, "video");
+}
+
+// Adds the new videos that no subscription has to the default one. If Boomstream fails, the videos are saved anyway, and
+// their status tells the author.
+async::task<void> add_unlisted_videos(gateway& g, const media_view& v, const lesson_videos_input& entered,
+    const std::map<std::string, std::optional<std::string>>& listed)
+{
+    std::set<std::string> unlisted;
+    for (const auto& [part, code] : entered.codes)
+        if (v.api_key && !code.empty() && !listed.contains(code) &&
+            std::ranges::count(v.media.existing, code, &media_part::boom_media) == 0)
+            unlisted.insert(code);
+    for (const auto& code : unlisted)
+        if (co_await g.checks.boomstream.lacks_video(*v.api_key, code))
+            throw site::validation_error(
+                "video", say("Boomstream has no video with this code in the project of this course."));
+    if (v.media.default_subscription)
+        for (const auto& code : unlisted)
+            co_await g.checks.boomstream.add_video(*v.api_key, *v.media.default_subscription, code);
 }
 
 // All parts that the lesson is to have. A part that the form did not name stays.
@@ -276,11 +283,12 @@ http::response render_media(gateway& g, const visitor& who, const media_view& v,
     video_table_builder(tr, v, what).add_modules_json(data);
     data["subscriptions"] = subscriptions_json(tr, v.media);
     data["has_subscriptions"] = !data["subscriptions"].empty();
-    if (what.at_boomstream != nullptr) {
-        data["unattached"] = unattached_videos_json(v, *what.at_boomstream);
-        data["has_unattached"] = !data["unattached"].empty();
-    }
-    const bool is_wrong = !what.error.empty() || (what.edited && !what.edited->error.empty());
+    for (const auto& l : lessons_without_videos(v.media))
+        data["targets"].push_back({{"target_id", l.id}, {"target_title", l.name()}});
+    data["has_targets"] = data.contains("targets");
+    data["action_error"] = what.action_error;
+    const bool is_wrong =
+        !what.error.empty() || !what.action_error.empty() || (what.edited && !what.edited->error.empty());
     return render_admin_page(g, who, courses_path, "course_media", std::move(data), is_wrong ? 422 : 200);
 }
 
@@ -305,7 +313,8 @@ async::task<http::response> media_page(gateway& g, http::request& request, const
     co_return render_media(g, who, v, what);
 }
 
-// Boomstream is only read. If it is down, the course's default subscription applies. Saving is one
+// A crash before the save leaves a video in the subscription that no lesson has.
+// If Boomstream is down, the course's default subscription applies. Saving is one
 // transaction under the course's lock, as for the whole map. Sending the form twice changes nothing more.
 async::task<http::response> media_lesson_form(gateway& g, http::request& request, const visitor& who)
 {
@@ -314,6 +323,7 @@ async::task<http::response> media_lesson_form(gateway& g, http::request& request
     auto f = submitted_form(request, form::signed_in_limits);
     lesson_videos_input params;
     params.lesson_id = f.id("lesson");
+    const bool removes_previous = f.text_or("remove_previous", "") == "on";
     for (int part = 0; part <= max_part_number; ++part)
         if (auto text = f.text_if_sent(part_field_name(part).c_str()))
             params.entered.emplace(part, std::move(*text));
@@ -324,6 +334,7 @@ async::task<http::response> media_lesson_form(gateway& g, http::request& request
     auto work = [&]() -> async::task<void> {
         validate_entered_codes(params);
         const auto subscriptions = co_await find_video_subscriptions(g, v, params.codes);
+        co_await add_unlisted_videos(g, v, params, subscriptions);
         const auto by = who.as_actor(request);
         auto save = [&](db::transaction& tx) {
             const auto c = require_course(tx, id, "course");
@@ -332,6 +343,8 @@ async::task<http::response> media_lesson_form(gateway& g, http::request& request
             const auto plan = put_media(tx, by, c, rows, params.lesson_id, false);
             if (const auto bad = plan.first_refused())
                 wrong = translate_error(g.pages, who.language, row_error_message(*plan.rows[*bad].reason));
+            else if (removes_previous)
+                remove_previous_videos(tx, by, id, params.lesson_id);
         };
         co_await g.db.transact(save);
     };

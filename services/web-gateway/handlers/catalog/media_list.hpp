@@ -29,7 +29,7 @@ struct media_page_state
     std::string table{}; // as it was pasted; empty: the current map
     std::string error{}; // what is wrong with that table
     std::string done{};
-    const subscription_lookup* at_boomstream = nullptr; // set if Boomstream was asked
+    std::string action_error{}; // why a button beside a video has failed
     std::optional<edited_lesson> edited{};
 };
 

@@ -10,6 +10,7 @@ media_view read_media_view(db::transaction& tx, const gateway& g, std::int64_t c
     out.course = require_course(tx, course_id, "course");
     out.media = load_media_catalog(tx, out.course);
     out.api_key = load_course_keys(tx, g.keys, course_id).boomstream_api_key;
+    out.lessons_awaiting_video = list_lessons_awaiting_video(tx, course_id);
     return out;
 }
 

@@ -17,6 +17,7 @@ struct media_view
     web_gateway::course course;
     media_catalog media;
     std::optional<base::secret> api_key{};
+    std::vector<std::int64_t> lessons_awaiting_video{};
 };
 
 // Throws `request_error` (course_not_found).

@@ -10,6 +10,7 @@
 #include "storage/catalog/courses.hpp"
 #include "storage/catalog/media.hpp"
 #include "storage/catalog/rule_impact.hpp"
+#include "storage/people/lesson_access_batches.hpp"
 
 #include "coursegate/courses/syllabus.hpp"
 #include "coursegate/site/contact_links.hpp"
@@ -171,6 +172,19 @@ std::size_t visible_names_limit(const visitor& who, std::int64_t course_id)
     return rights_of(who, right::students).can_view(course_id) ? max_listed_people : 0;
 }
 
+// Call it before the rule changes, in the same transaction.
+void lock_what_rule_unlocked(
+    db::transaction& tx, const actor& by, std::int64_t course_id, const rule_input& entered)
+{
+    lock_course(tx, course_id);
+    const auto v = load_rules_view(tx, course_id);
+    const auto after = replace_rule(v.rules, entered.scope, entered.scope_id, entered.rule);
+    const auto lockable = compute_rule_impact(tx, v.course, v.media, v.rules, after, false, 0).lockable;
+    if (lockable.size() > max_lockable)
+        throw invalid("lock_unlocked", "Too many lessons would be locked at once.");
+    reset_to_rules(tx, by, course_id, lockable);
+}
+
 http::response render_rule_impact(gateway& g, const visitor& who, const rules_view& v,
     const rule_input& entered, const rule_impact& gains, const site::contact_links& links)
 {
@@ -185,6 +199,10 @@ http::response render_rule_impact(gateway& g, const visitor& who, const rules_vi
                                    : tr.text(say("use the inherited rule"));
     data["change"] = tr.text(say("{where}: {rule}"),
         {{"where", scope_label(tr, v, entered.scope, entered.scope_id)}, {"rule", what}});
+    if (gains.lockable.size() > max_lockable)
+        data["has_too_many_to_lock"] = true;
+    else if (!gains.lockable.empty() && rights_of(who, right::students).can_edit(v.course.id))
+        data["lockable"] = tr.number(std::ssize(gains.lockable));
     data["nobody"] = gains.people_count == 0;
     data["total"] = tr.plural(say("{n} person would get access immediately."),
         say("{n} people would get access immediately."), gains.people_count);
@@ -262,6 +280,9 @@ async::task<http::response> rule_form(gateway& g, http::request& request, const 
     require_can_edit(who, id);
     auto f = submitted_form(request);
     const bool saves = f.text("step") == "save";
+    const bool locks = f.text_or("lock_unlocked", "") == "on";
+    if (locks && !rights_of(who, right::students).can_edit(id))
+        throw invalid("lock_unlocked", "Locking lessons requires the permission to manage students.");
     rule_input entered;
     entered.scope_key = f.text("place");
     entered.name = f.text("rule");
@@ -299,6 +320,8 @@ async::task<http::response> rule_form(gateway& g, http::request& request, const 
             by.why = entered.reason;
         auto body = [&](db::transaction& tx) {
             const auto c = require_course(tx, id, "course");
+            if (locks)
+                lock_what_rule_unlocked(tx, by, id, entered);
             if (entered.rule)
                 put_rule(tx, by, c, *entered.rule);
             else

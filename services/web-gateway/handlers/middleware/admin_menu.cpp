@@ -1,5 +1,6 @@
 #include "handlers/middleware/admin_menu.hpp"
 
+#include "handlers/middleware/health_metrics.hpp"
 #include "storage/operations/agenda_items.hpp"
 
 #include "coursegate/faults/faults.hpp"
@@ -176,8 +177,9 @@ async::task<void> refresh_menu_state(gateway& g)
         if (!e.only_with.empty())
             kinds.push_back(e.only_with);
     auto read = [&](db::transaction& tx) {
-        return menu_state{faults::read_by_course(tx, faults::everybody),
-            find_agenda_items(tx, site::all_rights(), kinds, {}, {})};
+        auto problems = faults::read_by_course(tx, faults::everybody);
+        update_health_metrics(problems, faults::load_readiness(tx));
+        return menu_state{std::move(problems), find_agenda_items(tx, site::all_rights(), kinds, {}, {})};
     };
     auto found = co_await g.db.snapshot(read);
     g.menu = std::make_shared<const menu_state>(std::move(found));

@@ -60,6 +60,7 @@ constexpr auto audit_action_labels = std::to_array<std::pair<std::string_view, s
     {"second_factor.bot", say("Bot staff commands enabled")},
     {"grant.grant", say("Access granted manually")},
     {"grant.revoke", say("Access revoked manually")},
+    {"grant.reset", say("Access reset to follow the rules")},
     {"grant.undo", say("Action undone")},
     {"access_expiry.set", say("Access expiry date set")},
     {"access_expiry.remove", say("Access expiry date removed")},

@@ -7,6 +7,7 @@
 #include "handlers/operations/boomstream_write_pause.hpp"
 #include "handlers/operations/dead_letters.hpp"
 #include "handlers/operations/problem_messages.hpp"
+#include "handlers/operations/problem_students.hpp"
 #include "handlers/operations/unlock_latency.hpp"
 #include "handlers/proxy/reverse_proxy.hpp"
 #include "storage/access_grants.hpp"
@@ -16,6 +17,7 @@
 #include "storage/work_requests.hpp"
 
 #include "coursegate/base/encoding.hpp"
+#include "coursegate/faults/readiness.hpp"
 #include "coursegate/site/contact_links.hpp"
 #include "coursegate/site/local_dates.hpp"
 #include "coursegate/site/page_form.hpp"
@@ -139,6 +141,7 @@ bool may_open_problem_page(const visitor& who, const staff_problem& f)
 {
     const auto page = f.help_page_path();
     const auto needed = page.starts_with("/admin/problems/external-buyers") ? right::owner
+                        : page.starts_with("/admin/problems/students")      ? right::students
                         : page.starts_with("/admin/courses/") && std::ranges::count(page, '/') > 3
                             ? right::course
                             : right::member;
@@ -162,6 +165,9 @@ nlohmann::json problem_json(
         links.add_to(one, f.user_id, name_or_email("", f.email));
     else if (may_open_problem_page(who, f))
         one["action_label"] = tr.text(f.kind->link);
+    if (const auto list = problem_students_path(f);
+        !list.empty() && list != f.help_page_path() && rights_of(who, right::students).can_view(*f.course_id))
+        one["students_path"] = list;
     if (f.kind->name == "devices" && may.can_repair(*f.course_id))
         one["gives_devices"] = {{"user_id", base::to_string(*f.user_id)}, {"course_id", *f.course_id}};
     return one;
@@ -174,6 +180,7 @@ struct health_view
     std::vector<staff_problem> problems;
     std::vector<failure_group> failures;
     std::map<std::int64_t, std::vector<audit_state>> audits;
+    std::vector<faults::course_readiness> readiness;
 };
 
 nlohmann::json course_health_json(
@@ -191,7 +198,6 @@ nlohmann::json course_health_json(
         const std::string side = f.kind->name == "boomstream" ? "Boomstream: " : "Stepik: ";
         one["problems"].push_back(why.empty() ? translate(tr, f.sentence()) : side + why);
     }
-    one["well"] = one["problems"].empty();
     one["audits"] = nlohmann::json::array();
     const auto audits = v.audits.find(c.id);
     if (audits != v.audits.end())
@@ -269,7 +275,8 @@ async::task<http::response> health_page(gateway& g, http::request& request, cons
     auto body = [&](db::transaction& tx) {
         found = {list_visible_courses(tx, may), list_staff_problems(tx, may, max_shown),
             failures_by_cause(tx, may.viewable_courses(), 0, max_shown),
-            recent_boomstream_audits(tx, may.viewable_courses())};
+            recent_boomstream_audits(tx, may.viewable_courses()),
+            faults::load_readiness(tx, may.viewable_courses())};
         links = {tx, who, found.problems, &staff_problem::user_id};
         data["writes"] = write_pause_json(tx, tr, may);
         data["lacks_mail"] = is_mail_server_missing(tx);
@@ -307,6 +314,10 @@ async::task<http::response> health_page(gateway& g, http::request& request, cons
     data["has_absent_daemons"] = !data["absent_daemons"].empty();
     data["has_silent_daemons"] = data.contains("silent_daemons");
     data["nothing_needed"] = !needs_attention && !is_paused;
+    for (const auto& course : found.readiness)
+        data["readiness"].push_back(
+            {{"course_title", course.course_title}, {"sentence", translate(tr, course.sentences())}});
+    data["is_checked"] = std::ranges::all_of(found.readiness, &faults::course_readiness::is_checked);
     data["all_works"] = !needs_attention && !is_paused && data["failures"].empty();
     co_return render_admin_page(g, who, health_path, "health", std::move(data));
 }

@@ -11,6 +11,7 @@
 #include "storage/stepik_progress.hpp"
 
 #include "coursegate/base/encoding.hpp"
+#include "coursegate/faults/readiness.hpp"
 #include "coursegate/http/sse.hpp"
 #include "coursegate/site/page_translator.hpp"
 #include "coursegate/site/report_period.hpp"
@@ -35,6 +36,7 @@ struct today_view
     web_gateway::agenda agenda;
     std::vector<latest_pass> passes;
     std::vector<setup_checklist> steps;
+    std::vector<faults::course_readiness> readiness;
 };
 
 today_view load_today_view(db::transaction& tx, const visitor& who, const page_translator& tr,
@@ -49,6 +51,7 @@ today_view load_today_view(db::transaction& tx, const visitor& who, const page_t
     for (const auto& c : out.courses)
         courses.push_back(c.id);
     out.steps = load_setup_checklists(tx, courses, who.user_id);
+    out.readiness = faults::load_readiness(tx, courses);
     return out;
 }
 
@@ -154,6 +157,9 @@ async::task<http::response> today_page(gateway& g, http::request& request, const
     data["waiting"] = nlohmann::json::array();
     for (const auto id : waiting)
         data["waiting"].push_back({{"course_id", id}});
+    for (const auto& course : m.readiness)
+        data["readiness"].push_back(
+            {{"course_title", course.course_title}, {"sentence", translate(tr, course.sentences())}});
     data["runs"] = !m.courses.empty();
     data["starts"] = m.courses.empty() && waiting.empty();
     for (const auto& s : m.steps) {

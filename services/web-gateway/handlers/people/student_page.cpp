@@ -405,6 +405,7 @@ async::task<http::response> student_lessons_form(gateway& g, http::request& requ
         lesson_access_input params;
         params.course_id = f.id("course");
         params.unlocks = f.text("what") == "open";
+        const bool resets = f.text("what") == "reset";
         params.all = f.text_or("all", "") == "on";
         for (const auto& one : f.checked_boxes("lesson-"))
             params.lessons.insert(validate_number(one, "lesson", 1, INT64_MAX));
@@ -415,7 +416,7 @@ async::task<http::response> student_lessons_form(gateway& g, http::request& requ
         const bool is_sure = f.text_or("sure", "") == "on";
         f.reject_unread_fields();
         require_can_edit(who, params.course_id);
-        if (params.lessons.empty() && !params.all)
+        if (resets ? !only.lesson_id : params.lessons.empty() && !params.all)
             throw request_error(error_kind::invalid, slug::missing_field, "Select a lesson.", "lesson");
         if (!is_sure && (params.all || params.lessons.size() > 1)) {
             question = co_await confirm_lesson_access_page(g, who, id, params, by);
@@ -424,7 +425,11 @@ async::task<http::response> student_lessons_form(gateway& g, http::request& requ
         auto body = [&](db::transaction& tx) {
             require_visible_student(tx, who, id);
             return run_idempotent(tx, g.keys, call, [&] {
-                request_lesson_access(tx, by, id, params);
+                if (resets)
+                    reset_to_rules(
+                        tx, by, require_course(tx, params.course_id, "course").id, {{id, *only.lesson_id}});
+                else
+                    request_lesson_access(tx, by, id, params);
                 return stored_response{200, "{}"};
             });
         };

@@ -90,8 +90,9 @@ playback_result redeem_play_link(
         const auto code = codes.find(part->part);
         if (code == codes.end())
             continue;
-        out.url = base::secret(g.urls.player + "/" + base::percent_encode(part->boom_media) +
-                               "?id_recovery=" + base::percent_encode(code->second.expose()));
+        out.url =
+            base::secret(g.urls.player + "/" + base::percent_encode(courses::playing_video(here->t, *part)) +
+                         "?id_recovery=" + base::percent_encode(code->second.expose()));
         record_video_view(tx, *out.known);
     }
     return out;
@@ -116,10 +117,13 @@ async::task<bool> request_playback(gateway& g, http::request& request, const vis
     auto body = [&](db::transaction& tx) {
         const auto found =
             require_lesson_matches(read_student_snapshot(tx, who.user_id), link.lesson_id, link.course_id);
-        const bool may = watchable_part(found.front().t, link.part) != nullptr;
-        if (may)
-            add_play_link(tx, by, link, id_hash);
-        return may;
+        const auto* part = watchable_part(found.front().t, link.part);
+        if (part == nullptr)
+            return false;
+        add_play_link(tx, by, link, id_hash);
+        if (code_awaits_call(tx, who.user_id, part->boom_media))
+            prioritize_lesson(tx, by, who.user_id, link.course_id, link.lesson_id);
+        return true;
     };
     co_return co_await g.db.transact(body);
 }
@@ -166,7 +170,8 @@ struct stall_diagnosis
     bool is_known = false; // the link exists and was used
     std::string state{};   // of the look-up request, from boomstream-grant
     bool is_at_device_limit = false;
-    std::string lesson{};
+    bool has_stalled_before = false;
+    std::optional<found_lesson> lesson{};
 };
 
 // A crash before COMMIT stores nothing, and the page asks again. After COMMIT the request is stored, and a
@@ -191,9 +196,42 @@ stall_diagnosis diagnose_stall(
         return out;
     out.is_at_device_limit =
         is_at_device_limit(tx, who.user_id, link->course_id, link->lesson_id, link->part);
-    for (const auto& l : load_course_lessons(tx, link->course_id))
-        if (l.id == link->lesson_id)
-            out.lesson = l.name();
+    out.has_stalled_before = has_stalled_before(tx, *link);
+    const auto view = read_student_snapshot(tx, who.user_id);
+    for (const auto& c : view.courses)
+        if (c.course.id == link->course_id)
+            out.lesson = find_lesson(view, c, link->lesson_id);
+    return out;
+}
+
+// The browser is named only when no cause is known, and a repair has not helped.
+courses::access_explanation describe_stall(const texts::localizer& tr, const stall_diagnosis& found)
+{
+    if (found.lesson && found.lesson->at != stage::open)
+        return explain_access(
+            tr, found.lesson->t, found.lesson->at, [&](base::time_point day) { return tr.format_day(day); });
+    if (found.lesson && found.is_at_device_limit)
+        return courses::explain_device_limit(tr, found.lesson->t.lesson.name());
+    // A replaced video has no status. If it cannot be repaired, the student waits for its replacement.
+    if (found.lesson && (found.state == "refused" || found.has_stalled_before)) {
+        auto trail = found.lesson->t;
+        for (auto& part : trail.media)
+            part.previous_videos.clear();
+        if (stage_of(trail) == stage::video_unavailable)
+            return explain_access(tr, trail, stage::video_unavailable,
+                [&](base::time_point day) { return tr.format_day(day); });
+    }
+    courses::access_explanation out;
+    if (found.state == "refused") {
+        out.sentence = tr.text(say("Boomstream has not confirmed your access yet. We keep trying."));
+        out.action = tr.text(say("Try again in a few minutes."));
+        return out;
+    }
+    out.sentence = tr.text(say("You have access to this video, but the player failed to start."));
+    out.action = tr.text(
+        found.has_stalled_before
+            ? say("Reload the page. If that does not help, try another browser or disable your ad blocker.")
+            : say("We have renewed your access with Boomstream. Reload the page."));
     return out;
 }
 
@@ -211,19 +249,7 @@ async::task<http::response> explain_stall(gateway& g, http::request& request, st
     auto out = http::response::json(202, nlohmann::json::object());
     if (found.state != "pending") {
         const texts::localizer tr(g.pages.translations(), reader_of(*who));
-        courses::access_explanation explanation;
-        if (found.is_at_device_limit)
-            explanation = courses::explain_device_limit(tr, found.lesson);
-        else if (found.state == "refused") {
-            explanation.sentence = tr.text(say("Boomstream is not responding right now."));
-            explanation.action = tr.text(say("Try again in a few minutes."));
-        }
-        else {
-            explanation.sentence =
-                tr.text(say("You have access to this video, but the player failed to start."));
-            explanation.action = tr.text(say(
-                "Reload the page. If that does not help, try another browser or disable your ad blocker."));
-        }
+        const auto explanation = describe_stall(tr, found);
         out = http::response::json(200, {{"sentence", explanation.sentence}, {"action", explanation.action},
                                             {"lacks_devices", found.is_at_device_limit}});
     }

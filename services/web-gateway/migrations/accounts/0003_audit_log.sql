@@ -50,7 +50,7 @@ create table requests (
     reason text not null default '', -- for colleagues
     message_to_student text,
     constraint requests_kind_known
-        check (kind in ('grant', 'revoke', 'sync', 'audit', 'devices', 'takeover'))
+        check (kind in ('grant', 'revoke', 'sync', 'audit', 'devices', 'takeover', 'reset'))
 );
 create index requests_by_age on requests (requested_at);
 -- Each page of a student looks for that student's recent checks.

@@ -45,6 +45,8 @@ create table lesson_media (
     subscription_code text,
     title text not null default '',
     set_at timestamptz not null default now(),
+    previous_videos text[] not null default '{}', -- that this one has replaced, newest first
+    former_lesson_ids bigint[] not null default '{}', -- students who had the video there keep it
     primary key (course_id, lesson_id, part),
     constraint lesson_media_once unique (course_id, boom_media),
     constraint lesson_media_part_positive check (part >= 1),
@@ -110,3 +112,10 @@ create table uploads (
 );
 
 create sequence map_versions; -- not a counter in the row: a number that was rolled back must not come again
+
+-- Lessons of which the author has said that they need no video.
+create table lessons_without_video (
+    course_id bigint not null references courses,
+    lesson_id bigint not null,
+    primary key (course_id, lesson_id)
+);

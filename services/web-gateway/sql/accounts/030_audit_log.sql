@@ -23,4 +23,4 @@ revoke execute on function erase_user_from_audit_log(uuid) from public;
 -- boomstream-grant finds manual requests here even if their event was lost with its queue.
 create or replace view v_manual_requests as
     select request_id, kind, course_id, lesson_id, user_id, actor, reason, message_to_student, requested_at
-    from requests where kind in ('grant', 'revoke') and undone_at is null;
+    from requests where kind in ('grant', 'revoke', 'reset') and undone_at is null;

@@ -13,7 +13,13 @@ create or replace view v_courses as
     from courses;
 
 create or replace view v_lesson_media as
-    select course_id, lesson_id, part, boom_media, subscription_code, title from lesson_media;
+    select course_id, lesson_id, part, boom_media, subscription_code, title, former_lesson_ids,
+           coalesce(subscription_code, (select default_subscription from courses c where c.course_id = m.course_id))
+               as effective_subscription,
+           -- A replaced video that is attached again belongs to its new lesson alone.
+           array(select p from unnest(previous_videos) with ordinality u (p, ordinal) where not exists (
+               select from lesson_media o where (o.course_id, o.boom_media) = (m.course_id, p)) order by ordinal) as previous_videos
+    from lesson_media m;
 
 create or replace view v_subscriptions as select course_id, subscription_code, kind from subscriptions;
 
@@ -62,12 +68,61 @@ create or replace view v_free_lesson_requests as
     join used_subscriptions s on s.course_id = c.course_id and s.subscription_code = c.free_lessons_subscription_code
     where s.kind = 'single' and s.videos = 0;
 
+-- Lessons whose video cannot be watched, each with the kind of its problem and the number of students who have earned it.
+create or replace view lesson_problems as
+    select 'video_' || case when status = 'ready' then 'not_checked' else status end as kind, course_id, lesson_id,
+           case when status = 'ready' then checked_at else status_since end as since, earned_count::bigint as students
+    from access.v_video_statuses join lesson_media m using (course_id, boom_media)
+    where case status when 'ready' then checked_at < now() - interval '1 day'
+                      when 'not_checked' then status_since < now() - interval '15 minutes'
+                      when 'processing' then earned_count > 0 else true end
+      and (earned_count > 0 or not (select is_removed from learning.v_structure s
+                                    where (s.course_id, s.lesson_id) = (m.course_id, m.lesson_id)))
+    union all
+    select 'lesson_without_video', course_id, lesson_id, first_seen_at, (select count(*) from access.v_students_without_video w
+        where (w.course_id, w.lesson_id) = (l.course_id, l.lesson_id))
+    from learning.v_added_lessons l
+    where not exists (select from lesson_media m where (m.course_id, m.lesson_id) = (l.course_id, l.lesson_id))
+      and not exists (select from lessons_without_video n where (n.course_id, n.lesson_id) = (l.course_id, l.lesson_id))
+    union all
+    select 'lesson_disabled', course_id, lesson_id, null, 0 from learning.v_disabled_lessons l
+    where exists (select from lesson_media m where (m.course_id, m.lesson_id) = (l.course_id, l.lesson_id))
+      and 'on_pass' = all (select rule from access_rules r where r.course_id = l.course_id
+          and (scope, scope_id) in (('lesson', l.lesson_id), ('module', l.module_id), ('course', l.course_id))
+          order by array_position('{lesson,module,course}', scope) limit 1);
+
+-- The students behind the problems of the main job. A student may have several rows.
+create or replace view problem_students as
+    select kind, course_id, user_id from lesson_problems join access.v_grants g using (course_id, lesson_id)
+    where kind like 'video%' and g.state <> 'revoked'
+    union all
+    select kind, course_id, user_id from lesson_problems join access.v_students_without_video using (course_id, lesson_id)
+    union all
+    select 'students_not_connected', course_id, id from learning.v_unconnected_students join accounts.users using (stepik_user_id)
+    union all
+    select kind, course_id, user_id from access.v_delayed_students;
+
+-- The result of the main job in each running course. A video counts once for each student who has earned it.
+create or replace view v_course_readiness as
+    select course_id, coalesce(nullif(title, ''), course_id::text) as course_title, v.earned, v.ready, v.unchecked_videos,
+           (select last_good_sweep_at from learning.v_course_health h where h.course_id = c.course_id) as students_read_at
+    from courses c cross join lateral (
+        select coalesce(sum(earned_count), 0) as earned, coalesce(sum(ready_count), 0) as ready,
+               count(*) filter (where status = 'not_checked' or is_count_stale) as unchecked_videos
+        from access.v_video_statuses s where s.course_id = c.course_id) v
+    where state = 'connected' and coalesce(access_until > now(), true);
+
 -- All problems of web-gateway (libs/faults). Boomstream has a minute to report the type of a subscription.
 create or replace view v_problems as
     select 'subscription_type' as kind, s.course_id, null::uuid as user_id, s.set_at as since, null::bigint as n,
            null::bigint as people, s.subscription_code as detail, null::jsonb as reasons
     from used_subscriptions s join courses c using (course_id)
     where s.kind is null and s.set_at < now() - interval '1 minute' and c.boomstream_api_key_ciphertext is not null
+    union all
+    select kind, course_id, null, min(since), null, max(students), left(string_agg(distinct (select lesson_title
+        from learning.v_structure s where (s.course_id, s.lesson_id) = (p.course_id, p.lesson_id)), '; '), 300), null
+    from lesson_problems p where course_id in (select course_id from courses where coalesce(access_until > now(), true))
+    group by kind, course_id
     union all
     select 'emails', null, null, min(created_at), count(*), null, max(problem), null
     from accounts.mail_queue where state = 'waiting' and problem <> '' having count(*) > 0

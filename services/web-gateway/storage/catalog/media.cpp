@@ -10,7 +10,11 @@
 #include "coursegate/events/lesson_media_changed.hpp"
 #include "coursegate/outbox/outbox.hpp"
 #include "coursegate/site/json_of.hpp"
+#include "coursegate/site/text_validation.hpp"
+#include "coursegate/site/validation.hpp"
+#include "coursegate/texts/catalogue.hpp"
 
+#include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
@@ -24,10 +28,30 @@ constexpr db::statement delete_media{"catalog.delete_media",
     " where m.course_id = $1 and m.lesson_id = gone.lesson_id and m.part = gone.part"};
 
 constexpr db::statement insert_media{"catalog.insert_media", R"(
-    insert into catalog.lesson_media (course_id, lesson_id, part, boom_media, subscription_code, title)
-    select $1, lesson_id, part, boom_media, nullif(subscription_code, ''), title
-    from unnest($2::bigint[], $3::bigint[], $4::text[], $5::text[], $6::text[])
-      as new(lesson_id, part, boom_media, subscription_code, title))"};
+    insert into catalog.lesson_media (course_id, lesson_id, part, boom_media, subscription_code, title, previous_videos,
+        former_lesson_ids)
+    select $1, lesson_id, part, boom_media, nullif(subscription_code, ''), title, string_to_array(previous, ','),
+      string_to_array(moved_from, ',')::bigint[]
+    from unnest($2::bigint[], $3::bigint[], $4::text[], $5::text[], $6::text[], $7::text[], $8::text[])
+      as new(lesson_id, part, boom_media, subscription_code, title, previous, moved_from))"};
+
+constexpr db::statement clear_previous_videos{"catalog.clear_previous_videos",
+    "update catalog.lesson_media set previous_videos = '{}' where course_id = $1 and lesson_id = $2 and previous_videos <> '{}'"};
+
+constexpr db::statement update_lesson_of_videos{"catalog.update_lesson_of_videos",
+    "update catalog.lesson_media set lesson_id = $3, former_lesson_ids = array_remove(former_lesson_ids, $3::bigint) || lesson_id,"
+    " set_at = now() where course_id = $1 and lesson_id = $2"};
+
+constexpr db::statement insert_lesson_without_video{"catalog.insert_lesson_without_video",
+    "insert into catalog.lessons_without_video (course_id, lesson_id) values ($1, $2) on conflict do nothing"};
+
+constexpr db::statement select_lessons_awaiting_video{"catalog.select_lessons_awaiting_video",
+    "select lesson_id from catalog.lesson_problems where course_id = $1 and kind = 'lesson_without_video'"};
+
+std::string lesson_target(std::int64_t course_id, std::int64_t lesson_id)
+{
+    return "course/" + std::to_string(course_id) + "/lesson/" + std::to_string(lesson_id);
+}
 
 constexpr db::statement select_kinds{"catalog.subscription_kinds",
     "select subscription_code, coalesce(kind, '') as kind from catalog.subscriptions where course_id = $1"};
@@ -128,7 +152,7 @@ media_plan put_media(db::transaction& tx, const actor& by, const course& c,
     tx.exec(delete_media, c.id, lessons, parts);
 
     lessons.clear(), parts.clear();
-    std::vector<std::string> media, subscriptions, titles;
+    std::vector<std::string> media, subscriptions, titles, previous, moved_from;
     std::set<std::string> named;
     for (const auto& m : plan.to_write) {
         lessons.push_back(m.lesson_id);
@@ -136,10 +160,13 @@ media_plan put_media(db::transaction& tx, const actor& by, const course& c,
         media.push_back(m.boom_media);
         subscriptions.push_back(m.subscription_code.value_or(""));
         titles.push_back(m.title);
+        const auto history = with_history(course_videos, m);
+        previous.push_back(fmt::to_string(fmt::join(history.previous_videos, ",")));
+        moved_from.push_back(fmt::to_string(fmt::join(history.former_lesson_ids, ",")));
         if (m.subscription_code)
             named.insert(*m.subscription_code);
     }
-    tx.exec(insert_media, c.id, lessons, parts, media, subscriptions, titles);
+    tx.exec(insert_media, c.id, lessons, parts, media, subscriptions, titles, previous, moved_from);
     register_subscriptions(tx, c.id, named);
 
     auto target = "course/" + std::to_string(c.id);
@@ -167,6 +194,56 @@ bool put_subscription(
     publish_media_changed(tx, by, c.id,
         db::column<std::int64_t>(tx.exec(select_lessons_in_subscription, c.id, code), "lesson_id"));
     return is_new;
+}
+
+void remove_previous_videos(
+    db::transaction& tx, const actor& by, std::int64_t course_id, std::int64_t lesson_id)
+{
+    if (tx.exec(clear_previous_videos, course_id, lesson_id).affected_rows() == 0)
+        return;
+    write_audit(tx, by, "media.change", lesson_target(course_id, lesson_id), nullptr,
+        {{"previous_videos", "removed"}});
+    publish_media_changed(tx, by, course_id, {lesson_id});
+}
+
+void move_videos(db::transaction& tx, const actor& by, const course& c, std::int64_t from, std::int64_t to)
+{
+    lock_course(tx, c.id);
+    const auto media = load_media_catalog(tx, c);
+    // The codes of a previous video belong to its lesson, so it could not play in the new one.
+    if (std::ranges::any_of(media.existing,
+            [&](const media_part& part) { return part.lesson_id == from && part.awaits_replacement(); }))
+        throw site::validation_error(
+            "lesson", texts::say("Wait until the new video is ready, then move it."));
+    if (std::ranges::count(lessons_without_videos(media), to, &lesson::id) == 0)
+        throw site::validation_error("to_lesson", texts::say("Select a lesson that has no video."));
+    if (tx.exec(update_lesson_of_videos, c.id, from, to).affected_rows() == 0)
+        throw site::validation_error("lesson", texts::say("This lesson no longer has a video."));
+    write_audit(tx, by, "media.change", lesson_target(c.id, to), {{"lesson_id", from}}, {{"lesson_id", to}});
+    publish_media_changed(tx, by, c.id, {std::min(from, to), std::max(from, to)});
+}
+
+void record_added_to_subscription(
+    db::transaction& tx, const actor& by, std::int64_t course_id, const media_part& video)
+{
+    write_audit(tx, by, "media.change", lesson_target(course_id, video.lesson_id), nullptr,
+        {{"added_to_subscription", video.boom_media}});
+    publish_media_changed(tx, by, course_id, {video.lesson_id});
+}
+
+std::vector<std::int64_t> list_lessons_awaiting_video(db::transaction& tx, std::int64_t course_id)
+{
+    return db::column<std::int64_t>(tx.exec(select_lessons_awaiting_video, course_id), "lesson_id");
+}
+
+void mark_as_needing_no_video(
+    db::transaction& tx, const actor& by, std::int64_t course_id, std::int64_t lesson_id)
+{
+    if (std::ranges::count(list_lessons_awaiting_video(tx, course_id), lesson_id) == 0)
+        return;
+    tx.exec(insert_lesson_without_video, course_id, lesson_id);
+    write_audit(
+        tx, by, "media.change", lesson_target(course_id, lesson_id), nullptr, {{"needs_video", false}});
 }
 
 } // namespace coursegate::web_gateway

@@ -41,4 +41,22 @@ media_plan put_media(db::transaction& tx, const actor& by, const course& c,
 bool put_subscription(
     db::transaction& tx, const actor& by, const course& c, const std::string& code, const std::string& kind);
 
+// Stops the lesson's replaced videos at once, even for students who do not have the new ones yet.
+void remove_previous_videos(
+    db::transaction& tx, const actor& by, std::int64_t course_id, std::int64_t lesson_id);
+
+// Moves a lesson's videos to a lesson that has none. Students who have them keep them. Throws `request_error` naming
+// "lesson" or "to_lesson".
+void move_videos(db::transaction& tx, const actor& by, const course& c, std::int64_t from, std::int64_t to);
+
+// Its event has boomstream-grant check the video again.
+void record_added_to_subscription(
+    db::transaction& tx, const actor& by, std::int64_t course_id, const media_part& video);
+
+// Lessons that were added on Stepik, and about whose video the author has not decided.
+std::vector<std::int64_t> list_lessons_awaiting_video(db::transaction& tx, std::int64_t course_id);
+// Does nothing for any other lesson.
+void mark_as_needing_no_video(
+    db::transaction& tx, const actor& by, std::int64_t course_id, std::int64_t lesson_id);
+
 } // namespace coursegate::web_gateway

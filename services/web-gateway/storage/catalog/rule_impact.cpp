@@ -36,6 +36,9 @@ constexpr db::statement select_people_for_preview{"gains.people", R"(
         where user_id = p.id and course_id = $1 and (until is null or until > now())) as entitlements,
       (select array_agg(d.lesson_id) from access.v_lesson_decision d where d.course_id = $1
         and d.user_id = p.id and d.reason = 'locked_manually') as closed,
+      (select array_agg(r.lesson_id) from access.v_requests r where r.user_id = p.id and r.course_id = $1 and r.kind = 'grant'
+        and not exists (select from access.v_requests x where (x.user_id, x.course_id, x.lesson_id) = (p.id, $1, r.lesson_id)
+          and x.kind in ('revoke', 'reset') and x.requested_at > r.requested_at)) as granted_manually,
       (select access_until from accounts.student_expiries where user_id = p.id and course_id = $1) as own_end
     from page p left join learning.v_enrollments e on e.course_id = $1 and e.stepik_user_id = p.stepik_user_id
     order by p.id)"};
@@ -65,6 +68,7 @@ student_status read_student_status(
         if (!l.granted && !l.lent)
             l.manual = false;
     });
+    each("granted_manually", [](lesson_status& l) { l.manual = true; });
     each("closed", [](lesson_status& l) { l.manual = false; });
     if (const auto all = db::get_optional<std::string>(r, "entitlements"))
         out.entitlements = courses::parse_entitlements(*all);
@@ -91,6 +95,9 @@ rule_impact compute_rule_impact(db::transaction& tx, const course& c, const medi
         const auto rows = tx.exec(select_people_for_preview, c.id, last, people_batch_size);
         for (const auto& r : rows) {
             const auto who = read_student_status(r, positions);
+            for (const auto lesson_id : lessons_unlocked_only_by(sold, old_terms, new_terms, who, now))
+                if (out.lockable.size() <= max_lockable)
+                    out.lockable.push_back({db::get<base::uuid>(r, "id"), lesson_id});
             auto gained = newly_unlocked_lessons(sold, old_terms, new_terms, who, now);
             if (gained.empty())
                 continue;

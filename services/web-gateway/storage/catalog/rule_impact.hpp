@@ -6,6 +6,7 @@
 
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/pool.hpp"
+#include "domain/people/user_lesson.hpp"
 
 #include <map>
 #include <string>
@@ -21,12 +22,16 @@ struct affected_person
     std::vector<std::int64_t> lessons;
 };
 
+// Each is a request, and all are written in the transaction that saves the rule.
+inline constexpr std::size_t max_lockable = 20'000;
+
 struct rule_impact
 {
     std::vector<affected_person> people; // the first `limit`, oldest account first
     int people_count = 0;                // all, including outsiders
     int unenrolled_count = 0;            // people unrelated to the course: counted, not named
     std::map<std::int64_t, int> per_lesson;
+    std::vector<user_lesson> lockable; // unlocked only by the former rule; it ends after max_lockable + 1
 };
 
 // Counts the lessons with a video that would unlock at once, for people with a Boomstream code. With `names_everybody`

@@ -15,7 +15,23 @@ constexpr db::statement select_students{"accounts.select_students", R"(
     order by f.ordinal)",
     db::keep_plan()};
 
+constexpr db::statement select_problem_students{"catalog.select_problem_students", R"(
+    select user_id, email, concat_ws(' ', nullif(first_name, ''), nullif(last_name, '')) as name
+    from (select distinct user_id from catalog.problem_students where course_id = $1 and kind = $2 and user_id > $3
+      order by user_id limit $4) p join accounts.users u on u.id = p.user_id order by user_id)",
+    db::plan_each_call};
+
 } // namespace
+
+std::vector<problem_student> list_problem_students(
+    db::transaction& tx, std::int64_t course_id, const std::string& kind, const base::uuid& after, int limit)
+{
+    std::vector<problem_student> out;
+    for (const auto& row : tx.exec(select_problem_students, course_id, kind, after, limit))
+        out.push_back({db::get<base::uuid>(row, "user_id"), db::get<std::string>(row, "name"),
+            db::get<std::string>(row, "email")});
+    return out;
+}
 
 std::vector<staff_problem> list_staff_problems(db::transaction& tx, const site::staff_rights& may, int limit)
 {

@@ -18,4 +18,14 @@ struct staff_problem : faults::fault
 // At most `limit`, in the order of faults::read.
 std::vector<staff_problem> list_staff_problems(db::transaction& tx, const site::staff_rights& may, int limit);
 
+struct problem_student
+{
+    base::uuid user_id{};
+    std::string name;
+    std::string email;
+};
+// In the order of their IDs, beginning after `after`.
+std::vector<problem_student> list_problem_students(
+    db::transaction& tx, std::int64_t course_id, const std::string& kind, const base::uuid& after, int limit);
+
 } // namespace coursegate::web_gateway

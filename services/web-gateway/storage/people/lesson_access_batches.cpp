@@ -136,4 +136,26 @@ int undo_access_batch(
     return static_cast<int>(lessons.size());
 }
 
+void reset_to_rules(
+    db::transaction& tx, const actor& by, std::int64_t course_id, const std::vector<user_lesson>& what)
+{
+    std::vector<base::uuid> requests, people;
+    std::vector<std::int64_t> lessons;
+    std::vector<events::envelope> envelopes;
+    events::undo_requested e;
+    e.kind = "reset";
+    e.course_id = course_id;
+    e.actor = by.name();
+    for (const auto& one : what) {
+        e.request_id = requests.emplace_back(base::new_uuid());
+        e.user_id = people.emplace_back(one.user_id);
+        e.lesson_id = lessons.emplace_back(one.lesson_id);
+        envelopes.push_back(events::wrap(service_name, e, cause_of(by)));
+    }
+    tx.exec(insert_batch, e.kind, course_id, e.actor, nullptr, requests, people, lessons, by.why.value_or(""),
+        nullptr);
+    write_audit_rows(tx, by, "grant.reset", base::new_uuid(), course_id, what);
+    outbox::add_envelopes(tx, envelopes);
+}
+
 } // namespace coursegate::web_gateway

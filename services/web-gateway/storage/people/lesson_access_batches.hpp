@@ -9,18 +9,13 @@
 #include "coursegate/db/pool.hpp"
 #include "coursegate/site/actor.hpp"
 #include "coursegate/site/staff_rights.hpp"
+#include "domain/people/user_lesson.hpp"
 
 #include <cstdint>
 #include <string>
 #include <vector>
 
 namespace coursegate::web_gateway {
-
-struct user_lesson
-{
-    base::uuid user_id{};
-    std::int64_t lesson_id = 0;
-};
 
 struct created_batch
 {
@@ -51,5 +46,10 @@ std::vector<undoable_batch> undoable_batches_in_course(db::transaction& tx, std:
 // not_found naming "id" if there is no such batch, it was undone already, or an hour has passed.
 int undo_access_batch(
     db::transaction& tx, const actor& by, const staff_rights& permissions, const base::uuid& batch_id);
+
+// Lets these lessons follow the access rules again: earlier manual decisions no longer count, and a lesson that nothing
+// unlocks now is locked until something does. Unlike a batch, this cannot be undone.
+void reset_to_rules(
+    db::transaction& tx, const actor& by, std::int64_t course_id, const std::vector<user_lesson>& what);
 
 } // namespace coursegate::web_gateway

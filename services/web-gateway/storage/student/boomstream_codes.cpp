@@ -15,7 +15,15 @@ constexpr db::statement select_boomstream_codes{"access.codes_at_boomstream", R"
       and coalesce(h.boom_media = p.boom_media, true)
     order by p.part, h.boom_media nulls last)"};
 
+constexpr db::statement select_has_waiting_buyer{"access.select_has_waiting_buyer",
+    "select from access.v_waiting_buyers where user_id = $1 and scope in ('*', $2) limit 1"};
+
 } // namespace
+
+bool code_awaits_call(db::transaction& tx, const base::uuid& user_id, const std::string& video)
+{
+    return !tx.exec(select_has_waiting_buyer, user_id, video).empty();
+}
 
 std::map<int, base::secret> load_boomstream_codes(
     db::transaction& tx, const base::keyring& keys, const base::uuid& user_id, const courses::access_trail& t)
@@ -27,7 +35,7 @@ std::map<int, base::secret> load_boomstream_codes(
             continue;
         parts.push_back(m.part);
         subscriptions.push_back(courses::subscription_of(t, m).value_or(""));
-        videos.push_back(m.boom_media);
+        videos.push_back(courses::playing_video(t, m));
     }
     if (parts.empty())
         return {};

@@ -46,7 +46,17 @@ constexpr db::statement delete_old_play_links{"accounts.purge_play_links",
     "delete from accounts.play_links where link_id in (select link_id from accounts.play_links"
     " where expires_at < now() - case when used_at is null then interval '1 hour' else interval '1 day' end limit $1)"};
 
+constexpr db::statement select_earlier_stall{"accounts.select_earlier_stall", R"(
+    select from accounts.play_links where session_id = $1 and course_id = $2 and lesson_id = $3 and link_id <> $4
+      and diagnosis_request_id is not null and used_at > now() - interval '10 minutes')"};
+
 } // namespace
+
+bool has_stalled_before(db::transaction& tx, const play_link& link)
+{
+    return !tx.exec(select_earlier_stall, link.session_id, link.course_id, link.lesson_id, link.link_id)
+                .empty();
+}
 
 void add_play_link(db::transaction& tx, const actor& by, const play_link& link, const std::string& id_hash)
 {

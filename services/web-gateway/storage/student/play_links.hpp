@@ -52,4 +52,7 @@ void record_video_view(db::transaction& tx, const play_link& link);
 // still report by them. Returns how many.
 int purge_play_links(db::transaction& tx, int limit);
 
+// Whether another player of this lesson has stalled in the session within ten minutes.
+bool has_stalled_before(db::transaction& tx, const play_link& link);
+
 } // namespace coursegate::web_gateway

@@ -25,6 +25,9 @@ struct boomstream_settings
     std::string list_version = "1.0";
 };
 
+// The list of 100,000 buyers has 22 MB, so it gets this many times the deadline of another call.
+inline constexpr int buyer_list_deadline_factor = 6;
+
 // A subscription of type single, without a device ban.
 struct new_subscription
 {
@@ -53,6 +56,7 @@ public:
         base::secret api_key, std::string subscription) override;
     async::task<call_result<std::vector<video_info>>> video_details(
         base::secret api_key, std::vector<std::string> media) override;
+    async::task<call_result<bool>> has_video(base::secret api_key, std::string media) override;
     async::task<call_result<std::string>> download_poster(std::string url) override;
     std::string circuit_state() const override;
 

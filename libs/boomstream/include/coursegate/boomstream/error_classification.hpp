@@ -5,9 +5,11 @@
 
 namespace coursegate::boomstream {
 
-// True when repeating the same call can't help before a person has changed something: Boomstream does not
-// know the subscription or the media we named. Such a grant has no next try.
+// True when Boomstream does not know the subscription, the video or the buyer that we named.
 bool needs_manual_fix(std::string_view provider_message);
+
+// True when that is the video. Such a refusal says nothing about the buyer.
+bool is_video_not_found(std::string_view provider_message);
 
 // True when the refusal is about our key and not about the student: the whole course waits then.
 bool is_api_key_error(std::string_view provider_message);

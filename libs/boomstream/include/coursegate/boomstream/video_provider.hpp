@@ -34,7 +34,7 @@ struct call_error
     outcome code = outcome::unknown;
     std::string message; // for people; key and hash are cut out of it
     std::optional<std::chrono::milliseconds> wait;
-    bool needs_person = false; // rejected, and a retry can't help until a person changes something
+    bool needs_person = false; // rejected, because the provider does not know what the call names
 };
 [[noreturn]] void throw_exception_from_error(const call_error& r, const boost::source_location&);
 
@@ -118,6 +118,9 @@ public:
     // Details of those videos in `media` that the project has. Changes nothing.
     virtual async::task<call_result<std::vector<video_info>>> video_details(
         base::secret api_key, std::vector<std::string> media) = 0;
+
+    // Whether the project has the video. False only if the provider says so explicitly. Changes nothing.
+    virtual async::task<call_result<bool>> has_video(base::secret api_key, std::string media) = 0;
 
     // Downloads the file at a poster_url without checking its content. Changes nothing.
     virtual async::task<call_result<std::string>> download_poster(std::string url) = 0;

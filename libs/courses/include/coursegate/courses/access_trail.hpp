@@ -163,14 +163,15 @@ enum class stage
     steps_missing,
     waits_for_days,
     waits_for_previous,
-    waits_for_author, // rule `manual`
-    cannot_be_passed, // the author set on_pass on a lesson without tasks
-    not_in_course,    // Stepik no longer lists the lesson
-    pending,          // in the queue to Boomstream
-    requested,        // the call to Boomstream is in flight
-    retrying,         // refused; retried automatically
-    needs_author,     // refused, and only a person can fix it
-    being_decided,    // all conditions are met; the next evaluation unlocks the lesson
+    waits_for_author,  // rule `manual`
+    cannot_be_passed,  // the author set on_pass on a lesson without tasks
+    not_in_course,     // Stepik no longer lists the lesson
+    pending,           // in the queue to Boomstream
+    requested,         // the call to Boomstream is in flight
+    retrying,          // refused; retried automatically
+    needs_author,      // refused, and only a person can fix it
+    video_unavailable, // earned, but Boomstream cannot play a part: see its video_status
+    being_decided,     // all conditions are met; the next evaluation unlocks the lesson
 };
 std::string_view to_string(stage s);
 
@@ -196,6 +197,12 @@ inline constexpr std::string_view connect_stepik_path = "/connect/stepik";
 // starts.
 void set_stepik_site(std::string url);
 const std::string& stepik_site();
+
+// The code of the video that plays for this student: the part's own, or one that it is about to replace.
+const std::string& playing_video(const access_trail& t, const media_part& part);
+
+// Whether the part's status keeps this student from watching.
+bool is_unavailable(const access_trail& t, const media_part& part);
 
 // The confirmed grant whose code plays a part; nullptr if there is none. It is the grant in the part's own
 // subscription, or the one in the former subscription while the student is being moved.

@@ -40,6 +40,7 @@ struct unlock_conditions
     bool passes_too = false; // the rule is the default: a pass on Stepik counts even under with_previous
     bool has_video = false;
     bool names_subscription = false; // some video names a subscription; else the course's default is needed
+    std::vector<std::int64_t> former_lesson_ids{}; // of its videos; who bought one of those keeps the video
 };
 
 // Lessons in course order, vanished ones included.

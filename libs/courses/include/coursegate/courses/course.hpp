@@ -3,6 +3,7 @@
 
 #include "coursegate/base/clock.hpp"
 #include "coursegate/courses/rule_kind.hpp"
+#include "coursegate/courses/video_status.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -65,6 +66,16 @@ struct media_part
     // Metadata from Boomstream.
     std::optional<int> seconds{}; // the duration; empty: not known yet
     std::string poster{};         // URL of its image on our site; empty: none
+    video_status status = video_status::not_checked;
+    bool was_ready = false; // at some time since it was attached
+
+    // The videos that this one has replaced, newest first. Each plays for its students until they have this one.
+    std::vector<std::string> previous_videos{};
+    // Students who had the video in this lesson keep it. Set only when the author moves a video with its access.
+    std::vector<std::int64_t> former_lesson_ids{}; // from which it was moved
+
+    // Students still watch one of the previous videos.
+    bool awaits_replacement() const { return !was_ready && !previous_videos.empty(); }
 
     // Compares only the fields that authors set.
     bool operator==(const media_part& o) const

@@ -12,7 +12,7 @@ struct undo_requested
     static constexpr int version = 1;
 
     base::uuid request_id{};    // the grant or revoke request that is taken back
-    std::string kind;           // the kind of that request: grant, revoke
+    std::string kind;           // the kind of that request: grant, revoke, reset
     base::uuid user_id{};       // the account at Coursegate
     std::int64_t course_id = 0; // Stepik's id of the course
     std::int64_t lesson_id = 0; // Stepik's id of the lesson
@@ -23,7 +23,7 @@ struct undo_requested
     void list(auto& m)
     {
         m.uuid("request_id", request_id);
-        m.one_of("kind", kind, {"grant", "revoke"});
+        m.one_of("kind", kind, {"grant", "revoke", "reset"});
         m.uuid("user_id", user_id);
         m.id("course_id", course_id);
         m.id("lesson_id", lesson_id);

@@ -1,0 +1,32 @@
+// The result of the main job in one figure for each course. The site, the bot, coursegate-ctl and the metrics all read it
+// here. A shortfall is either work in progress, or belongs to a problem (faults.hpp).
+#pragma once
+
+#include "coursegate/db/pool.hpp"
+#include "coursegate/texts/phrase.hpp"
+
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace coursegate::faults {
+
+struct course_readiness
+{
+    std::int64_t course_id = 0;
+    std::string course_title;
+    // A video counts once for each student. Both counts may be a minute or two old.
+    std::int64_t earned = 0;
+    std::int64_t ready = 0; // Boomstream has confirmed both the video and the student's code
+    std::int64_t unchecked_videos = 0;
+    std::optional<base::time_point> students_read_at{}; // the end of the last complete sweep
+
+    bool is_checked() const { return students_read_at && unchecked_videos == 0; }
+    std::vector<texts::phrase> sentences() const;
+};
+
+// Of these courses, or of all. A paused or ended course is left out. The cost does not depend on the number of students.
+std::vector<course_readiness> load_readiness(
+    db::transaction& tx, const std::optional<std::vector<std::int64_t>>& course_ids = {});
+
+} // namespace coursegate::faults

@@ -1,0 +1,45 @@
+#include "coursegate/faults/readiness.hpp"
+
+#include "coursegate/db/rows.hpp"
+#include "coursegate/texts/catalogue.hpp"
+
+namespace coursegate::faults {
+
+BOOST_DESCRIBE_STRUCT(
+    course_readiness, (), (course_id, course_title, earned, ready, unchecked_videos, students_read_at))
+
+namespace {
+
+constexpr db::statement select_readiness{"faults.select_readiness", R"(
+    select course_id, course_title, earned, ready, unchecked_videos, students_read_at from catalog.v_course_readiness
+    where $1::bigint[] is null or course_id = any ($1) order by course_id)",
+    db::keep_plan()};
+
+} // namespace
+
+std::vector<texts::phrase> course_readiness::sentences() const
+{
+    using texts::say;
+    std::vector<texts::phrase> out;
+    out.push_back({say("Earned videos that are ready: {ready} of {total}."),
+        {{"ready", std::to_string(ready)}, {"total", std::to_string(earned)}}});
+    if (students_read_at)
+        out.push_back({say("Students were last read: {when}."), {}, {{"when", *students_read_at}}});
+    else
+        out.push_back({say("Students have not been read yet.")});
+    if (unchecked_videos > 0)
+        out.push_back(
+            {say("Videos not checked yet: {count}."), {{"count", std::to_string(unchecked_videos)}}});
+    return out;
+}
+
+std::vector<course_readiness> load_readiness(
+    db::transaction& tx, const std::optional<std::vector<std::int64_t>>& course_ids)
+{
+    std::vector<course_readiness> out;
+    for (const auto& row : tx.exec(select_readiness, course_ids))
+        out.push_back(db::read<course_readiness>(row));
+    return out;
+}
+
+} // namespace coursegate::faults

@@ -1,0 +1,81 @@
+// Replacing or moving a video takes nothing from a student before its successor works for them.
+#include "domain/planner.hpp"
+
+#include <algorithm>
+
+namespace coursegate::boomstream_grant {
+namespace {
+
+bool plays_video(const coverage& covers, const std::string& video)
+{
+    return covers.is_scope_open(video) || (covers.is_scope_open(whole_group) && covers.has_video(video));
+}
+
+bool is_version_of(const courses::media_part& part, const std::string& video)
+{
+    return part.boom_media == video || std::ranges::count(part.previous_videos, video) > 0;
+}
+
+bool was_moved_from(const courses::media_part& part, std::int64_t lesson_id)
+{
+    return std::ranges::count(part.former_lesson_ids, lesson_id) > 0;
+}
+
+} // namespace
+
+bool planner::has_video_in_lesson(const course_settings& course, const courses::media_part& part) const
+{
+    const auto& subscription = part.subscription_code ? part.subscription_code : course.default_subscription;
+    return std::ranges::any_of(student_.grants, [&](const grant& g) {
+        return g.course_id == course.id && g.lesson_id == part.lesson_id && g.subscription == subscription &&
+               (g.covers.is_scope_open(part.boom_media) || g.covers.is_scope_open(whole_group));
+    });
+}
+
+// This happens once for each student, because the former lesson's grant then gives the video up.
+void planner::inherit_moved_videos(
+    const course_settings& course, std::map<std::int64_t, existing_access>& held)
+{
+    for (const auto& [lesson_id, parts] : course.media)
+        for (const auto& part : parts) {
+            if (part.former_lesson_ids.empty() || has_video_in_lesson(course, part))
+                continue;
+            for (const auto& g : student_.grants)
+                if (g.course_id == course.id && was_moved_from(part, g.lesson_id) &&
+                    std::ranges::any_of(g.covers.videos, [&](const std::string& video) {
+                        return is_version_of(part, video) && plays_video(g.covers, video);
+                    }))
+                {
+                    auto& access =
+                        held.try_emplace(lesson_id, existing_access{false, g.queued_at, false}).first->second;
+                    (g.entitled_by.empty() ? access.is_asked : access.is_entitlement_only) = true;
+                }
+        }
+}
+
+void planner::keep_outgoing_videos(const planned_grant& g, coverage& next) const
+{
+    const auto& course = *courses_.at(g.course_id);
+    const auto keep = [&](const std::string& video) {
+        const auto scope = g.covers.is_scope_open(video) ? video : whole_group;
+        if (!next.needs_scope(scope))
+            next.scopes.push_back(scope);
+        next.videos.push_back(video);
+    };
+    for (const auto& video : g.covers.videos) {
+        if (next.has_video(video) || !plays_video(g.covers, video))
+            continue;
+        for (const auto& [lesson_id, parts] : course.media)
+            for (const auto& part : parts) {
+                const bool is_replaced =
+                    lesson_id == g.lesson_id && std::ranges::count(part.previous_videos, video) > 0;
+                const bool is_moved = was_moved_from(part, g.lesson_id) && is_version_of(part, video) &&
+                                      decided_.at({course.id, lesson_id}).why != reason::locked_manually;
+                if ((is_replaced && !part.was_ready) ||
+                    ((is_replaced || is_moved) && !has_video_in_lesson(course, part)))
+                    keep(video);
+            }
+    }
+}
+
+} // namespace coursegate::boomstream_grant

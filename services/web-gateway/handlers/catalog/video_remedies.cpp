@@ -1,0 +1,66 @@
+#include "handlers/catalog/video_remedies.hpp"
+
+#include "coursegate/site/page_form.hpp"
+#include "coursegate/site/page_translator.hpp"
+#include "coursegate/site/request_reader.hpp"
+#include "coursegate/site/text_validation.hpp"
+#include "coursegate/site/validation.hpp"
+#include "handlers/middleware/admin_menu.hpp"
+#include "handlers/middleware/staff_auth.hpp"
+#include "storage/catalog/media.hpp"
+
+#include <algorithm>
+
+namespace coursegate::web_gateway {
+namespace {
+
+// After a crash between the call and the commit, the video's next check finds it in the subscription.
+async::task<void> add_to_subscription(gateway& g, const actor& by, const media_view& v, std::string code)
+{
+    const auto video = std::ranges::find(v.media.existing, code, &media_part::boom_media);
+    if (video == v.media.existing.end())
+        throw site::validation_error("video", say("This lesson no longer has a video."));
+    const auto& subscription = subscription_of(v.media, *video);
+    std::optional problem =
+        v.api_key ? credential_problem::subscription_not_found : credential_problem::wrong_api_key;
+    if (v.api_key && subscription)
+        problem = co_await g.checks.boomstream.add_video(*v.api_key, *subscription, code);
+    if (problem)
+        throw site::validation_error("video", problem_message(*problem));
+    auto body = [&](db::transaction& tx) { record_added_to_subscription(tx, by, v.course.id, *video); };
+    co_await g.db.transact(body);
+}
+
+} // namespace
+
+async::task<http::response> video_remedy_form(gateway& g, http::request& request, const visitor& who)
+{
+    const auto course_id = path_id(request, "course_id");
+    require_can_edit(who, course_id);
+    auto f = submitted_form(request);
+    const auto action = f.text("action");
+    const bool adds = action == "add_to_subscription", moves = action == "move";
+    if (!adds && !moves && action != "needs_no_video")
+        throw invalid("action", "Must be one of add_to_subscription, move, needs_no_video.");
+    const auto video = adds ? f.text("video") : std::string();
+    const auto lesson_id = adds ? 0 : f.id("lesson");
+    const auto target_id = moves ? f.id("to_lesson") : 0;
+    f.reject_unread_fields();
+
+    auto load = [&](db::transaction& tx) { return read_media_view(tx, g, course_id); };
+    const auto v = co_await g.db.snapshot(load);
+    const auto by = who.as_actor(request);
+    auto save = [&](db::transaction& tx) {
+        if (moves)
+            move_videos(tx, by, v.course, lesson_id, target_id);
+        else
+            mark_as_needing_no_video(tx, by, course_id, lesson_id);
+    };
+    media_page_state state;
+    state.action_error = co_await catch_form_error_text(
+        g.pages, who, adds ? add_to_subscription(g, by, v, video) : g.db.transact(save));
+    co_return state.action_error.empty() ? http::response::redirect(path_of_media(course_id) + "?done=saved")
+                                         : render_media(g, who, v, state);
+}
+
+} // namespace coursegate::web_gateway

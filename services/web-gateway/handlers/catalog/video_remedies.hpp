@@ -1,0 +1,12 @@
+// The buttons beside a video or a lesson that has a problem.
+#pragma once
+
+#include "handlers/catalog/media_list.hpp"
+
+namespace coursegate::web_gateway {
+
+// POST /admin/courses/{course_id}/media/remedy. `action` is add_to_subscription (with `video`), move (with `lesson` and
+// `to_lesson`) or needs_no_video (with `lesson`).
+async::task<http::response> video_remedy_form(gateway& g, http::request& request, const visitor& who);
+
+} // namespace coursegate::web_gateway
