@@ -36,6 +36,7 @@ SLOWEST_GROUPS = (
     "e2e/shows",
     "e2e/rewards",
     "e2e/renewals",
+    "integration/histories",
     "e2e/site",
     "e2e/every_page",
     "e2e/course",

@@ -33,10 +33,14 @@ def start_free_course(world, lesson_count):
 def connect_stepik(world, stepik_user_id):
     """Signs in with Stepik, which creates the account if there is none. Returns the signed-in Visitor."""
     student = Visitor(world.gateway_url)
-    hidden = re.findall(r'type="hidden" name="(\w+)" value="([^"]*)"', student.get("/login/stepik"))
+    allow_access(world, student, student.get("/login/stepik"), stepik_user_id)
+    return student
+
+
+def allow_access(world, student, consent_page, stepik_user_id):
+    hidden = re.findall(r'type="hidden" name="(\w+)" value="([^"]*)"', consent_page)
     fields = {name: html.unescape(value) for name, value in hidden}
     student.get(f"{world.sandbox_url}/oauth2/authorize/", {**fields, "user": stepik_user_id, "allow": "yes"})
-    return student
 
 
 def revoke_tokens(world, stepik_user_id):

@@ -5,17 +5,15 @@ import contextlib
 import dataclasses
 import datetime
 import html
-import os
 import re
 import signal
-import subprocess
 import time
 import uuid
 
-from support.fault_scenarios import SimulatedHost
 from support.phone import Phone
 from support.purchases import retry_until_response
-from support.world import BOT_TOKEN, COURSE, ROOT, Failed, World, call, eventually, free_port, wait
+from support.simulated_time import world_with_clock
+from support.world import BOT_TOKEN, COURSE, Failed, call, eventually, free_port, wait
 from shop import set_up_shop  # support.world adds it to sys.path
 
 AUTHOR = "author@example.org"
@@ -50,25 +48,8 @@ class Subscriber:
 
 @contextlib.contextmanager
 def renewal_shop(name):
-    folder = ROOT / ".local" / f"{name}-{os.getpid()}"
-    folder.mkdir(parents=True, exist_ok=True)
-    clock = SimulatedHost(folder)
-
-    def servers(*arguments, **environment):
-        command = [ROOT / "deploy/local/servers", arguments[0], folder, *arguments[1:]]
-        subprocess.run(command, check=True, timeout=300, env={**os.environ, **environment})
-
-    try:
-        servers("up", "--in-memory", "--no-broker")
-        servers("restart-database", **clock.environment())
-        world = World(name, extra_env={daemon: clock.environment() for daemon in (*DAEMONS, "sandbox")})
-        world.owner_url = re.search(r"OWNER_DATABASE_URL='(.*)'", (folder / "env").read_text())[1]
-        with world:
-            yield RenewalShop(world, clock)
-            world.assert_no_crashes()
-    finally:
-        servers("down")
-        subprocess.run(["rm", "-rf", folder], check=True, timeout=60)
+    with world_with_clock(name, DAEMONS) as (world, clock):
+        yield RenewalShop(world, clock)
 
 
 def text_of(page):

@@ -1,0 +1,94 @@
+"""An earned video plays, or the student and the author see why, whatever people and providers change.
+
+support/histories describes the method."""
+import os
+import random
+
+import pytest
+from support.histories.runner import history
+from support.histories.verdict import Verdict
+from support.world import PRODUCTION_LIMITS, eventually
+
+pytestmark = pytest.mark.modules()
+
+HISTORIES = {  # name: (the course with the single subscription, the actions)
+    "authors": (
+        "A",
+        """
+        solve ann A1 all
+        solve bob B1 all
+        attach_video A1 outside_subscription
+        repair_video A1
+        attach_video B1 processing
+        attach_video B1 by_form
+        break_video A1 delete
+        attach_video A1 processing
+        attach_video A1 ready
+        change_lesson A1 delete
+        add_lesson A
+        move_video A1 A4
+        set_rule A2 on_enrollment keep
+        decide bob A2 open
+        set_rule A2 on_pass lock
+        decide bob A2 reset
+        solve eve A2 all
+        """,
+    ),
+    "providers": (
+        "A",
+        """
+        fail stepik empty_gradebook
+        solve ann A1 all
+        recover stepik
+        unlock_with_false_success eve A2
+        fail boomstream quota
+        solve bob A1 all
+        recover boomstream
+        solve ann B1 first
+        change_step B1 disable
+        change_step B1 disable
+        revoke_token eve quiet
+        switch_plan A quiet
+        solve eve A1 all
+        """,
+    ),
+}
+
+
+@pytest.mark.parametrize("name", HISTORIES)
+def test_a_fixed_history(name):
+    single, actions = HISTORIES[name]
+    with history(f"history-{name}", single) as running:
+        running.replay(actions)
+
+
+@pytest.mark.long("histories")
+@pytest.mark.parametrize("number", range(10))
+def test_a_new_history(number):
+    seed = int(os.environ.get("TEST_SEED") or random.randrange(10**6)) + number
+    print("seed", seed)
+    with history(f"history-{number}", "AB"[seed % 2]) as running:
+        running.draw(seed, steps=50)
+
+
+@pytest.mark.long("histories")
+@pytest.mark.parametrize(
+    "actions, seconds_until_known",
+    [
+        (["attach_video A1 outside_subscription", "decide bob A1 open"], 0),
+        (["fail boomstream quota", "decide bob A1 open"], 0),
+        (["fail stepik errors", "solve bob A1 all"], 300),
+        (["break_video A1 delete"], 86_400 - 300),
+    ],
+    ids=["replacement", "quota", "stepik", "deleted-video"],
+)
+def test_a_cause_is_shown_within_five_real_minutes(request, actions, seconds_until_known):
+    """With production's limits, and with timers that nobody wakes."""
+    with history(f"deadline-{request.node.callspec.id}", "A", PRODUCTION_LIMITS) as running:
+        running.replay("solve ann A1 all")
+        for line in actions:
+            running.act(line)
+        running.school.move_clock(seconds_until_known)
+        verdict = Verdict(running.school)
+        eventually(300, "the cause is shown", lambda: not verdict.mismatches(), every=5)
+        running.school.remember(verdict.playing)

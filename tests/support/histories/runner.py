@@ -1,0 +1,97 @@
+"""Draws and replays histories. A history is a text with one action and its arguments on each line."""
+import contextlib
+import inspect
+import random
+import time
+
+from support.histories import actions
+from support.histories.actions import ACTIONS, NotApplicable
+from support.histories.school import School
+from support.histories.verdict import FinalVerdict, Verdict
+from support.simulated_time import world_with_clock
+from support.world import DAEMONS, Failed
+
+# The five minutes from when we could know. Each retry with a backoff needs a step of its own.
+DEADLINE_STEPS = (0, 15, 15, 30, 30, 30, 30, 30, 30, 30, 30)
+# The rest of them passes in real time, because timeouts and circuit breakers ignore the wall clock.
+REAL_SECONDS = 30
+
+
+class History:
+    def __init__(self, school):
+        self.school, self.lines = school, []
+
+    def _choices(self, action):
+        """For each parameter: [(word in a history, argument)]."""
+        school = self.school
+        objects = dict(course=school.courses, lesson=school.lessons, target=school.lessons, student=school.students)
+        for name in list(inspect.signature(action).parameters)[1:]:
+            yield [(getattr(one, "name", one), one) for one in objects.get(name) or action.choices[name]]
+
+    def act(self, line):
+        name, *words = line.split()
+        action = ACTIONS[name]
+        arguments = [dict(choices)[word] for choices, word in zip(self._choices(action), words, strict=True)]
+        self.lines.append(line)
+        try:
+            action(self.school, *arguments)
+        except NotApplicable:
+            self.lines.pop()
+            raise
+        return action
+
+    def perform(self, line):
+        self.check(self.act(line).known, Verdict(self.school))
+
+    def check(self, known, verdict):
+        self.school.wait_until_idle()
+        for seconds in known:
+            self.school.advance(seconds)
+        steps, deadline = list(DEADLINE_STEPS), None
+        while mismatches := verdict.mismatches():
+            if not steps and time.monotonic() > (deadline := deadline or time.monotonic() + REAL_SECONDS):
+                raise Failed("\n".join(mismatches))
+            self.school.advance(steps.pop(0) if steps else 0)
+        self.school.remember(verdict.playing)
+
+    def replay(self, text):
+        for line in text.strip().splitlines():
+            self.perform(line.strip())
+
+    def draw(self, seed, steps):
+        dice = random.Random(seed)
+        while len(self.lines) < steps:
+            (name,) = dice.choices(list(ACTIONS), [action.weight for action in ACTIONS.values()])
+            with contextlib.suppress(NotApplicable):
+                self.perform(" ".join([name, *(dice.choice(choices)[0] for choices in self._choices(ACTIONS[name]))]))
+
+    def remove_causes(self):
+        school = self.school
+        lines = [f"recover {provider}" for provider in school.faults]
+        lines += [f"{name} {course.name}" for course in school.courses for name in ("enter_right_key", "extend_access")]
+        lines += [f"connect {student.name}" for student in school.students]
+        for lesson in school.lessons:
+            if lesson.video or lesson.is_new:
+                lines.append(f"repair_video {lesson.name}" if lesson.video else f"attach_video {lesson.name} ready")
+            if not lesson.tasks:
+                lines.append(f"change_step {lesson.name} enable")
+        if any(line.startswith("delete_buyers") for line in self.lines):
+            lines.append("wait_a_day")  # a restored buyer has all its devices again, which is reported for a day
+        for line in lines:
+            with contextlib.suppress(NotApplicable):
+                self.perform(line)
+        self.check(actions.NEXT_SWEEP, FinalVerdict(school))
+
+
+@contextlib.contextmanager
+def history(name, single, settings=None):
+    """Yields a History of a new School, and ends it by removing its causes. A failure prints it as a test."""
+    with world_with_clock(name, DAEMONS) as (world, clock):
+        running = History(School(world, clock, single, settings))
+        try:
+            running.check(actions.NEXT_SWEEP, Verdict(running.school))
+            yield running
+            running.remove_causes()
+        except Exception as failure:
+            lines = "".join(f"    {line}\n" for line in running.lines)
+            raise Failed(f'{failure!r}\nTo replay it, add to HISTORIES:\n("{single}", """\n{lines}""")') from failure
