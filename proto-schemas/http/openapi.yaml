@@ -3021,6 +3021,7 @@ paths:
       summary: Set the videos of a lesson
       description: >-
         Replaces all parts of the lesson; an empty list removes its videos. A video can appear only once in a course.
+        A code that Boomstream does not know is refused with 404. The API adds no video to a subscription.
         Emits `lesson_media_changed` if anything changed.
       parameters:
         - $ref: '#/components/parameters/Actor'

@@ -23,7 +23,8 @@ HISTORIES = {  # name: (the course with the single subscription, the actions)
         attach_video B1 by_form
         break_video A1 delete
         attach_video A1 processing
-        attach_video A1 ready
+        mistype_video A1
+        attach_video A1 by_table
         change_lesson A1 delete
         add_lesson A
         move_video A1 A4
@@ -32,6 +33,7 @@ HISTORIES = {  # name: (the course with the single subscription, the actions)
         set_rule A2 on_pass lock
         decide bob A2 reset
         solve eve A2 all
+        remove_video A2
         """,
     ),
     "providers": (

@@ -217,7 +217,7 @@ stage stage_of(const access_trail& t)
         t.current_verdict.why == reason::not_in_course)
         return stage_of_reason(t.current_verdict.why, t);
     if (t.media.empty())
-        return stage::no_video;
+        return t.lesson.is_removed ? stage::not_in_course : stage::no_video;
     // A grant that has not been requested from Boomstream yet counts only while the current verdict is open;
     // otherwise it is withdrawn. The same holds for a lent grant, however far Boomstream is with closing it.
     const bool is_asked = !t.current_verdict.has_lapsed &&

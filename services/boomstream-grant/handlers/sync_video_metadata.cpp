@@ -108,9 +108,13 @@ async::task<void> workers::check_videos(videos_due& due, const std::vector<video
     }
 }
 
-async::task<void> workers::count_students()
+async::task<void> workers::retry_rejected_calls()
 {
     co_await db_.autocommit(retry_sample_calls);
+}
+
+async::task<void> workers::count_students()
+{
     co_await db_.autocommit(count_video_students);
 }
 

@@ -76,6 +76,7 @@ public:
     async::task<void> migrate_from_groups();  // every 15 s, see storage/group_subscription_migration.hpp
     async::task<void> sync_video_metadata();  // statuses, lengths and posters, see storage/video_metadata.hpp
     async::task<void> count_students();
+    async::task<void> retry_rejected_calls();
 
     // Lets the pool check for work once a second, instead of each idle loop at `poll`. Call it before start().
     void sleep_until_work_is_due();

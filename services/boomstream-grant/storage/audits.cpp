@@ -307,7 +307,7 @@ void finish_audit(db::transaction& tx, const audit_request& a, const audit_resul
         delete_obsolete_findings(tx, a.course_id); // an event may have been lost
         if (e.still_missing == 0)
             tx.exec(delete_missing, a.course_id);
-        else if (!a.dry_run)
+        else if (!a.dry_run || !a.daily || daily_budget == 0) // else the repair follows at once
             tx.exec(record_missing, a.course_id, e.still_missing);
     }
     if (a.daily && a.dry_run && !e.failed && daily_budget > 0 &&

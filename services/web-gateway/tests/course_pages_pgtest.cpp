@@ -508,6 +508,19 @@ TEST_CASE("editing a lesson's video inline leaves other lessons unchanged")
     CHECK(videos() == "501.1AAAAAAAA 502.2ZZZZZZZZ");
 }
 
+TEST_CASE("taking a rule back locks no purchased lesson")
+{
+    course_pages_fixture o;
+    o.sign_in_as(R"({"role": "author", "course_id": 5})");
+    const auto offers_to_lock = [&] {
+        return o.submit_rule_form("look", "lesson:501", "manual").contains("lock_unlocked");
+    };
+    CHECK(offers_to_lock());
+    o.g.sql("insert into fixture.v_entitlements (slice, user_id, course_id, since)"
+            " select 'shop', id, 5, now() from accounts.users where email = 'anna@example.org'");
+    CHECK_FALSE(offers_to_lock());
+}
+
 TEST_CASE("the impact of a rule is previewed before it is saved")
 {
     course_pages_fixture o;

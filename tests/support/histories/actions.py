@@ -2,7 +2,10 @@
 import time
 import uuid
 
-from support.world import DAEMONS
+import pytest
+from support.histories.model import Video
+from support.world import DAEMONS, Failed
+from visitor import Refused
 
 # The clock's steps, in seconds, until we can know of an action.
 AT_ONCE = ()
@@ -57,7 +60,7 @@ def require_boomstream(school, lesson):
 
 
 # ---- the author ----------------------------------------------------------------------------------
-@action(AT_ONCE, 6, video=("ready", "by_form", "processing", "outside_subscription"))
+@action(AT_ONCE, 6, video=("ready", "by_form", "by_table", "processing", "outside_subscription"))
 def attach_video(school, lesson, video):
     require(not lesson.is_deleted)
     require_boomstream(school, lesson)
@@ -67,8 +70,23 @@ def attach_video(school, lesson, video):
         field = "video-1" if lesson.video else "video-0"
         school.submit(f"/admin/courses/{lesson.course.id}/media/lesson", lesson=lesson.id, **{field: uploaded.code})
         lesson.video, uploaded.is_in_subscription = uploaded, True
+    elif video == "by_table":
+        school.submit_table(lesson, uploaded.code)
+        lesson.video, uploaded.is_in_subscription = uploaded, True
     else:
         school.attach(lesson, uploaded)
+
+
+@action(AT_ONCE)
+def mistype_video(school, lesson):
+    require(not lesson.is_deleted)
+    require_boomstream(school, lesson)
+    with pytest.raises(Refused, match="422"):
+        school.submit(f"/admin/courses/{lesson.course.id}/media/lesson", lesson=lesson.id, **{"video-0": "AbCd1234"})
+    with pytest.raises(Refused, match="422"):
+        school.submit_table(lesson, "AbCd1234")
+    with pytest.raises(Failed, match="Boomstream has no video"):
+        school.attach(lesson, Video("AbCd1234"))
 
 
 @action(AT_ONCE)
@@ -317,6 +335,12 @@ def recover(school, provider):
 def kill(school, daemon):
     school.world.kill_and_restart(daemon)
     school.world.wait_ready(daemon)
+
+
+@action(NEXT_SWEEP, 2, daemon=DAEMONS)
+def unlock_and_kill(school, student, lesson, daemon):
+    decide(school, student, lesson, "open")
+    kill(school, daemon)
 
 
 @action(WITHIN_A_DAY)

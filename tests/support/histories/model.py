@@ -39,6 +39,7 @@ class Lesson:
     rule: str = "on_pass"
     is_new: bool = True  # it was added after the course was connected
     is_deleted: bool = False
+    had_video: bool = False
 
 
 @dataclass(eq=False)
@@ -115,6 +116,7 @@ class Model:
             for lesson in self.lessons:
                 access, course = self.access[student, lesson], lesson.course
                 access.watched = playing.get((student, lesson))
+                lesson.had_video |= bool(lesson.video)
                 if course in student.courses and not self.why_unreadable(student, course):
                     access.is_passed |= bool(self.has_solved(student, lesson))
                 if self.has_earned(student, lesson):

@@ -71,7 +71,7 @@ class History:
         lines += [f"{name} {course.name}" for course in school.courses for name in ("enter_right_key", "extend_access")]
         lines += [f"connect {student.name}" for student in school.students]
         for lesson in school.lessons:
-            if lesson.video or lesson.is_new:
+            if lesson.had_video or lesson.is_new:
                 lines.append(f"repair_video {lesson.name}" if lesson.video else f"attach_video {lesson.name} ready")
             if not lesson.tasks:
                 lines.append(f"change_step {lesson.name} enable")

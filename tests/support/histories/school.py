@@ -1,5 +1,7 @@
 """The running core daemons with two small courses, three students and their author."""
+import html
 import itertools
+import re
 import signal
 import time
 
@@ -117,6 +119,13 @@ class School(Model):
         """Posts one of the author's forms."""
         author = self.visitor("author")
         return author.get(path, {"csrf": author.get("/profile").split('"csrf" value="')[1].split('"')[0], **fields})
+
+    def submit_table(self, lesson, code):
+        """Pastes one row, and confirms the preview."""
+        path = f"/admin/courses/{lesson.course.id}/media"
+        preview = self.submit(path, step="look", table=f"{lesson.id}\t1\t{code}")
+        hidden = re.findall(r'type="hidden" name="(mark|table|add_to_subscription)" value="([^"]*)', preview)
+        self.submit(path, step="add", **{name: html.unescape(value) for name, value in hidden})
 
     def change_course(self, course, **fields):
         return self.world.gateway("PUT", f"/v1/courses/{course.id}", fields)

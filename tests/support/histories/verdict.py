@@ -44,7 +44,8 @@ class Verdict:
         for lesson in self.school.lessons:
             if lesson.is_deleted or lesson.course.has_expired:
                 continue
-            expected = {lesson.video.cause() if lesson.video else "lesson_without_video" if lesson.is_new else None}
+            is_awaited = lesson.is_new or any(self.school.access[s, lesson].watched for s in self.school.students)
+            expected = {lesson.video.cause() if lesson.video else "lesson_without_video" if is_awaited else None}
             if lesson.video and not lesson.tasks and lesson.rule == "on_pass":
                 expected.add("lesson_disabled")
             for kind in expected - {None, "video_processing"}:

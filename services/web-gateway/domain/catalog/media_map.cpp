@@ -138,6 +138,11 @@ media_plan plan_media_changes(const media_catalog& media, const std::vector<medi
                 "lesson_id"));
             continue;
         }
+        if (media.missing_videos.contains(r.boom_media)) {
+            plan.rows.push_back(rejected_row(error_kind::not_found, slug::not_found,
+                "Boomstream has no video " + r.boom_media + " in the project of this course.", "boom_media"));
+            continue;
+        }
         if (after.contains(p)) {
             plan.rows.push_back(rejected_row(error_kind::conflict, slug::duplicate,
                 "Part " + std::to_string(r.part) + " of lesson " + std::to_string(r.lesson_id) +

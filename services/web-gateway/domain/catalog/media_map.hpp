@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -47,6 +48,7 @@ struct media_catalog
     std::vector<lesson> structure;            // of the whole course
     std::map<std::string, std::string> kinds; // by subscription: "group", "single", or empty
     std::optional<std::string> default_subscription{};
+    std::set<std::string> missing_videos{}; // codes that Boomstream does not know
 };
 
 // The subscription that opens a video: its own, else the course's default; nothing if neither is set.
@@ -57,7 +59,7 @@ std::string type_of_subscription(const media_catalog& media, const std::string& 
 
 // Plans to set `rows`; parts that they do not name stay. With `whole_lesson` the rows replace all parts of that
 // lesson, with `whole_course` all parts of the course. It rejects a lesson that is not (or no longer) in the
-// structure, the same part twice, and a video that is already attached elsewhere in the course.
+// structure, the same part twice, a missing video, and a video that is already attached elsewhere in the course.
 media_plan plan_media_changes(const media_catalog& media, const std::vector<media_part>& rows,
     std::optional<std::int64_t> whole_lesson = {}, bool whole_course = false);
 

@@ -66,11 +66,14 @@ std::string_view subscription_lookup::video_problem(const media_catalog& media, 
         return {};
     if (found->second.error)
         return problem_message(*found->second.error);
-    if (!found->second.videos)
-        return {};
-    const bool is_there = std::any_of(found->second.videos->begin(), found->second.videos->end(),
-        [&](const boomstream_video& v) { return v.code == m.boom_media; });
-    return is_there ? std::string_view() : say("Video not found in this Boomstream subscription.");
+    return lacks(media, m) ? say("Video not found in this Boomstream subscription.") : std::string_view();
+}
+
+bool subscription_lookup::lacks(const media_catalog& media, const media_part& m) const
+{
+    const auto found = subscriptions.find(subscription_of(media, m).value_or(""));
+    return found != subscriptions.end() && found->second.videos &&
+           std::ranges::count(*found->second.videos, m.boom_media, &boomstream_video::code) == 0;
 }
 
 async::task<subscription_lookup> fetch_used_subscriptions(

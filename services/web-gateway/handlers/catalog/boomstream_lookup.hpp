@@ -20,6 +20,8 @@ struct subscription_lookup
 
     // What is wrong with a video's code, as a translatable message. Empty if it is fine or could not be checked.
     std::string_view video_problem(const media_catalog& media, const media_part& m) const;
+    // True if the subscription was listed without this video.
+    bool lacks(const media_catalog& media, const media_part& m) const;
 };
 
 // Look up the subscriptions that these rows use, or all of the course including the default one. The result

@@ -3,6 +3,7 @@
 #include "domain/catalog/media_table.hpp"
 #include "domain/catalog/subscription_change.hpp"
 #include "domain/errors.hpp"
+#include "handlers/catalog/unlisted_videos.hpp"
 #include "handlers/middleware/json_serializers.hpp"
 #include "handlers/middleware/user_concurrency_limits.hpp"
 #include "storage/catalog/courses.hpp"
@@ -105,6 +106,19 @@ media_rows_input parse_media_rows(const http::request& request)
     return out;
 }
 
+// The API adds no video to a subscription, because it cannot warn its caller of the effect.
+async::task<std::set<std::string>> find_missing_videos(
+    gateway& g, std::int64_t course_id, const std::vector<media_part>& rows)
+{
+    auto load = [&](db::transaction& tx) {
+        require_course(tx, course_id, "course_id");
+        return read_media_view(tx, g, course_id);
+    };
+    const auto view = co_await g.db.snapshot(load);
+    const auto unlisted = co_await find_unlisted_videos(g, view, rows);
+    co_return unlisted.missing;
+}
+
 async::task<http::response> put_media_rows(gateway& g, api_call& c, bool whole_course)
 {
     const auto course_id = path_id(c.request, "course_id");
@@ -113,12 +127,13 @@ async::task<http::response> put_media_rows(gateway& g, api_call& c, bool whole_c
     const auto& rows = sent.rows;
     const auto dry_run = sent.dry_run;
     c.by.why = sent.why;
+    const auto missing = co_await find_missing_videos(g, course_id, rows);
 
     auto work = [&](db::transaction& tx) {
         const auto course = require_course(tx, course_id, "course_id");
         lock_course(tx, course_id);
         require_etag_match(c.request, media_map_json(load_media_catalog(tx, course)));
-        const auto plan = put_media(tx, c.by, course, rows, {}, dry_run, whole_course);
+        const auto plan = put_media(tx, c.by, course, rows, {}, dry_run, whole_course, missing);
         nlohmann::json out = outcome_counts_json(plan);
         out["dry_run"] = dry_run;
         out["rows"] = rows_report(rows, plan);
@@ -159,10 +174,11 @@ async::task<http::response> put_lesson_media_route(gateway& g, api_call& c)
     const bool removes_previous = body.optional_flag("remove_previous").value_or(false);
     c.by.why = body.optional_reason();
     body.reject_unread_fields();
+    const auto missing = co_await find_missing_videos(g, course_id, parts);
 
     auto work = [&](db::transaction& tx) {
         const auto course = require_course(tx, course_id, "course_id");
-        const auto plan = put_media(tx, c.by, course, parts, lesson_id, false);
+        const auto plan = put_media(tx, c.by, course, parts, lesson_id, false, false, missing);
         if (const auto bad = plan.first_refused()) {
             const auto& reason = *plan.rows[*bad].reason;
             throw reason.field() == "lesson_id" ? reason : error_at_row(reason, "parts", *bad);

@@ -5,6 +5,7 @@
 #include "handlers/catalog/course_pages.hpp"
 #include "handlers/catalog/media_list.hpp"
 #include "handlers/catalog/media_view.hpp"
+#include "handlers/catalog/unlisted_videos.hpp"
 #include "handlers/middleware/admin_menu.hpp"
 #include "handlers/middleware/staff_auth.hpp"
 #include "handlers/middleware/user_concurrency_limits.hpp"
@@ -157,7 +158,8 @@ void sort_changes(
 }
 
 http::response render_media_diff(gateway& g, const visitor& who, const media_view& v, const std::string& text,
-    const media_table& table, const media_import_plan& p, const subscription_lookup& at_boomstream)
+    const media_table& table, const media_import_plan& p, const subscription_lookup& at_boomstream,
+    const unlisted_videos& unlisted)
 {
     const page_translator tr(g.pages, who);
     const auto lessons = lessons_by_id(v.media);
@@ -173,6 +175,7 @@ http::response render_media_diff(gateway& g, const visitor& who, const media_vie
     data["bad"] = nlohmann::json::array();
     data["changes"] = nlohmann::json::array();
     int unchanged = 0;
+    std::set<std::string_view> adding_effects;
     std::set<std::pair<std::int64_t, int>> named;
     for (std::size_t i = 0; i < table.rows.size(); ++i) {
         const auto& m = table.rows[i];
@@ -199,7 +202,11 @@ http::response render_media_diff(gateway& g, const visitor& who, const media_vie
         one["before"] = old == before.end() ? std::string() : format_video(v.media, *old->second);
         one["after"] = format_video(v.media, m);
         one["outcome"] = tr.text(old == before.end() ? say("added") : say("changed"));
-        const auto error = at_boomstream.video_problem(v.media, m);
+        auto error = at_boomstream.video_problem(v.media, m);
+        if (unlisted.addable.contains(m.boom_media)) {
+            error = say("Saving adds this video to the subscription.");
+            adding_effects.insert(effect_of_adding(v.media, subscription_of(v.media, m)));
+        }
         one["fault"] = error.empty() ? std::string() : tr.text(error);
         data["changes"].push_back(std::move(one));
     }
@@ -221,6 +228,9 @@ http::response render_media_diff(gateway& g, const visitor& who, const media_vie
     data["not_added"] =
         p.add_error.empty() ? std::string() : translate_error(g.pages, who.language, p.add_error);
     data["exposing"] = exposure_warnings(tr, v, p);
+    for (const auto effect : adding_effects)
+        data["exposing"].push_back({{"sentence", tr.text(effect)}});
+    data["adds_to_subscription"] = !adding_effects.empty();
     data["unused"] = unused_columns_text(tr, table);
     data["has_bad"] = !data["bad"].empty();
     data["bad_count"] = tr.plural(say("{n} row cannot be saved."), say("{n} rows cannot be saved."),
@@ -240,6 +250,7 @@ struct media_table_input
     std::string step;
     std::string text;
     std::string fingerprint;
+    bool adds_to_subscription = false; // the preview has warned of it
 };
 
 media_table_input parse_media_form(const http::request& request)
@@ -256,6 +267,7 @@ media_table_input parse_media_form(const http::request& request)
     out.step = f.text("step");
     out.text = f.text("table");
     out.fingerprint = f.text_or("mark", "");
+    out.adds_to_subscription = f.text_or("add_to_subscription", "") == "on";
     f.reject_unread_fields();
     return out;
 }
@@ -269,6 +281,21 @@ enum class save_outcome
 };
 
 } // namespace
+
+// Throws input::table_error.
+async::task<void> add_previewed_videos(gateway& g, std::int64_t course_id, const media_table_input& sent)
+{
+    media_view v;
+    auto load = [&](db::transaction& tx) {
+        v = read_media_view(tx, g, course_id);
+        return plan_media_import(v.media, read_media_table(sent.text, v.media));
+    };
+    const auto p = co_await g.db.snapshot(load);
+    if (!p.may_save || media_fingerprint(v.media) != sent.fingerprint)
+        co_return;
+    const auto unlisted = co_await find_unlisted_videos(g, v, p.plan.to_write);
+    co_await add_to_subscriptions(g, v, unlisted);
+}
 
 async::task<http::response> preview_media_changes(
     gateway& g, const visitor& who, std::int64_t course_id, std::string text)
@@ -299,9 +326,13 @@ async::task<http::response> preview_media_changes(
         co_return render_media(g, who, v, what);
     }
     auto plan = [&] { return plan_media_import(v.media, table); };
-    const auto p = co_await g.user_limits.offload_if_large(text.size(), plan);
+    auto p = co_await g.user_limits.offload_if_large(text.size(), plan);
+    const auto unlisted = co_await find_unlisted_videos(g, v, p.plan.to_write);
+    v.media.missing_videos = unlisted.missing;
+    if (!unlisted.missing.empty())
+        p = co_await g.user_limits.offload_if_large(text.size(), plan);
     const auto at_boomstream = co_await fetch_used_subscriptions(g, v, p.plan.to_write);
-    auto show = [&] { return render_media_diff(g, who, v, text, table, p, at_boomstream); };
+    auto show = [&] { return render_media_diff(g, who, v, text, table, p, at_boomstream, unlisted); };
     co_return co_await g.user_limits.offload_if_large(text.size(), show);
 }
 
@@ -338,6 +369,8 @@ async::task<http::response> media_import_form(gateway& g, http::request& request
         };
         auto outcome = save_outcome::not_savable;
         try {
+            if (sent.adds_to_subscription)
+                co_await add_previewed_videos(g, id, sent);
             outcome = co_await g.db.transact(body);
         }
         catch (const input::table_error&) { // the preview below reports the error

@@ -2,6 +2,7 @@
 
 #include "domain/catalog/media_table.hpp"
 #include "handlers/catalog/course_pages.hpp"
+#include "handlers/catalog/unlisted_videos.hpp"
 #include "handlers/middleware/admin_menu.hpp"
 #include "handlers/middleware/staff_auth.hpp"
 #include "storage/catalog/media.hpp"
@@ -86,14 +87,6 @@ public:
     }
 
 private:
-    std::string effect_of_adding(const std::optional<std::string>& subscription) const
-    {
-        return tr_.text(
-            type_of_subscription(v_.media, subscription.value_or("")) == "single"
-                ? say("Once a video is in the subscription, it needs an access code wherever it is embedded.")
-                : say("Once a video is in the subscription, it needs an access code wherever it is embedded, and the codes of all buyers in the group play it."));
-    }
-
     nlohmann::json video_json(const media_part& m) const
     {
         nlohmann::json out;
@@ -107,7 +100,7 @@ private:
         out["is_broken"] = prevents_playback(m.status);
         out["is_replacing"] = m.awaits_replacement();
         if (m.status == courses::video_status::not_in_subscription)
-            out["adding_effect"] = effect_of_adding(subscription_of(v_.media, m));
+            out["adding_effect"] = tr_.text(effect_of_adding(v_.media, subscription_of(v_.media, m)));
         return out;
     }
 
@@ -133,7 +126,7 @@ private:
     {
         const auto& e = *state_.edited;
         nlohmann::json out;
-        out["attaching_effect"] = effect_of_adding(v_.media.default_subscription);
+        out["attaching_effect"] = tr_.text(effect_of_adding(v_.media, v_.media.default_subscription));
         out["wrong_video"] = e.error;
         out["fields"] = nlohmann::json::array();
         const auto add = [&](int part, const std::string& otherwise, std::string label) {
@@ -198,25 +191,6 @@ void validate_entered_codes(lesson_videos_input& w)
         w.codes[part] = text.empty() ? std::string() : validate_media_code(text, "video");
 }
 
-// Adds the new videos that no subscription has to the default one. If Boomstream fails, the videos are saved anyway, and
-// their status tells the author.
-async::task<void> add_unlisted_videos(gateway& g, const media_view& v, const lesson_videos_input& entered,
-    const std::map<std::string, std::optional<std::string>>& listed)
-{
-    std::set<std::string> unlisted;
-    for (const auto& [part, code] : entered.codes)
-        if (v.api_key && !code.empty() && !listed.contains(code) &&
-            std::ranges::count(v.media.existing, code, &media_part::boom_media) == 0)
-            unlisted.insert(code);
-    for (const auto& code : unlisted)
-        if (co_await g.checks.boomstream.lacks_video(*v.api_key, code))
-            throw site::validation_error(
-                "video", say("Boomstream has no video with this code in the project of this course."));
-    if (v.media.default_subscription)
-        for (const auto& code : unlisted)
-            co_await g.checks.boomstream.add_video(*v.api_key, *v.media.default_subscription, code);
-}
-
 // All parts that the lesson is to have. A part that the form did not name stays.
 std::vector<media_part> desired_parts(const media_catalog& media, const lesson_videos_input& w,
     const std::map<std::string, std::optional<std::string>>& subscriptions)
@@ -263,6 +237,8 @@ input::error_message row_error_message(const request_error& error)
     input::error_message out;
     if (error.slug() == slug::lesson_not_found)
         out.text = say("This lesson was not found in the course on Stepik.");
+    else if (error.kind() == error_kind::not_found)
+        out.text = say("Boomstream has no video with this code in the project of this course.");
     else
         out.text = error.field() == "part" ? say("This lesson part is listed twice.")
                                            : say("This video is listed twice.");
@@ -313,7 +289,6 @@ async::task<http::response> media_page(gateway& g, http::request& request, const
     co_return render_media(g, who, v, what);
 }
 
-// A crash before the save leaves a video in the subscription that no lesson has.
 // If Boomstream is down, the course's default subscription applies. Saving is one
 // transaction under the course's lock, as for the whole map. Sending the form twice changes nothing more.
 async::task<http::response> media_lesson_form(gateway& g, http::request& request, const visitor& who)
@@ -334,13 +309,17 @@ async::task<http::response> media_lesson_form(gateway& g, http::request& request
     auto work = [&]() -> async::task<void> {
         validate_entered_codes(params);
         const auto subscriptions = co_await find_video_subscriptions(g, v, params.codes);
-        co_await add_unlisted_videos(g, v, params, subscriptions);
+        const auto wanted = desired_parts(v.media, params, subscriptions);
+        const auto unlisted = co_await find_unlisted_videos(g, v, wanted);
+        if (unlisted.missing.empty() &&
+            !plan_media_changes(v.media, wanted, params.lesson_id).first_refused())
+            co_await add_to_subscriptions(g, v, unlisted);
         const auto by = who.as_actor(request);
         auto save = [&](db::transaction& tx) {
             const auto c = require_course(tx, id, "course");
             lock_course(tx, id);
             const auto rows = desired_parts(load_media_catalog(tx, c), params, subscriptions);
-            const auto plan = put_media(tx, by, c, rows, params.lesson_id, false);
+            const auto plan = put_media(tx, by, c, rows, params.lesson_id, false, false, unlisted.missing);
             if (const auto bad = plan.first_refused())
                 wrong = translate_error(g.pages, who.language, row_error_message(*plan.rows[*bad].reason));
             else if (removes_previous)

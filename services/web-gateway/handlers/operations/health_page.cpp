@@ -168,6 +168,7 @@ nlohmann::json problem_json(
     if (const auto list = problem_students_path(f);
         !list.empty() && list != f.help_page_path() && rights_of(who, right::students).can_view(*f.course_id))
         one["students_path"] = list;
+    one["message_path"] = problem_message_path(f, who);
     if (f.kind->name == "devices" && may.can_repair(*f.course_id))
         one["gives_devices"] = {{"user_id", base::to_string(*f.user_id)}, {"course_id", *f.course_id}};
     return one;

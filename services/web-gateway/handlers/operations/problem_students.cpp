@@ -24,7 +24,8 @@ constexpr int problem_students_per_page = 200;
 // Those of the view catalog.problem_students.
 constexpr std::string_view kinds_with_students[] = {"video_missing", "video_not_in_subscription",
     "video_processing", "video_not_checked", "lesson_without_video", "students_not_connected",
-    "grants_failing", "revocations_failing", "calls_late", "boomstream"};
+    "grants_failing", "revocations_failing", "calls_late", "boomstream", "stepik", "stepik_unavailable",
+    "sweeps_late"};
 
 std::string students_path_of(std::int64_t course_id, const std::string& kind)
 {
@@ -38,6 +39,14 @@ std::string problem_students_path(const faults::fault& problem)
     const bool has_list =
         std::ranges::count(kinds_with_students, problem.kind->name) > 0 && problem.people + problem.n > 0;
     return has_list ? students_path_of(problem.course_id.value_or(0), problem.kind->name) : std::string();
+}
+
+std::string problem_message_path(const faults::fault& problem, const visitor& who)
+{
+    if (problem.kind->name != "students_not_connected" ||
+        !rights_of(who, right::students).can_edit(*problem.course_id))
+        return {};
+    return "/admin/new-message?audience=unconnected&course=" + std::to_string(*problem.course_id);
 }
 
 async::task<http::response> problem_students_page(gateway& g, http::request& request, const visitor& who)

@@ -5,6 +5,7 @@
 #include "handlers/middleware/admin_menu.hpp"
 #include "handlers/middleware/staff_auth.hpp"
 #include "handlers/operations/problem_messages.hpp"
+#include "handlers/operations/problem_students.hpp"
 #include "storage/operations/agenda_items.hpp"
 #include "storage/operations/expiry_calendar.hpp"
 #include "storage/people/student_list.hpp"
@@ -81,6 +82,8 @@ struct agenda_writer
                          tr.text(say("Since {when}."), {{"when", tr.format_time(*f.since)}});
             lines.push_back(
                 {"problem", problem_summary(tr, f), facts, {{tr.text(f.kind->link), f.help_page_path()}}});
+            if (const auto path = problem_message_path(f, who); !path.empty())
+                lines.back().actions.push_back({tr.text(say("Message these students")), path});
             lines.back().cause = translate(tr, f.explanation());
             lines.back().advice = tr.text(f.kind->advice);
         }

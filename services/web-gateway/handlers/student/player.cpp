@@ -121,7 +121,7 @@ async::task<bool> request_playback(gateway& g, http::request& request, const vis
         if (part == nullptr)
             return false;
         add_play_link(tx, by, link, id_hash);
-        if (code_awaits_call(tx, who.user_id, part->boom_media))
+        if (code_awaits_call(tx, who.user_id, courses::playing_video(found.front().t, *part)))
             prioritize_lesson(tx, by, who.user_id, link.course_id, link.lesson_id);
         return true;
     };

@@ -81,7 +81,10 @@ create or replace view lesson_problems as
     union all
     select 'lesson_without_video', course_id, lesson_id, first_seen_at, (select count(*) from access.v_students_without_video w
         where (w.course_id, w.lesson_id) = (l.course_id, l.lesson_id))
-    from learning.v_added_lessons l
+    from (select course_id, lesson_id, first_seen_at from learning.v_structure s left join learning.v_added_lessons using (course_id, lesson_id)
+          where not is_removed and (first_seen_at is not null or (select true from access.v_grants g -- it had a video
+              where (g.course_id, g.lesson_id, g.state) = (s.course_id, s.lesson_id, 'confirmed')
+                and g.entitled_by is distinct from 'canary' limit 1))) l
     where not exists (select from lesson_media m where (m.course_id, m.lesson_id) = (l.course_id, l.lesson_id))
       and not exists (select from lessons_without_video n where (n.course_id, n.lesson_id) = (l.course_id, l.lesson_id))
     union all
@@ -100,11 +103,17 @@ create or replace view problem_students as
     union all
     select 'students_not_connected', course_id, id from learning.v_unconnected_students join accounts.users using (stepik_user_id)
     union all
+    select kind, course_id, id from learning.v_enrollments join accounts.users using (stepik_user_id),
+        unnest('{stepik, stepik_unavailable, sweeps_late}'::text[]) kind
+    where left_at is null and not is_teacher and coalesce(course_id = any (stepik_id_scope_course_ids), true)
+    union all
     select kind, course_id, user_id from access.v_delayed_students;
 
 -- The result of the main job in each running course. A video counts once for each student who has earned it.
 create or replace view v_course_readiness as
-    select course_id, coalesce(nullif(title, ''), course_id::text) as course_title, v.earned, v.ready, v.unchecked_videos,
+    select course_id, coalesce(nullif(title, ''), course_id::text) as course_title, v.earned,
+           greatest(v.ready - (select coalesce(sum(buyers), 0) from access.v_audit_findings f
+               where f.course_id = c.course_id and f.kind = 'buyers_missing'), 0) as ready, v.unchecked_videos,
            (select last_good_sweep_at from learning.v_course_health h where h.course_id = c.course_id) as students_read_at
     from courses c cross join lateral (
         select coalesce(sum(earned_count), 0) as earned, coalesce(sum(ready_count), 0) as ready,

@@ -56,6 +56,8 @@ create or replace view accounts.v_own_audiences as
         0::bigint as position
     from courses, unnest('{contacts, students, enrolled, stuck, away, finishing, active, quiet, expiring, former}'::text[]) kind
     union all
+    select 'unconnected', null, null, course_id, array[course_id], '', 0 from learning.v_token_courses
+    union all
     select kind, null, lesson_id, course_id, array[course_id], coalesce(nullif(lesson_title, ''), lesson_id::text),
         course_id * 1000000 + module_position * 1000 + lesson_position
     from learning.v_structure, unnest('{passed, unpassed, stopped_at}'::text[]) kind
@@ -125,6 +127,9 @@ begin
                 and stepik_user_id = any (array(select s.stepik_user_id from accounts.stopped_students(in_courses[i]) s
                     where s.lesson_id = of_number));
         end loop;
+    when 'unconnected' then
+        return query select user_id, course_id from accounts.v_user_enrollments
+            join learning.v_unconnected_students using (course_id, stepik_user_id) where course_id = any (in_courses);
     when 'former' then
         return query select distinct user_id, course_id from accounts.former_student_lessons()
             where course_id = any (in_courses);

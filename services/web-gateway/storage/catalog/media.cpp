@@ -125,10 +125,11 @@ void require_structure(
 
 media_plan put_media(db::transaction& tx, const actor& by, const course& c,
     const std::vector<media_part>& rows, std::optional<std::int64_t> whole_lesson, bool dry_run,
-    bool whole_course)
+    bool whole_course, const std::set<std::string>& missing_videos)
 {
     lock_course(tx, c.id);
-    const auto course_videos = load_media_catalog(tx, c);
+    auto course_videos = load_media_catalog(tx, c);
+    course_videos.missing_videos = missing_videos;
     // Removing videos must work even if the lesson is gone. Every other change needs the lesson to exist.
     const bool takes_away =
         rows.empty() && std::any_of(course_videos.existing.begin(), course_videos.existing.end(),

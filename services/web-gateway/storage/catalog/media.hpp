@@ -34,7 +34,7 @@ void require_structure(
 // row, so a course has one writer at a time. Emits lesson_media_changed with the lessons that changed.
 media_plan put_media(db::transaction& tx, const actor& by, const course& c,
     const std::vector<media_part>& rows, std::optional<std::int64_t> whole_lesson, bool dry_run,
-    bool whole_course = false);
+    bool whole_course = false, const std::set<std::string>& missing_videos = {});
 
 // Stores the type, and emits lesson_media_changed for its lessons if that is a change. Returns true when the
 // subscription is new.
