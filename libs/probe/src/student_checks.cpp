@@ -21,17 +21,18 @@ async::task<void> stepik_checks::check_sign_in()
         s_.web, {given.stepik_url, given.sign_in_client_id, given.sign_in_client_secret}};
     // An installed site does not know this state, so it shows an error and leaves the code unused.
     const auto state = base::to_hex(base::random_bytes(8));
+    const auto verifier = base::to_hex(base::random_bytes(32));
     const auto callback = given.site_url + "/login/stepik/callback";
     const auto address =
         s_.ask_user("As the test student, open this link and allow access:\n  " +
-                    login.authorization_url(callback, state) +
+                    login.authorization_url(callback, state, verifier) +
                     "\nThe next page shows an error, which is expected. Paste its URL (leave empty to skip)");
     const auto query = http::query::parse(address.substr(address.find('?') + 1));
     const auto code = query.get("code");
     if (!code || query.get("state") != state)
         co_return;
 
-    const auto visitor = co_await login.exchange_code(*code, callback);
+    const auto visitor = co_await login.exchange_code(*code, callback, verifier);
     if (!s_.succeeded("S6", visitor))
         co_return;
     test_student_ = visitor->who.id;

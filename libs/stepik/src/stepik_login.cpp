@@ -1,4 +1,5 @@
 #include "coursegate/stepik/stepik_login.hpp"
+#include "coursegate/base/encoding.hpp"
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/input/email.hpp"
@@ -82,16 +83,18 @@ std::string ids_query(const std::vector<std::int64_t>& ids)
 
 } // namespace
 
-std::string stepik_login::authorization_url(const std::string& redirect_uri, const std::string& state) const
+std::string stepik_login::authorization_url(
+    const std::string& redirect_uri, const std::string& state, const std::string& verifier) const
 {
     return settings_.url +
            "/oauth2/authorize/?response_type=code&client_id=" + base::percent_encode(settings_.client_id) +
            "&redirect_uri=" + base::percent_encode(redirect_uri) +
-           "&scope=read&state=" + base::percent_encode(state);
+           "&scope=read&state=" + base::percent_encode(state) +
+           "&code_challenge_method=S256&code_challenge=" + base::to_base64url(base::sha256(verifier));
 }
 
 async::task<base::result<stepik_tokens>> stepik_login::fetch_tokens(
-    std::string code, std::string redirect_uri)
+    std::string code, std::string redirect_uri, std::string verifier)
 {
     http::client_request request;
     request.method = "POST";
@@ -102,7 +105,7 @@ async::task<base::result<stepik_tokens>> stepik_login::fetch_tokens(
         "Authorization", "Basic " + base::to_base64(base::percent_encode(settings_.client_id) + ":" +
                                                     base::percent_encode(settings_.client_secret.expose())));
     request.body = "grant_type=authorization_code&code=" + base::percent_encode(code) +
-                   "&redirect_uri=" + base::percent_encode(redirect_uri);
+                   "&redirect_uri=" + base::percent_encode(redirect_uri) + "&code_verifier=" + verifier;
     request.deadline = call_deadline;
     request.max_response_bytes = max_response_size;
     const auto reply = co_await web_.send(std::move(request));
@@ -146,9 +149,9 @@ async::task<base::result<nlohmann::json>> stepik_login::get(std::string path, ba
 }
 
 async::task<base::result<stepik_visitor>> stepik_login::exchange_code(
-    std::string code, std::string redirect_uri)
+    std::string code, std::string redirect_uri, std::string verifier)
 {
-    const auto given = co_await fetch_tokens(std::move(code), std::move(redirect_uri));
+    const auto given = co_await fetch_tokens(std::move(code), std::move(redirect_uri), std::move(verifier));
     if (!given.has_value())
         co_return given.error();
     const auto reply = co_await get("/api/stepics/1", given->access); // always returns the token's owner

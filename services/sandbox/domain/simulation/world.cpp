@@ -236,15 +236,17 @@ void world::revoke_tokens(std::int64_t account)
     std::erase_if(refresh_tokens_, is_theirs);
 }
 
-std::string world::issue_auth_code(const application& a, std::int64_t account, std::string redirect_uri)
+std::string world::issue_auth_code(
+    const application& a, std::int64_t account, std::string redirect_uri, std::string challenge)
 {
     auto text = base::to_hex(base::random_bytes(15));
-    codes_[text] = {a.client_id, std::move(redirect_uri), account, now() + std::chrono::minutes(1)};
+    codes_[text] = {
+        a.client_id, std::move(redirect_uri), std::move(challenge), account, now() + std::chrono::minutes(1)};
     return text;
 }
 
 std::optional<std::int64_t> world::redeem_auth_code(
-    std::string_view code, const application& a, std::string_view redirect_uri)
+    std::string_view code, const application& a, std::string_view redirect_uri, const std::string& verifier)
 {
     const auto at = codes_.find(std::string(code));
     if (at == codes_.end())
@@ -252,6 +254,8 @@ std::optional<std::int64_t> world::redeem_auth_code(
     const auto given = std::move(at->second);
     codes_.erase(at);
     if (given.client_id != a.client_id || given.redirect_uri != redirect_uri || given.expires_at <= now())
+        return std::nullopt;
+    if (!given.challenge.empty() && given.challenge != base::to_base64url(base::sha256(verifier)))
         return std::nullopt;
     return given.account;
 }

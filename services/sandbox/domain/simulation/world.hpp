@@ -122,10 +122,11 @@ public:
     const std::map<std::string, application, std::less<>>& applications() const { return applications_; }
     std::string issue_token(std::int64_t account); // random; good for settings.token_seconds
     // Issues an authorization code. It is valid once, for the same application and redirect URI, within a minute.
-    std::string issue_auth_code(const application& a, std::int64_t account, std::string redirect_uri);
+    std::string issue_auth_code(
+        const application& a, std::int64_t account, std::string redirect_uri, std::string challenge);
     // Redeems a code; nullopt if it is not valid. The code is spent even if the application or redirect URI is wrong.
-    std::optional<std::int64_t> redeem_auth_code(
-        std::string_view code, const application& a, std::string_view redirect_uri);
+    std::optional<std::int64_t> redeem_auth_code(std::string_view code, const application& a,
+        std::string_view redirect_uri, const std::string& verifier);
     // The account behind a token; nullopt when it is unknown or expired.
     std::optional<std::int64_t> account_of_token(std::string_view token) const;
     void expire_tokens() { tokens_.clear(); }
@@ -185,7 +186,7 @@ private:
     };
     struct auth_code
     {
-        std::string client_id, redirect_uri;
+        std::string client_id, redirect_uri, challenge;
         std::int64_t account = 0;
         base::time_point expires_at{};
     };

@@ -40,7 +40,8 @@ http::response applications_page(const world& w)
 http::response sign_in_page(const world& w, const http::query& asked)
 {
     std::string form = "<form class=\"card\" method=\"post\" action=\"/oauth2/authorize/\">";
-    for (const auto* name : {"client_id", "redirect_uri", "response_type", "scope", "state"})
+    for (const auto* name :
+        {"client_id", "redirect_uri", "response_type", "scope", "state", "code_challenge"})
         if (const auto value = asked.get(name))
             form += std::string("<input type=\"hidden\" name=\"") + name + "\" value=\"" +
                     html_escaped(*value) + "\">";

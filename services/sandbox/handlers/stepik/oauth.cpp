@@ -51,8 +51,8 @@ http::response issue_stepik_token(world& w, const http::request& r, response_inf
         return json_response(401, json{{"error", "invalid_client"}});
     auto account = std::optional(a->account);
     if (grant == "authorization_code")
-        account =
-            w.redeem_auth_code(form.get("code").value_or(""), *a, form.get("redirect_uri").value_or(""));
+        account = w.redeem_auth_code(form.get("code").value_or(""), *a, form.get("redirect_uri").value_or(""),
+            form.get("code_verifier").value_or(""));
     if (grant == "refresh_token")
         account = w.redeem_refresh_token(form.get("refresh_token").value_or(""), *a);
     if (!account || (grant == "refresh_token" && w.settings.false_assumption == "S8"))
@@ -83,7 +83,7 @@ http::response authorize_at_stepik(world& w, const http::request& r, response_in
         person = to_integer(*allowed);
     const bool is_known = allowed && person && w.find_person(*person) != nullptr;
     if (is_known)
-        to += "code=" + w.issue_auth_code(*a, *person, back);
+        to += "code=" + w.issue_auth_code(*a, *person, back, asked.get("code_challenge").value_or(""));
     else
         to += "error=access_denied";
     if (const auto state = asked.get("state"))

@@ -91,7 +91,7 @@ async::task<base::result<std::string>> provider_redirect_url(
 {
     if (idp == identity_provider::stepik)
         co_return g.providers.stepik->authorization_url(
-            g.providers.callback_url(idp), derive_oauth_state(g, cookie));
+            g.providers.callback_url(idp), derive_oauth_state(g, cookie), derive_pkce_verifier(g, cookie));
     if (uses_telegram_widget(g, idp))
         co_return is_linking || g.providers.site.empty() ? widget_path_with_state(g, cookie)
                                                          : telegram_consent_url(g, cookie);
@@ -349,7 +349,7 @@ async::task<http::response> handle_provider_callback(
     if (is_reauthentication(*attempt))
         again = co_await find_visitor(g, request);
     if (provider == identity_provider::stepik && !attempt->session_id && !again) {
-        auto session = co_await verify_stepik_callback(g, request);
+        auto session = co_await verify_stepik_callback(g, request, *cookie);
         if (!session.has_value())
             co_return not_verified(session.error());
         co_return co_await handle_stepik_sign_in(

@@ -159,13 +159,13 @@ bool uses_telegram_widget(const gateway& g, identity_provider provider)
 }
 
 async::task<base::result<stepik_visitor>> verify_stepik_callback(
-    const gateway& g, const http::request& request)
+    const gateway& g, const http::request& request, const std::string& cookie)
 {
     const auto code = authorization_code_of(request);
     if (!code.has_value())
         co_return code.error();
     auto session = co_await g.providers.stepik->exchange_code(
-        *code, g.providers.callback_url(identity_provider::stepik));
+        *code, g.providers.callback_url(identity_provider::stepik), derive_pkce_verifier(g, cookie));
     if (!session.has_value())
         co_return session;
     // The tokens are stored before the account is linked, so a crash can't leave a new link without them.
@@ -182,7 +182,7 @@ async::task<base::result<identity>> verify_provider_callback(
     if (uses_telegram_widget(g, idp))
         co_return co_await verify_widget_callback(g, request);
     if (idp == identity_provider::stepik) {
-        auto session = co_await verify_stepik_callback(g, request);
+        auto session = co_await verify_stepik_callback(g, request, cookie);
         if (!session.has_value())
             co_return session.error();
         auto list = [](db::transaction& tx) { return courses_using_student_tokens(tx); };

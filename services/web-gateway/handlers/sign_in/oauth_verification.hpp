@@ -34,6 +34,6 @@ bool uses_telegram_widget(const gateway& g, identity_provider provider);
 async::task<base::result<identity>> verify_provider_callback(
     const gateway& g, const http::request& request, identity_provider idp, const std::string& cookie);
 async::task<base::result<stepik_visitor>> verify_stepik_callback(
-    const gateway& g, const http::request& request);
+    const gateway& g, const http::request& request, const std::string& cookie);
 
 } // namespace coursegate::web_gateway

@@ -36,17 +36,21 @@ class stepik_login
 public:
     stepik_login(http::client& web, stepik_login_settings s) : web_(web), settings_(std::move(s)) {}
 
-    std::string authorization_url(const std::string& redirect_uri, const std::string& state) const;
+    // `verifier` is that of PKCE (RFC 7636). Stepik does not document PKCE; a server without it ignores the parameters.
+    std::string authorization_url(
+        const std::string& redirect_uri, const std::string& state, const std::string& verifier) const;
 
     // Exchanges `code` for a token and identifies the person. A Stepik guest is refused.
-    async::task<base::result<stepik_visitor>> exchange_code(std::string code, std::string redirect_uri);
+    async::task<base::result<stepik_visitor>> exchange_code(
+        std::string code, std::string redirect_uri, std::string verifier);
 
     // Adds the person's emails, and those of `courses` that the person is enrolled in (only the first hundred are
     // checked). A field stays empty if Stepik does not respond.
     async::task<stepik_account> load_account_details(stepik_visitor v, std::vector<std::int64_t> courses);
 
 private:
-    async::task<base::result<stepik_tokens>> fetch_tokens(std::string code, std::string redirect_uri);
+    async::task<base::result<stepik_tokens>> fetch_tokens(
+        std::string code, std::string redirect_uri, std::string verifier);
     async::task<base::result<nlohmann::json>> get(std::string path, base::secret token);
 
     http::client& web_;
