@@ -33,3 +33,21 @@ create table retained_restrictions (
     check ((lesson_id is null) <> (access_until is null))
 );
 create index retained_restrictions_by_user on retained_restrictions (user_id);
+
+-- An account keeps the videos that a Stepik ID has earned until another account proves that ID.
+create table former_stepik_links (
+    user_id uuid not null references users on delete cascade,
+    stepik_user_id bigint not null,
+    primary key (user_id, stepik_user_id)
+);
+create index former_stepik_links_by_stepik_user on former_stepik_links (stepik_user_id);
+
+-- A merge carries lessons over with grant requests. These are the ones that stand for a pass or a rule, and not for a
+-- decision of staff.
+create table merged_grants (
+    user_id uuid not null references users on delete cascade,
+    request_id uuid not null,
+    course_id bigint not null,
+    lesson_id bigint not null,
+    primary key (user_id, request_id)
+);

@@ -108,7 +108,11 @@ language sql stable as $$
 create or replace function former_student_lessons() returns table (user_id uuid, course_id bigint, left_at timestamptz, lesson_id bigint)
 language sql stable as $$
     select u.id, e.course_id, e.left_at, g.lesson_id from learning.v_enrollments e
-    join accounts.users u on u.stepik_user_id = e.stepik_user_id and u.deleted_at is null
+    cross join lateral (select id from accounts.users where stepik_user_id = e.stepik_user_id and deleted_at is null
+        union all -- unlinking does not hide a student
+        select o.id from accounts.former_stepik_links f join accounts.users o on o.id = f.user_id
+        where f.stepik_user_id = e.stepik_user_id and not exists (select from learning.v_enrollments n
+            where (n.course_id, n.stepik_user_id) = (e.course_id, o.stepik_user_id))) u
     join access.v_grants g on g.user_id = u.id and g.course_id = e.course_id and g.state <> 'revoked'
     where e.left_at is not null and g.revoked_by is null
         and not exists (select from access.v_entitlements b where b.user_id = u.id and b.course_id = g.course_id

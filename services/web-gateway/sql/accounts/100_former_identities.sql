@@ -40,6 +40,19 @@ create or replace trigger remember_former_identities
     after update of stepik_user_id, telegram_id, telegram_verified_at, email, email_verified_at, google_sub, merged_into on users
     for each row execute function remember_former_identities();
 
+create or replace function remember_former_stepik_link() returns trigger language plpgsql as $$
+begin
+    if new.deleted_at is not null then
+        delete from accounts.former_stepik_links where user_id = new.id;
+        delete from accounts.merged_grants where user_id = new.id;
+    elsif old.stepik_user_id is not null and old.stepik_user_id is distinct from new.stepik_user_id then
+        insert into accounts.former_stepik_links values (new.id, old.stepik_user_id) on conflict do nothing;
+    end if;
+    return null;
+end $$;
+create or replace trigger remember_former_stepik_link after update of stepik_user_id, deleted_at on users
+    for each row execute function remember_former_stepik_link();
+
 -- A mailbox is the only identity that two accounts can have at once. In plpgsql, so that callers plan none of this.
 create or replace function accounts_of_person(person uuid) returns setof uuid
 language plpgsql stable security definer set search_path = '' set plan_cache_mode = force_generic_plan rows 1 as $$
@@ -69,7 +82,7 @@ begin
 end $$;
 create or replace trigger inherit_sender_blocks after insert on user_roles for each row execute function inherit_sender_blocks();
 
--- The next function reads views of schemas that are migrated later.
+-- The next functions read views of schemas that are migrated later.
 set local check_function_bodies = off;
 
 -- In the form of retained_restrictions. An expiry after the course's own is a favor, and is not passed on.
@@ -84,4 +97,16 @@ language sql stable as $$
         and not exists (select from catalog.v_access_expiries c where c.course_id = e.course_id and c.access_until <= e.access_until)
     union all
     select course_id, lesson_id, access_until from accounts.retained_restrictions where user_id = person
+$$;
+
+-- Whether staff's last word on the lesson is a grant or a lock.
+create or replace function has_manual_decision(person uuid, course bigint, lesson bigint) returns boolean
+language sql stable as $$
+    select coalesce((select kind <> 'reset' from (
+            select request_id, kind, user_id, course_id, lesson_id, requested_at from access.v_requests
+            union all -- those that boomstream-grant has yet to receive
+            select request_id, kind, user_id, course_id, lesson_id, requested_at from accounts.requests where undone_at is null) r
+        where (user_id, course_id, lesson_id) = (person, course, lesson) and kind in ('grant', 'revoke', 'reset')
+          and not exists (select from accounts.merged_grants m where (m.user_id, m.request_id) = (person, r.request_id))
+        order by requested_at desc limit 1), false)
 $$;

@@ -1,4 +1,5 @@
 #include "storage/accounts/identities.hpp"
+#include "storage/accounts/former_stepik_links.hpp"
 
 #include "domain/errors.hpp"
 #include "storage/accounts/email_verification.hpp"
@@ -181,8 +182,10 @@ std::optional<base::uuid> find_identity_owner(db::transaction& tx, const identit
 void publish_account_linked(db::transaction& tx, const actor& by, const base::uuid& user_id,
     const std::optional<std::int64_t>& stepik_user_id, const std::optional<base::uuid>& merged_into)
 {
-    if (stepik_user_id)
+    if (stepik_user_id) {
         inherit_restrictions(tx, user_id);
+        reset_former_accounts(tx, user_id);
+    }
     events::account_linked linked;
     linked.user_id = user_id;
     linked.stepik_user_id = stepik_user_id;

@@ -1,4 +1,5 @@
 #include "storage/accounts/merges.hpp"
+#include "storage/accounts/former_stepik_links.hpp"
 
 #include "domain/errors.hpp"
 #include "storage/accounts/access_codes.hpp"
@@ -42,14 +43,16 @@ constexpr db::statement select_credentials{"accounts.select_credentials", R"(
 constexpr db::statement select_open{"accounts.open_in_other", R"(
     select distinct course_id, lesson_id from access.v_grants g where user_id = $2 and state <> 'revoked' and revoked_by is null
       and entitled_by is null
+      and not exists (select from accounts.requests r where (r.user_id, r.course_id, r.lesson_id) = ($2, g.course_id, g.lesson_id)
+        and r.kind = 'reset' and not exists (select from access.v_requests done where done.request_id = r.request_id))
       and not exists (select from access.v_grants o where o.user_id = $1 and o.course_id = g.course_id
-        and o.lesson_id = g.lesson_id)
+        and o.lesson_id = g.lesson_id and not o.has_lapsed)
     order by 1, 2)"};
 
 constexpr db::statement select_closed{"accounts.closed_in_other", R"(
     select course_id, lesson_id from access.v_lesson_decision d where user_id = $2 and reason = 'locked_manually'
       and not exists (select from access.v_grants o where o.user_id = $1 and o.course_id = d.course_id
-        and o.lesson_id = d.lesson_id)
+        and o.lesson_id = d.lesson_id and not o.has_lapsed)
     order by 1, 2)"};
 
 // A NULL parameter means that the value does not move.
@@ -280,8 +283,7 @@ merge_plan merge_accounts(db::transaction& tx, const actor& by, const base::uuid
     for (const auto& whose : {target_id, source}) // notify the previous addresses of both accounts
         queue_security_alert(
             tx, whose, security_change::changed, texts::say("Your two accounts were merged"));
-    for (const auto& [course_id, lesson_id] : out.to_unlock)
-        request_grant(tx, by, target_id, course_id, lesson_id);
+    carry_over_lessons(tx, by, out);
     for (const auto& [course_id, lesson_id] : out.to_lock)
         request_revoke(tx, by, target_id, course_id, lesson_id);
     tx.exec(record_own_plays, target_id);

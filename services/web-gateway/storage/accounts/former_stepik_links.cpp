@@ -1,0 +1,76 @@
+#include "storage/accounts/former_stepik_links.hpp"
+
+#include "storage/people/lesson_access_batches.hpp"
+#include "storage/work_requests.hpp"
+
+#include "coursegate/db/rows.hpp"
+#include "coursegate/events/notification_requested.hpp"
+#include "coursegate/outbox/outbox.hpp"
+
+namespace coursegate::web_gateway {
+namespace {
+
+constexpr db::statement end_former_stepik_links{"accounts.end_former_stepik_links", R"(
+    delete from accounts.former_stepik_links
+    where stepik_user_id = (select stepik_user_id from accounts.users where id = $1 and stepik_verified_at is not null)
+    returning user_id, stepik_user_id, accounts.has_signed_in(user_id) as is_in_use)"};
+
+constexpr db::statement select_lessons_of_stepik_id{"accounts.select_lessons_of_stepik_id", R"(
+    select course_id, array_agg(lesson_id order by lesson_id) as lesson_ids
+    from (select course_id, lesson_id from access.v_grants where user_id = $1 and state <> 'revoked' and entitled_by is null
+      union select course_id, lesson_id from accounts.merged_grants where user_id = $1) g
+    where exists (select from learning.v_enrollments e where e.course_id = g.course_id and e.stepik_user_id = $2)
+      and not accounts.has_manual_decision($1, course_id, lesson_id)
+    group by course_id)"};
+
+constexpr db::statement copy_former_stepik_links{"accounts.copy_former_stepik_links", R"(
+    insert into accounts.former_stepik_links select $1::uuid, stepik_user_id from accounts.former_stepik_links where user_id = $2
+    union select $1, stepik_user_id from accounts.users where id = $2 and stepik_user_id is not null on conflict do nothing)"};
+
+constexpr db::statement insert_merged_grant{"accounts.insert_merged_grant",
+    "insert into accounts.merged_grants select $1, $2, $3::bigint, $4::bigint where not accounts.has_manual_decision($5, $3, $4)"};
+
+void notify_of_moved_videos(db::transaction& tx, const base::uuid& user_id)
+{
+    events::notification_requested notification(events::sender::reply(), user_id,
+        "stepik-moved/" + base::to_string(base::new_uuid()), texts::say("Your Stepik videos have moved"),
+        texts::say(
+            "The Stepik account that you had linked is now linked to another account here, and the videos that it earned have moved with it. Your purchases stay. Sign in with Stepik to watch those videos."));
+    notification.set_link("/help", texts::say("Get help"));
+    outbox::add(tx, service_name, notification);
+}
+
+} // namespace
+
+void reset_former_accounts(db::transaction& tx, const base::uuid& user_id)
+{
+    actor by;
+    by.who = "web-gateway";
+    by.why = "Another account has verified the Stepik ID that earned this lesson.";
+    for (const auto& link : tx.exec(end_former_stepik_links, user_id)) {
+        const auto former = db::get<base::uuid>(link, "user_id");
+        if (former == user_id)
+            continue;
+        const auto courses =
+            tx.exec(select_lessons_of_stepik_id, former, db::get<std::int64_t>(link, "stepik_user_id"));
+        for (const auto& course : courses) {
+            std::vector<user_lesson> lessons;
+            for (const auto lesson_id : db::get<std::vector<std::int64_t>>(course, "lesson_ids"))
+                lessons.push_back({former, lesson_id});
+            reset_to_rules(tx, by, db::get<std::int64_t>(course, "course_id"), lessons);
+        }
+        if (!courses.empty() && db::get<bool>(link, "is_in_use"))
+            notify_of_moved_videos(tx, former);
+    }
+}
+
+void carry_over_lessons(db::transaction& tx, const actor& by, const merge_plan& plan)
+{
+    tx.exec(copy_former_stepik_links, plan.target.id, plan.source.id);
+    for (const auto& [course_id, lesson_id] : plan.to_unlock) {
+        const auto request_id = request_grant(tx, by, plan.target.id, course_id, lesson_id);
+        tx.exec(insert_merged_grant, plan.target.id, request_id, course_id, lesson_id, plan.source.id);
+    }
+}
+
+} // namespace coursegate::web_gateway
