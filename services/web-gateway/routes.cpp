@@ -103,6 +103,7 @@
 
 #include "coursegate/site/image_upload.hpp"
 #include "coursegate/site/role.hpp"
+#include "handlers/sign_in/connect_telegram.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -644,8 +645,7 @@ std::vector<http::route> routes(gateway& g)
         {"POST", "/profile/identities/{method}/link", with_session_auth(g, link_identity_form)},
         {"POST", "/profile/identities/{method}/unlink", with_session_auth(g, unlink_identity_form)},
         {"POST", "/profile/identities/telegram/bot", with_session_auth(g, create_bot_link_form)},
-        {"GET", "/profile/identities/telegram/confirm", with_session_auth(g, confirm_telegram_page)},
-        {"POST", "/profile/identities/telegram/confirm", with_session_auth(g, confirm_telegram_form)},
+        {"GET", "/connect/telegram", with_session_auth(g, connect_telegram_page)},
         {"POST", "/v1/sign-in-links", admin(create_sign_in_link_route)},
 
         // Open to anybody

@@ -40,6 +40,7 @@ link_status parse_link_status(const gateway_response& a)
         {"proof_not_found", link_status::invalid_proof},
         {"invalid_value", link_status::invalid_proof}, // not a valid phone number
         {"wrong_code", link_status::wrong_code},
+        {"forbidden", link_status::email_unusable},
         {"duplicate", link_status::telegram_taken},
         {"has_another_account", link_status::account_taken},
     });
@@ -52,17 +53,20 @@ link_status parse_link_status(const gateway_response& a)
 
 } // namespace
 
-async::task<link_options> fetch_link_options(
-    gateway_client& gateway, const telegram_user& who, std::string key)
+async::task<link_options> fetch_link_options(gateway_client& gateway, const telegram_user& who,
+    const std::string& bot_username, std::int64_t lesson_id, std::string key)
 {
     auto call = build_post_request("/v1/telegram-links/pages", who, std::move(key));
-    call.body["username"] = who.username;
+    call.body["bot"] = bot_username;
+    if (lesson_id > 0)
+        call.body["lesson_id"] = lesson_id;
     const auto a = co_await gateway.call(std::move(call));
     if (!a.is_ok())
         throw_unexpected_response(a);
     link_options out;
     if (const auto url = a.body.find("url"); url != a.body.end() && url->is_string())
         out.page = url->get<std::string>();
+    out.stepik_page = a.body.value("stepik_url", "");
     out.can_link_by_email = a.body.value("can_link_by_email", false);
     out.can_link_by_phone = a.body.value("can_link_by_phone", false);
     co_return out;
@@ -87,11 +91,13 @@ async::task<code_email_status> send_verification_code(gateway_client& gateway, c
 }
 
 async::task<link_result> link_account(gateway_client& gateway, const telegram_user& who, proof_kind by,
-    const std::string& value, std::string key)
+    const std::string& value, const std::string& language, std::string key)
 {
     auto call = build_post_request("/v1/telegram-links", who, std::move(key));
     call.body["username"] = who.username;
     call.body[std::string(proof_name(by))] = value;
+    if (by == proof_kind::code)
+        call.body["language"] = language;
     if (by == proof_kind::token || by == proof_kind::phone)
         call.body["require_confirmation"] = true;
     const auto a = co_await gateway.call(std::move(call));
@@ -109,6 +115,7 @@ async::task<link_result> link_account(gateway_client& gateway, const telegram_us
         co_return out;
     }
     out.status = a.body.value("is_new", true) ? link_status::linked : link_status::already_linked;
+    out.lesson_id = a.body.value("lesson_id", std::int64_t{0});
     out.first_name = a.body.value("first_name", "");
     co_return out;
 }

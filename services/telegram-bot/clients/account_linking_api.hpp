@@ -14,16 +14,17 @@ namespace coursegate::telegram_bot {
 // The verification methods currently available to an unlinked user.
 struct link_options
 {
-    std::string page{}; // a one-time URL to sign in and confirm; empty: there is no site
+    std::string page{};        // where to sign in; empty: there is no site
+    std::string stepik_page{}; // the same with Stepik; empty: that is not enabled
     bool can_link_by_email = false;
     bool can_link_by_phone = false;
 };
-async::task<link_options> fetch_link_options(
-    gateway_client& gateway, const telegram_user& who, std::string key);
+async::task<link_options> fetch_link_options(gateway_client& gateway, const telegram_user& who,
+    const std::string& bot_username, std::int64_t lesson_id, std::string key);
 
 enum class code_email_status
 {
-    accepted,      // if an account has this email, which is not revealed
+    accepted,
     invalid_email, // the text is not an email address
     rate_limited,
     email_disabled, // the gateway has no mail set up
@@ -47,6 +48,7 @@ enum class link_status
     already_linked,     // it was linked to this account already
     invalid_proof,      // a used or expired link or code, or an unknown number
     wrong_code,
+    email_unusable, // an account that is in use has the address, but has not verified it
     telegram_taken, // this Telegram account is linked to another account
     account_taken,  // the account is linked to another Telegram account
 };
@@ -63,9 +65,10 @@ struct link_result
     std::string first_name{}; // of the linked account
     std::string question{};   // with `needs_confirmation`: the id that the confirmation returns
     std::vector<account_candidate> offered{};
+    std::int64_t lesson_id = 0; // that the person came for; 0: none
 };
-// A token and a phone number lead to `needs_confirmation`, never to `linked`.
+// A phone number, and any token but that of a return link, lead to `needs_confirmation`, never to `linked`.
 async::task<link_result> link_account(gateway_client& gateway, const telegram_user& who, proof_kind by,
-    const std::string& value, std::string key);
+    const std::string& value, const std::string& language, std::string key);
 
 } // namespace coursegate::telegram_bot

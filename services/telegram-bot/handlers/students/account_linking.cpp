@@ -9,6 +9,7 @@
 #include "handlers/students/screens.hpp"
 
 #include "coursegate/input/email.hpp"
+#include "handlers/students/next_step.hpp"
 
 #include <algorithm>
 
@@ -21,12 +22,16 @@ constexpr std::string_view email_step = "link.email";
 constexpr std::string_view code_step = "link.code";
 constexpr std::string_view token_prefix = "link_";
 constexpr std::string_view confirmation_prefix = "link_yes_";
-constexpr auto email_prompt =
-    say("Enter the email address for your account, and I will send you a verification code.");
+constexpr auto email_prompt = say("Enter your email address, and I will send you a verification code.");
 
 button other_methods_button(const update_context& t)
 {
     return callback_button(t.tr.text(say("Try another method")), "link");
+}
+
+button other_account_button(const update_context& t)
+{
+    return callback_button(t.tr.text(say("I have two accounts here")), "link_other");
 }
 
 std::vector<button> home_row(const update_context& t)
@@ -63,7 +68,33 @@ message already_linked_message(const bot_context& ctx, const update_context& t)
 {
     message m{t.tr.text(say("This Telegram account is already linked to your account on the site."))};
     m.rows.push_back(home_row(t));
+    if (!ctx.site.empty())
+        m.rows.push_back({other_account_button(t)});
     add_linked_accounts_button(ctx, t, m);
+    return m;
+}
+
+void add_sign_in_buttons(message& m, const update_context& t, const link_options& there)
+{
+    if (!there.stepik_page.empty())
+        m.rows.push_back({url_button(t.tr.text(say("Sign in with Stepik")), there.stepik_page)});
+    if (!there.page.empty())
+        m.rows.push_back({url_button(t.tr.text(say("Sign in on the site")), there.page)});
+}
+
+// For a person who has an account, and wants to add Stepik or another account to it.
+message second_sign_in_message(const update_context& t, link_options there, bool wants_stepik)
+{
+    auto text = say("Sign in to your other account, and I will offer to merge the two.");
+    if (wants_stepik) {
+        there.page.clear();
+        text = there.stepik_page.empty()
+                   ? say("Ask a site admin to link your Stepik account.")
+                   : say("Connect Stepik once so we can see which lessons you have passed.");
+    }
+    message m{t.tr.text(text)};
+    add_sign_in_buttons(m, t, there);
+    m.rows.push_back(home_row(t));
     return m;
 }
 
@@ -72,11 +103,7 @@ message link_options_message(const update_context& t, const link_options& there)
     message m;
     const bool any = !there.page.empty() || there.can_link_by_email || there.can_link_by_phone;
     m.html = t.tr.text(say("Link your account to see your lessons and videos here."));
-    if (!there.page.empty()) {
-        m.html +=
-            "\n\n" + t.tr.text(say("Sign in on the site and confirm that this Telegram account is yours."));
-        m.rows.push_back({sign_in_button(t.tr.text(say("Open website")), there.page)});
-    }
+    add_sign_in_buttons(m, t, there);
     if (there.can_link_by_email)
         m.rows.push_back({callback_button(t.tr.text(say("Get a code by email")), "link_email")});
     if (there.can_link_by_phone)
@@ -106,7 +133,7 @@ response ask_for_phone(const update_context& t)
 
 // Someone else entered the phone number or sent the link, and may be luring the user into an account that they
 // control.
-message confirm_account_message(const update_context& t, const link_result& done)
+message confirm_account_message(const update_context& t, const link_result& done, proof_kind by)
 {
     message m{
         t.tr.text(done.offered.size() == 1 ? say("Is this your account?")
@@ -123,6 +150,9 @@ message confirm_account_message(const update_context& t, const link_result& done
               t.tr.text(say(
                   "Confirm only if you recognize these details. Your lessons and purchases will be saved to "
                   "this account."));
+    if (by == proof_kind::token && done.offered.size() > 1)
+        m.html +=
+            " " + t.tr.text(say("From then on, sign in with Telegram or as you do to the first account."));
     m.rows.push_back({callback_button(
         t.tr.text(say("Yes, this is me")), std::string(confirmation_prefix) + done.question)});
     m.rows.push_back({callback_button(t.tr.text(say("No, this is not me")), "link")});
@@ -141,7 +171,7 @@ response link_result_reply(
         m.rows.push_back(home_row(t));
         break;
     case link_status::needs_confirmation:
-        m = confirm_account_message(t, done);
+        m = confirm_account_message(t, done, by);
         break;
     case link_status::already_linked:
         m = already_linked_message(ctx, t);
@@ -168,10 +198,16 @@ response link_result_reply(
                 say("This link has expired or was already used. Request a new one from the same source."));
         m.rows.push_back(t.account ? home_row(t) : std::vector<button>{other_methods_button(t)});
         break;
+    case link_status::email_unusable:
+        m.html =
+            t.tr.text(say("This email address cannot be used to sign in here. Please use another method."));
+        m.rows.push_back({other_methods_button(t)});
+        break;
     case link_status::telegram_taken:
         m.html = t.tr.text(
             say("This Telegram account is already linked to a different account on the site. To move it, "
                 "sign in to that account and unlink Telegram."));
+        m.rows.push_back({other_account_button(t)});
         add_linked_accounts_button(ctx, t, m);
         m.rows.push_back(home_row(t));
         break;
@@ -190,7 +226,8 @@ response link_result_reply(
 async::task<response> link_with_proof(
     bot_context& ctx, const update_context& t, proof_kind by, std::string value)
 {
-    const auto done = co_await link_account(ctx.gateway, t.update.from, by, value, t.idempotency_key());
+    const auto done =
+        co_await link_account(ctx.gateway, t.update.from, by, value, t.tr.language(), t.idempotency_key());
     auto out = link_result_reply(ctx, t, done, by);
     if (done.status != link_status::linked && done.status != link_status::already_linked)
         co_return out;
@@ -199,9 +236,11 @@ async::task<response> link_with_proof(
         const auto who = find_student_by_telegram(tx, t.update.from.id);
         if (!who)
             return m;
-        if (done.status == link_status::linked && ctx.has_mini_app)
-            if (const auto play = first_play_button(tx, ctx, t.tr, who->user_id))
-                m.rows.insert(m.rows.begin(), std::vector<button>{*play});
+        if (done.lesson_id != 0 && !ctx.site.empty()) // its page waits for a course that is still being read
+            m.rows.insert(m.rows.begin(),
+                std::vector{play_button(ctx, 0, done.lesson_id, false, "▶️ " + t.tr.text(say("Watch")))});
+        else if (done.status == link_status::linked)
+            add_first_step(tx, ctx, t.bot, t.tr, who->user_id, m);
         add_join_buttons(tx, t.tr, who->user_id, std::nullopt, m);
         return m;
     };
@@ -232,9 +271,8 @@ async::task<response> handle_email_input(bot_context& ctx, const update_context&
     case code_email_status::invalid_email:
         co_return ask_for_email(t, email_prompt);
     case code_email_status::accepted:
-        m.html = t.tr.text(
-            say("If an account exists for {email}, a verification code is on its way. Enter the 8-digit "
-                "code here within 10 minutes."),
+        m.html = t.tr.text(say("A verification code is on its way to {email}. Enter the 8-digit "
+                               "code here within 10 minutes."),
             {{"email", escape_keeping_links(*email.value)}});
         m.rows.push_back({callback_button(t.tr.text(say("Resend code")), "link_email")});
         m.rows.push_back({other_methods_button(t)});
@@ -267,14 +305,18 @@ async::task<response> show_link_options(bot_context& ctx, const update_context& 
         const auto question = t.update.data.substr(confirmation_prefix.size());
         co_return co_await link_with_proof(ctx, t, proof_kind::question, question);
     }
-    if (t.account)
+    const callback_args pressed(t.update.data); // "link_stepik_<lesson>" returns to that lesson
+    const bool wants_stepik = pressed.string_at(1) == "stepik";
+    if (t.account && !wants_stepik && pressed.string_at(1) != "other")
         co_return reply_and_clear_prompt(t, already_linked_message(ctx, t));
     if (t.update.data == "link_email")
         co_return ask_for_email(t, email_prompt);
     if (t.update.data == "link_phone")
         co_return ask_for_phone(t);
-    const auto there = co_await fetch_link_options(ctx.gateway, t.update.from, t.idempotency_key());
-    co_return reply_and_clear_prompt(t, link_options_message(t, there));
+    const auto there = co_await fetch_link_options(
+        ctx.gateway, t.update.from, t.bot.username, pressed.number_at(2), t.idempotency_key());
+    co_return reply_and_clear_prompt(
+        t, t.account ? second_sign_in_message(t, there, wants_stepik) : link_options_message(t, there));
 }
 
 async::task<response> link_by_token(bot_context& ctx, const update_context& t)

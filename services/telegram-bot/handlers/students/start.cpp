@@ -1,4 +1,5 @@
 // /start and /help: the greeting, the first menu, and the list of commands.
+#include "clients/account_linking_api.hpp"
 #include "domain/callback_data.hpp"
 #include "handlers/conversation/formatting.hpp"
 #include "handlers/students/command_list.hpp"
@@ -40,6 +41,13 @@ async::task<response> welcome_new_user(bot_context& ctx, const update_context& t
         offers.html = greeting(t) + offers.html + "\n\n" +
                       translate_html(
                           t.tr, say("Already a student or customer? Sign in first so you do not pay twice."));
+        if (!t.update.is_group) {
+            const auto options = co_await fetch_link_options(
+                ctx.gateway, t.update.from, t.bot.username, 0, t.idempotency_key());
+            if (!options.stepik_page.empty())
+                offers.rows.insert(offers.rows.begin(),
+                    std::vector{url_button(t.tr.text(say("Sign in with Stepik")), options.stepik_page)});
+        }
         offers.rows.push_back({callback_button(t.tr.text(say("I already have an account")), "link")});
         offers.rows.push_back({callback_button(t.tr.text(say("Lessons and modules")), "courses")});
         add_tabs(offers, ctx, t, "home");

@@ -1,5 +1,6 @@
 #include "handlers/middleware/site_urls.hpp"
 
+#include "coursegate/courses/access_trail.hpp"
 #include "coursegate/http/content_security_policy.hpp"
 
 #include "coursegate/base/url.hpp"
@@ -8,7 +9,7 @@ namespace coursegate::web_gateway {
 
 std::string site_urls::link_stepik_url() const
 {
-    return has_stepik_sign_in ? site + "/profile/identities" : std::string();
+    return has_stepik_sign_in ? std::string(courses::connect_stepik_path) : std::string();
 }
 
 void site_urls::allow_player(http::response& page) const

@@ -87,6 +87,11 @@ std::string format_nonzero_count(std::size_t n)
     return n == 0 ? std::string() : std::to_string(n);
 }
 
+merge_authority authority_of(const staff_rights& rights)
+{
+    return rights.changes_all ? merge_authority::full : merge_authority::author;
+}
+
 } // namespace
 
 nlohmann::json merge_preview(const page_translator& tr, const merge_plan& plan)
@@ -116,7 +121,7 @@ async::task<http::response> merge_page(gateway& g, http::request& request, const
     try {
         auto body = [&](db::transaction& tx) {
             const auto source = authorize_merge(tx, staff_member_of(who), id, from);
-            plan = plan_merge(tx, id, source, staff_member_of(who).rights.changes_all);
+            plan = plan_merge(tx, id, source, authority_of(staff_member_of(who).rights));
         };
         co_await g.db.transact(body);
     }
@@ -148,7 +153,7 @@ async::task<http::response> merge_form(gateway& g, http::request& request, const
     auto body = [&](db::transaction& tx) {
         return run_idempotent(tx, g.keys, sent, [&] {
             const auto source = authorize_merge(tx, staff_member_of(who), id, from);
-            merge_accounts(tx, by, id, source, staff_member_of(who).rights.changes_all);
+            merge_accounts(tx, by, id, source, authority_of(staff_member_of(who).rights));
             return stored_response{200, "{}"};
         });
     };
@@ -166,9 +171,9 @@ async::task<http::response> merge_route(gateway& g, api_call& c)
     body.reject_unread_fields();
     auto work = [&](db::transaction& tx) {
         const auto source = authorize_merge(tx, c.staff, id, from);
-        const bool by_admin = c.staff.rights.changes_all;
+        const auto authority = authority_of(c.staff.rights);
         const auto plan =
-            is_dry ? plan_merge(tx, id, source, by_admin) : merge_accounts(tx, c.by, id, source, by_admin);
+            is_dry ? plan_merge(tx, id, source, authority) : merge_accounts(tx, c.by, id, source, authority);
         nlohmann::json out;
         out["user_id"] = base::to_string(id);
         out["from"] = base::to_string(source);

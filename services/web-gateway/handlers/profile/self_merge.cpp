@@ -59,12 +59,6 @@ std::optional<first_sign_in> read_first_sign_in_cookie(
     return is_fresh && is_earlier && out.user_id != who.user_id ? std::optional(out) : std::nullopt;
 }
 
-bool is_owners_session(db::transaction& tx, const visitor& who)
-{
-    return who.auth.signed_in_by != "code" && who.auth.signed_in_by != "staff_link" &&
-           !find_session_issuer(tx, who.session_id);
-}
-
 // Nothing unless both sign-ins count. Throws `request_error` if both accounts have a role or a verified Stepik ID.
 // Each sign-in by the user's own method has revoked the authors' access to that account (ownership_verification.hpp),
 // so all sign-in methods move, as they do for an admin.
@@ -74,7 +68,8 @@ std::optional<merge_plan> plan_self_merge(
     if (!first || !is_owners_session(tx, who) || !is_sign_in_still_valid(tx, first->user_id, first->at))
         return std::nullopt;
     const auto target = choose_merge_target(tx, who.user_id, first->user_id);
-    auto plan = plan_merge(tx, target, target == who.user_id ? first->user_id : who.user_id, true);
+    auto plan =
+        plan_merge(tx, target, target == who.user_id ? first->user_id : who.user_id, merge_authority::full);
     // The dropped ID could earn its lessons again, and pass them to one friend's account after another.
     const auto has_stepik = [&](const user& u) {
         return u.stepik_user_id && is_verified_stepik_account(tx, *u.stepik_user_id);
@@ -85,7 +80,47 @@ std::optional<merge_plan> plan_self_merge(
     return plan;
 }
 
+void keep_first_sign_in(const gateway& g, const visitor& who, http::response& out)
+{
+    const base::secret first(
+        base::to_string(who.user_id) + " " + std::to_string(to_microseconds(who.auth.signed_in_at)));
+    const auto box = base::to_base64(g.keys.encrypt({"cookie", merge_cookie, "first"}, first));
+    out.headers.add("Set-Cookie", format_set_cookie(merge_cookie, box, fresh_sign_in_window));
+}
+
 } // namespace
+
+bool is_owners_session(db::transaction& tx, const visitor& who)
+{
+    return who.auth.signed_in_by != "code" && who.auth.signed_in_by != "staff_link" &&
+           !find_session_issuer(tx, who.session_id);
+}
+
+// A crash after COMMIT signs the browser out, and leaves both accounts as they were.
+async::task<std::optional<http::response>> offer_merge(gateway& g, const http::request& request,
+    const visitor& who, const identity& proved, const std::string& next)
+{
+    const auto token = generate_token();
+    auto session = prepare_session(request, token, name_of(proved.provider));
+    auto body = [&](db::transaction& tx) {
+        const auto owner = find_identity_owner(tx, proved);
+        if (!owner || needs_fresh_sign_in(who) || !is_owners_session(tx, who) ||
+            !can_merge_while_linking(tx, who.user_id, *owner))
+            return false;
+        visitor other;
+        other.user_id = session.user_id = *owner;
+        start_session(tx, other.as_actor(request), session);
+        request_enrollment_syncs(tx, other.as_actor(request), proved, *owner);
+        return true;
+    };
+    const bool is_signed_in = co_await g.db.transact(body);
+    if (!is_signed_in)
+        co_return std::nullopt;
+    auto out = signed_in_response(
+        token, with_next_param(std::string(self_merge_path), next), name_of(proved.provider));
+    keep_first_sign_in(g, who, out);
+    co_return out;
+}
 
 async::task<http::response> self_merge_page(gateway& g, http::request& request, const visitor& who)
 {
@@ -108,6 +143,8 @@ async::task<http::response> self_merge_page(gateway& g, http::request& request, 
     nlohmann::json data;
     data["error"] = error.empty() ? std::string() : tr.text(error);
     data["done"] = request.query.get("done").has_value();
+    if (const auto next = request.query.get("next"))
+        data["next"] = safe_redirect_path(*next);
     if (plan) {
         data["plan"] = merge_preview(tr, *plan);
         data["plan"]["stays_email"] = display_email(plan->target.email);
@@ -123,11 +160,8 @@ async::task<http::response> begin_self_merge_form(gateway& g, http::request&, co
     const bool counts = co_await g.db.transact(body);
     if (!counts)
         co_return http::response::redirect(path);
-    const base::secret first(
-        base::to_string(who.user_id) + " " + std::to_string(to_microseconds(who.auth.signed_in_at)));
-    const auto box = base::to_base64(g.keys.encrypt({"cookie", merge_cookie, "first"}, first));
     auto out = http::response::redirect(with_next_param("/login?again=1", path));
-    out.headers.add("Set-Cookie", format_set_cookie(merge_cookie, box, fresh_sign_in_window));
+    keep_first_sign_in(g, who, out);
     co_return out;
 }
 
@@ -139,6 +173,7 @@ async::task<http::response> self_merge_form(gateway& g, http::request& request, 
     require_fresh_sign_in(who, path);
     auto f = submitted_form(request);
     const auto shown_to_leave = f.text("from");
+    const auto next = f.text_or("next", "");
     f.reject_unread_fields();
     const auto first = read_first_sign_in_cookie(g, request, who);
     const auto token = generate_token();
@@ -149,7 +184,7 @@ async::task<http::response> self_merge_form(gateway& g, http::request& request, 
         const auto plan = plan_self_merge(tx, who, first);
         if (!plan || base::to_string(plan->source.id) != shown_to_leave)
             return false;
-        merge_accounts(tx, by, plan->target.id, plan->source.id, true);
+        merge_accounts(tx, by, plan->target.id, plan->source.id, merge_authority::full);
         visitor staying;
         staying.user_id = session.user_id = plan->target.id;
         session.second_factor_verified_at =
@@ -159,8 +194,8 @@ async::task<http::response> self_merge_form(gateway& g, http::request& request, 
     };
     const bool is_done = co_await g.db.transact(body);
     if (!is_done)
-        co_return http::response::redirect(path);
-    auto out = signed_in_response(token, path + "?done=1");
+        co_return http::response::redirect(with_next_param(path, next));
+    auto out = signed_in_response(token, next.empty() ? path + "?done=1" : next);
     out.headers.add("Set-Cookie", format_expired_cookie(merge_cookie));
     co_return out;
 }

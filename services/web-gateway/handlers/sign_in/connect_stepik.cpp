@@ -15,7 +15,7 @@ async::task<http::response> connect_stepik_page(gateway& g, http::request& reque
 {
     const auto next = safe_redirect_path(request.query.get("next").value_or("/dashboard"));
     const auto view = co_await courses::load_student_snapshot(g.db, who.user_id);
-    if (view.student.courses_to_connect.empty())
+    if (view.student.stepik_user_id && view.student.courses_to_connect.empty())
         co_return http::response::redirect(next);
     auto body = [&](db::transaction& tx) { return list_verified_identities(tx, who.user_id); };
     const auto linked = co_await g.db.transact(body);

@@ -79,6 +79,14 @@ http::response existing_account_prompt(
     return out;
 }
 
+http::response unlinked_telegram_page(const gateway& g, const http::request& request, const std::string& next)
+{
+    return sign_in_error_page(g, request, 403,
+        say("This {method} account is not linked to any user. Sign in another way and confirm linking it. "
+            "After that, you can sign in with {method}."),
+        title_of(identity_provider::telegram), with_next_param("/login/add-method?method=telegram", next));
+}
+
 async::task<http::response> add_sign_in_method_page(gateway& g, http::request& request, const visitor& who)
 {
     const auto next = safe_redirect_path(request.query.get("next").value_or(""));

@@ -28,6 +28,10 @@ nlohmann::json last_method_json(const gateway& g, const http::request& request, 
 http::response existing_account_prompt(
     const gateway& g, const http::request& request, identity_provider provider, const std::string& next);
 
+// For a Telegram account that no user has linked: leads to another sign-in method, and then to the page below.
+http::response unlinked_telegram_page(
+    const gateway& g, const http::request& request, const std::string& next);
+
 // GET /login/add-method?method=&next=: after "yes", offers to link the method that the person tried first.
 async::task<http::response> add_sign_in_method_page(gateway& g, http::request& request, const visitor& who);
 

@@ -61,9 +61,6 @@ async::task<http::response> linked_accounts_page(gateway& g, http::request& requ
     if (const auto next = request.query.get("next"))
         data["next"] = safe_redirect_path(*next);
     data["none"] = data["methods"].empty();
-    if (request.query.get("by_bot") && linked.count(identity_provider::telegram) > 0)
-        data["bot"] = has_bot(g) ? g.urls.bot_link() : std::string();
-    data["done"] = data.contains("bot");
     co_return g.pages.render("identities", data, reader_of(who));
 }
 

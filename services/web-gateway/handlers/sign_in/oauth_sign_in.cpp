@@ -4,6 +4,7 @@
 #include "domain/sign_in/session.hpp"
 #include "handlers/middleware/sign_in_log.hpp"
 #include "handlers/middleware/step_up_auth.hpp"
+#include "handlers/profile/self_merge.hpp"
 #include "handlers/sign_in/duplicate_account_prompt.hpp"
 #include "handlers/sign_in/linking_texts.hpp"
 #include "handlers/sign_in/oauth_verification.hpp"
@@ -14,7 +15,6 @@
 #include "handlers/sign_in/sign_in_links.hpp"
 #include "handlers/sign_in/sign_up.hpp"
 #include "handlers/sign_in/stepik_sign_in.hpp"
-#include "handlers/sign_in/telegram_account_linking.hpp"
 #include "storage/accounts/email_verification.hpp"
 #include "storage/accounts/identities.hpp"
 #include "storage/accounts/ownership_verification.hpp"
@@ -282,10 +282,8 @@ async::task<http::response> complete_provider_sign_in(
     log_failed_sign_in(g, request, name_of(who.provider), "unknown",
         who.verified_emails.empty() ? std::string(name_of(who.provider)) + "/" + who.subject
                                     : who.verified_emails.front());
-    if (who.provider == identity_provider::telegram) {
-        const telegram_account nobodys{std::stoll(who.subject), who.display_name};
-        co_return co_await unlinked_telegram_response(g, request, nobodys, token, a.next);
-    }
+    if (who.provider == identity_provider::telegram)
+        co_return unlinked_telegram_page(g, request, a.next);
     if (done != sign_in_result::no_account)
         co_return email_exists_page(
             g, request, who.provider, a.next, done == sign_in_result::email_unverified);
@@ -317,6 +315,9 @@ async::task<http::response> complete_identity_link(
         co_return out;
     }
     const bool is_anothers = done == link_result::linked_to_other_user;
+    if (is_anothers)
+        if (auto question = co_await offer_merge(g, request, *here, who, a.next))
+            co_return std::move(*question);
     co_return render_message_page(g, reader_of(*here), 409, link_failed_text,
         is_anothers ? linked_to_other_text : already_linked_text,
         std::string(is_anothers ? self_merge_path : identities_path), title_of(who.provider));

@@ -6,12 +6,12 @@
 #include "handlers/middleware/sign_in_log.hpp"
 #include "handlers/middleware/step_up_auth.hpp"
 #include "handlers/sign_in/choose_sign_in_method.hpp"
+#include "handlers/sign_in/duplicate_account_prompt.hpp"
 #include "handlers/sign_in/login_protection.hpp"
 #include "handlers/sign_in/oauth_sign_in.hpp"
 #include "handlers/sign_in/password_hashing.hpp"
 #include "handlers/sign_in/return_path.hpp"
 #include "handlers/sign_in/session_start.hpp"
-#include "handlers/sign_in/telegram_account_linking.hpp"
 #include "storage/accounts/account_emails.hpp"
 #include "storage/accounts/identities.hpp"
 #include "storage/accounts/users.hpp"
@@ -264,9 +264,7 @@ async::task<http::response> handle_widget_callback(gateway& g, http::request& re
         "telegram/" + std::to_string(login.telegram_id));
     if (user)
         co_return render_message_page(g, reader_of(request), 403, heading, link_expired_text, "/login");
-    const telegram_account nobodys{login.telegram_id, login.username};
-    const std::string no_destination;
-    co_return co_await unlinked_telegram_response(g, request, nobodys, login.signature, no_destination);
+    co_return unlinked_telegram_page(g, request, "");
 }
 
 } // namespace coursegate::web_gateway

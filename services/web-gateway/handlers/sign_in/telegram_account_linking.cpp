@@ -5,15 +5,18 @@
 #include "handlers/middleware/sign_in_log.hpp"
 #include "handlers/middleware/staff_auth.hpp"
 #include "handlers/middleware/step_up_auth.hpp"
+#include "handlers/sign_in/connect_telegram.hpp"
 #include "handlers/sign_in/linking_texts.hpp"
 #include "handlers/sign_in/login_protection.hpp"
 #include "handlers/sign_in/oauth_sign_in.hpp"
 #include "handlers/sign_in/password_hashing.hpp"
-#include "handlers/sign_in/return_path.hpp"
 #include "handlers/sign_in/session_start.hpp"
 #include "storage/accounts/account_emails.hpp"
+#include "storage/accounts/email_account_lookup.hpp"
 #include "storage/accounts/identities.hpp"
+#include "storage/accounts/merges.hpp"
 #include "storage/accounts/provisional_accounts.hpp"
+#include "storage/accounts/self_merges.hpp"
 #include "storage/accounts/telegram_link_confirmations.hpp"
 #include "storage/accounts/telegram_links.hpp"
 #include "storage/accounts/unclaimed_accounts.hpp"
@@ -40,17 +43,6 @@ constexpr std::size_t link_code_digits = 8; // at 50 guesses an hour, trying all
 constexpr std::size_t max_username_length = 64;
 constexpr std::chrono::minutes own_link_ttl{30};
 
-constexpr const char* confirm_path = "/profile/identities/telegram/confirm";
-
-constexpr auto confirm_linking_text =
-    say("This {method} account is not linked to any user. Sign in another way and confirm linking it. "
-        "After that, you can sign in with {method}.");
-constexpr auto link_heading = say("Invalid or expired link");
-constexpr auto bot_link_expired_text =
-    say("The link is more than 30 minutes old. Ask the bot for a new one.");
-constexpr auto telegram_linked_to_other_text =
-    say("This {method} account is linked to another user. Sign in as that user and unlink it first.");
-
 // ---- What both sides have in common ----
 
 identity identity_of(const telegram_account& who)
@@ -60,12 +52,6 @@ identity identity_of(const telegram_account& who)
     out.subject = std::to_string(who.id);
     out.display_name = who.username;
     return out;
-}
-
-// The name by which people recognise the account.
-std::string telegram_display_name(const telegram_account& who)
-{
-    return who.username.empty() ? std::to_string(who.id) : "@" + who.username;
 }
 
 // ---- For the bot ----
@@ -87,6 +73,7 @@ struct link_credentials
     std::optional<std::string> code{};
     std::optional<base::uuid> question{}; // to which the person has said yes
     bool needs_confirmation = false;      // a token or phone links nothing yet: the person is asked first
+    std::string language{};               // of an account that a code creates
 };
 
 link_credentials parse_link_credentials(body_reader& body)
@@ -99,6 +86,7 @@ link_credentials parse_link_credentials(body_reader& body)
     if (const auto question = body.optional_text("question"))
         out.question = validate_uuid(*question, "question");
     out.needs_confirmation = body.optional_flag("require_confirmation").value_or(false);
+    out.language = validate_locale(body.optional_text("language").value_or("en"), "language");
     if (out.token.has_value() + out.phone.has_value() + out.code.has_value() + out.question.has_value() != 1)
         throw request_error(error_kind::invalid, slug::missing_field,
             "Provide exactly one of: token, phone, code, question.", "token");
@@ -171,21 +159,74 @@ stored_response request_link_confirmation(
     return json_response(202, out);
 }
 
-stored_response link_by_token(db::transaction& tx, const api_call& c, const telegram_account& telegram,
-    const std::string& token_hash, bool asks)
+// Unlike an exception, it lets the transaction commit.
+stored_response committed_error(
+    int status, std::string_view code, const std::string& message, const char* field)
 {
-    // A Telegram account that is linked stays where it is, so there is nothing to ask.
-    const bool only_asks = asks && !find_permanent_telegram_user(tx, telegram.id);
-    const auto opened = (only_asks ? find_telegram_invitation : consume_telegram_invitation)(tx, token_hash);
+    const auto response = http::response::error(status, std::string(code), message, field);
+    return {response.status, response.body};
+}
+
+// Both accounts are proved here: one by the browser's fresh sign-in, and the other by Telegram.
+stored_response link_by_return_link(db::transaction& tx, const api_call& c, const telegram_account& telegram,
+    const std::string& token_hash, const opened_invitation& link, bool is_confirmed)
+{
+    if (link.telegram_id != telegram.id) {
+        consume_telegram_invitation(tx, token_hash);
+        return committed_error(
+            404, slug::proof_not_found, "This link is for another Telegram account.", "token");
+    }
+    const auto own = find_permanent_telegram_user(tx, telegram.id);
+    const bool merges = own && link.allows_merge && can_merge_while_linking(tx, *own, link.user_id);
+    if (merges && !is_confirmed)
+        return request_link_confirmation(tx, telegram, {token_hash, {link.user_id, *own}});
+
+    consume_telegram_invitation(tx, token_hash);
+    if (merges) {
+        auto by = account_owner_actor(c, link.user_id);
+        by.why = "The owner has signed in to both accounts.";
+        merge_accounts(tx, by, link.user_id, *own, merge_authority::telegram);
+    }
+    link_telegram_account(tx, c, link.user_id, telegram, {.session_id = link.session_id});
+    auto out = link_result_json(tx, link.user_id, true);
+    if (link.lesson_id)
+        out["lesson_id"] = *link.lesson_id;
+    return json_response(200, out);
+}
+
+stored_response link_by_token(db::transaction& tx, const api_call& c, const telegram_account& telegram,
+    const std::string& token_hash, const link_credentials& given)
+{
+    const auto opened = find_telegram_invitation(tx, token_hash);
+    if (!opened && given.question) // "already linked" would pass for the merge that was confirmed
+        throw verification_failed_error("token", "This link has already been used or has expired.");
     if (!opened)
         return already_linked_or_error(
             tx, telegram, "token", "This link has already been used or has expired.");
-    if (only_asks)
+    if (opened->telegram_id)
+        return link_by_return_link(tx, c, telegram, token_hash, *opened, given.question.has_value());
+    // Anybody may have sent this link, so it merges nothing: a Telegram account that is linked stays where it is.
+    if (given.needs_confirmation && !given.question && !find_permanent_telegram_user(tx, telegram.id))
         return request_link_confirmation(tx, telegram, {token_hash, {opened->user_id}});
+    consume_telegram_invitation(tx, token_hash);
     ownership_proof how;
     how.issued_by = opened->issued_by;
     how.is_by_own_link = !opened->issued_by;
     return link_telegram_account(tx, c, opened->user_id, telegram, how);
+}
+
+// As on the site, a verified address that has no account gets one.
+stored_response link_by_email(db::transaction& tx, const gateway& g, const api_call& c,
+    const telegram_account& telegram, const std::string& email, const std::string& language)
+{
+    const auto found = match_account_by_email(tx, email);
+    const bool signs_up = found.status == email_match_status::is_new && is_sign_in_method_enabled(g, "email");
+    if (!signs_up && found.status != email_match_status::can_sign_in)
+        throw request_error(
+            error_kind::conflict, slug::forbidden, "This email address cannot be used to sign in.", "code");
+    const auto user_id =
+        signs_up ? find_or_create_by_email(tx, g.keys, c.by, email, found, language) : found.user_id;
+    return link_telegram_account(tx, c, user_id, telegram, {.emails = {email}});
 }
 
 // The user claims all of `accounts` that are still unclaimed. They are merged into the account linked to this Telegram
@@ -211,7 +252,7 @@ stored_response link_by_credentials(db::transaction& tx, const gateway& g, const
     const link_credentials& p, const telegram_account& telegram)
 {
     if (p.token)
-        return link_by_token(tx, c, telegram, base::sha256(*p.token), p.needs_confirmation);
+        return link_by_token(tx, c, telegram, base::sha256(*p.token), p);
     if (p.phone)
         return link_by_phone(
             tx, c, telegram, unclaimed_accounts_by_phone(tx, *p.phone), p.needs_confirmation);
@@ -220,22 +261,17 @@ stored_response link_by_credentials(db::transaction& tx, const gateway& g, const
         if (!asked)
             return already_linked_or_error(tx, telegram, "question",
                 "This confirmation request has already been answered or has expired.");
-        return asked->token_hash ? link_by_token(tx, c, telegram, *asked->token_hash, false)
+        return asked->token_hash ? link_by_token(tx, c, telegram, *asked->token_hash, p)
                                  : link_by_phone(tx, c, telegram, asked->user_ids, false);
     }
     const auto tried = verify_telegram_code(tx, telegram.id, code_hmac(g, telegram.id, *p.code));
-    if (tried.user_id) {
-        ownership_proof how; // the code came by an email
-        how.emails = {find_user(tx, *tried.user_id).value().email};
-        return link_telegram_account(tx, c, *tried.user_id, telegram, how);
-    }
+    if (tried.email)
+        return link_by_email(tx, g, c, telegram, *tried.email, p.language);
     if (!tried.is_pending)
         return already_linked_or_error(tx, telegram, "code",
             "No active verification code for this account: it expired or had too many failed attempts.");
-    // Return a response and do not throw: the transaction must commit, so that the attempt counts.
-    const auto no =
-        http::response::error(409, std::string(slug::wrong_code), "Incorrect verification code.", "code");
-    return stored_response{no.status, no.body};
+    return committed_error(
+        409, slug::wrong_code, "Incorrect verification code.", "code"); // the attempt counts
 }
 
 // Emails are limited per mailbox and per requester, so nobody can flood other people's mailboxes.
@@ -270,30 +306,11 @@ stored_response send_verification_email(db::transaction& tx, const gateway& g, s
     record_sign_in_failure(tx, limits.requester);
     const auto code = base::random_digits(link_code_digits);
     const auto reader = find_email_recipient(tx, email);
-    const auto until = save_telegram_code(
-        tx, telegram_id, reader.can_sign_in ? reader.user_id : std::nullopt, code_hmac(g, telegram_id, code));
-    queue_credential_email(tx, g.keys, reader, "telegram_code", base::secret(code),
-        base::to_hex(limits.requester.account), language);
+    const auto until =
+        save_telegram_code(tx, telegram_id, reader.user_id, email, code_hmac(g, telegram_id, code));
+    queue_sign_in_email(tx, g.keys, email, language, base::secret(code),
+        base::to_hex(limits.requester.account), "telegram_code");
     return json_response(202, {{"expires_at", base::to_iso8601(until)}});
-}
-
-// ---- Pages ----
-
-http::response redirect_after_linking(const std::string& next)
-{
-    return http::response::redirect(
-        next.empty() ? std::string(identities_path) + "?by_bot=1" : safe_redirect_path(next));
-}
-
-// A person whose Telegram is already linked goes on: most often the page was just opened again.
-async::task<http::response> bot_link_expired_page(gateway& g, const visitor& who, const std::string& next)
-{
-    auto body = [&](db::transaction& tx) { return list_identities(tx, who.user_id); };
-    const auto linked = co_await g.db.transact(body);
-    if (linked.contains(identity_provider::telegram))
-        co_return redirect_after_linking(next);
-    co_return render_message_page(
-        g, reader_of(who), 404, link_heading, bot_link_expired_text, identities_path);
 }
 
 } // namespace
@@ -364,38 +381,27 @@ async::task<http::response> email_telegram_code_route(gateway& g, api_call& c)
 async::task<http::response> create_telegram_page_route(gateway& g, api_call& c)
 {
     body_reader body(c.request);
-    const auto telegram = parse_telegram_account(body);
+    const auto telegram_id = validate_id(body.integer("telegram_id"), "telegram_id");
+    const auto bot =
+        validate_line(body.optional_text("bot").value_or(g.urls.telegram_bot), "bot", max_username_length);
+    auto lesson_id = body.optional_integer("lesson_id");
+    if (lesson_id)
+        lesson_id = validate_id(*lesson_id, "lesson_id");
     body.reject_unread_fields();
-    const auto token = generate_token();
-    const auto path = std::string(confirm_path) + "?token=" + token;
-    const auto site = g.urls.site;
+
+    const auto path = connect_telegram_path(g, telegram_id, bot, lesson_id);
+    const auto by_stepik = stepik_sign_in_url(g, path);
     auto work = [&](db::transaction& tx) {
         nlohmann::json out;
         out["path"] = path;
-        out["url"] = site.empty() ? nlohmann::json() : nlohmann::json(site + path);
-        out["expires_at"] = base::to_iso8601(save_telegram_page_token(tx, telegram, base::sha256(token)));
+        out["url"] = g.urls.site.empty() ? nlohmann::json() : nlohmann::json(g.urls.site + path);
+        if (!by_stepik.empty())
+            out["stepik_url"] = by_stepik;
         out["can_link_by_email"] = g.passwords.can_send_email();
         out["can_link_by_phone"] = any_user_has_phone(tx);
         return json_response(201, out);
     };
     co_return co_await write_idempotently(g, c, work);
-}
-
-async::task<std::string> create_telegram_confirm_url(
-    gateway& g, const telegram_account& who, const std::string& signature)
-{
-    const auto token = base::to_hex(g.keys.hmac("telegram_page", signature));
-    auto body = [&](db::transaction& tx) { save_telegram_page_token(tx, who, base::sha256(token)); };
-    co_await g.db.transact(body);
-    co_return g.urls.site + confirm_path + "?token=" + token;
-}
-
-async::task<http::response> unlinked_telegram_response(gateway& g, const http::request& request,
-    const telegram_account& who, const std::string& signature, const std::string& next)
-{
-    const auto page = co_await create_telegram_confirm_url(g, who, signature);
-    co_return render_message_page(g, reader_of(request), 403, say("You are not signed in"),
-        confirm_linking_text, with_next_param(page, next), title_of(identity_provider::telegram));
 }
 
 // A crash before COMMIT leaves no link, and a crash after COMMIT a link that nobody has seen. Either way the
@@ -424,54 +430,6 @@ async::task<http::response> create_bot_link_form(gateway& g, http::request& requ
     data["bot"] = g.urls.telegram_bot;
     data["opens_at_once"] = opens_at_once;
     co_return g.pages.render("telegram_link", data, reader_of(who));
-}
-
-async::task<http::response> confirm_telegram_page(gateway& g, http::request& request, const visitor& who)
-{
-    const auto token = request.query.get("token").value_or("");
-    const auto next = request.query.get("next").value_or("");
-    const auto hash = base::sha256(token);
-    auto body = [&](db::transaction& tx) { return find_telegram_by_page_token(tx, hash); };
-    const auto telegram = co_await g.db.transact(body);
-    if (!telegram)
-        co_return co_await bot_link_expired_page(g, who, next);
-    nlohmann::json data;
-    data["token"] = token;
-    data["next"] = next.empty() ? next : safe_redirect_path(next);
-    data["onward"] = safe_redirect_path(next);
-    data["telegram"] = telegram_display_name(*telegram);
-    data["email"] = name_or_email("", who.email);
-    data["press"] = g.pages.text(who.language, say("Link Telegram account {telegram}"),
-        {{"telegram", telegram_display_name(*telegram)}});
-    co_return g.pages.render("confirm_telegram", data, reader_of(who));
-}
-
-// The form does not use up the page's token, which lasts half an hour: after a double click the person sees
-// the second response, so that must succeed, too.
-async::task<http::response> confirm_telegram_form(gateway& g, http::request& request, const visitor& who)
-{
-    require_fresh_sign_in(who);
-    auto f = submitted_form(request);
-    const auto hash = base::sha256(f.text("token"));
-    const auto next = f.text_or("next", "");
-    f.reject_unread_fields();
-    const auto by = who.as_actor(request);
-    auto body = [&](db::transaction& tx) -> std::optional<link_result> {
-        const auto telegram = find_telegram_by_page_token(tx, hash);
-        if (!telegram)
-            return std::nullopt;
-        ownership_proof how;
-        how.session_id = who.session_id;
-        return std::optional(link_identity(tx, by, who.user_id, identity_of(*telegram), how));
-    };
-    const auto done = co_await g.db.transact(body);
-    if (!done)
-        co_return co_await bot_link_expired_page(g, who, next);
-    if (*done == link_result::linked || *done == link_result::already_linked)
-        co_return redirect_after_linking(next);
-    co_return render_message_page(g, reader_of(who), 409, link_failed_text,
-        *done == link_result::linked_to_other_user ? telegram_linked_to_other_text : already_linked_text,
-        identities_path, title_of(identity_provider::telegram));
 }
 
 } // namespace coursegate::web_gateway

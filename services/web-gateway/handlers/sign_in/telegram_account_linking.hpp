@@ -1,6 +1,6 @@
 // Links a Telegram account to a user through the bot. The bot proves the Telegram side, which it knows from Telegram.
 // The user's side has one of four proofs: a link from the site, opened in Telegram; an emailed code; the phone number;
-// or a page of the site where the person is signed in. (Linking through a browser: oauth_sign_in.hpp.)
+// or the return link of connect_telegram.hpp. (Linking through a browser: oauth_sign_in.hpp.)
 #pragma once
 
 #include "handlers/middleware/api_auth.hpp"
@@ -13,28 +13,15 @@ namespace coursegate::web_gateway {
 
 // POST /v1/telegram-links: with a proof of the person
 async::task<http::response> link_telegram_route(gateway& g, api_call& c);
-// POST /v1/telegram-links/emails: emails a code to the user with that email
+// POST /v1/telegram-links/emails: emails a code to any address
 async::task<http::response> email_telegram_code_route(gateway& g, api_call& c);
 // POST /v1/telegram-links/pages: a URL for the person to open, and which other proofs there are
 async::task<http::response> create_telegram_page_route(gateway& g, api_call& c);
-
-// The same URL for a person whom Telegram has verified in another way. `signature` is Telegram's signature of that
-// proof. The same signature always leads to the same page, which lasts half an hour from the last call.
-async::task<std::string> create_telegram_confirm_url(
-    gateway& g, const telegram_account& who, const std::string& signature);
-
-// The response to a sign-in with a Telegram account that no user has linked (staff may have entered its ID). It leads
-// to that page, by way of any other sign-in method, and from there on to `next`, which may be empty.
-async::task<http::response> unlinked_telegram_response(gateway& g, const http::request& request,
-    const telegram_account& who, const std::string& signature, const std::string& next);
 
 // ---- Pages ----
 
 // POST /profile/identities/telegram/bot: a link to open in Telegram; with ?open=1 the page follows it at once
 async::task<http::response> create_bot_link_form(gateway& g, http::request& request, const visitor& who);
-// GET, POST /profile/identities/telegram/confirm: the target of the bot's link
-async::task<http::response> confirm_telegram_page(gateway& g, http::request& request, const visitor& who);
-async::task<http::response> confirm_telegram_form(gateway& g, http::request& request, const visitor& who);
 
 // Whether there is a bot that links could lead to.
 bool has_bot(const gateway& g);

@@ -6,6 +6,7 @@
 #include "domain/user.hpp"
 #include "handlers/middleware/public_routes.hpp"
 #include "handlers/middleware/sign_in_log.hpp"
+#include "handlers/sign_in/connect_telegram.hpp"
 #include "handlers/sign_in/login_protection.hpp"
 #include "handlers/sign_in/oauth_sign_in.hpp"
 #include "handlers/sign_in/session_start.hpp"
@@ -202,26 +203,22 @@ app_session_result begin_app_sign_in(db::transaction& tx, const gateway& g, cons
 }
 
 // `been_here`: where the owner of a provisional account links an older account; empty for all others.
-http::response session_response(const std::string& token, const std::string& language,
-    const std::string& start_param, const std::string& been_here = {})
+// `connect_stepik`: what replaces the links to /connect/stepik, for which the browser has no session.
+http::response session_response(const gateway& g, const telegram_user& user, const init_data& launch,
+    const std::string& token, const std::string& language, bool is_provisional = false)
 {
+    const auto path = connect_telegram_path(g, user.id, g.urls.telegram_bot);
     nlohmann::json payload;
     payload["token"] = token;
     payload["language"] = language;
-    payload["start"] = start_param_path(start_param);
-    payload["been_here"] = been_here;
+    payload["start"] = start_param_path(launch.start_param);
+    payload["been_here"] = !is_provisional ? ""
+                           : has_bot(g)    ? g.urls.bot_link() + "?start=link"
+                                           : g.urls.site + path;
+    payload["connect_stepik"] = stepik_sign_in_url(g, path);
     auto out = http::response::json(200, payload);
     out.headers.set("Cache-Control", "no-store");
     return out;
-}
-
-// The bot offers every way to prove an older account; the site's page is for a gateway that knows no bot's name.
-async::task<std::string> existing_account_link(gateway& g, const telegram_user& user, const init_data& launch)
-{
-    if (has_bot(g))
-        co_return g.urls.bot_link() + "?start=link";
-    const telegram_account account{user.id, user.username};
-    co_return co_await create_telegram_confirm_url(g, account, launch.hash);
 }
 
 // A launch that is too old to start a session may continue the session that it started, but only on the same
@@ -236,6 +233,21 @@ async::task<std::optional<app_device>> find_resumable_device(
         (began->user_agent != agent || network_of(began->address) != network_of(request.remote_address)))
         began.reset();
     co_return began;
+}
+
+// The lesson may be in a course that we cannot see yet. The response is a view, so that it updates itself.
+async::task<http::response> unknown_lesson_response(gateway& g, const visitor& who)
+{
+    const auto view = co_await courses::load_student_snapshot(g.db, who.user_id);
+    const auto& student = view.student;
+    app_message message{say("Lesson video"), say("Checking your progress on Stepik…")};
+    if (g.urls.has_stepik_sign_in && (!student.stepik_user_id || !student.courses_to_connect.empty())) {
+        message.sentence = say("Connect Stepik once so we can see which lessons you have passed.");
+        message.links = {{say("Connect Stepik"), g.urls.link_stepik_url()}};
+    }
+    else if (student.unchecked_courses.empty())
+        co_return app_error_response(g, 404, reader_of(who));
+    co_return render_app_message(g, 200, message, reader_of(who));
 }
 
 http::response no_content_response()
@@ -303,6 +315,7 @@ async::task<http::response> app_shell(gateway& g, http::request& request)
         data["asset"][key] = g.pages.asset_path(name);
     }
     data["site"] = g.urls.site + "/dashboard";
+    data["has_stepik_sign_in"] = g.urls.has_stepik_sign_in;
     data["bot"] = g.urls.telegram_bot.empty() ? "" : g.urls.bot_link();
     auto out = http::response::html(200, g.pages.render_partial("app", data, seen_by));
     out.headers.set("Content-Language", seen_by.language);
@@ -352,7 +365,7 @@ async::task<http::response> app_session_route(gateway& g, http::request& request
         if (launch.is_expired) {
             const auto device = co_await find_resumable_device(g, request, session.token_hash);
             if (device)
-                co_return session_response(token, device->language, launch.start_param);
+                co_return session_response(g, user, launch, token, device->language);
             log_failed_sign_in(g, request, "mini_app", "refused", "telegram/" + std::to_string(user.id));
             co_return render_app_message(g, 403, over, seen_by);
         }
@@ -366,10 +379,7 @@ async::task<http::response> app_session_route(gateway& g, http::request& request
         }
         if (done.outcome == app_session_outcome::started)
             count_sign_in("signed_in");
-        std::string been_here;
-        if (done.is_blank)
-            been_here = co_await existing_account_link(g, user, launch);
-        co_return session_response(token, done.language, launch.start_param, been_here);
+        co_return session_response(g, user, launch, token, done.language, done.is_blank);
     }
     catch (const base::dependency_down&) {
         request.log.warning("the database is not available");
@@ -390,7 +400,16 @@ async::task<http::response> app_courses_fragment(gateway& g, http::request& requ
 async::task<http::response> app_lesson_fragment(gateway& g, http::request& request, const visitor& who)
 {
     const auto seen_by = reader_of(who);
-    auto data = co_await lesson_data(g, request, who, seen_by);
+    nlohmann::json data;
+    try {
+        data = co_await lesson_data(g, request, who, seen_by);
+    }
+    catch (const request_error& error) {
+        if (error.kind() != error_kind::not_found)
+            throw;
+    }
+    if (data.is_null())
+        co_return co_await unknown_lesson_response(g, who);
     data["choose"] = data.contains("courses");
     auto html = sign_poster_urls(g, who.user_id, g.pages.render_partial("app_lesson", data, seen_by));
     co_return http::response::html(200, std::move(html));

@@ -133,27 +133,30 @@ create table email_links (
 create index email_links_by_user on email_links (user_id);
 create index email_links_by_age on email_links (expires_at);
 
--- One side of the link is verified. The user who presents the token becomes the other side.
+-- A link to the bot. The Telegram account that opens it is linked to this user.
 create table telegram_links (
     token_hash bytea primary key, -- SHA-256
-    user_id uuid references users on delete cascade, -- the local account …
-    telegram_id bigint, -- … or the Telegram account
-    telegram_username text not null default '',
+    user_id uuid not null references users on delete cascade,
     -- An author may invite a student who has never signed in; the invitation ends when the student signs in otherwise.
     is_for_first_sign_in boolean not null default false,
     expires_at timestamptz not null,
     issued_by text, -- the same, or the author whose delegated session made it
-    constraint telegram_links_token_hash_size check (octet_length(token_hash) = 32),
-    constraint telegram_links_one_side check ((user_id is null) <> (telegram_id is null))
+    -- These are set for a return link, which ends a sign-in that has begun in Telegram.
+    telegram_id bigint, -- only this Telegram account may open it
+    session_id uuid references sessions on delete cascade,
+    allows_merge boolean not null default false,
+    lesson_id bigint, -- that the person came for
+    constraint telegram_links_token_hash_size check (octet_length(token_hash) = 32)
 );
 create index telegram_links_by_user on telegram_links (user_id);
+create index telegram_links_by_session on telegram_links (session_id);
 create index telegram_links_by_age on telegram_links (expires_at);
 
--- The latest code emailed for a Telegram account. An unknown address gets a row too, so that the behavior does not
--- reveal it.
+-- The latest code emailed for a Telegram account. The address may have no account yet.
 create table telegram_codes (
     telegram_id bigint primary key,
     user_id uuid references users on delete cascade,
+    email text not null,
     code_hmac bytea not null,
     attempt_count integer not null default 0,
     expires_at timestamptz not null

@@ -15,7 +15,8 @@ let backStack = []; // earlier views, for the back button
 let currentPath = null; // null: a message is shown instead of a view
 let navigationId = 0; // counts views, so that a response that comes late is dropped
 let olderAccount = telegram.savedState.olderAccount ?? ''; // where a new user links an older account; empty for all others
-let isLinking = false; // the new user has gone there
+let stepikUrl = telegram.savedState.stepikUrl ?? ''; // signs in with Stepik in the browser, and leads back to Telegram
+let isLinking = false; // the user has gone to one of these two
 let pendingStep = null; // see runPendingStep()
 
 // ---- Server requests ----
@@ -56,7 +57,8 @@ async function signIn() {
   token = session.token;
   language = session.language;
   olderAccount = session.been_here;
-  telegram.saveState({ language, olderAccount });
+  stepikUrl = session.connect_stepik;
+  telegram.saveState({ language, olderAccount, stepikUrl });
   telegram.saveSessionToken(token);
   document.documentElement.lang = language;
   return session.start;
@@ -176,7 +178,7 @@ function syncView() {
   buyButtonObserver.disconnect();
   if (main.querySelector('.buy-bar')) buyButtonObserver.observe(main.querySelector('.offer .card .main'));
   existingAccountHint.hidden = !olderAccount;
-  if (olderAccount) existingAccountHint.querySelector('a').href = olderAccount;
+  if (olderAccount) existingAccountHint.querySelector('a[data-outside]').href = olderAccount;
   runScripts();
   setTimeout(runPendingStep); // after the view's own work
 }
@@ -248,6 +250,14 @@ const modulePages = document.body.dataset.pages.split(' ').filter(Boolean).map((
 const isView = ({ origin, pathname }) => origin === window.location.origin
   && (/^\/(dashboard|library|profile|help(\/ask|\/questions\/[^/]+)?|lessons|(lessons|finished)\/\d+)$/.test(pathname) || isFree(pathname) || modulePages.some((one) => one.test(pathname)));
 
+function connectStepik() {
+  const url = new URL(stepikUrl);
+  const lesson = /^\/lessons\/(\d+)/.exec(currentPath)?.[1];
+  if (lesson) url.searchParams.set('next', `${url.searchParams.get('next')}&lesson=${lesson}`);
+  isLinking = true;
+  telegram.openExternalLink(url);
+}
+
 document.addEventListener('click', (event) => {
   const link = event.target.closest('a[href]');
   if (!link) return;
@@ -263,6 +273,7 @@ document.addEventListener('click', (event) => {
   event.preventDefault();
   if (stays && link.dataset.plays === 'lesson') navigate(url.pathname + url.search).then((is) => is && waitFor(playPart));
   else if (stays) navigate(url.pathname + url.search).then((is) => is && document.getElementById(url.hash.slice(1))?.scrollIntoView());
+  else if (stepikUrl && url.pathname === '/connect/stepik') connectStepik();
   else telegram.openExternalLink(url);
 });
 

@@ -59,10 +59,10 @@ void queue_credential_email(db::transaction& tx, const base::keyring& keys, cons
 }
 
 void queue_sign_in_email(db::transaction& tx, const base::keyring& keys, const std::string& to,
-    const std::string& language, const base::secret& secret, const std::string& source)
+    const std::string& language, const base::secret& secret, const std::string& source, const char* kind)
 {
     mail::queued_email out;
-    out.kind = sign_in_email_kind;
+    out.kind = kind;
     out.to = to;
     out.mailbox = input::normalize_mailbox(to);
     out.source = source;

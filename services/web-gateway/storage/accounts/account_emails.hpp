@@ -35,7 +35,8 @@ void queue_credential_email(db::transaction& tx, const base::keyring& keys, cons
 // token.
 inline constexpr const char* sign_in_email_kind = "email_sign_in";
 void queue_sign_in_email(db::transaction& tx, const base::keyring& keys, const std::string& to,
-    const std::string& language, const base::secret& secret, const std::string& source);
+    const std::string& language, const base::secret& secret, const std::string& source,
+    const char* kind = sign_in_email_kind);
 
 // The kind of an email that is queued with its subject and text (handlers/people/invitation_emails.hpp).
 inline constexpr const char* invitation_email_kind = "invitation";

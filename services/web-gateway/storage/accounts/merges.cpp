@@ -216,6 +216,13 @@ void prevent_author_takeover(merge_plan& p, const account_credentials& here, acc
         theirs.stepik_id_scope_course_ids = theirs.makers_courses;
 }
 
+// The Stepik ID still counts for progress, but signs nobody in.
+void keep_only_telegram(account_credentials& theirs)
+{
+    theirs.email = theirs.google = theirs.phone = theirs.password = std::nullopt;
+    theirs.is_stepik_verified = false;
+}
+
 // What moves is left in `theirs`.
 void plan_credential_moves(merge_plan& p, const account_credentials& here, account_credentials& theirs)
 {
@@ -243,7 +250,7 @@ std::vector<course_lesson_id> read_lesson_ids(const pqxx::result& rows)
 }
 
 merge_plan build_merge_plan(db::transaction& tx, const base::uuid& target, const base::uuid& source,
-    bool by_admin, account_credentials& theirs)
+    merge_authority authority, account_credentials& theirs)
 {
     if (target == source)
         throw invalid("from", "An account cannot be merged with itself.");
@@ -259,7 +266,9 @@ merge_plan build_merge_plan(db::transaction& tx, const base::uuid& target, const
     theirs = load_credentials(tx, source);
     out.sessions = theirs.sessions;
     const auto here = load_credentials(tx, target);
-    if (!by_admin)
+    if (authority == merge_authority::telegram)
+        keep_only_telegram(theirs);
+    if (authority == merge_authority::author)
         prevent_author_takeover(out, here, theirs);
     plan_credential_moves(out, here, theirs);
     out.to_unlock = read_lesson_ids(tx.exec(select_open, target, source));
@@ -269,17 +278,18 @@ merge_plan build_merge_plan(db::transaction& tx, const base::uuid& target, const
 
 } // namespace
 
-merge_plan plan_merge(db::transaction& tx, const base::uuid& target, const base::uuid& source, bool by_admin)
+merge_plan plan_merge(
+    db::transaction& tx, const base::uuid& target, const base::uuid& source, merge_authority authority)
 {
     account_credentials theirs;
-    return build_merge_plan(tx, target, source, by_admin, theirs);
+    return build_merge_plan(tx, target, source, authority, theirs);
 }
 
 merge_plan merge_accounts(db::transaction& tx, const actor& by, const base::uuid& target_id,
-    const base::uuid& source, bool by_admin)
+    const base::uuid& source, merge_authority authority)
 {
     account_credentials theirs;
-    auto out = build_merge_plan(tx, target_id, source, by_admin, theirs);
+    auto out = build_merge_plan(tx, target_id, source, authority, theirs);
     for (const auto& whose : {target_id, source}) // notify the previous addresses of both accounts
         queue_security_alert(
             tx, whose, security_change::changed, texts::say("Your two accounts were merged"));

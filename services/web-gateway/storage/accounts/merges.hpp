@@ -32,13 +32,22 @@ struct merge_plan
     int sessions = 0;                        // of the source account; they end
 };
 
+// On whose word accounts are merged. It decides which sign-in methods move.
+enum class merge_authority
+{
+    author,   // none that an author may have added
+    full,     // all: an admin, or the owner who has signed in to both in one browser
+    telegram, // only Telegram: a stranger's link may have put that Telegram account into the source account
+};
+
 // Throws `request_error`, always naming "from": user_not_found, invalid_value (the same account), forbidden (the
-// source account has a role). Unless `by_admin`, it is also forbidden to merge an account that its student uses into
+// source account has a role). For an author, it is also forbidden to merge an account that its student uses into
 // an account that an author created.
-merge_plan plan_merge(db::transaction& tx, const base::uuid& target, const base::uuid& source, bool by_admin);
+merge_plan plan_merge(
+    db::transaction& tx, const base::uuid& target, const base::uuid& source, merge_authority authority);
 
 // Returns what was done. `by.why` says why.
 merge_plan merge_accounts(db::transaction& tx, const actor& by, const base::uuid& target_id,
-    const base::uuid& source, bool by_admin);
+    const base::uuid& source, merge_authority authority);
 
 } // namespace coursegate::web_gateway

@@ -1,4 +1,5 @@
 #include "storage/accounts/self_merges.hpp"
+#include "storage/accounts/teams.hpp"
 
 #include "coursegate/db/rows.hpp"
 
@@ -16,7 +17,19 @@ constexpr db::statement select_sign_in_valid{"accounts.sign_in_still_counts", R"
       where a.target = 'user/' || u.id and a.at > 'epoch'::timestamptz + $2::bigint * interval '1 microsecond'
         and a.action in ('session.end_all', 'identity.claim', 'identity.unlink', 'password.set', 'password.change')))"};
 
+constexpr db::statement select_mergeable{"accounts.select_mergeable", R"(
+    select from accounts.users u where id in ($1, $2)
+      and not exists (select from accounts.v_roles r where r.user_id = u.id)
+      and not exists (select from accounts.second_factors f where f.user_id = u.id and f.confirmed_at is not null)
+    having count(*) = 2 and count(stepik_verified_at) < 2 and count(telegram_verified_at) < 2)"};
+
 } // namespace
+
+bool can_merge_while_linking(db::transaction& tx, const base::uuid& one, const base::uuid& other)
+{
+    return !tx.exec(select_mergeable, one, other).empty() && !is_in_any_team(tx, one) &&
+           !is_in_any_team(tx, other);
+}
 
 base::uuid choose_merge_target(db::transaction& tx, const base::uuid& one, const base::uuid& other)
 {

@@ -16,4 +16,7 @@ base::uuid choose_merge_target(db::transaction& tx, const base::uuid& one, const
 // one has revoked other people's access to it since.
 bool is_sign_in_still_valid(db::transaction& tx, const base::uuid& user_id, std::int64_t since);
 
+// Accounts with a role or a second factor, and those with different Stepik or Telegram accounts, are merged only from the profile.
+bool can_merge_while_linking(db::transaction& tx, const base::uuid& one, const base::uuid& other);
+
 } // namespace coursegate::web_gateway

@@ -3,11 +3,16 @@
 #include "storage/audit_log.hpp"
 #include "storage/student_scope.hpp"
 
+#include "coursegate/db/rows.hpp"
 #include "coursegate/db/transaction.hpp"
 
 #include <nlohmann/json.hpp>
 
 namespace coursegate::web_gateway {
+
+BOOST_DESCRIBE_STRUCT(
+    opened_invitation, (), (user_id, issued_by, telegram_id, session_id, allows_merge, lesson_id))
+
 namespace {
 
 constexpr db::statement delete_invitations{
@@ -18,30 +23,27 @@ constexpr db::statement insert_invitation{"accounts.invite_to_telegram",
     " values ($1, $2, $3, now() + make_interval(mins => $4), $5)"};
 
 constexpr db::statement select_invitation{"accounts.find_telegram_invitation", R"(
-    select l.user_id, l.issued_by from accounts.telegram_links l join accounts.users u on u.id = l.user_id
+    select l.* from accounts.telegram_links l join accounts.users u on u.id = l.user_id
     where l.token_hash = $1 and l.expires_at > now() and u.deleted_at is null
       and not (l.is_for_first_sign_in and accounts.has_signed_in(u.id)) and accounts.may_issue_sign_in(l.issued_by, u.id)
     for update of l)"};
 
-constexpr db::statement insert_page{"accounts.insert_page", R"(
-    insert into accounts.telegram_links (token_hash, telegram_id, telegram_username, expires_at)
-    values ($1, $2, $3, now() + make_interval(mins => $4))
-    on conflict (token_hash) do update set expires_at = excluded.expires_at returning expires_at)"};
-
-constexpr db::statement select_page{"accounts.telegram_of_page",
-    "select telegram_id, telegram_username from accounts.telegram_links"
-    " where token_hash = $1 and telegram_id is not null and expires_at > now()"};
+constexpr db::statement insert_return_link{"accounts.insert_return_link", R"(
+    with replaced as (delete from accounts.telegram_links where session_id = $4 and token_hash <> $1)
+    insert into accounts.telegram_links (token_hash, user_id, telegram_id, session_id, allows_merge, lesson_id, expires_at)
+    values ($1, $2, $3, $4, $5, $6, $7) on conflict (token_hash) do update set lesson_id = excluded.lesson_id, expires_at = excluded.expires_at)"};
 
 constexpr db::statement upsert_code{"accounts.upsert_code", R"(
-    insert into accounts.telegram_codes (telegram_id, user_id, code_hmac, expires_at)
-    values ($1, $2, $3, now() + make_interval(mins => $4)) on conflict (telegram_id) do update set
-      user_id = excluded.user_id, code_hmac = excluded.code_hmac, expires_at = excluded.expires_at, attempt_count = 0
+    insert into accounts.telegram_codes (telegram_id, user_id, email, code_hmac, expires_at)
+    values ($1, $2, $5, $3, now() + make_interval(mins => $4)) on conflict (telegram_id) do update set
+      user_id = excluded.user_id, email = excluded.email,
+      code_hmac = excluded.code_hmac, expires_at = excluded.expires_at, attempt_count = 0
     returning expires_at)"};
 
 constexpr db::statement count_attempt{"accounts.try_telegram_code", R"(
     update accounts.telegram_codes set attempt_count = attempt_count + 1
     where telegram_id = $1 and expires_at > now() and attempt_count < $3
-    returning case when code_hmac = $2 then user_id end as user_id)"};
+    returning case when code_hmac = $2 then email end as email)"};
 
 constexpr db::statement delete_code{
     "accounts.delete_code", "delete from accounts.telegram_codes where telegram_id = $1"};
@@ -60,16 +62,6 @@ constexpr db::statement purge_codes{"accounts.purge_telegram_codes",
     "delete from accounts.telegram_codes where telegram_id in"
     " (select telegram_id from accounts.telegram_codes where expires_at < now() limit $1)"};
 
-std::optional<telegram_account> read_telegram_account(const pqxx::result& rows)
-{
-    if (rows.empty())
-        return std::nullopt;
-    telegram_account out;
-    out.id = db::get<std::int64_t>(rows[0], "telegram_id");
-    out.username = db::get<std::string>(rows[0], "telegram_username");
-    return out;
-}
-
 } // namespace
 
 void invite_to_telegram(db::transaction& tx, const actor& by, const telegram_invitation& i)
@@ -83,11 +75,7 @@ void invite_to_telegram(db::transaction& tx, const actor& by, const telegram_inv
 
 std::optional<opened_invitation> find_telegram_invitation(db::transaction& tx, const std::string& token_hash)
 {
-    const auto rows = tx.exec(select_invitation, db::bytea_param(token_hash));
-    if (rows.empty())
-        return std::nullopt;
-    return opened_invitation{
-        db::get<base::uuid>(rows[0], "user_id"), db::get_optional<std::string>(rows[0], "issued_by")};
+    return db::read_first<opened_invitation>(tx.exec(select_invitation, db::bytea_param(token_hash)));
 }
 
 std::optional<opened_invitation> consume_telegram_invitation(
@@ -99,25 +87,18 @@ std::optional<opened_invitation> consume_telegram_invitation(
     return out;
 }
 
-base::time_point save_telegram_page_token(
-    db::transaction& tx, const telegram_account& who, const std::string& token_hash)
+void save_return_link(db::transaction& tx, const std::string& token_hash, const opened_invitation& link,
+    base::time_point expires_at)
 {
-    const auto rows =
-        tx.exec(insert_page, db::bytea_param(token_hash), who.id, who.username, telegram_page_ttl.count());
-    return db::get<base::time_point>(rows[0], "expires_at");
-}
-
-std::optional<telegram_account> find_telegram_by_page_token(
-    db::transaction& tx, const std::string& token_hash)
-{
-    return read_telegram_account(tx.exec(select_page, db::bytea_param(token_hash)));
+    tx.exec(insert_return_link, db::bytea_param(token_hash), link.user_id, link.telegram_id, link.session_id,
+        link.allows_merge, link.lesson_id, expires_at);
 }
 
 base::time_point save_telegram_code(db::transaction& tx, std::int64_t telegram_id,
-    const std::optional<base::uuid>& user_id, const std::string& code_hmac)
+    const std::optional<base::uuid>& user_id, const std::string& email, const std::string& code_hmac)
 {
-    const auto rows =
-        tx.exec(upsert_code, telegram_id, user_id, db::bytea_param(code_hmac), telegram_code_ttl.count());
+    const auto rows = tx.exec(
+        upsert_code, telegram_id, user_id, db::bytea_param(code_hmac), telegram_code_ttl.count(), email);
     return db::get<base::time_point>(rows[0], "expires_at");
 }
 
@@ -129,8 +110,8 @@ telegram_code_result verify_telegram_code(
         tx.exec(count_attempt, telegram_id, db::bytea_param(code_hmac), max_telegram_code_attempts);
     out.is_pending = !rows.empty();
     if (out.is_pending)
-        out.user_id = db::get_optional<base::uuid>(rows[0], "user_id");
-    if (out.user_id)
+        out.email = db::get_optional<std::string>(rows[0], "email");
+    if (out.email)
         tx.exec(delete_code, telegram_id);
     return out;
 }

@@ -40,21 +40,20 @@ struct opened_invitation
 {
     base::uuid user_id{};
     std::optional<std::string> issued_by{};
+    // Set for a return link (handlers/sign_in/connect_telegram.hpp).
+    std::optional<std::int64_t> telegram_id{};
+    std::optional<base::uuid> session_id{};
+    bool allows_merge = false;
+    std::optional<std::int64_t> lesson_id{};
 };
 // The second consumes the invitation.
 std::optional<opened_invitation> find_telegram_invitation(db::transaction& tx, const std::string& token_hash);
 std::optional<opened_invitation> consume_telegram_invitation(
     db::transaction& tx, const std::string& token_hash);
 
-// ---- A link of the bot, which is opened on the site ----
-
-inline constexpr std::chrono::minutes telegram_page_ttl{30};
-
-// Storing an existing token restarts its lifetime.
-base::time_point save_telegram_page_token(
-    db::transaction& tx, const telegram_account& who, const std::string& token_hash);
-std::optional<telegram_account> find_telegram_by_page_token(
-    db::transaction& tx, const std::string& token_hash);
+// Replaces the session's previous return link.
+void save_return_link(db::transaction& tx, const std::string& token_hash, const opened_invitation& link,
+    base::time_point expires_at);
 
 // ---- A code that is emailed, and typed in Telegram ----
 
@@ -63,12 +62,12 @@ inline constexpr int max_telegram_code_attempts = 5;
 
 // Replaces the previous code. `user_id` is empty if no user has the email.
 base::time_point save_telegram_code(db::transaction& tx, std::int64_t telegram_id,
-    const std::optional<base::uuid>& user_id, const std::string& code_hmac);
+    const std::optional<base::uuid>& user_id, const std::string& email, const std::string& code_hmac);
 
 struct telegram_code_result
 {
-    bool is_pending = false;             // a code is pending, and an attempt was left
-    std::optional<base::uuid> user_id{}; // set if the code was right; the code is then deleted
+    bool is_pending = false;            // a code is pending, and an attempt was left
+    std::optional<std::string> email{}; // set if the code was right; the code is then deleted
 };
 // Each attempt counts, so the caller must commit whatever the result.
 telegram_code_result verify_telegram_code(

@@ -77,7 +77,7 @@ void merge_unclaimed_account(
 {
     by.why = "The invited user signed in.";
     disable_email_sign_in(tx, source);
-    merge_accounts(tx, by, target, source, false);
+    merge_accounts(tx, by, target, source, merge_authority::author);
 }
 
 } // namespace coursegate::web_gateway

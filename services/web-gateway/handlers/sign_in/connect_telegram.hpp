@@ -1,0 +1,22 @@
+// A sign-in that begins in the bot or the Mini App. The browser shares no cookie with either, so the person signs in there as
+// on any page, and goes back to Telegram by a one-time return link.
+//
+// The first link only names a Telegram account, so it need not be secret or expire. Nothing is linked until that same
+// Telegram account opens the return link. So neither link is of any use when it is forwarded.
+#pragma once
+
+#include "handlers/middleware/page_auth.hpp"
+
+namespace coursegate::web_gateway {
+
+// `bot` is the username of the bot to return to; empty if it is unknown.
+std::string connect_telegram_path(const gateway& g, std::int64_t telegram_id, const std::string& bot,
+    std::optional<std::int64_t> lesson_id = {});
+
+// The URL that leads to `path` by way of Stepik's consent. Empty without sign-in with Stepik.
+std::string stepik_sign_in_url(const gateway& g, const std::string& path);
+
+// GET /connect/telegram?state=&lesson=
+async::task<http::response> connect_telegram_page(gateway& g, http::request& request, const visitor& who);
+
+} // namespace coursegate::web_gateway
