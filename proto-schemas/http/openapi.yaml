@@ -204,7 +204,7 @@ paths:
                   updating: {type: boolean, description: An update is pending. Poll again soon.}
                   next:
                     nullable: true
-                    description: The student's next lesson.
+                    description: The lesson to watch or to work on next, as on the home page.
                     allOf: [{$ref: '#/components/schemas/OwnLesson'}]
                   sentence: {type: string, description: Why there is no course.}
                   action: {type: string}
@@ -430,6 +430,7 @@ paths:
       description: >-
         Syncs your course progress ahead of the regular sweep. `estimate_seconds` is `null`, with a `note`, while Stepik
         is unavailable. If a refresh is pending, that one is returned. The dashboard shows the result.
+        It also looks for courses that you have joined since. Without `course`, it does only that.
       security: *by_key
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
@@ -440,7 +441,6 @@ paths:
             schema:
               type: object
               additionalProperties: false
-              required: [course]
               properties:
                 course: {$ref: '#/components/schemas/StepikId'}
             example: {course: 247644}
@@ -673,6 +673,9 @@ paths:
         never signed in. Each works once; a repeat by the same user reports the existing link. Links to other users are
         not changed.
 
+        If the token is that of a return link and the Telegram account has another user, the response is 202 with both
+        accounts. Confirming merges the second into the first.
+
         A phone number merges all unclaimed accounts with that number (at most 10). With `require_confirmation`, a token or phone links
         nothing yet: the 202 response lists the accounts and their creators, and the user confirms with `question`
         within 30 minutes. Linking revokes the access code and credentials issued by staff. An email address entered by
@@ -695,7 +698,8 @@ paths:
                 username: {type: string, maxLength: 64, description: 'Without @.'}
                 token: {type: string}
                 phone: {type: string}
-                code: {type: string, description: Spaces and hyphens are ignored.}
+                code: {type: string, description: Spaces and hyphens are ignored. An address without an account gets one.}
+                language: {$ref: '#/components/schemas/Locale'}
                 require_confirmation: {type: boolean, description: "With token or phone: return the account's owner for confirmation, without linking."}
                 question: {type: string, format: uuid, description: The value from a 202 response that the user has confirmed.}
             example: {telegram_id: 424242, username: ann, phone: '+380 50 123 45 67'}
@@ -712,6 +716,7 @@ paths:
                   user_id: {type: string, format: uuid}
                   first_name: {type: string}
                   is_new: {type: boolean, description: 'False: it was linked already.'}
+                  lesson_id: {$ref: '#/components/schemas/StepikId'}
               example: {user_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e8f, first_name: Anna, is_new: true}
         '202':
           description: Nothing is linked until the user confirms that these accounts are theirs.
@@ -750,7 +755,8 @@ paths:
         '409':
           description: >-
             `duplicate`: the Telegram account is linked to someone else. `has_another_account`: the user has linked
-            another one. `wrong_code`: five attempts are allowed. `idempotency_key_reused`.
+            another one. `wrong_code`: five attempts are allowed. `forbidden`: the code's address cannot sign in.
+            `idempotency_key_reused`.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Error'}
@@ -786,7 +792,7 @@ paths:
             example: {telegram_id: 424242, email: anna@example.org, language: uk}
       responses:
         '202':
-          description: If the address is registered, an email is being sent.
+          description: An email is being sent.
           content:
             application/json:
               schema:
@@ -817,8 +823,8 @@ paths:
       x-scope: none
       summary: Create a URL where a signed-in user can link a Telegram account
       description: >-
-        The bot sends this URL to the user. It is valid for 30 minutes and one use. `can_link_by_email` and `can_link_by_phone` show which
-        other verification methods are available.
+        The user signs in there, and gets a return link to the bot. Its `token` links the accounts, but only when this
+        same Telegram account presents it. So the URL is no secret, and does not expire.
       security: *by_daemon_itself
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
@@ -832,8 +838,9 @@ paths:
               required: [telegram_id]
               properties:
                 telegram_id: {type: integer, format: int64, minimum: 1}
-                username: {type: string, maxLength: 64, description: 'Without @: the page shows it.'}
-            example: {telegram_id: 424242, username: ann}
+                bot: {type: string, maxLength: 64, description: 'The username of the bot to return to, without @.'}
+                lesson_id: {$ref: '#/components/schemas/StepikId'}
+            example: {telegram_id: 424242, bot: school_bot}
       responses:
         '201':
           description: Created.
@@ -842,17 +849,16 @@ paths:
               schema:
                 type: object
                 additionalProperties: false
-                required: [path, url, expires_at, can_link_by_email, can_link_by_phone]
+                required: [path, url, can_link_by_email, can_link_by_phone]
                 properties:
                   path: {type: string, description: A site path.}
                   url: {type: string, nullable: true, description: The absolute URL; null if APP_URL is not set.}
-                  expires_at: {$ref: '#/components/schemas/Time'}
+                  stepik_url: {type: string, description: 'The same by way of Stepik, if sign-in with Stepik is enabled.'}
                   can_link_by_email: {type: boolean, description: Email verification is available.}
                   can_link_by_phone: {type: boolean, description: At least one user can be identified by phone number.}
               example:
-                path: /profile/identities/telegram/confirm?token=5f0c
-                url: https://watch.example.org/profile/identities/telegram/confirm?token=5f0c
-                expires_at: '2026-01-02T03:34:05.678901Z'
+                path: /connect/telegram?state=424242.school_bot.5f0c
+                url: https://watch.example.org/connect/telegram?state=424242.school_bot.5f0c
                 can_link_by_email: true
                 can_link_by_phone: false
         '400': {$ref: '#/components/responses/BadInput'}
@@ -6119,6 +6125,15 @@ components:
           properties:
             estimate_seconds: {type: integer, minimum: 1, nullable: true}
             waiting: {type: integer, minimum: 0, description: Requests ahead of this one.}
+            enrollment_checks:
+              type: array
+              description: Further requests of a student's own refresh, for courses that they may have joined.
+              items:
+                type: object
+                required: [course_id, request_id]
+                properties:
+                  course_id: {$ref: '#/components/schemas/StepikId'}
+                  request_id: {type: string, format: uuid}
             note: {type: string}
     Request:
       type: object
@@ -6230,6 +6245,7 @@ components:
         - left_course
         - teaches
         - not_connected
+        - not_checked
         - stepik_unreadable
         - purchase_required
         - steps_missing

@@ -68,7 +68,7 @@ explanation_texts texts_for_stage(stage s, const access_trail& t)
             say("Sign up to automatically unlock every lesson you have already passed.")};
     case stage::no_stepik_account:
         return {say("Your Stepik account is not linked, so we cannot see which lessons you have passed."),
-            say("Link Stepik in your profile.")};
+            say("Connect Stepik")};
     case stage::no_code:
         return {
             say("You do not have a Boomstream code yet. It is required to unlock the video."), ask_for_code};
@@ -78,6 +78,9 @@ explanation_texts texts_for_stage(stage s, const access_trail& t)
     case stage::not_enrolled:
         return {say("You are not enrolled in “{course}” on Stepik."),
             say("Enroll in the course on Stepik with your linked account.")};
+    case stage::not_checked:
+        return {say("Checking your progress on Stepik…"),
+            say("Your progress is safe. Lessons you have passed will unlock automatically.")};
     case stage::not_connected:
         return {
             t.enrollment
@@ -248,6 +251,25 @@ access_explanation explain_access(const texts::localizer& tr, const access_trail
         out.sentence = tr.text(say("Your access has ended.")) + " " + out.sentence;
     out.action = tr.text(action, args);
     return out;
+}
+
+access_explanation explain_no_courses(
+    const texts::localizer& tr, const trail_student& student, std::string_view link_stepik)
+{
+    if (!link_stepik.empty() && (!student.stepik_user_id || !student.courses_to_connect.empty()))
+        return {tr.text(say("Connect Stepik once so we can see which lessons you have passed.")),
+            tr.text(say("Connect Stepik")), std::string(link_stepik)};
+    if (!student.stepik_user_id)
+        return {tr.text(say("Your Stepik account is not linked, so we cannot see your courses.")),
+            tr.text(ask_admin)};
+    if (!student.unchecked_courses.empty())
+        return {tr.text(say("Checking your progress on Stepik…")), ""};
+    const auto sentence = tr.text(say("You are not enrolled in any of our courses on Stepik yet."));
+    if (link_stepik.empty())
+        return {sentence,
+            tr.text(say(
+                "Enroll in your course on Stepik with your linked account. The course will appear here within minutes."))};
+    return {sentence, tr.text(say("I use a different Stepik account")), "/profile/identities#method-stepik"};
 }
 
 access_explanation explain_device_limit(const texts::localizer& tr, std::string_view lesson)

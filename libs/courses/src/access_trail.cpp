@@ -112,6 +112,8 @@ stage stage_of_reason(reason why, const access_trail& t)
     case reason::too_early:
         return stage::waits_for_days;
     case reason::not_enrolled:
+        if (can_read && t.student.is_unchecked(t.course.id))
+            return stage::not_checked;
         return can_read ? stage::not_enrolled : stage::stepik_unreadable;
     case reason::not_passed:
         return can_read ? stage::steps_missing : stage::stepik_unreadable;
@@ -134,21 +136,27 @@ bool trail_student::must_connect_for(std::int64_t course_id) const
     return std::ranges::find(courses_to_connect, course_id) != courses_to_connect.end();
 }
 
+bool trail_student::is_unchecked(std::int64_t course_id) const
+{
+    return std::ranges::count(unchecked_courses, course_id) > 0;
+}
+
 std::string_view to_string(stage s)
 {
-    static constexpr base::enum_names<stage, 27> all{{{{stage::open, "open"}, {stage::revoked, "revoked"},
-        {stage::access_ended, "access_ended"}, {stage::left_course, "left_course"},
-        {stage::teaches, "teaches"}, {stage::no_video, "no_video"},
-        {stage::no_subscription, "no_subscription"}, {stage::no_account, "no_account"},
-        {stage::no_stepik_account, "no_stepik_account"}, {stage::no_code, "no_code"},
-        {stage::course_paused, "course_paused"}, {stage::not_enrolled, "not_enrolled"},
-        {stage::not_connected, "not_connected"}, {stage::stepik_unreadable, "stepik_unreadable"},
-        {stage::purchase_required, "purchase_required"}, {stage::steps_missing, "steps_missing"},
-        {stage::waits_for_days, "waits_for_days"}, {stage::waits_for_previous, "waits_for_previous"},
-        {stage::waits_for_author, "waits_for_author"}, {stage::cannot_be_passed, "cannot_be_passed"},
-        {stage::not_in_course, "not_in_course"}, {stage::pending, "pending"}, {stage::requested, "requested"},
-        {stage::retrying, "retrying"}, {stage::needs_author, "needs_author"},
-        {stage::video_unavailable, "video_unavailable"}, {stage::being_decided, "being_decided"}}}};
+    static constexpr base::enum_names<stage, 28> all{
+        {{{stage::open, "open"}, {stage::revoked, "revoked"}, {stage::access_ended, "access_ended"},
+            {stage::left_course, "left_course"}, {stage::teaches, "teaches"}, {stage::no_video, "no_video"},
+            {stage::no_subscription, "no_subscription"}, {stage::no_account, "no_account"},
+            {stage::no_stepik_account, "no_stepik_account"}, {stage::no_code, "no_code"},
+            {stage::course_paused, "course_paused"}, {stage::not_enrolled, "not_enrolled"},
+            {stage::not_connected, "not_connected"}, {stage::not_checked, "not_checked"},
+            {stage::stepik_unreadable, "stepik_unreadable"}, {stage::purchase_required, "purchase_required"},
+            {stage::steps_missing, "steps_missing"}, {stage::waits_for_days, "waits_for_days"},
+            {stage::waits_for_previous, "waits_for_previous"}, {stage::waits_for_author, "waits_for_author"},
+            {stage::cannot_be_passed, "cannot_be_passed"}, {stage::not_in_course, "not_in_course"},
+            {stage::pending, "pending"}, {stage::requested, "requested"}, {stage::retrying, "retrying"},
+            {stage::needs_author, "needs_author"}, {stage::video_unavailable, "video_unavailable"},
+            {stage::being_decided, "being_decided"}}}};
     return all.name_of(s);
 }
 
@@ -243,6 +251,7 @@ std::vector<std::string> queues_for_stage(stage s)
     switch (s) {
     case stage::steps_missing:
     case stage::not_enrolled:
+    case stage::not_checked:
     case stage::stepik_unreadable:
     case stage::waits_for_previous:
         return {"stepik-sync.work", "stepik-sync.requests"};

@@ -1,7 +1,6 @@
 #include "coursegate/courses/dashboard_view.hpp"
 
 #include "coursegate/courses/access_explanation.hpp"
-#include "coursegate/slices/page_roles.hpp"
 
 #include <algorithm>
 #include <array>
@@ -11,36 +10,20 @@ namespace {
 
 using texts::say;
 
-// How long after unlocking a lesson still shows how fast it unlocked.
-constexpr std::chrono::hours fresh_for{24};
 // A longer time reflects when Stepik was polled, not how fast we were.
 constexpr std::int64_t max_shown_unlock_seconds = 10;
-// How long an expired purchase is announced to a student who still has videos to watch.
-constexpr std::chrono::days expiry_banner_duration{14};
-
-std::optional<base::time_point> opened_at(const access_trail& t)
-{
-    std::optional<base::time_point> out;
-    for (const auto& g : t.grants)
-        if (g.confirmed_at && (!out || *g.confirmed_at > *out))
-            out = g.confirmed_at;
-    return out;
-}
 
 int task_count_of(const access_trail& t)
 {
     return t.progress ? t.progress->steps_total : t.lesson.gradable_steps;
 }
 
-// The grant that closed last because its entitlement had ended; null: none did.
-const trail_grant* last_expired_grant(const student_course& c)
+std::string solved_tasks_text(const texts::localizer& tr, int solved, int total)
 {
-    const trail_grant* out = nullptr;
-    for (const auto& l : c.lessons)
-        for (const auto& g : l.grants)
-            if (g.has_lapsed && g.revoked_at && (out == nullptr || *g.revoked_at > *out->revoked_at))
-                out = &g;
-    return out;
+    if (total == 0)
+        return {};
+    return tr.plural(say("Solved {passed} of {n} task"), say("Solved {passed} of {n} tasks"), total,
+        {{"passed", tr.number(solved)}});
 }
 
 class dashboard_builder
@@ -59,10 +42,21 @@ public:
         dashboard_view out;
         for (const auto& c : view_.courses)
             out.courses.push_back(build_course(c, out));
-        if (out.courses.empty())
-            explain_no_courses(out);
-        else
-            out.courses.front().is_first = true;
+        std::ranges::stable_sort(out.courses, comes_before, &course_view::next);
+        if (out.courses.empty()) {
+            auto why = explain_no_courses(tr_, view_.student, link_stepik_);
+            out.sentence = std::move(why.sentence);
+            out.action = std::move(why.action);
+            out.link = why.link.value_or("");
+            out.in_progress = !view_.student.unchecked_courses.empty();
+            out.can_find_courses = view_.student.stepik_user_id && !can_connect();
+        }
+        else {
+            auto& first = out.courses.front();
+            first.is_first = true;
+            if (first.card)
+                out.next = first.card->lesson;
+        }
         out.may_miss_courses =
             !out.courses.empty() && can_connect() &&
             std::ranges::none_of(view_.courses, [&](const student_course& c) { return must_connect(c); });
@@ -76,105 +70,38 @@ public:
     }
 
 private:
-    // The candidates for a course's card, one of each kind.
-    struct card_candidates
+    std::string card_label(next_action::kind what, const lesson_view& shown) const
     {
-        std::optional<next_step_card> video{};  // new or begun, and the furthest in the course
-        std::optional<next_step_card> unseen{}; // the first that was never watched to the end
-        std::optional<next_step_card> coming{}; // the first lesson that is unlocking
-        bool is_about_to_unlock = false;        // `coming` unlocks within seconds
-        std::optional<next_step_card> next{};   // the first lesson that the student can act on
-        std::optional<next_step_card> to_buy{}; // the first lesson that must be bought
-    };
-
-    void add_card_candidate(const visible_lesson& l, const lesson_view& shown, card_candidates& first) const
-    {
-        if (l.seen == display_state::open) {
-            if (l.t.media.empty() || shown.video.is_watched)
-                return;
-            if (!first.unseen)
-                first.unseen = next_step_card{shown, text(say("You have not watched this video yet"))};
-            if ((is_newly_open(l) && !(first.video && is_unlocked_in_advance(l.t))) ||
-                shown.video.position > 0)
-                first.video = next_step_card{shown, shown.action};
-        }
-        else if (l.seen == display_state::moving && !l.follows && !first.is_about_to_unlock) {
-            first.is_about_to_unlock = is_opening(l);
-            if (first.is_about_to_unlock || !first.coming)
-                first.coming = next_step_card{
-                    shown, first.is_about_to_unlock ? text(say("Unlocking video…")) : shown.sentence};
-        }
-        else if (l.at == stage::purchase_required) {
-            if (!first.to_buy)
-                first.to_buy = next_step_card{shown, shown.brief};
-        }
-        else if (l.seen == display_state::locked && !first.next && !shown.link.empty() && !shown.to_author)
-            first.next =
-                next_step_card{shown, shown.brief.empty() ? shown.sentence : task_progress_text(tr_, l.t)};
+        if (what == next_action::kind::catch_up)
+            return text(say("You have not watched this video yet"));
+        if (what == next_action::kind::unlocking)
+            return text(say("Unlocking video…"));
+        if (shown.state == display_state::open)
+            return shown.action;
+        if (shown.brief.empty())
+            return shown.sentence;
+        return what == next_action::kind::buy ? shown.brief
+                                              : solved_tasks_text(tr_, shown.solved, shown.tasks);
     }
 
-    // A student who has begun the next lesson is done with the last video.
-    static std::optional<next_step_card> choose_next_step_card(const card_candidates& first)
+    // The outline opens at the first locked lesson, or else at the card's.
+    void add_card(const next_action_chooser& chooser, course_view& out) const
     {
-        if (first.is_about_to_unlock)
-            return first.coming;
-        if (first.next && first.next->lesson.link == connect_stepik_path)
-            return first.next;
-        if (first.video && !(first.next && first.next->lesson.solved > 0))
-            return first.video;
-        return first.next     ? first.next
-               : first.coming ? first.coming
-               : first.unseen ? first.unseen
-                              : first.to_buy;
-    }
-
-    static bool is_newly_open(const visible_lesson& l)
-    {
-        const auto opened = opened_at(l.t);
-        return opened && l.t.now - *opened <= fresh_for;
-    }
-
-    // Bought lessons all unlock at once, so the student starts with the first of them.
-    static bool is_unlocked_in_advance(const access_trail& t)
-    {
-        return t.is_entitlement_only() && !(t.progress && t.progress->passed);
-    }
-
-    static bool is_opening(const visible_lesson& l)
-    {
-        const auto& p = l.t.provider;
-        return l.at == stage::requested || l.at == stage::being_decided ||
-               (l.at == stage::pending && (!p || (p->ok && !p->is_paused)));
+        out.next = chooser.result();
+        const auto here =
+            chooser.first_locked_lesson() != 0 ? chooser.first_locked_lesson() : out.next.lesson_id;
+        for (auto& m : out.modules)
+            for (auto& l : m.lessons) {
+                if (l.lesson_id == out.next.lesson_id)
+                    out.card = next_step_card{l, card_label(out.next.what, l)};
+                m.expanded |= l.lesson_id == here;
+                l.expanded = l.lesson_id == here && out.next.lesson_id != 0 && here != out.next.lesson_id;
+            }
     }
 
     bool can_connect() const { return !link_stepik_.empty() && !view_.student.courses_to_connect.empty(); }
     bool must_connect(const student_course& c) const { return view_.student.must_connect_for(c.course.id); }
 
-    void explain_no_courses(dashboard_view& out) const
-    {
-        if (can_connect()) {
-            out.sentence = text(say("Connect Stepik once so we can see which lessons you have passed."));
-            out.action = text(say("Connect Stepik"));
-            out.link = connect_stepik_path;
-            return;
-        }
-        if (view_.student.stepik_user_id) {
-            out.sentence = text(say("You are not enrolled in any of our courses on Stepik yet."));
-            out.action = text(
-                link_stepik_.empty()
-                    ? say("Enroll in your course on Stepik with your linked account. The course will appear here "
-                          "within minutes.")
-                    : say("Using a different Stepik account? Link it in your profile."));
-            out.link = link_stepik_;
-            return;
-        }
-        out.sentence = text(say("Your Stepik account is not linked, so we cannot see your courses."));
-        out.action = text(link_stepik_.empty() ? say("Ask a site admin to link your Stepik account.")
-                                               : say("Link Stepik in your profile."));
-        out.link = link_stepik_;
-    }
-
-    // `whole.next` is set by the first course that has something for the student to do.
     course_view build_course(const student_course& c, dashboard_view& whole) const
     {
         course_view out;
@@ -195,43 +122,33 @@ private:
             out.check = sync_result_text(c);
         whole.in_progress = whole.in_progress || waits != view_.estimates.end();
 
-        card_candidates first;
+        next_action_chooser chooser(c, view_.now);
         for_each_lesson(view_, c, [&](const visible_lesson& l) {
             const auto& about = l.t.lesson;
             if (out.modules.empty() || out.modules.back().module_id != about.module_id)
                 out.modules.push_back(begin_module(c, about));
             auto& m = out.modules.back();
-            const auto& shown = m.lessons.emplace_back(build_lesson_view(l));
-            add_card_candidate(l, shown, first);
+            m.lessons.push_back(build_lesson_view(l));
+            chooser.add(l);
             m.progress.add(l);
             out.progress.add(l);
             whole.in_progress = whole.in_progress || l.seen == display_state::moving;
         });
-        out.card = choose_next_step_card(first);
-        if (!first.next)
-            first.next = first.to_buy;
-        if (first.next && !whole.next)
-            whole.next = first.next->lesson;
-        if (const auto& here = first.next ? first.next : out.card)
-            for (auto& m : out.modules)
-                for (auto& l : m.lessons)
-                    if (l.lesson_id == here->lesson.lesson_id) {
-                        m.expanded = true;
-                        l.expanded = l.lesson_id != out.card->lesson.lesson_id;
-                    }
+        add_card(chooser, out);
         for (auto& m : out.modules)
             m.progress.label = m.progress.summary(tr_);
         if (!out.modules.empty())
             out.progress.label = out.progress.summary(tr_);
         add_stepik_benefit(c, out);
-        add_expired_access(c, out);
+        out.lapse = make_expired_access_view(tr_, c, out.progress.open > 0);
         return out;
     }
 
     void add_stepik_benefit(const student_course& c, course_view& out) const
     {
         // The card of a locked lesson already says what to do.
-        if (c.enrollment || (out.card && out.card->lesson.state == display_state::locked))
+        if (c.enrollment || view_.student.is_unchecked(c.course.id) ||
+            (out.card && out.card->lesson.state == display_state::locked))
             return;
         const bool is_linked = view_.student.stepik_user_id && !must_connect(c);
         if (!is_linked && link_stepik_.empty())
@@ -240,30 +157,6 @@ private:
         out.stepik_action = text(is_linked ? say("Enroll on Stepik") : say("Connect Stepik"));
         out.stepik_link = is_linked ? stepik_course_link(c.course.id)
                                     : std::string(must_connect(c) ? connect_stepik_path : link_stepik_);
-    }
-
-    void add_expired_access(const student_course& c, course_view& out) const
-    {
-        const auto* last =
-            c.entitlements.empty() && !access_expired_at(c, view_.now) ? last_expired_grant(c) : nullptr;
-        if (last == nullptr ||
-            (out.progress.open > 0 && view_.now - *last->revoked_at > expiry_banner_duration))
-            return;
-        auto& lapse = out.lapse.emplace();
-        lapse.sentence =
-            text(say("Your access expired on {date}."), {{"date", tr_.format_day(*last->revoked_at)}});
-        const auto shop = slices::find_page_by_role(slices::page_role::shop);
-        const bool was_bought = !shop.path.empty() && last->entitled_by == shop.service;
-        if (c.course.reserved)
-            lapse.link = c.course.reserved->path;
-        else if (was_bought)
-            lapse.link = shop.path + "?course=" + std::to_string(c.course.id);
-        if (lapse.link.empty())
-            return;
-        lapse.action = text(was_bought ? say("Buy again") : say("Buy"));
-        // The button replaces a card that only says "Buy" or "Link Stepik". A card with tasks to solve stays.
-        if (out.card && out.card->lesson.state == display_state::locked && out.card->lesson.button.empty())
-            out.card.reset();
     }
 
     static module_view begin_module(const student_course& c, const courses::lesson& first)
@@ -335,8 +228,9 @@ private:
         if (c.enrollment && c.enrollment->is_teacher)
             return {};
         if (!c.enrollment || c.enrollment->left_at)
-            return !c.entitlements.empty() ? std::string()
-                                           : text(say("You are not enrolled in this course on Stepik."));
+            return !c.entitlements.empty() || view_.student.is_unchecked(c.course.id)
+                       ? std::string()
+                       : text(say("You are not enrolled in this course on Stepik."));
         if (!c.enrollment->last_read_at)
             return text(say("Your progress has not synced from Stepik yet."));
         const auto when = tr_.time_ago(*c.enrollment->last_read_at);
@@ -386,6 +280,18 @@ private:
 
 } // namespace
 
+std::optional<expired_access_view> make_expired_access_view(
+    const texts::localizer& tr, const student_course& c, bool has_videos)
+{
+    const auto expired = find_expired_access(c, has_videos, tr.now());
+    if (!expired)
+        return std::nullopt;
+    return expired_access_view{
+        tr.text(say("Your access expired on {date}."), {{"date", tr.format_day(expired->expired_at)}}),
+        expired->offer_path.empty() ? "" : tr.text(expired->was_bought ? say("Buy again") : say("Buy")),
+        expired->offer_path};
+}
+
 bool has_extra_message(const access_trail& t)
 {
     return (t.decision && t.decision->message_to_student) ||
@@ -395,20 +301,16 @@ bool has_extra_message(const access_trail& t)
 
 std::string task_progress_text(const texts::localizer& tr, const access_trail& t)
 {
-    const auto total = task_count_of(t);
-    if (total == 0)
-        return {};
-    return tr.plural(say("Solved {passed} of {n} task"), say("Solved {passed} of {n} tasks"), total,
-        {{"passed", tr.number(t.progress ? t.progress->steps_passed : 0)}});
+    return solved_tasks_text(tr, t.progress ? t.progress->steps_passed : 0, task_count_of(t));
 }
 
 // Stepik does not say when a lesson was passed. We know only that it was not passed at the previous read, so
 // the time shown is an upper bound.
 std::string unlock_time_text(const texts::localizer& tr, const access_trail& t)
 {
-    const auto opened = opened_at(t);
+    const auto opened = recently_unlocked_at(t);
     const bool is_earned = t.progress && t.progress->passed && !t.is_entitlement_only();
-    if (!opened || !is_earned || t.now - *opened > fresh_for)
+    if (!opened || !is_earned)
         return {};
     if (t.progress->earliest_passed_at && !t.progress->backfill) {
         const auto took = std::chrono::ceil<std::chrono::seconds>(*opened - *t.progress->earliest_passed_at);

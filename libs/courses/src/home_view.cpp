@@ -10,29 +10,12 @@ namespace {
 
 using texts::say;
 
-enum class lesson_appeal
-{
-    none, // also "Buy" and "Link Stepik", which must not displace what the person already has
-    tasks,
-    video,
-    begun_video,
-};
-
-lesson_appeal appeal_of(const course_view& c)
-{
-    if (!c.card)
-        return lesson_appeal::none;
-    const auto& l = c.card->lesson;
-    if (l.state == display_state::open)
-        return l.video.position > 0 ? lesson_appeal::begun_video : lesson_appeal::video;
-    return l.button.empty() || l.link.empty() || l.to_author ? lesson_appeal::none : lesson_appeal::tasks;
-}
-
 item_view lesson_row(const texts::localizer& tr, const course_view& c)
 {
     const auto& l = c.card->lesson;
-    if (l.state != display_state::open)
-        return {"tasks", c.course_id, c.title, l.title, c.card->label, l.button, l.link};
+    if (!c.next.has_video())
+        return {"tasks", c.course_id, c.title, l.title, c.card->label, l.button.empty() ? l.action : l.button,
+            l.link};
     const auto resume =
         tr.text(say("Resume from {position}"), {{"position", format_video_time(l.video.position)}});
     return {"lesson", c.course_id, c.title, l.title, l.video.position > 0 ? resume : "",
@@ -42,10 +25,9 @@ item_view lesson_row(const texts::localizer& tr, const course_view& c)
 // The lesson needs no row while its course's card is the top of the page.
 void add_lesson_row(const texts::localizer& tr, dashboard_view& home)
 {
-    const auto best = std::ranges::max_element(home.courses, {}, appeal_of);
-    if (best != home.courses.end() && appeal_of(*best) != lesson_appeal::none &&
-        (!home.now.empty() || best != home.courses.begin()))
-        home.now.insert(std::ranges::find(home.now, false, &item_view::is_urgent), lesson_row(tr, *best));
+    if (!home.now.empty() && !home.courses.empty() && home.courses.front().next.is_studying())
+        home.now.insert(
+            std::ranges::find(home.now, false, &item_view::is_urgent), lesson_row(tr, home.courses.front()));
 }
 
 course_action main_action_of(const course_view& c)

@@ -38,12 +38,17 @@ constexpr db::statement select_students{"student.courses", R"(
         select from accounts.v_stepik_connections k where k.stepik_user_id = u.stepik_user_id
           and not exists (select from learning.v_lost_connections lost
             where lost.stepik_user_id = k.stepik_user_id and lost.connection_id = k.connection_id))) as to_connect,
+      array(select course_id from (select distinct on (r.course_id) r.course_id, outcome from accounts.v_requests r
+          left join learning.v_sync_requests using (request_id)
+          where r.kind = 'sync' and r.stepik_user_id = u.stepik_user_id and r.requested_at > now() - interval '1 hour'
+            and outcome is distinct from 'cooldown' order by r.course_id, r.requested_at desc) latest
+        where coalesce(outcome = 'failed', true)) as unchecked_courses,
       exists (select from access.v_requests where user_id = u.user_id
         and (kind <> 'grant' or message_to_student is not null)) as has_words,
       exists (select from access.v_exhausted_activations where user_id = u.user_id) as lacks_devices, s.*
     from accounts.v_students u left join accounts.v_unverified_stepik_ids note on note.user_id = u.user_id
     left join lateral (
-      select c.*, e.course_id is not null as enrolled, e.date_joined, e.last_read_at, e.left_at, e.is_teacher,
+      select c.*, e.course_id is not null as enrolled, e.date_joined, e.last_viewed, e.last_read_at, e.left_at, e.is_teacher,
         coalesce(e.date_joined, e.first_seen_at) as joined_at, own.access_until as own_end,
         (select request_id from accounts.v_requests where kind = 'sync' and stepik_user_id = u.stepik_user_id
             and course_id = c.course_id and requested_at > now() - interval '10 minutes'
@@ -80,7 +85,8 @@ constexpr db::statement select_students{"student.courses", R"(
             nullif(least(until, '9999-12-31'), '9999-12-31'), slice, source, cause, coalesce(follows_unlock_rules, false)))
           as entitlements from access.v_entitlements
         where user_id = u.user_id and course_id = c.course_id and (until is null or until > now())) had
-      cross join lateral (select array_agg(array[lesson_id, part, position, to_the_end::int]) as watching
+      cross join lateral (select array_agg(array[lesson_id, part, position, to_the_end::int,
+          (date_part('epoch', last_at) * 1000000)::bigint]) as watching
         from accounts.v_playback_positions where user_id = u.user_id and course_id = c.course_id) seen
       where e.course_id is not null or open is not null or not_open is not null or entitlements is not null
         or own.access_until is not null) s on true
@@ -146,6 +152,7 @@ student_course read_course(const pqxx::row& r)
         e.date_joined = db::get_optional<base::time_point>(r, "date_joined");
         e.joined_at = db::get_optional<base::time_point>(r, "joined_at");
         e.last_read_at = db::get_optional<base::time_point>(r, "last_read_at");
+        e.last_viewed = db::get_optional<base::time_point>(r, "last_viewed");
         e.left_at = db::get_optional<base::time_point>(r, "left_at");
         e.is_teacher = db::get<bool>(r, "is_teacher");
     }
@@ -249,11 +256,12 @@ private:
 
     void read_watch_progress()
     {
-        constexpr std::size_t width = 4;
+        constexpr std::size_t width = 5;
         const auto numbers = read_array<std::int64_t>("watching");
         for (const auto* n = numbers.data(); n != numbers.data() + numbers.size(); n += width)
             if (auto* l = find_lesson(n[0]))
-                l->watching.push_back({static_cast<int>(n[1]), static_cast<int>(n[2]), n[3] != 0});
+                l->watching.push_back({static_cast<int>(n[1]), static_cast<int>(n[2]), n[3] != 0,
+                    base::time_point(base::duration(n[4]))});
     }
 
     static void set_entitlement_flags(trail_grant& g, std::int64_t lent)
@@ -308,6 +316,7 @@ bool add_row(
     out.stepik_user_id = db::get_optional<std::int64_t>(r, "stepik_user_id");
     out.has_code = db::get<bool>(r, "has_code");
     out.courses_to_connect = db::get<std::vector<std::int64_t>>(r, "to_connect");
+    out.unchecked_courses = db::get<std::vector<std::int64_t>>(r, "unchecked_courses");
     if (r["course_id"].is_null())
         return true;
     auto& c = out.courses.emplace_back(read_course(r));

@@ -36,6 +36,7 @@ student_snapshot make_snapshot(const base::uuid& user_id, student_facts known)
     out.student.stepik_user_id = known.stepik_user_id;
     out.student.has_code = known.has_code;
     out.student.courses_to_connect = std::move(known.courses_to_connect);
+    out.student.unchecked_courses = std::move(known.unchecked_courses);
     out.courses = std::move(known.courses);
     out.home_items = std::move(known.home_items);
     return out;
@@ -242,6 +243,7 @@ void evaluate_lesson_access(db::transaction& tx, access_trail& t)
     if (who.user_id) {
         auto facts = load_student_facts(tx, *who.user_id, false);
         t.student.courses_to_connect = facts->courses_to_connect;
+        t.student.unchecked_courses = facts->unchecked_courses;
         for (auto& known : facts->courses)
             if (known.course.id == c.id)
                 there = std::move(known);

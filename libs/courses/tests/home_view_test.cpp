@@ -21,14 +21,14 @@ library_item item_in(int hours, const std::string& kind, const std::string& titl
     return {kind, 5, title, "/there", at, at, "Europe/Moscow", kind == "ticket"};
 }
 
-course_view course_with_video(const std::string& title, int position = 0)
+course_view course_with_video(const std::string& title)
 {
     course_view out;
     out.course_id = 5;
     auto& l = out.card.emplace().lesson;
     l.title = title;
     l.state = display_state::open;
-    l.video.position = position;
+    out.next.what = next_action::kind::watch;
     return out;
 }
 
@@ -59,7 +59,6 @@ TEST_CASE("the home page has one primary action: what is urgent, then the lesson
     const auto loops = course_with_video("loops");
     const auto exam = item_in(0, "exam", "exam");
     CHECK(outline_of(home_with({loops, loops}, {})) == "[*][]");
-    CHECK(outline_of(home_with({loops, course_with_video("lists", 146)}, {})) == "*lists [][]");
     CHECK(outline_of(home_with({loops}, {exam, item_in(7, "ticket", "gig"), item_in(-1, "live", "air")})) ==
           "*air gig loops exam []");
     CHECK(outline_of(home_with({loops}, {item_in(12, "ticket", "gig")})) == "*gig loops []");
@@ -68,10 +67,21 @@ TEST_CASE("the home page has one primary action: what is urgent, then the lesson
                                             item_in(3, "event", "third")})) == "*soon loops later []");
 
     auto to_buy = loops;
+    to_buy.next.what = next_action::kind::buy;
     to_buy.card->lesson.state = display_state::locked;
     to_buy.card->lesson.link = "/buy";
     CHECK(outline_of(home_with({to_buy}, {exam})) == "*exam []");
     CHECK(outline_of(home_with({course_view(), to_buy}, {})) == "[][*]");
+}
+
+TEST_CASE("courses are ordered by deadline, then by the latest activity")
+{
+    using enum next_action::kind;
+    const auto long_ago = home_noon - std::chrono::days(21);
+    const next_action old_video{.what = resume, .active_at = long_ago}, new_tasks{.what = solve, .active_at = home_noon};
+    CHECK(comes_before(new_tasks, old_video));
+    CHECK(comes_before({.what = solve, .deadline = home_noon, .active_at = long_ago}, new_tasks));
+    CHECK(comes_before(old_video, {.what = buy, .deadline = home_noon, .active_at = home_noon}));
 }
 
 TEST_CASE("a ticket holder reads the venue's time, and nothing about Stepik")

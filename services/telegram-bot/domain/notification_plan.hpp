@@ -33,6 +33,7 @@ struct lesson_unlock
     bool is_summed_up = false; // the course's summary was sent: later backfill unlocks without a notification
     lesson_status status = lesson_status::unlocked;
     bool course_has_pending = false; // some lesson of the course is being unlocked
+    bool is_played = false;          // the student has pressed Watch already
 };
 
 // The wait before a notification, so that lessons that unlock together share it.

@@ -142,7 +142,7 @@ update_handler handler_for(const bot_context& ctx, update_context& t)
         return u.is_group ? nullptr : handle_non_text_message;
     if (u.text.starts_with('/'))
         return handler_for_command(ctx, t);
-    if (t.prompt && t.prompt->telegram_id == u.from.id)
+    if (t.prompt && t.prompt->telegram_id == u.from.id && t.prompt->step != draft_step)
         return find_route(prompts, std::string_view(t.prompt->step).substr(0, t.prompt->step.find('.')));
     if (u.is_group)
         return nullptr;

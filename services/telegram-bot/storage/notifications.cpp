@@ -10,8 +10,8 @@
 
 namespace coursegate::telegram_bot {
 
-BOOST_DESCRIBE_STRUCT(
-    lesson_unlock, (), (course_id, lesson_id, is_backfill, enqueued_at, has_telegram_failed, is_summed_up))
+BOOST_DESCRIBE_STRUCT(lesson_unlock, (),
+    (course_id, lesson_id, is_backfill, enqueued_at, has_telegram_failed, is_summed_up, is_played))
 
 namespace {
 
@@ -50,7 +50,9 @@ constexpr db::statement select_next_due{"telegram.next_listener",
 constexpr db::statement select_waiting{"telegram.select_waiting", R"(
     select course_id, lesson_id, is_backfill, enqueued_at, has_telegram_failed,
       is_backfill and exists (select from telegram.unlocked_lessons told where told.user_id = o.user_id
-        and told.course_id = o.course_id and told.is_backfill and told.notification_id is not null) as is_summed_up
+        and told.course_id = o.course_id and told.is_backfill and told.notification_id is not null) as is_summed_up,
+      exists (select from accounts.v_lesson_views v
+        where (v.user_id, v.course_id, v.lesson_id) = (o.user_id, o.course_id, o.lesson_id)) as is_played
     from telegram.unlocked_lessons o where user_id = $1 and notification_id is null and skip_reason is null
     order by course_id, lesson_id)"};
 

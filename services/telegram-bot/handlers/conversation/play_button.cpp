@@ -38,6 +38,16 @@ button play_button(const bot_context& ctx, std::int64_t course_id, std::int64_t 
     return {std::move(text), button::kind::callback, "lesson_" + course + "_" + lesson};
 }
 
+button all_videos_button(const bot_context& ctx, const texts::localizer& tr)
+{
+    auto text = tr.text(say("All my videos"));
+    if (ctx.has_mini_app)
+        return {std::move(text), button::kind::web_app, ctx.site + "/app"};
+    if (!ctx.site.empty())
+        return {std::move(text), button::kind::link, ctx.site + "/dashboard"};
+    return {std::move(text), button::kind::callback, "courses"};
+}
+
 std::optional<button> first_play_button(db::transaction& tx, const bot_context& ctx,
     const texts::localizer& tr, const base::uuid& user_id, const std::string& order_id)
 {
@@ -46,9 +56,7 @@ std::optional<button> first_play_button(db::transaction& tx, const bot_context& 
     bool is_new = false; // the video of `out` is not watched yet
     for (const auto& c : view.courses)
         courses::for_each_lesson(view, c, [&](const courses::visible_lesson& l) {
-            const bool counts = order_id.empty() ? l.seen == courses::display_state::open
-                                                 : is_included_in_order(c, l, order_id);
-            if (is_new || !counts || l.t.media.empty())
+            if (is_new || !is_included_in_order(c, l, order_id) || l.t.media.empty())
                 return;
             is_new = !courses::make_video_view(l.t, true).is_watched;
             if (out && !is_new)

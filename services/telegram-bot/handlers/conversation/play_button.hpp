@@ -13,9 +13,11 @@ namespace coursegate::telegram_bot {
 button play_button(const bot_context& ctx, std::int64_t course_id, std::int64_t lesson_id, bool names_course,
     std::string text);
 
-// Plays the person's first video that is not watched yet, or else the first one; nullopt: there is no video. With
-// `order_id` only the videos of that order count, also those that are still being unlocked.
+button all_videos_button(const bot_context& ctx, const texts::localizer& tr);
+
+// Plays the order's first video that is not watched yet, or else its first one, even if that is still being unlocked.
+// Nullopt: the order has no video.
 std::optional<button> first_play_button(db::transaction& tx, const bot_context& ctx,
-    const texts::localizer& tr, const base::uuid& user_id, const std::string& order_id = {});
+    const texts::localizer& tr, const base::uuid& user_id, const std::string& order_id);
 
 } // namespace coursegate::telegram_bot

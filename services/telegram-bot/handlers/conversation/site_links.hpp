@@ -3,6 +3,7 @@
 
 #include "handlers/conversation/update_context.hpp"
 
+#include "coursegate/courses/access_trail.hpp"
 #include "coursegate/slices/routes.hpp"
 
 #include <algorithm>
@@ -26,6 +27,8 @@ inline button site_page_button(
     const bot_context& ctx, const std::string& path, std::string text, bool is_group = false)
 {
     const auto page = path.substr(0, path.find('?'));
+    if (page == courses::connect_stepik_path) // the browser is signed out, and would create a second account
+        return {std::move(text), button::kind::callback, "link_stepik"};
     const bool is_in_app = ctx.has_mini_app && !is_group &&
                            std::ranges::any_of(ctx.app_pages,
                                [&](const auto& one) { return slices::patterns_overlap(one, page); });

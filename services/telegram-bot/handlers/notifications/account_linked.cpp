@@ -1,8 +1,8 @@
 #include "handlers/notifications/account_linked.hpp"
 
 #include "handlers/conversation/formatting.hpp"
-#include "handlers/conversation/play_button.hpp"
 #include "handlers/notifications/channel_membership.hpp"
+#include "handlers/students/next_step.hpp"
 #include "storage/notifications.hpp"
 #include "storage/outgoing_messages.hpp"
 #include "storage/sign_in_alerts.hpp"
@@ -34,8 +34,7 @@ void greet_linked_user(db::transaction& tx, const bot_context& ctx, const base::
     m.chat_id = link->telegram_id;
     m.key = "linked/" + std::to_string(link->telegram_id) + "/" + base::to_iso8601(link->linked_at);
     m.content.html = account_linked_text(tr, link->first_name);
-    if (auto play = first_play_button(tx, ctx, tr, user_id))
-        m.content.rows.push_back({std::move(*play)});
+    add_first_step(tx, ctx, *std::ranges::find(ctx.bots, m.bot, &bot::name), tr, user_id, m.content);
     m.content.rows.push_back({callback_button(tr.text(texts::say("Home")), "courses")});
     add_join_buttons(tx, tr, user_id, std::nullopt, m.content);
     telegram_bot::enqueue_messages(tx, {m});

@@ -60,16 +60,6 @@ std::string more_lessons_text(const texts::localizer& tr, std::size_t n)
         say("… and {n} more lesson"), say("… and {n} more lessons"), static_cast<std::int64_t>(n));
 }
 
-button all_videos_button(const bot_context& ctx, const texts::localizer& tr)
-{
-    auto text = tr.text(say("All my videos"));
-    if (ctx.has_mini_app)
-        return {std::move(text), button::kind::web_app, ctx.site + "/app"};
-    if (!ctx.site.empty())
-        return {std::move(text), button::kind::link, ctx.site + "/dashboard"};
-    return {std::move(text), button::kind::callback, "courses"};
-}
-
 // The footer that explains how to get fewer emails.
 std::string email_footer(const bot_context& ctx, const texts::localizer& tr)
 {
@@ -147,6 +137,11 @@ email_text unlock_email(const bot_context& ctx, const texts::localizer& tr, cons
     out.subject = lines.front();
     for (std::size_t i = 1; i < lines.size(); ++i)
         out.text += lines[i] + ".\n";
+    for (std::int64_t named = 0; const auto& video : what.videos)
+        if (std::exchange(named, video.course_id) != video.course_id)
+            out.text +=
+                tr.text(say("Course: {course}"), {{"course", sanitize_title(video.course_title, 100)}}) +
+                "\n";
     if (what.videos.size() > 1)
         for (std::size_t i = 0; i < std::min(what.videos.size(), max_titles); ++i)
             out.text += mail::link_paragraph(

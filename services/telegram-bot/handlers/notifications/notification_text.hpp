@@ -22,6 +22,7 @@ struct unlocked_video
     std::string title;                             // as Stepik has it
     std::string path;                              // of its page: "/lessons/501"
     std::optional<std::chrono::seconds> latency{}; // see unlock_latency
+    std::string course_title{};
 };
 
 // The summary of a course in which many videos unlocked at once: how many are unlocked now.

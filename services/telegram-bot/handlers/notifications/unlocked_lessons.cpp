@@ -29,6 +29,7 @@ struct course_snapshot
     std::string_view suppressed_because; // why the course gets no more notifications; empty: it gets them
     std::int64_t open = 0;
     bool has_pending = false;
+    bool is_on_site = false; // the student has followed a lesson link, or refreshed, in the last ten minutes
     std::int64_t finished_by = 0; // the lesson that was passed last; 0: there is more to pass
     std::map<std::int64_t, lesson_snapshot> lessons;
 };
@@ -58,6 +59,7 @@ course_snapshots snapshot_courses(const courses::student_snapshot& v)
     for (const auto& c : v.courses) {
         auto& course = out[c.course.id];
         course.title = c.course.name();
+        course.is_on_site = c.last_check.has_value();
         course.suppressed_because = suppression_reason(v, c);
         base::time_point last_pass{};
         bool is_finished = true;
@@ -79,8 +81,8 @@ course_snapshots snapshot_courses(const courses::student_snapshot& v)
             now.at = lesson_status_of(l);
             now.is_pending = l.seen == courses::display_state::moving;
             now.position = course.lessons.size();
-            now.video = {
-                c.course.id, id, l.t.lesson.name(), "/lessons/" + std::to_string(id), unlock_latency(l.t)};
+            now.video = {c.course.id, id, l.t.lesson.name(), "/lessons/" + std::to_string(id),
+                unlock_latency(l.t), course.title};
             if (in_courses > 1) // the link must name the course
                 now.video.path += "?course=" + std::to_string(c.course.id);
             course.lessons.emplace(id, std::move(now));
@@ -168,6 +170,29 @@ void queue_unlock_notification(db::transaction& tx, const bot_context& ctx, cons
     enqueue_notification(tx, who, notification, std::move(by_telegram), std::move(by_mail));
 }
 
+constexpr std::chrono::minutes email_delay{3};
+
+// An email announces only videos that the student has not opened, so it waits while the student is on the site. Returns
+// whether any unlock waits.
+bool hold_back_email(db::transaction& tx, const subscriber& who, const course_snapshots& now,
+    std::map<std::string, std::vector<lesson_unlock>>& by_channel)
+{
+    const auto by_email = by_channel.find(""); // no bot
+    if (by_email == by_channel.end())
+        return false;
+    auto& unlocks = by_email->second;
+    for (const auto& o : unlocks)
+        if (o.is_played)
+            drop_unlock(tx, who.user_id, o, "the student has opened the video");
+    std::erase_if(unlocks, [](const lesson_unlock& o) { return o.is_played; });
+    const auto waiting = std::erase_if(unlocks, [&](const lesson_unlock& o) {
+        return now.at(o.course_id).is_on_site && who.now < o.enqueued_at + email_delay;
+    });
+    if (unlocks.empty())
+        by_channel.erase(by_email);
+    return waiting > 0;
+}
+
 } // namespace
 
 std::optional<base::uuid> notify_next_student(
@@ -206,7 +231,7 @@ std::optional<base::uuid> notify_next_student(
     });
     for (auto& o : waiting)
         refresh_unlock_status(o, now);
-    const auto decided = plan_notifications(waiting, who->notified_at, who->now);
+    auto decided = plan_notifications(waiting, who->notified_at, who->now);
     for (const auto& [what, why] : decided.drops)
         drop_unlock(tx, who->user_id, what, why);
 
@@ -219,6 +244,9 @@ std::optional<base::uuid> notify_next_student(
             else
                 drop_unlock(tx, who->user_id, o, "student is unreachable");
     }
+    if (hold_back_email(tx, *who, now, by_channel))
+        decided.next_check =
+            std::min(decided.next_check.value_or(base::time_point::max()), who->now + email_delay);
     for (const auto& [bot, all] : by_channel)
         queue_unlock_notification(tx, ctx, *who, bot, all, now);
     schedule_subscriber(tx, who->user_id, decided.next_check, decided.is_urgent, !by_channel.empty());

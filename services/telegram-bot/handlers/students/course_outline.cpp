@@ -61,8 +61,8 @@ lesson_card build_lesson_card(const texts::localizer& v, const courses::visible_
     out.module_title = module_title(l.t.lesson);
     out.lesson = to_outlined_lesson(l);
     out.parts = l.t.media;
-    auto explanation =
-        courses::explain_access(v, l.t, l.at, [&](base::time_point day) { return v.format_day(day); });
+    auto explanation = courses::explain_access(
+        v, l.t, l.at, [&](base::time_point day) { return v.format_day(day); }, courses::connect_stepik_path);
     out.sentence = std::move(explanation.sentence);
     // Only a locked lesson has an action: an unlocked lesson has buttons, and a lesson being unlocked needs nothing.
     if (l.seen == display_state::locked) {
@@ -85,7 +85,6 @@ outline build_outline(
     out.end = courses::access_expiry_text(v, c);
     out.stepik_benefit = courses::stepik_benefit_text(v, c);
     out.certificate = courses::make_certificate_view(v, c.certificate);
-    const bool can_do_something = all.student.stepik_user_id || all.student.must_connect_for(c.course.id);
     courses::for_each_lesson(all, c, [&](const courses::visible_lesson& l) {
         const auto& about = l.t.lesson;
         if (out.modules.empty() || out.modules.back().id != about.module_id) {
@@ -97,20 +96,6 @@ outline build_outline(
         m.lessons.push_back(to_outlined_lesson(l));
         m.progress.add(l);
         out.progress.add(l);
-        if (!out.unwatched && l.seen == display_state::open && !l.t.media.empty() &&
-            !courses::make_video_view(l.t, true).is_watched)
-        {
-            out.unwatched = build_lesson_card(v, l);
-            out.unwatched->position = m.lessons.size() - 1;
-        }
-        // A lesson to solve comes before a lesson to buy.
-        const bool is_next =
-            !out.next || (out.next->leads_to_shop() && l.at != courses::stage::purchase_required);
-        if (can_do_something && is_next && l.seen == display_state::locked)
-            if (auto card = build_lesson_card(v, l); !card.link.empty() && !card.to_author) {
-                card.position = m.lessons.size() - 1;
-                out.next = std::move(card);
-            }
     });
     return out;
 }

@@ -64,8 +64,6 @@ struct outline
     courses::progress_count progress;
     std::string stepik_benefit; // as courses::stepik_benefit_text says it
     std::vector<outlined_module> modules;
-    std::optional<lesson_card> next{};      // the first lesson that waits for the student to do something
-    std::optional<lesson_card> unwatched{}; // the first unlocked lesson not watched to the end
     std::optional<courses::certificate_view> certificate{};
 
     const outlined_module* find_module(std::int64_t id) const;

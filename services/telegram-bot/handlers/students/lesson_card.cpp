@@ -94,15 +94,20 @@ private:
 };
 
 // For a person who is not a student of the course: explains why no state is shown, and what to do.
-void add_no_progress_hint(message& to, const update_context& t, std::int64_t course_id)
+void add_no_progress_hint(
+    message& to, const update_context& t, const courses::trail_student& student, const lesson_card& card)
 {
-    if (!t.account) {
-        to.html += translate_html(t.tr, say("Link your account to see your unlocked lessons."));
-        to.rows.push_back({callback_button("🔑 " + t.tr.text(say("Link my account")), "link")});
+    const auto course_id = card.course_id;
+    if (!student.stepik_user_id || student.must_connect_for(course_id)) {
+        to.html += translate_html(
+            t.tr, t.account ? say("Connect Stepik once so we can see which lessons you have passed.")
+                            : say("Link your account to see your unlocked lessons."));
+        to.rows.push_back({connect_stepik_button(t, card.lesson.id)});
         return;
     }
-    if (!t.account->has_stepik) {
-        to.html += stepik_not_linked_text(t);
+    to.rows.push_back({callback_button("🔄 " + t.tr.text(say("Refresh progress")), "check")});
+    if (student.is_unchecked(course_id)) {
+        to.html += translate_html(t.tr, say("Checking your progress on Stepik…"));
         return;
     }
     to.html += translate_html(t.tr, say("You are not enrolled in this course on Stepik."));
@@ -139,7 +144,7 @@ message lesson_card_message(
             out.html += "\n👉 " + next_action_text(c);
     }
     else
-        add_no_progress_hint(out, t, c.course_id);
+        add_no_progress_hint(out, t, s.student, c);
     lesson_links(ctx, t, s, c).append_button_rows(out.rows);
     if (s.is_own && c.lesson.state == display_state::moving)
         out.rows.push_back({callback_button(

@@ -6,6 +6,7 @@
 #include "handlers/students/screens.hpp"
 
 #include "coursegate/input/search.hpp"
+#include "handlers/students/next_step.hpp"
 
 #include <algorithm>
 
@@ -112,8 +113,14 @@ async::task<response> no_progress_reply(bot_context& ctx, const update_context& 
 async::task<response> search_lessons(bot_context& ctx, const update_context& t)
 {
     const auto length = count_characters(t.update.text);
-    if (!t.account || length < 3 || length > 100) // "ok" is a part of many titles
+    if (length < 3) // "ok" is a part of many titles
         co_return co_await show_help(ctx, t);
+    if (!t.account)
+        co_return offer_to_send(t, co_await show_link_options(ctx, t));
+    message unknown{translate_html(t.tr, say("I am a bot, but I can pass your message on to a person."))};
+    unknown.rows.push_back({callback_button(t.tr.text(say("Help")), "help")});
+    if (length > 100)
+        co_return offer_to_send(t, response(std::move(unknown)));
     const auto s = co_await find_visible_courses(ctx, t);
     message out{"🔎 " + translate_html(t.tr, say("Lessons that match your message:"))};
     for (const auto* c : s.courses_of(t.bot))
@@ -123,7 +130,7 @@ async::task<response> search_lessons(bot_context& ctx, const update_context& t)
                     out.rows.push_back({callback_button(std::string(lesson_icon(l)) + " " + l.title,
                         make_callback_data("lesson", {c->course.id, l.id}))});
     if (out.rows.empty())
-        co_return co_await show_help(ctx, t);
+        co_return offer_to_send(t, response(std::move(unknown)));
     if (out.rows.size() > page_size) {
         out.rows.resize(page_size);
         out.html = "🔎 " +
@@ -197,19 +204,15 @@ async::task<response> show_next_lesson(bot_context& ctx, const update_context& t
     const auto s = co_await find_visible_courses(ctx, t);
     if (!s.is_own)
         co_return co_await no_progress_reply(ctx, t, s);
-    bool has_passed_all = s.view.student.stepik_user_id.has_value();
-    std::optional<lesson_card> unseen;
-    for (const auto* c : s.courses_of(t.bot)) {
-        auto o = build_outline(t.tr, s.view, *c);
-        if (o.next)
-            co_return response::edit_or_send(t, lesson_card_message(ctx, t, s, *o.next));
-        has_passed_all =
-            has_passed_all && !o.progress.counts_videos && o.progress.passed == o.progress.passable;
-        if (!unseen)
-            unseen = std::move(o.unwatched);
-    }
-    if (unseen)
-        co_return response::edit_or_send(t, lesson_card_message(ctx, t, s, *unseen));
+    const auto next = find_next_step(t.tr, s.view, s.courses_of(t.bot));
+    if (next.lesson)
+        co_return response::edit_or_send(t, lesson_card_message(ctx, t, s, *next.lesson));
+    if (next.renewal)
+        co_return response::edit_or_send(t, main_menu(ctx, t, s));
+    const bool has_passed_all = std::ranges::all_of(s.courses_of(t.bot), [&](const auto* course) {
+        const auto progress = build_outline(t.tr, s.view, *course).progress;
+        return !progress.counts_videos && progress.passed == progress.passable;
+    });
     message out;
     out.html =
         has_passed_all

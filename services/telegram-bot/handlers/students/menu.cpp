@@ -4,6 +4,7 @@
 #include "domain/pagination.hpp"
 #include "handlers/conversation/formatting.hpp"
 #include "handlers/conversation/site_links.hpp"
+#include "handlers/students/next_step.hpp"
 #include "handlers/students/screens.hpp"
 #include "handlers/students/storefront.hpp"
 #include "handlers/students/tabs.hpp"
@@ -33,7 +34,7 @@ std::string title_with_progress(const std::string& title, const courses::progres
     return (p.passed == p.passable ? "✅ " : "") + name + " · " + done;
 }
 
-// For a finished course: its certificate or what that waits for, and a video that the student has not watched.
+// For a finished course: its certificate or what that waits for.
 void add_completion_section(message& to, const bot_context& ctx, const update_context& t, const outline& o)
 {
     to.html += "\n\n🎉 <b>" + translate_html(t.tr, say("Course completed!")) + "</b>";
@@ -42,39 +43,18 @@ void add_completion_section(message& to, const bot_context& ctx, const update_co
         if (!ctx.site.empty())
             to.rows.push_back({site_page_button(ctx, c->path, "🎓 " + c->action, t.update.is_group)});
     }
-    if (!o.unwatched)
-        return;
-    to.html += "\n" + translate_html(t.tr, say("You have not watched this video yet")) + ": " +
-               bold_title_html(o.unwatched->lesson.title);
-    to.rows.push_back({callback_button("▶️ " + o.unwatched->lesson.title,
-        make_callback_data("lesson", {o.course_id, o.unwatched->lesson.id}))});
-}
-
-// Adds the next thing to do, and a button to it.
-void add_next_step(message& to, const update_context& t, const std::optional<lesson_card>& next)
-{
-    if (!next)
-        return;
-    to.html += "\n\n👉 " + translate_html(t.tr, say("Next:")) + " " + bold_title_html(next->lesson.title);
-    constexpr std::string_view before_step = "/step/";
-    if (const auto at = next->link.rfind(before_step); at != std::string::npos)
-        to.html += ", " + translate_html(t.tr, say("step {step} on Stepik"),
-                              {{"step", next->link.substr(at + before_step.size())}});
-    else
-        to.html += "\n" + escape_html(next->needs_stepik_link() ? next->sentence : next->action);
-    to.rows.push_back({callback_button(
-        "👉 " + next->lesson.title, make_callback_data("lesson", {next->course_id, next->lesson.id}))});
 }
 
 // With several courses, a long module shows its page buttons at once, so that any lesson is three taps from
 // the start.
-button_rows module_button_rows(const outline& o, const outlined_module& m, bool is_own, bool is_deep)
+button_rows module_button_rows(const outline& o, const outlined_module& m,
+    const std::optional<lesson_card>& next, bool is_own, bool is_deep)
 {
     button_rows rows;
     const auto data = [&](std::int64_t page) { return make_callback_data("sec", {o.course_id, m.id, page}); };
     const auto lessons = m.lessons.size();
     // The page with the next lesson, else the first.
-    const auto first = o.next && o.next->module_id == m.id ? page_containing(o.next->position) : 1;
+    const auto first = next && next->module_id == m.id ? page_containing(next->position) : 1;
     rows.push_back({callback_button(title_with_progress(m.title, m.progress, is_own), data(first))});
     if (!is_deep || lessons <= lessons_per_page)
         return rows;
@@ -110,8 +90,9 @@ message course_header(const bot_context& ctx, const update_context& t, const vis
         out.html += course_progress_text(t, o);
     if (shows_next && s.is_own && o.progress.is_complete())
         add_completion_section(out, ctx, t, o);
-    else if (shows_next)
-        add_next_step(out, t, o.next);
+    if (shows_next)
+        add_next_step(out, ctx, t.tr, find_next_step(t.tr, s.view, {s.find_course(t.bot, o.course_id)}),
+            t.update.is_group);
     return out;
 }
 
@@ -142,9 +123,10 @@ message modules_message(const bot_context& ctx, const update_context& t, const v
     if (has_home && (page == 0 || o.modules.empty()))
         return home_message(ctx, t, s, o, greeting);
     auto out = course_header(ctx, t, s, o, greeting, !has_home);
+    const auto next = find_next_step(t.tr, s.view, {&c});
     std::vector<button_rows> modules;
     for (const auto& m : o.modules)
-        modules.push_back(module_button_rows(o, m, s.is_own, is_one_of_many));
+        modules.push_back(module_button_rows(o, m, next.lesson, s.is_own, is_one_of_many));
     const auto here = paginate(modules, page);
     for (auto i = here.from; i < here.to; ++i)
         std::move(modules[i].begin(), modules[i].end(), std::back_inserter(out.rows));
@@ -159,42 +141,25 @@ message modules_message(const bot_context& ctx, const update_context& t, const v
     return out;
 }
 
-message courses_message(const update_context& t, const visible_courses& s,
+message courses_message(const bot_context& ctx, const update_context& t, const visible_courses& s,
     const std::vector<const courses::student_course*>& all, std::int64_t page, const std::string& greeting)
 {
     const auto here = paginate(all.size(), page);
-    std::optional<lesson_card> next;
     message out;
     out.html =
         greeting + "📚 <b>" + translate_html(t.tr, s.is_own ? say("My courses") : say("Courses")) + "</b>";
+    add_next_step(out, ctx, t.tr, find_next_step(t.tr, s.view, all), t.update.is_group);
     for (auto i = here.from; i < here.to; ++i) {
         auto o = build_outline(t.tr, s.view, *all[i]);
         if (s.is_own)
             out.html += "\n\n" + bold_title_html(o.title) + course_progress_text(t, o);
         out.rows.push_back({callback_button(
             title_with_progress(o.title, o.progress, s.is_own), make_callback_data("back", {o.course_id}))});
-        if (!next)
-            next = std::move(o.next);
     }
-    add_next_step(out, t, next);
     if (auto pages = page_buttons(here, [](std::int64_t n) { return make_callback_data("courses", {n}); });
         !pages.empty())
         out.rows.push_back(std::move(pages));
     return out;
-}
-
-// Why somebody with an account sees courses without progress.
-std::string no_progress_reason(const update_context& t, const visible_courses& s)
-{
-    if (s.is_own || !t.account)
-        return {};
-    if (s.must_connect)
-        return translate_html(t.tr, say("Connect Stepik once so we can see which lessons you have passed.")) +
-               "\n\n";
-    return (t.account->has_stepik
-                   ? translate_html(t.tr, say("You are not enrolled in any of our courses on Stepik yet."))
-                   : stepik_not_linked_text(t)) +
-           "\n\n";
 }
 
 message menu_page(const bot_context& ctx, const update_context& t, const visible_courses& s,
@@ -202,16 +167,21 @@ message menu_page(const bot_context& ctx, const update_context& t, const visible
 {
     const auto all = s.courses_of(t.bot);
     const auto now = now_and_next_message(ctx, t, s.home_items);
-    const auto greeting = hello + (now.html.empty() ? no_progress_reason(t, s) : now.html);
+    const auto greeting =
+        hello + (now.html.empty() && s.why_none ? escape_html(s.why_none->sentence) + "\n\n" : now.html);
     message out;
     if (all.empty())
         out.html = greeting + translate_html(t.tr, say("No courses connected yet."));
     else
         out = all.size() == 1 ? modules_message(ctx, t, s, *all.front(), 0, greeting)
-                              : courses_message(t, s, all, page, greeting);
-    if (s.must_connect && !ctx.site.empty())
-        out.rows.push_back({site_page_button(
-            ctx, std::string(courses::connect_stepik_path), "🔗 " + t.tr.text(say("Connect Stepik")))});
+                              : courses_message(ctx, t, s, all, page, greeting);
+    if (s.why_none)
+        out.rows.insert(out.rows.begin(),
+            std::vector{s.why_none->link == courses::connect_stepik_path
+                            ? connect_stepik_button(t)
+                            : callback_button("🔄 " + t.tr.text(say("Refresh progress")), "check")});
+    else if (s.must_connect && !ctx.site.empty())
+        out.rows.push_back({connect_stepik_button(t)});
     out.rows.insert(out.rows.begin(), now.rows.begin(), now.rows.end());
     add_tabs(out, ctx, t, "home");
     return out;
@@ -241,19 +211,18 @@ message module_message(const update_context& t, const visible_courses& s, const 
 
 } // namespace
 
-std::string stepik_not_linked_text(const update_context& t)
-{
-    return translate_html(
-        t.tr, say("Your Stepik account is not linked, so I cannot see your progress. Link Stepik in your "
-                  "profile: /site. If that option is missing, contact a site admin."));
-}
-
 message course_removed_message(const update_context& t)
 {
     message out;
     out.html = translate_html(t.tr, say("This course is no longer available."));
     out.rows.push_back({home_button(t)});
     return out;
+}
+
+button connect_stepik_button(const update_context& t, std::int64_t lesson_id)
+{
+    return callback_button("🔗 " + t.tr.text(t.account ? say("Connect Stepik") : say("Sign in with Stepik")),
+        make_callback_data("link_stepik", {lesson_id}));
 }
 
 button home_button(const update_context& t)

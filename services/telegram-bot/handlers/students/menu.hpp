@@ -23,9 +23,6 @@ button home_button(const update_context& t);
 // The response to outdated buttons and guessed course ids.
 message course_removed_message(const update_context& t);
 
-// The text for a person whose account is not linked to Stepik.
-std::string stepik_not_linked_text(const update_context& t);
-
 // lesson_card.cpp: a lesson's card, and the action in it: the author's email can be tapped.
 std::string next_action_text(const lesson_card& c);
 message lesson_card_message(
@@ -34,5 +31,8 @@ message lesson_card_message(
 // For a deep link that has only a lesson's id: shows the lesson's card, or a choice of the courses that have
 // it.
 async::task<response> show_lesson_by_id(bot_context& ctx, const update_context& t, std::int64_t lesson_id);
+
+// After the sign-in the bot offers `lesson_id`, unless that is 0.
+button connect_stepik_button(const update_context& t, std::int64_t lesson_id = 0);
 
 } // namespace coursegate::telegram_bot

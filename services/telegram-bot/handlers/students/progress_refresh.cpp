@@ -4,6 +4,7 @@
 #include "domain/callback_data.hpp"
 #include "handlers/conversation/formatting.hpp"
 #include "handlers/students/menu.hpp"
+#include "handlers/students/next_step.hpp"
 #include "handlers/students/screens.hpp"
 #include "storage/outgoing_messages.hpp"
 #include "storage/progress_sync_requests.hpp"
@@ -43,9 +44,24 @@ public:
 
     message build_message()
     {
-        for (const auto& c : m_.checks)
+        // A course that the student turns out not to have is not worth a word.
+        const sync_request* unanswered = nullptr;
+        for (const auto& c : m_.checks) {
+            if (std::ranges::any_of(
+                    view_.courses, [&](const auto& own) { return own.course.id == c.course_id; }))
+                own_checks_.push_back(c);
+            else if (c.outcome != "not_enrolled")
+                unanswered = &c;
+        }
+        for (const auto& c : own_checks_)
             append_sync_result(c);
-        out_.rows.push_back({back_button(v_, m_.checks.front(), m_.lesson_id)});
+        if (unanswered != nullptr)
+            append_sync_result(*unanswered);
+        if (out_.html.empty())
+            out_.html = translate_html(v_, say("You are not enrolled in any of our courses on Stepik yet."));
+        out_.rows.push_back(
+            {own_checks_.size() == 1 ? back_button(v_, own_checks_.front(), m_.lesson_id)
+                                     : callback_button("← " + v_.text(say("Home")), "courses")});
         return std::move(out_);
     }
 
@@ -105,22 +121,23 @@ private:
     void add_remaining_tasks(const courses::student_course& course)
     {
         const auto card = m_.lesson_id != 0 ? build_lesson_card(v_, view_, course, m_.lesson_id)
-                                            : build_outline(v_, view_, course).next;
+                                            : find_next_step(v_, view_, {&course}).lesson;
         if (!card)
             return;
         out_.html += "\n\n" + escape_html(card->sentence);
         if (!card->action.empty())
             out_.html += "\n👉 " + next_action_text(*card);
-        if (card->leads_to_site() || card->to_author) // the lesson's card has the link
+        if (card->leads_to_site() || card->to_author || card->link.empty()) // the lesson's card has the link
             out_.rows.push_back({callback_button("👉 " + card->lesson.title,
                 make_callback_data("lesson", {card->course_id, card->lesson.id}))});
-        else if (!card->link.empty())
+        else
             out_.rows.push_back({url_button(v_.text(say("View lesson on Stepik")), card->link)});
     }
 
     const texts::localizer& v_;
     const courses::student_snapshot& view_;
     const sync_status_message& m_;
+    std::vector<sync_request> own_checks_;
     message out_;
 };
 
@@ -188,10 +205,38 @@ std::string format_wait_estimate(const texts::localizer& v, const nlohmann::json
         say("Refreshing your progress. About {n} seconds left."), seconds->get<std::int64_t>());
 }
 
+// Adds the requests that the gateway has made to `waiting`. With a `course_id` of 0 it only looks for new courses.
+async::task<gateway_response> request_refresh(
+    bot_context& ctx, const update_context& t, std::int64_t course_id, sync_status_message& waiting)
+{
+    gateway_call call;
+    call.method = "POST";
+    call.path = "/v1/me/checks";
+    call.body = nlohmann::json::object();
+    if (course_id != 0)
+        call.body["course"] = course_id;
+    call.actor_id = t.account->user_id;
+    call.key = t.idempotency_key() + "/" + std::to_string(course_id);
+    auto answered = co_await ctx.gateway.call(std::move(call));
+    if (!answered.is_ok())
+        co_return answered;
+    const auto wait_for = [&](const nlohmann::json& request, std::int64_t id) {
+        if (id == 0 || !t.bot.serves_course(id))
+            return;
+        auto& asked = waiting.checks.emplace_back();
+        asked.request_id = base::parse_uuid(request.at("request_id").get<std::string>()).value();
+        asked.course_id = id;
+    };
+    wait_for(answered.body, course_id);
+    for (const auto& other : answered.body.value("enrollment_checks", nlohmann::json::array()))
+        wait_for(other, other.at("course_id"));
+    co_return answered;
+}
+
 std::string sync_error_text(const update_context& t, const gateway_response& a)
 {
     if (a.error_code() == "no_stepik_account")
-        return stepik_not_linked_text(t);
+        return translate_html(t.tr, say("Stepik is not connected."));
     return translate_html(t.tr, a.error_code() == "course_not_found"
                                     ? say("You are not enrolled in this course on Stepik.")
                                     : say("Something went wrong. Try again in a minute."));
@@ -206,7 +251,7 @@ async::task<response> refresh_progress(bot_context& ctx, const update_context& t
     const callback_args pressed(t.update.data);
     const auto requested = pressed.number_at(1);
     const auto s = co_await find_visible_courses(ctx, t, requested);
-    if (!s.is_own)
+    if (!s.student.stepik_user_id || (!s.is_own && requested != 0))
         co_return response::edit_or_send(t, main_menu(ctx, t, s));
 
     sync_status_message waiting;
@@ -218,16 +263,16 @@ async::task<response> refresh_progress(bot_context& ctx, const update_context& t
     waiting.lesson_id = pressed.number_at(2);
     const auto all = s.courses_of(t.bot);
     message out;
+    if (!s.is_own) {
+        const auto answered = co_await request_refresh(ctx, t, 0, waiting);
+        if (waiting.checks.empty())
+            co_return response::edit_or_send(t, main_menu(ctx, t, s));
+        out.html = "⏳ " + escape_html(format_wait_estimate(t.tr, answered.body));
+    }
     for (const auto* c : all) {
-        if (requested != 0 && c->course.id != requested)
+        if (!s.is_own || (requested != 0 && c->course.id != requested))
             continue;
-        gateway_call call;
-        call.method = "POST";
-        call.path = "/v1/me/checks";
-        call.body["course"] = c->course.id;
-        call.actor_id = t.account->user_id;
-        call.key = t.idempotency_key() + "/" + std::to_string(c->course.id);
-        const auto answered = co_await ctx.gateway.call(std::move(call));
+        const auto answered = co_await request_refresh(ctx, t, c->course.id, waiting);
         if (!out.html.empty())
             out.html += "\n\n";
         if (requested == 0 && all.size() > 1)
@@ -237,9 +282,6 @@ async::task<response> refresh_progress(bot_context& ctx, const update_context& t
             continue;
         }
         out.html += "⏳ " + escape_html(format_wait_estimate(t.tr, answered.body));
-        auto& asked = waiting.checks.emplace_back();
-        asked.request_id = base::parse_uuid(answered.body.at("request_id").get<std::string>()).value();
-        asked.course_id = c->course.id;
     }
     out.rows.push_back(
         {waiting.lesson_id != 0 ? callback_button("← " + t.tr.text(say("Back to lesson")),

@@ -66,4 +66,9 @@ async::task<response> handle_linking_input(bot_context& ctx, const update_contex
 response private_chat_only_reply(
     const update_context& t); // to a group: proofs and orders belong in a private chat
 
+// support.cpp: keeps the text that was just written, and adds a button that sends it to support. That prompt waits for no
+// further text.
+inline constexpr std::string_view draft_step = "draft";
+response offer_to_send(const update_context& t, response reply);
+
 } // namespace coursegate::telegram_bot

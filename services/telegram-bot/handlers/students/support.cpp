@@ -4,6 +4,7 @@
 #include "handlers/conversation/input_prompts.hpp"
 #include "handlers/conversation/site_links.hpp"
 #include "handlers/conversation/support_messages.hpp"
+#include "handlers/students/next_step.hpp"
 #include "handlers/students/screens.hpp"
 #include "handlers/students/visible_courses.hpp"
 #include "storage/faq_and_support_messages.hpp"
@@ -40,6 +41,45 @@ response prompt_question_course(
                     make_callback_data("ask", {c->course.id}))});
     m.rows.push_back({callback_button(t.tr.text(say("Something else")), "ask_school")});
     return response(std::move(m));
+}
+
+// After a crash before the update is stored, the message is sent again with the same idempotency key. The prompt stays
+// active, because people write a question in several messages.
+async::task<response> send_question(
+    bot_context& ctx, const update_context& t, nlohmann::json subject, std::string text)
+{
+    const auto& from = t.update.from;
+    gateway_call call;
+    call.method = "POST";
+    call.path = "/v1/chat-questions";
+    call.body = std::move(subject);
+    call.body.update(
+        {{"text", text}, {"bot", t.bot.name}, {"telegram_id", from.id}, {"username", from.username},
+            {"first_name", from.first_name}, {"last_name", from.last_name}, {"language", t.tr.language()}});
+    call.key = t.idempotency_key();
+    const auto api_response = co_await ctx.gateway.call(std::move(call));
+    if (!api_response.is_ok()) {
+        response out(support_error_message(t.tr, api_response));
+        if (api_response.status != 400)
+            clear_prompt(out, t);
+        co_return out;
+    }
+    const nlohmann::json about{{"question_id", api_response.body.at("question_id")}};
+    co_return prompt_support_message(t,
+        say("Sent. You will get a reply in this chat. To add anything, just send another message."), about);
+}
+
+// The question goes to the author of the course that the student is working on.
+async::task<response> send_draft(bot_context& ctx, const update_context& t, std::string text)
+{
+    const auto s = co_await find_visible_courses(ctx, t);
+    const auto all = s.courses_of(t.bot);
+    auto about = nlohmann::json::object();
+    if (all.size() == 1)
+        about["course_id"] = all.front()->course.id;
+    else if (const auto id = find_next_step(t.tr, s.view, all).action.course_id; id != 0)
+        about["course_id"] = id;
+    co_return co_await send_question(ctx, t, std::move(about), std::move(text));
 }
 
 } // namespace
@@ -81,6 +121,9 @@ async::task<response> prompt_support_question(bot_context& ctx, const update_con
     if (t.update.is_group)
         co_return private_chat_only_reply(t);
     const callback_args pressed(t.update.data);
+    if (pressed.string_at(1) == "draft" && t.prompt && t.prompt->step == draft_step)
+        if (const auto draft = nlohmann::json::parse(t.prompt->data); draft.at("id") == pressed.number_at(2))
+            co_return co_await send_draft(ctx, t, draft.at("text"));
     auto about = nlohmann::json::object();
     if (const auto id = pressed.uuid_at(2)) {
         about["question_id"] = base::to_string(*id);
@@ -100,29 +143,20 @@ async::task<response> prompt_support_question(bot_context& ctx, const update_con
         t, say("Send your question. The person who replies will see your name and course progress."), about);
 }
 
-// After a crash before the update is stored, the message is sent again with the same idempotency key. The prompt stays
-// active, because people write a question in several messages.
+response offer_to_send(const update_context& t, response reply)
+{
+    auto& rows = reply.replies.front().content.rows;
+    rows.insert(t.account ? rows.begin() : rows.end(),
+        std::vector{callback_button("✉️ " + t.tr.text(say("Send this to support")),
+            make_callback_data("ask_draft", {t.update.message_id}))});
+    await_input(reply, t, std::string(draft_step),
+        nlohmann::json{{"text", t.update.text}, {"id", t.update.message_id}}.dump());
+    return reply;
+}
+
 async::task<response> send_support_question(bot_context& ctx, const update_context& t)
 {
-    const auto& from = t.update.from;
-    gateway_call call;
-    call.method = "POST";
-    call.path = "/v1/chat-questions";
-    call.body = nlohmann::json::parse(t.prompt->data);
-    call.body.update(
-        {{"text", t.update.text}, {"bot", t.bot.name}, {"telegram_id", from.id}, {"username", from.username},
-            {"first_name", from.first_name}, {"last_name", from.last_name}, {"language", t.tr.language()}});
-    call.key = t.idempotency_key();
-    const auto api_response = co_await ctx.gateway.call(std::move(call));
-    if (!api_response.is_ok()) {
-        response out(support_error_message(t.tr, api_response));
-        if (api_response.status != 400)
-            clear_prompt(out, t);
-        co_return out;
-    }
-    const nlohmann::json about{{"question_id", api_response.body.at("question_id")}};
-    co_return prompt_support_message(t,
-        say("Sent. You will get a reply in this chat. To add anything, just send another message."), about);
+    return send_question(ctx, t, nlohmann::json::parse(t.prompt->data), t.update.text);
 }
 
 } // namespace coursegate::telegram_bot

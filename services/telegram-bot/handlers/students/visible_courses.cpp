@@ -49,6 +49,9 @@ async::task<visible_courses> find_visible_courses(
         out.is_own = true;
         out.must_connect = std::ranges::any_of(
             out.view.student.courses_to_connect, [&](std::int64_t id) { return t.bot.serves_course(id); });
+        out.student = out.view.student;
+        if (out.courses_of(t.bot).empty())
+            out.why_none = courses::explain_no_courses(t.tr, out.student, courses::connect_stepik_path);
         if (wanted == 0 ? !out.courses_of(t.bot).empty() : out.find_course(t.bot, wanted) != nullptr)
             co_return out;
     }

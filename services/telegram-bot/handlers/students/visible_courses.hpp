@@ -4,6 +4,7 @@
 
 #include "handlers/conversation/update_context.hpp"
 
+#include "coursegate/courses/access_explanation.hpp"
 #include "coursegate/courses/student_snapshot.hpp"
 
 #include <cstdint>
@@ -17,6 +18,9 @@ struct visible_courses
     std::vector<courses::library_item> home_items; // also of a person without courses
     bool is_own = false;                           // with the student's progress; false: the public view
     bool must_connect = false; // one of the bot's courses needs a Stepik connection, which the person lacks
+    courses::trail_student student{}; // also if `view` is the public one
+    std::optional<courses::access_explanation>
+        why_none{}; // for an account that has none of the bot's courses
 
     std::vector<const courses::student_course*> courses_of(const bot& b) const; // they point into `view`
     // nullptr if there is no such course, or the bot does not serve it.

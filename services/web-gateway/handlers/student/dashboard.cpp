@@ -182,7 +182,7 @@ async::task<http::response> own_dashboard_route(gateway& g, http::request& reque
 async::task<http::response> refresh_progress_form(gateway& g, http::request& request, const visitor& who)
 {
     auto f = submitted_form(request);
-    const auto course_id = f.id("course");
+    const auto course_id = f.text_if_sent("course") ? std::optional(f.id("course")) : std::nullopt;
     f.reject_unread_fields();
 
     const auto by = who.as_actor(request);
@@ -191,7 +191,8 @@ async::task<http::response> refresh_progress_form(gateway& g, http::request& req
         return true;
     };
     co_await g.db.transact(body);
-    co_return http::response::redirect("/dashboard#course-" + std::to_string(course_id));
+    co_return http::response::redirect(
+        course_id ? "/dashboard#course-" + std::to_string(*course_id) : "/dashboard");
 }
 
 } // namespace coursegate::web_gateway

@@ -289,6 +289,8 @@ public:
             return std::string_view(all_.in_progress ? "true" : "false");
         if (name == "may_miss_courses")
             return all_.may_miss_courses && !viewed_student_;
+        if (name == "can_find_courses")
+            return all_.can_find_courses && !viewed_student_;
         if (name == "nothing")
             return all_.courses.empty() && all_.now.empty();
         if (name == "has_now")

@@ -223,14 +223,13 @@ private:
     // The access explanation for the student, and the facts behind it.
     nlohmann::json access_details_json(const found_lesson& p) const
     {
-        const auto link_stepik = g_.urls.link_stepik_url();
         const auto staff_page = status_message(p);
         nlohmann::json out;
         out["sentence"] = staff_page.sentence;
         out["action"] = p.follows ? std::string() : staff_page.action;
         out["link"] = staff_page.link.value_or("");
         // Hide the link from staff: that page links the Stepik account of anyone who opens it.
-        if (staff_page.link == link_stepik || staff_page.link == courses::connect_stepik_path)
+        if (staff_page.link == courses::connect_stepik_path)
             out["link"] = student_ != nullptr
                               ? ""
                               : with_return_to_lesson(*staff_page.link, p.t.course.id, p.t.lesson.id);

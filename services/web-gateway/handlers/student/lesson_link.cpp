@@ -4,9 +4,9 @@
 #include "handlers/middleware/staff_auth.hpp"
 #include "handlers/sign_in/return_path.hpp"
 #include "handlers/student/lesson_lookup.hpp"
+#include "handlers/student/progress_refresh.hpp"
 #include "storage/catalog/free_lessons.hpp"
 #include "storage/stepik_progress.hpp"
-#include "storage/student/recent_progress_refreshes.hpp"
 #include "storage/work_requests.hpp"
 
 #include "coursegate/courses/entitlements.hpp"
@@ -19,9 +19,6 @@
 
 namespace coursegate::web_gateway {
 namespace {
-
-// Any site can make a browser follow the link, and each check takes a call from all courses' Stepik budget.
-constexpr int max_link_checks_per_hour = 60;
 
 struct link_target
 {
@@ -42,17 +39,6 @@ std::optional<found_lesson> linked_lesson(
     return std::nullopt;
 }
 
-void request_progress_refresh(
-    db::transaction& tx, const actor& by, const student_snapshot& view, std::int64_t course_id)
-{
-    const auto& student = view.student;
-    if (!student.stepik_user_id)
-        return;
-    const auto recent = load_recent_refreshes(tx, *student.stepik_user_id, course_id);
-    if (!recent.is_in_cooldown && recent.in_last_hour < max_link_checks_per_hour)
-        request_student_sync(tx, by, course_id, *student.stepik_user_id, student.user_id);
-}
-
 // Has no titles, because the course may be private.
 nlohmann::json join_course_data(db::transaction& tx, const gateway& g, const student_snapshot& view,
     std::int64_t course_id, std::int64_t lesson_id)
@@ -64,8 +50,10 @@ nlohmann::json join_course_data(db::transaction& tx, const gateway& g, const stu
     out["lesson_id"] = lesson_id;
     out["lesson_link"] = lesson_link_path(course_id, lesson_id);
     out["has_stepik"] = stepik_user_id.has_value();
-    out["is_checking"] = stepik_user_id && load_recent_refreshes(tx, *stepik_user_id, course_id).is_pending;
-    out["connect_stepik"] = with_return_to_lesson(g.urls.link_stepik_url(), course_id, lesson_id);
+    out["is_checking"] = read_student_snapshot(tx, *view.student.user_id).student.is_unchecked(course_id);
+    out["connect_stepik"] = with_return_to_lesson(
+        stepik_user_id && g.urls.has_stepik_sign_in ? "/profile/identities" : g.urls.link_stepik_url(),
+        course_id, lesson_id);
     out["on_stepik"] = courses::stepik_course_link(course_id);
     out["is_free"] = !free_videos_of(tx, course_id, lesson_id).empty();
     if (reserved && std::ranges::count(reserved->free_lessons, lesson_id) == 0)
@@ -94,7 +82,7 @@ async::task<http::response> lesson_link_page(gateway& g, http::request& request,
         const auto own = linked_lesson(tx, view, course_id, lesson_id);
         const bool must_connect = view.student.must_connect_for(course_id);
         if (is_click && !must_connect && (!own || own->seen != display_state::open))
-            request_progress_refresh(tx, by, view, course_id);
+            request_limited_refresh(tx, by, view.student, course_id);
         if (own || is_staff)
             return {path_of_lesson(lesson_id, course_id)};
         if (must_connect)

@@ -4,6 +4,7 @@
 #include "domain/course.hpp"
 #include "handlers/middleware/page_auth.hpp"
 
+#include "coursegate/courses/access_trail.hpp"
 #include "coursegate/courses/sync_estimate.hpp"
 
 namespace coursegate::web_gateway {
@@ -12,13 +13,19 @@ struct refresh_request
 {
     base::uuid request_id{};
     sync_estimate estimate;
+    std::map<std::int64_t, base::uuid>
+        enrollment_checks{}; // by course: requests for courses that the student may have joined
 };
 
 // If a check is already waiting, returns that check: a second one would make nothing faster. stepik-sync decides how
 // often Stepik may be asked. Throws `request_error`: course_not_found for a course that is not the student's,
-// no_stepik_account.
-refresh_request refresh_progress(
-    db::transaction& tx, const actor& by, const visitor& who, std::int64_t course_id);
+// no_stepik_account. Without `course_id` it only looks for new courses, and returns nullopt if it has asked nothing.
+std::optional<refresh_request> refresh_progress(
+    db::transaction& tx, const actor& by, const visitor& who, std::optional<std::int64_t> course_id);
+
+// For any course, and within a limit for each student. Returns the request, if it was made.
+std::optional<base::uuid> request_limited_refresh(
+    db::transaction& tx, const actor& by, const courses::trail_student& student, std::int64_t course_id);
 
 // POST /v1/me/checks
 async::task<http::response> refresh_progress_route(gateway& g, http::request& request, const visitor& who);

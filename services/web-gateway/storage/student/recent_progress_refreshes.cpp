@@ -4,7 +4,7 @@
 
 namespace coursegate::web_gateway {
 
-BOOST_DESCRIBE_STRUCT(recent_refreshes, (), (in_last_hour, is_in_cooldown, is_pending))
+BOOST_DESCRIBE_STRUCT(recent_refreshes, (), (in_last_hour, is_in_cooldown))
 
 namespace {
 
@@ -12,9 +12,7 @@ namespace {
 constexpr db::statement select_recent_checks{"accounts.recent_checks", R"(
     select count(*)::int as in_last_hour,
       count(*) filter (where r.course_id = $2 and r.requested_at > now() - interval '3 seconds'
-        and s.outcome is distinct from 'failed') > 0 as is_in_cooldown,
-      count(*) filter (where r.course_id = $2 and r.requested_at > now() - interval '30 seconds'
-        and s.finished_at is null) > 0 as is_pending
+        and s.outcome is distinct from 'failed') > 0 as is_in_cooldown
     from accounts.requests r left join learning.v_sync_requests s using (request_id)
     where r.kind = 'sync' and r.stepik_user_id = $1 and r.requested_at > now() - interval '1 hour')"};
 

@@ -11,7 +11,6 @@ struct recent_refreshes
 {
     int in_last_hour = 0;        // in all courses
     bool is_in_cooldown = false; // stepik-sync would refuse another request for this course now
-    bool is_pending = false;     // a request of the last 30 s for this course has no result yet
 };
 
 recent_refreshes load_recent_refreshes(

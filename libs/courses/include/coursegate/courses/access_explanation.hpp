@@ -34,4 +34,8 @@ access_explanation explain_device_limit(const texts::localizer& tr, std::string_
 // For a course whose access ends within a week, or has ended: "Videos available until 5 January 2027"; else empty.
 std::string access_expiry_text(const texts::localizer& tr, const course& c);
 
+// For a student who has no course at all.
+access_explanation explain_no_courses(
+    const texts::localizer& tr, const trail_student& student, std::string_view link_stepik);
+
 } // namespace coursegate::courses

@@ -24,8 +24,11 @@ struct trail_student
     std::string locale;
     // The courses without a gradebook, if the student has no working Stepik connection; else empty.
     std::vector<std::int64_t> courses_to_connect{};
+    // The courses about which we have asked Stepik, without an answer so far. The student need not have them.
+    std::vector<std::int64_t> unchecked_courses{};
 
     bool must_connect_for(std::int64_t course_id) const;
+    bool is_unchecked(std::int64_t course_id) const;
 };
 
 struct trail_enrollment
@@ -90,6 +93,7 @@ struct trail_watching
     int part = 1;
     int position = 0; // seconds from the beginning: where to resume
     bool to_the_end = false;
+    base::time_point last_at{};
 };
 
 // What boomstream-grant decided last, as it has published it.
@@ -156,6 +160,7 @@ enum class stage
     course_paused,
     not_enrolled,      // Stepik does not list this student in the course
     not_connected,     // progress needs the student's own Stepik token, and there is none
+    not_checked,       // Stepik has not said yet whether the student is enrolled
     left_course,       // Stepik listed the student earlier, but no longer does
     teaches,           // Stepik lists the user as staff, and keeps no progress for staff
     stepik_unreadable, // progress decides, and it can't be read now

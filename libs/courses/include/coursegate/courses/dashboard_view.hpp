@@ -3,6 +3,7 @@
 
 #include "coursegate/base/clock.hpp"
 #include "coursegate/courses/certificate_view.hpp"
+#include "coursegate/courses/next_action.hpp"
 #include "coursegate/courses/progress.hpp"
 #include "coursegate/courses/student_snapshot.hpp"
 #include "coursegate/courses/video_view.hpp"
@@ -70,6 +71,9 @@ struct expired_access_view
     std::string link;     // where to do it
 };
 
+std::optional<expired_access_view> make_expired_access_view(
+    const texts::localizer& tr, const student_course& c, bool has_videos);
+
 // The buttons of a course's card.
 enum class course_action
 {
@@ -95,7 +99,8 @@ struct course_view
     std::string stepik_benefit; // see stepik_benefit_text; empty if the student cannot act on it
     std::string stepik_action;
     std::string stepik_link;
-    std::optional<next_step_card> card{};
+    next_action next{};
+    std::optional<next_step_card> card{};       // the lesson of `next`
     std::optional<expired_access_view> lapse{}; // for two weeks, and for as long as no video is unlocked
     std::optional<certificate_view> certificate{};
     std::vector<module_view> modules;
@@ -105,11 +110,12 @@ struct course_view
 
 struct dashboard_view
 {
-    std::vector<item_view> now{}; // see home_view.hpp
-    std::vector<course_view> courses;
-    std::optional<lesson_view> next{}; // the first lesson that waits for the student
+    std::vector<item_view> now{};      // see home_view.hpp
+    std::vector<course_view> courses;  // in the order of comes_before()
+    std::optional<lesson_view> next{}; // the first course's card
     bool in_progress = false;          // a lesson or a check is in progress: poll again soon
     bool may_miss_courses = false;     // further courses may appear when the student connects Stepik
+    bool can_find_courses = false;     // there is no course, and a refresh would look for one
     std::string sentence;              // why there is no course
     std::string action;
     std::string link; // where to do it; may be empty

@@ -56,6 +56,7 @@ struct student_facts
     std::optional<std::int64_t> stepik_user_id{};
     bool has_code = false;
     std::vector<std::int64_t> courses_to_connect{}; // as in trail_student
+    std::vector<std::int64_t> unchecked_courses{};  // the same
     // The courses where Stepik lists the student, or where the student has a grant, an entitlement
     // or an end of access; ascending.
     std::vector<student_course> courses;

@@ -1,0 +1,80 @@
+// What a student should do next. The site, the Mini App, the API, the bot and its messages all ask here.
+#pragma once
+
+#include "coursegate/courses/student_snapshot.hpp"
+
+namespace coursegate::courses {
+
+struct next_action
+{
+    // Between two courses with the same last activity, the later kind wins.
+    enum class kind
+    {
+        none,
+        renew, // a purchase has expired; there is no lesson
+        buy,
+        join, // connect Stepik, or enroll there
+        wait, // the video is delayed
+        solve,
+        catch_up,  // an older video that was never watched to the end
+        unlocking, // the video is seconds away
+        watch,
+        resume,
+    };
+
+    kind what = kind::none;
+    std::int64_t course_id = 0;
+    std::int64_t lesson_id = 0;
+    std::optional<base::time_point> deadline{}; // the end of access, if it is near
+    base::time_point active_at{};               // the student's last activity in the course
+
+    bool has_video() const { return what >= kind::catch_up; }
+    // Buying and connecting must not displace what the student already has.
+    bool is_studying() const { return what >= kind::solve; }
+};
+
+// The order of courses: those with something to study, then by deadline, then by the latest activity.
+bool comes_before(const next_action& a, const next_action& b);
+
+// Chooses within one course, for callers that visit its lessons anyway.
+class next_action_chooser
+{
+public:
+    next_action_chooser(const student_course& course, base::time_point now);
+
+    void add(const visible_lesson& lesson); // in the order of the course
+    next_action result() const;
+    std::int64_t first_locked_lesson() const; // on which the student can act; 0: none
+
+private:
+    void add_video(const visible_lesson& lesson);
+
+    const student_course& course_;
+    base::time_point now_;
+    base::time_point active_at_{};
+    int unlocked_count_ = 0;
+    bool has_begun_tasks_ = false; // of `locked_`
+    bool must_reconnect_ = false;
+    next_action begun_, newest_, unwatched_, coming_, locked_, for_sale_;
+};
+
+// The first action among `courses`, which point into `view`.
+next_action choose_next_action(
+    const student_snapshot& view, const std::vector<const student_course*>& courses);
+
+// An entitlement that has ended, and that nothing has replaced.
+struct expired_access
+{
+    base::time_point expired_at{};
+    std::string offer_path; // empty: nothing is for sale
+    bool was_bought = false;
+};
+
+// For two weeks, and for as long as no video is unlocked.
+std::optional<expired_access> find_expired_access(
+    const student_course& course, bool has_videos, base::time_point now);
+
+// When the last grant of the lesson was confirmed, if that was within a day.
+std::optional<base::time_point> recently_unlocked_at(const access_trail& trail);
+
+} // namespace coursegate::courses

@@ -1,0 +1,199 @@
+#include "coursegate/courses/next_action.hpp"
+
+#include "coursegate/courses/video_view.hpp"
+#include "coursegate/slices/page_roles.hpp"
+
+#include <algorithm>
+#include <tuple>
+
+namespace coursegate::courses {
+namespace {
+
+using action_kind = next_action::kind;
+
+constexpr std::chrono::days new_video_period{1};
+constexpr std::chrono::days deadline_period{7};
+constexpr std::chrono::days expired_access_period{14};
+
+next_action action_for(const visible_lesson& lesson, action_kind what, base::time_point active_at = {})
+{
+    return {what, lesson.t.course.id, lesson.t.lesson.id, lesson.t.course.access_until, active_at};
+}
+
+action_kind action_for_locked(const visible_lesson& lesson)
+{
+    switch (lesson.at) {
+    case stage::steps_missing:
+    case stage::waits_for_previous:
+        return action_kind::solve;
+    case stage::no_stepik_account:
+    case stage::not_connected:
+    case stage::not_enrolled:
+    case stage::left_course:
+        return action_kind::join;
+    case stage::teaches:
+        return lesson.t.may_open_own ? action_kind::join : action_kind::none;
+    default:
+        return action_kind::none;
+    }
+}
+
+bool is_seconds_away(const visible_lesson& lesson)
+{
+    const auto& provider = lesson.t.provider;
+    return lesson.at == stage::requested || lesson.at == stage::being_decided ||
+           (lesson.at == stage::pending && (!provider || (provider->ok && !provider->is_paused)));
+}
+
+// Bought lessons all unlock at once, so the student starts with the first of them.
+bool is_unlocked_in_advance(const access_trail& trail)
+{
+    return trail.is_entitlement_only() && !(trail.progress && trail.progress->passed);
+}
+
+bool is_set(const next_action& action)
+{
+    return action.what != action_kind::none;
+}
+
+} // namespace
+
+bool comes_before(const next_action& a, const next_action& b)
+{
+    const auto rank = [](const next_action& action) {
+        return std::tuple(action.is_studying(), is_set(action),
+            -action.deadline.value_or(base::time_point::max()).time_since_epoch(), action.active_at,
+            action.what);
+    };
+    return rank(a) > rank(b);
+}
+
+next_action_chooser::next_action_chooser(const student_course& course, base::time_point now)
+    : course_(course), now_(now)
+{
+    if (course.enrollment)
+        active_at_ = course.enrollment->last_viewed.value_or(active_at_);
+}
+
+void next_action_chooser::add(const visible_lesson& lesson)
+{
+    if (lesson.seen == display_state::open)
+        add_video(lesson);
+    else if (lesson.seen == display_state::moving) {
+        const auto what = is_seconds_away(lesson) ? action_kind::unlocking : action_kind::wait;
+        const bool has_something_to_watch = is_set(unwatched_) && is_unlocked_in_advance(lesson.t);
+        if (!lesson.follows && !has_something_to_watch && what > coming_.what)
+            coming_ = action_for(lesson, what);
+    }
+    else if (lesson.at == stage::purchase_required) {
+        if (!is_set(for_sale_))
+            for_sale_ = action_for(lesson, action_kind::buy);
+    }
+    else if (const auto what = action_for_locked(lesson); what != action_kind::none && !is_set(locked_)) {
+        locked_ = action_for(lesson, what);
+        has_begun_tasks_ =
+            what == action_kind::solve && lesson.t.progress && lesson.t.progress->steps_passed > 0;
+        must_reconnect_ = lesson.at == stage::not_connected && lesson.t.enrollment;
+    }
+}
+
+void next_action_chooser::add_video(const visible_lesson& lesson)
+{
+    ++unlocked_count_;
+    base::time_point watched_at{};
+    for (const auto& part : lesson.t.watching)
+        watched_at = std::max(watched_at, part.last_at);
+    active_at_ = std::max(active_at_, watched_at);
+    for (const auto& grant : lesson.t.grants)
+        active_at_ = std::max(active_at_, grant.confirmed_at.value_or(active_at_));
+
+    const auto video = make_video_view(lesson.t, false);
+    if (lesson.t.media.empty() || video.is_watched)
+        return;
+    if (!is_set(unwatched_))
+        unwatched_ = action_for(lesson, action_kind::catch_up);
+    const auto unlocked_at = recently_unlocked_at(lesson.t);
+    if (video.position > 0) {
+        if (watched_at >= begun_.active_at)
+            begun_ = action_for(lesson, action_kind::resume, watched_at);
+    }
+    else if (unlocked_at && !((is_set(newest_) || is_set(begun_)) && is_unlocked_in_advance(lesson.t)))
+        newest_ = action_for(lesson, action_kind::watch, *unlocked_at);
+}
+
+next_action next_action_chooser::result() const
+{
+    const auto& video = is_set(begun_) && begun_.active_at >= newest_.active_at ? begun_ : newest_;
+    const auto expired = find_expired_access(course_, unlocked_count_ > 0, now_);
+    const next_action renewal{action_kind::renew};
+    // The first that applies. A student who has begun the next lesson is done with the last video.
+    const std::pair<const next_action&, bool> candidates[] = {
+        {coming_, coming_.what == action_kind::unlocking},
+        {locked_, must_reconnect_ || has_begun_tasks_},
+        {video, true},
+        {locked_, locked_.what == action_kind::solve},
+        {coming_, true},
+        {unwatched_, true},
+        {renewal, expired && !expired->offer_path.empty()},
+        {locked_, true},
+        {for_sale_, true},
+    };
+    next_action out;
+    for (const auto& [candidate, applies] : candidates)
+        if (applies && !is_set(out))
+            out = candidate;
+    out.course_id = course_.course.id;
+    out.active_at = out.what == action_kind::unlocking ? now_ : active_at_;
+    if (out.deadline > now_ + deadline_period)
+        out.deadline.reset();
+    return out;
+}
+
+std::int64_t next_action_chooser::first_locked_lesson() const
+{
+    return (is_set(locked_) ? locked_ : for_sale_).lesson_id;
+}
+
+next_action choose_next_action(
+    const student_snapshot& view, const std::vector<const student_course*>& courses)
+{
+    next_action first;
+    for (const auto* course : courses) {
+        next_action_chooser chooser(*course, view.now);
+        for_each_lesson(view, *course, [&](const visible_lesson& lesson) { chooser.add(lesson); });
+        first = std::min(first, chooser.result(), comes_before);
+    }
+    return first;
+}
+
+std::optional<expired_access> find_expired_access(
+    const student_course& course, bool has_videos, base::time_point now)
+{
+    if (!course.entitlements.empty() || access_expired_at(course, now))
+        return std::nullopt;
+    const trail_grant* last = nullptr;
+    for (const auto& lesson : course.lessons)
+        for (const auto& grant : lesson.grants)
+            if (grant.has_lapsed && grant.revoked_at &&
+                (last == nullptr || grant.revoked_at > last->revoked_at))
+                last = &grant;
+    if (last == nullptr || (has_videos && now - *last->revoked_at > expired_access_period))
+        return std::nullopt;
+    const auto shop = slices::find_page_by_role(slices::page_role::shop);
+    expired_access out{*last->revoked_at, "", !shop.path.empty() && last->entitled_by == shop.service};
+    if (course.course.reserved)
+        out.offer_path = course.course.reserved->path;
+    else if (out.was_bought)
+        out.offer_path = shop.path + "?course=" + std::to_string(course.course.id);
+    return out;
+}
+
+std::optional<base::time_point> recently_unlocked_at(const access_trail& trail)
+{
+    std::optional<base::time_point> last;
+    for (const auto& grant : trail.grants)
+        last = std::max(last, grant.confirmed_at);
+    return last >= trail.now - new_video_period ? last : std::nullopt;
+}
+
+} // namespace coursegate::courses
