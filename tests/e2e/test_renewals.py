@@ -128,6 +128,21 @@ def test_failed_charge_has_three_days_of_grace(shop):
     assert len(shop.periods(pays)) == len(shop.periods(recovers)) == 3
 
 
+def test_a_failed_renewal_comes_first_until_it_is_settled(shop):
+    who = shop.subscribe("yookassa")
+    shop.decline(who, "expired_card")
+    shop.run_until(shop.state(who).renews_at + HOUR)
+    unpaid, browser = f"/purchases/{shop.state(who).unpaid_order_id}", shop.visit(who.email)
+    for path in ("/dashboard", "/library"):
+        first_item = browser.get(path).split("data-kind=")[1]
+        assert "Renewal failed" in first_item and "Payment is due by" in first_item and unpaid in first_item
+    for command in ("/home", "/library"):
+        reply = who.phone.ask(command, "Renewal failed", "Payment is due by")
+        assert who.phone.buttons(reply)[0][2].endswith(unpaid)
+    browser.send(f"/purchases/{who.order}/subscription", f"/purchases/{who.order}/subscription")
+    assert "Renewal failed" not in browser.get("/dashboard")
+
+
 @pytest.mark.long("renewals")
 def test_renewal_follows_what_has_changed_since_the_last_one(shop):
     lesson, course = [{"course_id": COURSE, "lesson_id": shop.lesson}], [{"course_id": COURSE}]

@@ -191,13 +191,6 @@ std::string purchase_link(const access_trail& t)
                : path + (path.find('?') == path.npos ? "?" : "&") + "lesson=" + std::to_string(t.lesson.id);
 }
 
-// The wording fits bought, given and won access alike. The entitling slice may add a short cause.
-std::string entitlement_text(const texts::localizer& tr, const entitlement& e)
-{
-    return e.cause.empty() ? tr.text(say("Unlocked for you."))
-                           : tr.text(say("Unlocked for you: {cause}."), {{"cause", tr.text(e.cause)}});
-}
-
 } // namespace
 
 access_explanation explain_access(const texts::localizer& tr, const access_trail& t, stage s,
@@ -243,10 +236,11 @@ access_explanation explain_access(const texts::localizer& tr, const access_trail
         out.link = stepik_step_url(t.lesson.id, step);
     }
     out.sentence = tr.text(sentence, args);
+    if (s == stage::open && t.is_entitlement_only() && !t.entitlement->cause.empty())
+        out.sentence = tr.text(say("The video for “{lesson}” is unlocked ({cause})."),
+            {{"lesson", t.lesson.name()}, {"cause", tr.text(t.entitlement->cause)}});
     if (s == stage::open && t.decision && t.decision->message_to_student)
         out.sentence += " " + *t.decision->message_to_student;
-    if (s == stage::open && t.is_entitlement_only())
-        out.sentence += " " + entitlement_text(tr, *t.entitlement);
     if (t.current_verdict.has_lapsed)
         out.sentence = tr.text(say("Your access has ended.")) + " " + out.sentence;
     out.action = tr.text(action, args);

@@ -20,6 +20,8 @@ enum class shown_time
     start,
     expiry,
     date,
+    payment_deadline,
+    reservation_deadline,
 };
 
 struct item_kind
@@ -33,6 +35,9 @@ struct item_kind
 
 // In the order of the home page.
 constexpr item_kind item_kinds[] = {
+    {"failed_renewal", "deadlines", say("Renewal failed"), shown_time::payment_deadline, say("Pay")},
+    {"reserved_seat", "deadlines", say("Seat reserved"), shown_time::reservation_deadline,
+        say("Complete your order")},
     {"live", "events", say("On air"), shown_time::none, say("Watch")},
     {"exam", "certificates", say("Exam"), shown_time::none, say("Take exam")},
     {"homework_review", "homework", say("Homework reviewed"), shown_time::date, say("Read feedback")},
@@ -56,37 +61,50 @@ constexpr item_kind item_kinds[] = {
     {"purchases", "more", say("Purchases")},
 };
 
-constexpr std::pair<std::string_view, std::string_view> section_titles[] = {{"events", say("Events")},
-    {"recordings", say("Recordings")}, {"channels", say("Channels")}, {"homework", say("Homework")},
-    {"certificates", say("Certificates")}, {"achievements", say("Achievements")}, {"more", say("More")}};
+constexpr std::pair<std::string_view, std::string_view> section_titles[] = {
+    {"deadlines", say("Needs attention")}, {"events", say("Events")}, {"recordings", say("Recordings")},
+    {"channels", say("Channels")}, {"homework", say("Homework")}, {"certificates", say("Certificates")},
+    {"achievements", say("Achievements")}, {"more", say("More")}};
 
 const item_kind* kind_of(const library_item& item)
 {
     return std::ranges::find(item_kinds, std::string_view(item.kind), &item_kind::name);
 }
 
+// The person loses something by not acting before this time.
+std::optional<base::time_point> deadline_of(const library_item& item)
+{
+    return kind_of(item)->section == "deadlines" ? item.until : std::nullopt;
+}
+
 bool is_urgent(const library_item& item, base::time_point now)
 {
     const auto lead = item.is_at_venue ? urgent_before_venue : urgent_before_online;
-    return item.kind == "live" ||
+    return deadline_of(item) || item.kind == "live" ||
            (kind_of(item)->time == shown_time::start && item.since && *item.since - lead <= now);
 }
 
-// Of one kind, the next event or the newest of anything else comes first. Unknown kinds are dropped.
+// The earliest deadline leads. Of one kind, the next event or the newest of anything else comes first.
+// Unknown kinds are dropped.
 void sort_items(std::vector<library_item>& items, base::time_point now)
 {
     std::erase_if(items, [](const library_item& item) { return kind_of(item) == std::end(item_kinds); });
     std::ranges::sort(items, {}, [now](const library_item& item) {
         const auto* kind = kind_of(item);
         const auto since = item.since.value_or(now) - now;
-        return std::tuple(!is_urgent(item, now), kind, kind->time == shown_time::start ? since : -since,
-            std::string_view(item.title), std::string_view(item.path));
+        return std::tuple(deadline_of(item).value_or(base::time_point::max()), !is_urgent(item, now), kind,
+            kind->time == shown_time::start ? since : -since, std::string_view(item.title),
+            std::string_view(item.path));
     });
 }
 
 std::string item_time_text(const texts::localizer& tr, const library_item& item)
 {
     const auto shown = kind_of(item)->time;
+    if (const auto deadline = deadline_of(item))
+        return tr.text(shown == shown_time::payment_deadline ? say("Payment is due by {by}.")
+                                                             : say("Your seat is reserved until {by}."),
+            {{"by", tr.format_event_time(*deadline)}});
     if (shown == shown_time::start && item.since)
         return tr.format_event_time(*item.since, {item.time_zone, item.is_at_venue});
     if (shown == shown_time::expiry && item.until)

@@ -505,7 +505,7 @@ TEST_CASE("a student without a linked Stepik account gets a link to link one")
     const auto t = make_trail();
     const std::string profile = "https://example.org/profile/identities";
     const auto self = explain("en", t, stage::no_stepik_account, profile);
-    CHECK(self.action == "Link Stepik in your profile.");
+    CHECK(self.action == "Connect Stepik");
     CHECK(self.link == profile);
     const auto by_admin = explain("en", t, stage::no_stepik_account);
     CHECK(by_admin.action == "Ask a site admin to link your Stepik account.");

@@ -54,6 +54,17 @@ std::string outline_of(const dashboard_view& home)
 
 } // namespace
 
+TEST_CASE("items with a deadline come first on the home page and in the library, the earliest first")
+{
+    const std::vector items{item_in(-1, "live", "air"), item_in(72, "failed_renewal", "club"),
+        item_in(2, "reserved_seat", "seat"), item_in(1, "failed_renewal", "channel")};
+    CHECK(outline_of(home_with({course_with_video("loops")}, items)) == "*channel seat club air loops []");
+    const auto first = library_sections(home_reader(), items).front();
+    REQUIRE(first.items.size() == 3);
+    CHECK_THAT(first.items[0].when, Catch::StartsWith("Payment is due by") && Catch::Contains("17:00"));
+    CHECK_THAT(first.items[1].when, Catch::StartsWith("Your seat is reserved") && Catch::Contains("18:00"));
+}
+
 TEST_CASE("the home page has one primary action: what is urgent, then the lesson, then what waits")
 {
     const auto loops = course_with_video("loops");
@@ -78,7 +89,8 @@ TEST_CASE("courses are ordered by deadline, then by the latest activity")
 {
     using enum next_action::kind;
     const auto long_ago = home_noon - std::chrono::days(21);
-    const next_action old_video{.what = resume, .active_at = long_ago}, new_tasks{.what = solve, .active_at = home_noon};
+    const next_action old_video{.what = resume, .active_at = long_ago},
+        new_tasks{.what = solve, .active_at = home_noon};
     CHECK(comes_before(new_tasks, old_video));
     CHECK(comes_before({.what = solve, .deadline = home_noon, .active_at = long_ago}, new_tasks));
     CHECK(comes_before(old_video, {.what = buy, .deadline = home_noon, .active_at = home_noon}));

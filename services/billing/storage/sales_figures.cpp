@@ -14,6 +14,10 @@ constexpr db::statement select_order_source{"billing.order_source", R"(
     select title, note, path, event_starts_at from billing.v_sources join billing.seller_courses using (course_id)
     where seller_id = $1 and tracking_tag = $2)"};
 
+constexpr db::statement select_return_path{"billing.return_path", R"(
+    select return_path from billing.v_sources join billing.seller_courses using (course_id)
+    where seller_id = $1 and tracking_tag = $2 and return_path is not null)"};
+
 // One pass over the orders serves all lists. The links of a post have one path, and so become one source.
 constexpr db::statement select_sales_figures{"billing.sales_figures", R"(
     with named as materialized (select tracking_tag, title, note, path, event_starts_at
@@ -61,6 +65,13 @@ constexpr db::statement select_recent_sales{"billing.recent_sales", R"(
         where seller_id = $1 and total > 0 and paid_at > now() - interval '30 days') as has_sold)"};
 
 } // namespace
+
+std::string find_return_path(
+    db::transaction& tx, const base::uuid& seller_id, const std::string& tracking_tag)
+{
+    const auto rows = tx.exec(select_return_path, seller_id, tracking_tag);
+    return rows.empty() ? "" : db::get<std::string>(rows[0], "return_path");
+}
 
 order_source find_order_source(
     db::transaction& tx, const base::uuid& seller_id, const std::string& tracking_tag)

@@ -26,6 +26,10 @@ struct order_source
 order_source find_order_source(
     db::transaction& tx, const base::uuid& seller_id, const std::string& tracking_tag);
 
+// The stream that a buyer with this tag came from. Empty if there is none.
+std::string find_return_path(
+    db::transaction& tx, const base::uuid& seller_id, const std::string& tracking_tag);
+
 struct sales_totals
 {
     int orders = 0;             // paid, and not refunded in full

@@ -28,7 +28,7 @@ constexpr db::statement select_user_entries{"billing.select_user_entries", R"(
 
 constexpr db::statement select_waitlist_status{"billing.select_waitlist_status", R"(
     select (select count(*)::int from billing.waitlist_entries where product_id = $1 and order_id is null) as people,
-      l.max_count as max_quantity,
+      least(l.max_count, (select min(greatest(1, s.max_count / s.per_piece)) from billing.product_stocks($1) s)) as max_quantity,
       greatest(0, least(l.max_count, billing.available_seats($1, $2) - billing.seats_reserved_for_waitlist($1))) as free_pieces,
       (select order_id from billing.orders where user_id = $2 and product_id = $1 and state = 'open'
         order by created_at desc limit 1) as open_order_id

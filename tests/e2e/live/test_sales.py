@@ -104,7 +104,10 @@ class LiveSale:
             f"/shop/{self.product}/order",
             payment_method="yookassa RUB 150000",
         )
-        box_office.pay(self.school, re.search(r"/purchases/([0-9a-f-]{36})", page)[1])
+        order = re.search(r"/purchases/([0-9a-f-]{36})", page)[1]
+        box_office.pay(self.school, order)
+        paid = person.get(f"/purchases/{order}")
+        assert f'href="{self.page}"' in paid and "data-starts" not in paid
         self.world.sql(
             "update billing.prices set amount = 99050 where product_id = %s and currency = 'RUB'", self.product
         )

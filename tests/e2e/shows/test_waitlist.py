@@ -51,6 +51,29 @@ def sold_show(school):
     return show
 
 
+def test_a_reserved_seat_comes_first_for_its_holder(school):
+    show, buyer, waiting = add_show(school, capacity=2, title="Вечер с бронью"), add_person(school), add_person(school)
+    buy(school, buyer, show, quantity=2)
+    assert "подтверждён · " in buyer.get("/purchases"), "a ticket does not last for life"
+    assert re.findall(r'<option value="(\d+)"', waiting.get(waitlist_path(show))) == ["1", "2"]
+    waiting.send(waitlist_path(show), waitlist_path(show), quantity="1")
+    set_capacity(school.world, show, 3)
+    offer, reserved = f"/purchases/{offer_of(school.world, waiting)}", "Место за вами. Бронь закончится"
+
+    def card_in_list(person, path="/events"):
+        return person.get(path).split(show["title"])[1].split("</li>")[0]
+
+    for page in (waiting.get(show["path"]), card_in_list(waiting)):
+        assert reserved in page and "Мест нет" not in page
+    assert "Место забронировано" in card_in_list(waiting, "/shop")
+    assert "Мест нет" in card_in_list(add_person(school))
+    for path in ("/dashboard", "/library"):
+        first_item = waiting.get(path).split("data-kind=")[1]
+        assert reserved in first_item and offer in first_item
+    waiting.send(offer, waitlist_path(show) + "/leave")
+    assert reserved not in waiting.get("/dashboard")
+
+
 def test_waitlist_offers_seats_once_enough_are_free(school):
     """Two ticket types share the show's two seats."""
     world, show = school.world, add_show(

@@ -52,6 +52,7 @@ struct product_list_view
     std::vector<content_view> parts;
     std::set<std::string> with_other_prices; // pages that sell more than their card shows
     std::set<base::uuid> owned;              // products that the visitor owns
+    std::set<base::uuid> reserved;           // sold out, but a seat is held for the visitor
     std::set<base::uuid> redundant;          // products that would add nothing for the visitor
     std::map<base::uuid, std::pair<seller, std::optional<seller_terms>>> sellers; // of the products
 };
@@ -72,7 +73,8 @@ void keep_cheapest_per_page(product_list_view& shelf, const visitor& who)
 {
     const auto rank = [&](const product& p) {
         const auto* price = preferred_price(p.prices, who);
-        return std::pair(p.seats_left == 0, price ? price->parts : 0);
+        return std::pair(
+            p.seats_left == 0 && !shelf.reserved.contains(p.product_id), price ? price->parts : 0);
     };
     std::vector<product> kept;
     for (auto& p : shelf.products) {
@@ -103,6 +105,10 @@ product_list_view load_product_list(db::transaction& tx, std::int64_t course_id,
     const auto opens_it = [&](const product& p) { return opening.contains(p.product_id); };
     if (std::ranges::any_of(out.products, opens_it)) // else show the course's other products
         std::erase_if(out.products, std::not_fn(opens_it));
+    for (const auto& p : out.products)
+        if (p.seats_left == 0 && !who.user_id.is_nil() &&
+            find_seat_reservation(tx, p.product_id, who.user_id))
+            out.reserved.insert(p.product_id);
     keep_cheapest_per_page(out, who);
     std::vector<base::uuid> ids;
     for (const auto& p : out.products)
@@ -127,6 +133,8 @@ nlohmann::json product_list_json(const site::page_translator& tr, const product_
     for (const auto& p : shelf.products) {
         auto card = product_card_json(tr, p, shelf.parts, who);
         card["path"] = checkout_path(p.product_id, entered);
+        if (shelf.reserved.contains(p.product_id))
+            card["seats_left"] = tr.text(say("Seat reserved"));
         card["is_bought"] = shelf.owned.contains(p.product_id);
         card["is_owned"] = shelf.owned.contains(p.product_id) || shelf.redundant.contains(p.product_id);
         if (!p.listing_title.empty())

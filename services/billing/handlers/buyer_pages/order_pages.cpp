@@ -13,6 +13,7 @@
 #include "storage/payments.hpp"
 #include "storage/products.hpp"
 #include "storage/refunds.hpp"
+#include "storage/sales_figures.hpp"
 #include "storage/seat_inventory.hpp"
 #include "storage/sellers.hpp"
 #include "storage/storefront_queries.hpp"
@@ -61,7 +62,8 @@ struct purchase_view
     std::vector<content_view> parts; // of the product
     std::vector<item_description> items;
     std::optional<seller> sold_by;
-    bool is_owned = false; // the buyer owns the same through another order
+    std::string stream_path; // of the stream whose offer led here
+    bool is_owned = false;   // the buyer owns the same through another order
     std::optional<missing_enrollment> to_enrol;
     std::vector<waitlist_entry> waitlist_entries; // for the same product
     std::vector<std::string> in_test_mode;        // providers; read for staff only
@@ -131,6 +133,13 @@ purchase_view load_purchase_view(db::transaction& tx, const visitor& who, const 
     if (out.order.state == order_state::open && out.order.has_renewal_consent)
         out.renewing_providers = list_renewing_providers(tx, out.order.seller_id);
     out.sold_by = find_seller(tx, out.order.seller_id);
+    const bool is_recent =
+        base::now() - out.order.created_at < std::chrono::days(1) && !out.order.is_renewal();
+    if (is_recent && !out.order.tracking_tag.empty() &&
+        !out.allows_custom_amount()) // a tip has its own link back
+        out.stream_path = find_return_path(tx, out.order.seller_id, out.order.tracking_tag);
+    if (!out.stream_path.empty())
+        out.after.is_fresh = false; // a lesson must not start over the sound of the stream
     if (out.order.state != order_state::open && out.order.state != order_state::paid)
         out.is_owned = is_already_owned(tx, order_id);
     return out;
@@ -425,6 +434,7 @@ nlohmann::json purchase_page_data(const site::page_translator& tr, const purchas
         data["order_id"] = base::to_string(v.order.order_id);
         data["goods"] = item_links_json(tr, v.parts);
     }
+    data["stream_path"] = v.stream_path;
     if (v.to_enrol)
         data["to_enrol"] = {{"has_stepik", v.to_enrol->has_stepik},
             {"course_url", courses::stepik_course_link(v.to_enrol->course_id)}};
@@ -462,8 +472,8 @@ std::string order_status_label(const site::page_translator& tr, const order& o)
     case order_state::paid:
         if (o.returned > 0)
             return format_refunded_items(tr, o);
-        if (!o.ends_at)
-            return tr.text(say("Lifetime access"));
+        if (!o.ends_at) // a ticket, a tip or a homework review has no term, but does not last for life
+            return tr.text(o.opens == unlock_mode::no_videos ? say("confirmed") : say("Lifetime access"));
         return *o.ends_at > tr.now() || o.subscription_id
                    ? tr.text(say("until {day}"), {{"day", tr.format_last_day(*o.ends_at)}})
                    : tr.text(say("access expired on {day}"), {{"day", tr.format_last_day(*o.ends_at)}});

@@ -153,7 +153,8 @@ create or replace view v_goods_sales as
     select o.order_id, g.item_id, o.number, o.user_id, o.state, o.quantity,
         case when o.state = 'refunded' then o.quantity else o.returned end as returned,
         o.currency, o.total, r.refunded, r.refund_state, o.tracking_tag, o.created_at, o.paid_at,
-        o.granted_free_by is not null as is_complimentary, jsonb_array_length(o.contents) = 1 as is_alone, o.granted_free_by
+        o.granted_free_by is not null as is_complimentary, jsonb_array_length(o.contents) = 1 as is_alone, o.granted_free_by,
+        case when o.state = 'open' and o.holds_seats then o.expires_at end as reserved_until
     from orders o join order_goods g using (order_id) cross join lateral (
         select coalesce(sum(r.amount), 0)::bigint as refunded,
             case when bool_or(r.state = 'stuck') then 'stuck' when bool_or(r.state <> 'returned') then 'in_progress'
@@ -233,9 +234,6 @@ create or replace view v_library_items as
         null::timestamptz as since, null::timestamptz as until, null::text as time_zone, false as is_at_venue,
         paid_at is not null as was_paid
     from orders;
-
--- By this link the home page knows a buyer who has no course.
-create or replace view v_home_items as select distinct * from v_library_items where was_paid;
 
 -- What each product would add for the buyer, who may have access from any source. `new_videos` are those without
 -- access now. A product also adds something if it outlasts the present access, has goods that the buyer lacks, or has

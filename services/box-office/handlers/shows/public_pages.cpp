@@ -54,7 +54,7 @@ std::string format_price(const site::page_translator& tr, const ticket_offer& k)
 
 bool is_sold_out(const ticket_offer& k)
 {
-    return k.seats_left && *k.seats_left <= 0;
+    return k.seats_left && *k.seats_left <= 0 && !k.reserved_until;
 }
 
 std::string tracking_query(const std::string& from, char joiner)
@@ -91,6 +91,11 @@ nlohmann::json show_summary_data(const site::page_translator& tr, const public_s
                            ? price
                            : tr.text(say("from {price}"), {{"price", price}});
     }
+    for (const auto& k : v.offers)
+        if (k.reserved_until)
+            out["reservation"] = {{"by", tr.format_event_time(*k.reserved_until)}};
+        else if (k.waitlist_position)
+            out["on_waitlist"] = {{"waitlist_position", tr.number(*k.waitlist_position)}};
     return out;
 }
 
@@ -105,7 +110,7 @@ nlohmann::json offer_data(
         {"is_sold_out", is_sold_out(k)}, {"choice_path", s.path() + "?ticket_type=" + id + kept}};
     out["gives"] =
         s.is_live ? describe_admission(tr, !s.is_online && k.admits_to != "stream", k.recording_days) : "";
-    if (k.seats_left && !is_sold_out(k))
+    if (k.seats_left > 0)
         out["left"] = tr.plural(say("{n} seat left"), say("{n} seats left"), *k.seats_left);
     if (k.open_order_id)
         out["order_path"] = "/purchases/" + base::to_string(*k.open_order_id);
@@ -189,8 +194,8 @@ async::task<http::response> events_page(const context& ctx, http::request& reque
         seasons = list_season_offers(tx, who.user_id);
         std::vector<public_show_view> out;
         for (const auto& s : list_visible_shows(tx, who.user_id))
-            out.push_back(
-                {s, list_ticket_prices(tx, s.show_id), {count_held_tickets(tx, s.show_id, who.user_id)}});
+            out.push_back({s, list_ticket_prices(tx, s.show_id, who.user_id),
+                {count_held_tickets(tx, s.show_id, who.user_id)}});
         return out;
     };
     const auto all = co_await ctx.db.snapshot(read);

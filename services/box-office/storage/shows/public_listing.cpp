@@ -24,6 +24,7 @@ constexpr db::statement select_ticket_type_offers{"tickets.offers_of", R"(
             as can_be_ordered,
         (select order_id from billing.v_goods_sales where item_id = k.ticket_type_id and user_id = $2 and state = 'open'
          order by created_at desc limit 1) as open_order_id,
+        (select max(reserved_until) from billing.v_goods_sales where item_id = k.ticket_type_id and user_id = $2) as reserved_until,
         (select waitlist_position from billing.v_waiting where product_id = k.ticket_type_id and user_id = $2) as waitlist_position,
         k.admits_to, (select coalesce(k.recording_days, s.recording_days) from tickets.shows s
          where s.show_id = k.show_id and s.is_live and k.admits_to <> 'entrance') as recording_days
@@ -36,8 +37,9 @@ constexpr db::statement select_ticket_type_offers{"tickets.offers_of", R"(
 constexpr db::statement select_ticket_type_prices{"tickets.prices_of", R"(
     select k.ticket_type_id, k.title, k.currency, k.amount,
         (select seats_left::int from billing.v_seats_left where product_id = k.ticket_type_id) as seats_left,
-        false as can_be_ordered, null::uuid as open_order_id, null::int as waitlist_position, k.admits_to,
-        null::int as recording_days
+        (select max(reserved_until) from billing.v_goods_sales where item_id = k.ticket_type_id and user_id = $2) as reserved_until,
+        (select waitlist_position from billing.v_waiting where product_id = k.ticket_type_id and user_id = $2) as waitlist_position,
+        false as can_be_ordered, null::uuid as open_order_id, k.admits_to, null::int as recording_days
     from tickets.ticket_types k join tickets.shows e using (show_id)
     where k.show_id = $1 and k.is_enabled and not k.is_pass and not (e.is_live and tickets.is_ticket_type_expired(e, k)))"};
 
@@ -90,9 +92,10 @@ std::vector<ticket_offer> list_ticket_offers(
     return db::read_all<ticket_offer>(tx.exec(select_ticket_type_offers, show_id, user_id));
 }
 
-std::vector<ticket_offer> list_ticket_prices(db::transaction& tx, const base::uuid& show_id)
+std::vector<ticket_offer> list_ticket_prices(
+    db::transaction& tx, const base::uuid& show_id, const base::uuid& user_id)
 {
-    return db::read_all<ticket_offer>(tx.exec(select_ticket_type_prices, show_id));
+    return db::read_all<ticket_offer>(tx.exec(select_ticket_type_prices, show_id, user_id));
 }
 
 std::int64_t count_held_tickets(db::transaction& tx, const base::uuid& show_id, const base::uuid& user_id)

@@ -33,21 +33,23 @@ struct ticket_offer
     std::int64_t amount = 0;         // in minor currency units
     std::optional<int> seats_left{}; // nullopt: no limit
     bool can_be_ordered = false;
-    std::optional<base::uuid> open_order_id{}; // the visitor's unpaid order, or offer of the waitlist
+    std::optional<base::uuid> open_order_id{};        // the visitor's unpaid order, or offer of the waitlist
+    std::optional<base::time_point> reserved_until{}; // if that order holds seats
     std::optional<int> waitlist_position{};
     std::string admits_to;
     std::optional<int> recording_days{}; // nullopt: the ticket has no stream
 };
 BOOST_DESCRIBE_STRUCT(ticket_offer, (),
-    (ticket_type_id, title, currency, amount, seats_left, can_be_ordered, open_order_id, waitlist_position,
-        admits_to, recording_days))
+    (ticket_type_id, title, currency, amount, seats_left, can_be_ordered, open_order_id, reserved_until,
+        waitlist_position, admits_to, recording_days))
 
 // The pass comes first, for a person who may order it (storage/season_passes).
 std::vector<ticket_offer> list_ticket_offers(
     db::transaction& tx, const base::uuid& show_id, const base::uuid& user_id);
 
 // The same without what billing says of the visitor and the seller, which costs most. For a list of shows.
-std::vector<ticket_offer> list_ticket_prices(db::transaction& tx, const base::uuid& show_id);
+std::vector<ticket_offer> list_ticket_prices(
+    db::transaction& tx, const base::uuid& show_id, const base::uuid& user_id);
 
 // The valid tickets that the person holds.
 std::int64_t count_held_tickets(db::transaction& tx, const base::uuid& show_id, const base::uuid& user_id);

@@ -13,5 +13,5 @@ create or replace view v_today as
 
 create or replace view v_sources as
     select 'post-' || l.code as tracking_tag, p.course_id, coalesce(nullif(p.subject_title, ''), left(p.texts[1], 60)) as title,
-        'Post' as note, '/admin/posts/' || post_id as path, p.send_at as event_starts_at
+        'Post' as note, '/admin/posts/' || post_id as path, p.send_at as event_starts_at, null::text as return_path
     from posts p join links l using (post_id);

@@ -72,7 +72,7 @@ $$;
 
 create or replace view v_sources as
     select 'live-' || number as tracking_tag, course_id, title, 'Live offer' as note, '/admin/events/' || show_id as path,
-        starts_at as event_starts_at
+        starts_at as event_starts_at, '/live/' || show_id as return_path
     from tickets.v_shows where is_live;
 
 -- Extends the view of box-office with the same name.

@@ -1,0 +1,7 @@
+-- What the buyer must do by a deadline. By the link to the purchases, the home page knows a buyer who has no course.
+create or replace view v_home_items as
+    select distinct * from v_library_items where was_paid
+    union all select user_id, 'failed_renewal', null, title, '/purchases/' || unpaid_order_id, null, grace_ends_at, null, false, false
+    from v_subscriptions where state = 'past_due'
+    union all select user_id, 'reserved_seat', null, title, '/purchases/' || order_id, null, expires_at, null, false, false
+    from orders where state = 'open' and holds_seats and expires_at > now() and subscription_id is null;
