@@ -187,7 +187,9 @@ async::task<stepik_account> stepik_login::load_account_details(
         courses.resize(max_ids);
     if (!courses.empty()) {
         const auto reply = co_await get("/api/courses?" + ids_query(courses), v.tokens.access);
-        if (reply.has_value())
+        if (!reply.has_value())
+            out.unchecked_courses = courses;
+        else
             for (const auto& course : array_field(*reply, "courses"))
                 if (integer_field(course, "enrollment") > 0)
                     out.courses.push_back(integer_field(course, "id"));

@@ -143,7 +143,7 @@ TEST_CASE("an unlinked user is offered the available linking methods")
     CHECK(c.requests[0].headers.get("Idempotency-Key") == t.idempotency_key());
     CHECK_FALSE(c.requests[0].headers.has("X-Actor"));
     const auto body = nlohmann::json::parse(c.requests[0].body);
-    CHECK(body == nlohmann::json{{"telegram_id", 42}, {"username", "ann"}});
+    CHECK(body == nlohmann::json{{"telegram_id", 42}, {"bot", "course_bot"}});
 
     c.responses["/v1/telegram-links/pages"] = link_options_response(nullptr, false, false);
     const auto alone = c.run_handler(show_link_options, c.make_update());
@@ -234,7 +234,7 @@ TEST_CASE("a link or a phone number verifies an account, and every rejection say
     CHECK(nlohmann::json::parse(c.requests.back().body).at("phone") == "380501234567");
     c.stub_error("/v1/telegram-links", 409, "duplicate");
     CHECK(button_values(c.run_handler(link_by_token, known)) ==
-          list{"https://watch.example.org/profile/identities", "courses"});
+          list{"link_other", "https://watch.example.org/profile/identities", "courses"});
     c.stub_error("/v1/telegram-links", 409, "has_another_account");
     CHECK(mentions(c.run_handler(link_by_phone, by_phone).html, "linked to a different Telegram account"));
 

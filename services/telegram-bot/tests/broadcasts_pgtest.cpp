@@ -284,7 +284,7 @@ TEST_CASE("a broadcast can be for those who have not passed a lesson, or were no
         CHECK(staff_fixture::text_of(beginning).find("too long. The limit is 3,000 characters") !=
               std::string::npos);
         const auto rest = co_await w.send_text(author, "the rest");
-        CHECK(staff_fixture::text_of(rest).find("/library") != std::string::npos);
+        CHECK(staff_fixture::text_of(rest).find("I am a bot") != std::string::npos);
         co_await w.press_button(author, staff_fixture::button_data(beginning, "Rewrite message"));
         const auto again = co_await w.send_text(author, "Short");
         CHECK(again.replies.size() == 2);

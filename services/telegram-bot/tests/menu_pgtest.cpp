@@ -18,6 +18,13 @@ std::vector<std::string> numbered_titles(const std::string& name, int n)
     return out;
 }
 
+// A video that is seconds away would be the next step.
+void finish_unlocking(student_fixture& s)
+{
+    s.sql("update access.grants set state = 'confirmed', confirmed_at = now() where state = 'requested'");
+    s.grant_lesson(503, "confirmed");
+}
+
 } // namespace
 
 TEST_CASE("/start shows the student's name, progress and next lesson", "[telegram][with-all]")
@@ -26,7 +33,7 @@ TEST_CASE("/start shows the student's name, progress and next lesson", "[telegra
         {"en", "👋 Hello, Anna &lt;3!\n"
                "\n"
                "📚 <b>C++ from the start</b>\n"
-               "Passed 2 of 3 lessons · 1 video unlocked\n"
+               "Passed 2 of 3 lessons · 3 videos unlocked\n"
                "\n"
                "👉 Next: <b>Tasks &amp; more</b>, step 4 on Stepik\n"
                "[👉 Tasks & more](lesson_5_504)\n"
@@ -35,20 +42,23 @@ TEST_CASE("/start shows the student's name, progress and next lesson", "[telegra
                "[• Home](home)[Library](library)[Catalog](https://site.example/app/shop)\n"
                "[Help](help)[Profile](profile)"},
         {"ru", "👋 Здравствуйте, Anna &lt;3!\n\n📚 <b>C++ from the start</b>\n"
-               "Пройдено 2 из 3 уроков · 1 видео открыто\n\n👉 Дальше: <b>Tasks &amp; more</b>"
+               "Пройдено 2 из 3 уроков · 3 видео открыты\n\n👉 Дальше: <b>Tasks &amp; more</b>"
                ", шаг 4 на Stepik\n"
                "[👉 Tasks & more](lesson_5_504)\n[📂 Все модули](back_5_1)\n"
                "[🔄 Обновить прогресс](check_5)\n"
                "[• Главная](home)[Моё](library)[Каталог](https://site.example/app/shop)\n"
                "[Помощь](help)[Профиль](profile)"},
         {"uk", "👋 Вітаю, Anna &lt;3!\n\n📚 <b>C++ from the start</b>\n"
-               "Пройдено 2 з 3 уроків · 1 відео відкрито\n\n👉 Далі: <b>Tasks &amp; more</b>"
+               "Пройдено 2 з 3 уроків · 3 відео відкрито\n\n👉 Далі: <b>Tasks &amp; more</b>"
                ", крок 4 на Stepik\n"
                "[👉 Tasks & more](lesson_5_504)\n[📂 Усі модулі](back_5_1)\n"
                "[🔄 Оновити прогрес](check_5)\n"
                "[• Головна](home)[Моє](library)[Каталог](https://site.example/app/shop)\n"
                "[Допомога](help)[Профіль](profile)"}};
     student_fixture s;
+    CHECK_THAT(render_as_text(s.run_command(handle_start)),
+        Contains("👉 Next: <b>Loops</b>\n[▶️ Watch](https://site.example/app/watch/502/1)"));
+    finish_unlocking(s);
     for (const auto& [language, text] : wanted) {
         s.sql("update accounts.users set locale = '" + language + "'");
         CHECK(render_as_text(s.run_command(handle_start)) == text);
@@ -64,8 +74,8 @@ TEST_CASE("Home begins with what is next, and Library lists what the person has"
       5::bigint as course_id, 'Final <1>'::text as title, '/exams/7'::text as path, null::timestamptz as since,
       null::timestamptz as until, null::text as time_zone, false as is_at_venue from accounts.users)");
     const std::string exam = "Final <1>](https://site.example/app/exams/7)\n";
-    CHECK_THAT(
-        render_as_text(s.press_button("home")), Contains("Final &lt;1&gt;\n\n📚") && Contains(exam + "[👉"));
+    CHECK_THAT(render_as_text(s.press_button("home")),
+        Contains("Final &lt;1&gt;\n\n📚") && Contains(exam + "[▶️ Watch]"));
     CHECK_THAT(render_as_text(s.press_button("library")),
         Contains("[📚 C++ from the start](back_5_1)\n[🎬 My videos](my)") &&
             Contains("Exam: Final &lt;1&gt;") && Contains("[Home](home)[• Library]"));
@@ -258,7 +268,7 @@ TEST_CASE("an unlinked user sees the course without progress, and how to link an
                     "[Theory](lesson_5_503)\n[Tasks & more](lesson_5_504)\n[← C++ from the start](back_5_1)");
     const auto card = render_as_text(s.press_button("lesson_5_501", s.make_update(unlinked_user)));
     CHECK_THAT(card, Contains("Link your account to see your unlocked lessons."));
-    CHECK_THAT(card, Contains("[🔑 Link my account](link)"));
+    CHECK_THAT(card, Contains("[🔗 Sign in with Stepik](link_stepik_501)"));
     CHECK_THAT(card, !Contains("site.example"));
 }
 
@@ -272,18 +282,19 @@ TEST_CASE("a user who is not enrolled sees the public view and the reason", "[te
         Contains("[View course on Stepik](https://stepik.org/course/5)"));
     s.sql("update accounts.users set stepik_user_id = null");
     CHECK_THAT(render_as_text(s.run_command(handle_start)),
-        Contains("/site. If that option is missing, contact a site admin."));
+        Contains("Connect Stepik once") && Contains("[🔗 Connect Stepik](link_stepik_0)"));
 }
 
 TEST_CASE("a student of a free course is asked to connect Stepik", "[telegram][free]")
 {
     student_fixture s;
-    const auto connect = Contains("[🔗 Connect Stepik](https://site.example/connect/stepik)");
+    finish_unlocking(s);
+    const auto connect = Contains("[🔗 Connect Stepik](link_stepik_");
     CHECK_THAT(render_as_text(s.run_command(handle_start)), !connect);
     s.sql("update learning.courses set progress_source = 'student_tokens'");
     CHECK_THAT(render_as_text(s.run_command(handle_start)),
         connect && Contains("Your unlocked videos remain available."));
-    CHECK_THAT(render_as_text(s.press_button("lesson_5_504")), connect);
+    CHECK_THAT(render_as_text(s.press_button("lesson_5_504")), connect && Contains("(link_stepik_504)"));
     CHECK_THAT(render_as_text(s.press_button("lesson_5_501")), !connect);
     s.sql("delete from learning.enrollments; delete from access.grants");
     CHECK_THAT(render_as_text(s.run_command(handle_start)), connect && Contains("Connect Stepik once"));
@@ -334,15 +345,19 @@ TEST_CASE("/my shows the newest video first, /why one lesson for each reason, /n
                  "⏳ The video for “Loops”"));
     CHECK_THAT(locked, !Contains("Exercise 11"));
 
+    finish_unlocking(s);
     CHECK_THAT(render_as_text(s.run_command(show_next_lesson)),
         Contains("[View lesson on Stepik](https://stepik.org/lesson/504/step/4)"));
     s.sql("update learning.lesson_progress set passed = true");
-    for (const auto l : {504, 610, 611, 612})
+    for (const auto l : {504, 610, 611, 612}) {
         s.pass_lesson(l);
+        s.grant_lesson(l, "confirmed");
+    }
+    s.sql("update access.grants set confirmed_at = now() - interval '2 days'");
     CHECK_THAT(render_as_text(s.run_command(handle_start)),
         Contains("🎉 <b>Course completed!</b>\n"
-                 "You have not watched this video yet: <b>Hello</b>\n"
-                 "[▶️ Hello](lesson_5_501)"));
+                 "\n👉 Next: <b>Hello</b>\n"
+                 "[▶️ Watch](https://site.example/app/watch/501/1)"));
     CHECK_THAT(render_as_text(s.run_command(show_next_lesson)),
         Contains("[▶️ Part 1](https://site.example/app/watch/501/1)"));
     s.sql(
@@ -351,7 +366,7 @@ TEST_CASE("/my shows the newest video first, /why one lesson for each reason, /n
     CHECK_THAT(
         render_as_text(s.run_command(show_next_lesson)), Contains("You have passed all available lessons"));
     s.sql("update learning.lesson_progress set passed = false where lesson_id = 504;"
-          "update catalog.courses set state = 'paused'");
+          "delete from access.grants where lesson_id = 504; update catalog.courses set state = 'paused'");
     CHECK_THAT(render_as_text(s.run_command(show_next_lesson)), Contains("nothing to do right now"));
 }
 
@@ -494,6 +509,41 @@ TEST_CASE("a typed text finds lessons by title", "[telegram]")
     typed.update.text = "MORE task";
     CHECK_THAT(render_as_text(s.run_command(search_lessons, typed)),
         Contains("Tasks & more](lesson_5_504)") && !Contains("lesson_5_501"));
-    typed.update.text = "Where is my receipt?";
-    CHECK_THAT(render_as_text(s.run_command(search_lessons, typed)), Contains("Contact support"));
+}
+
+TEST_CASE("any other typed text can be sent to support with one tap", "[telegram]")
+{
+    student_fixture s;
+    const auto next_update = [&] {
+        auto t = s.make_update(anna);
+        if (s.query_number("select count(*) from telegram.dialogues") > 0)
+            t.prompt = chat_prompt{"main", anna, anna, s.query_value("select step from telegram.dialogues"),
+                s.query_value("select data from telegram.dialogues")};
+        return t;
+    };
+    const auto type = [&](std::int64_t message_id, const std::string& text) {
+        auto t = next_update();
+        t.update.kind = update_kind::message;
+        t.update.message_id = message_id;
+        t.update.text = text;
+        const auto reply = s.run_handler(handler_for(*s.ctx, t), t);
+        s.commit_response(t, reply);
+        return render_as_text(reply);
+    };
+    CHECK_THAT(type(7, "Where is my receipt?"),
+        Contains("[✉️ Send this to support](ask_draft_7)") && !Contains("/library"));
+    CHECK_THAT(type(8, "My video does not open"), Contains("(ask_draft_8)"));
+    // The older button must not send the newer text.
+    CHECK_THAT(render_as_text(s.press_button("ask_draft_7", next_update())), Contains("Send your question."));
+    CHECK(s.calls.empty());
+
+    s.responses.push_back(http::response::json(201, {{"question_id", base::to_string(base::new_uuid())}}));
+    const auto pressed = next_update();
+    const auto sent = s.press_button("ask_draft_8", pressed);
+    CHECK_THAT(render_as_text(sent), Contains("Sent."));
+    s.commit_response(pressed, sent);
+    s.press_button("ask_draft_8", next_update());
+    REQUIRE(s.calls.size() == 1);
+    CHECK_THAT(
+        s.calls[0].body, Contains(R"("text":"My video does not open")") && Contains(R"("course_id":5)"));
 }

@@ -490,3 +490,26 @@ TEST_CASE("the bot announces a changed sign-in method once if email cannot reach
     REQUIRE(s.count_rows("telegram.messages") == 1);
     CHECK(s.last_message().find("• API key created: a &lt;key&gt;") != std::string::npos);
 }
+
+TEST_CASE("an email waits while the student is on the site, and announces only unopened videos", "[telegram]")
+{
+    notification_fixture s;
+    s.sql(R"(
+    update accounts.users set telegram_id = null, telegram_verified_at = null;
+    insert into accounts.requests (request_id, kind, course_id, stepik_user_id, actor)
+    values (gen_random_uuid(), 'sync', 5, 900, 'student'))");
+    s.unlock_lesson(501);
+    s.unlock_lesson(502);
+    s.advance_time(2min);
+    s.notify_due_students();
+    CHECK(s.count_rows("telegram.mail_queue") == 0);
+
+    s.sql(
+        "insert into accounts.lesson_views (course_id, lesson_id, user_id) select 5, 501, id from accounts.users");
+    s.advance_time(4min);
+    s.notify_due_students();
+    REQUIRE(s.count_rows("telegram.mail_queue") == 1);
+    using Catch::Contains;
+    CHECK_THAT(s.query_value("select q::text from telegram.mail_queue q"),
+        Contains("Lesson <502>") && Contains("Course: C++ & more") && !Contains("Lesson <501>"));
+}

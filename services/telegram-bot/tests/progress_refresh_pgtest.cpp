@@ -130,7 +130,7 @@ TEST_CASE("a student whose progress cannot be refreshed sees the reason", "[tele
 {
     student_fixture s;
     s.responses.push_back(http::response::error(409, "no_stepik_account", "…"));
-    CHECK_THAT(render_as_text(s.press_button("check_5")), Contains("Link Stepik in your profile: /site"));
+    CHECK_THAT(render_as_text(s.press_button("check_5")), Contains("Stepik is not connected."));
     s.responses.push_back(http::response::error(403, "forbidden", "…"));
     CHECK_THAT(
         render_as_text(s.press_button("check_5")), Contains("Something went wrong. Try again in a minute."));

@@ -116,5 +116,5 @@ TEST_CASE(
     CHECK(hear() == 1);
     CHECK(hear() == 1);
     CHECK_THAT(s.query_value("select body from telegram.messages"),
-        Contains("Your account is linked, Anna") && Contains("/app/watch/501/1"));
+        Contains("Your account is linked, Anna") && Contains("/app/watch/502/1"));
 }

@@ -222,19 +222,11 @@ TEST_CASE("an access code works only for accounts without another verified sign-
         auto phone = s.new_browser();
         const auto no = s.sign_in("telegram", phone, noted);
         CHECK(no.status == 403);
-        const auto at = no.text.find("/profile/identities/telegram/confirm?token=");
-        REQUIRE(at != std::string::npos);
-        const auto page = no.text.substr(at, no.text.find('"', at) - at);
-        const auto on = phone.get(page);
-        CHECK(on.header("Location").starts_with("/login?next="));
+        CHECK(no.contains("/login?next=%2Flogin%2Fadd-method%3Fmethod%3Dtelegram"));
         const std::string email =
             number == 5 ? "telegram-noted@example.org" : "telegram-noted-used@example.org";
         REQUIRE(phone.sign_in(email, "22345678" + std::to_string(++number)).status == 303);
-        const auto asks = phone.get(page);
-        CHECK(phone
-                  .post("/profile/identities/telegram/confirm",
-                      {{"csrf", phone.csrf()}, {"token", asks.hidden_field("token")}})
-                  .status == 303);
+        CHECK(s.link("telegram", phone, noted).status == 303);
         auto again = s.new_browser();
         CHECK(s.sign_in("telegram", again, noted).status == 303);
     }

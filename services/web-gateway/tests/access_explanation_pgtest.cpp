@@ -243,7 +243,7 @@ TEST_CASE("the explanation names purchased, gifted or won access, and its expiry
     s.set_grant_state("confirmed", ", entitled_by", ", 'guest-list'");
     w = s.explain_access("user=" + s.anna + "&lesson=501&lang=ru");
     CHECK(w.at("/stage") == "open");
-    CHECK(w.at("/student/sentence") == "Видео урока «Hello» открыто. Открыто для вас: вручную.");
+    CHECK(w.at("/student/sentence") == "Видео урока «Hello» открыто (вручную).");
     CHECK(w.at("/trail/entitlement/slice") == "guest-list");
     CHECK(w.at("/trail/decision/detail") == "unlocked by guest-list: 17");
 

@@ -339,7 +339,8 @@ TEST_CASE("a pasted table is shown as a difference and saved as it was shown")
     CHECK(shown.contains("changed"));
     CHECK(shown.contains("removed")); // 504
     CHECK(shown.contains("1 row is unchanged."));
-    CHECK(shown.contains("Video not found in this Boomstream subscription.")); // MMMMMMMM
+    CHECK(shown.contains("Saving adds this video to the subscription.")); // MMMMMMMM
+    CHECK(shown.contains("the codes of all buyers in the group play it"));
     const auto mark = shown.hidden_field("mark");
 
     // Nothing is saved without a matching preview.

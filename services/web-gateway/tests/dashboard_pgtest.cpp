@@ -180,8 +180,8 @@ TEST_CASE("a purchased course unlocks fully, and the student continues from thei
     c.g.sql("update fixture.v_lesson_state set steps_passed = 0 where lesson_id = 504"); // not begun
     const auto page = c.dashboard();
     CHECK(has(course_card_html(page),
-        "action=\"/lessons/503/watch\""));          // theory, behind the last one that was passed
-    CHECK_FALSE(page.contains("Unlocked for you")); // once for each lesson
+        "action=\"/lessons/503/watch\""));       // theory, behind the last one that was passed
+    CHECK_FALSE(page.contains("is unlocked (")); // once for each lesson
 }
 
 TEST_CASE("passed and watched have marks of their own, and a module counts the check marks that it shows")
@@ -504,7 +504,7 @@ TEST_CASE("the dashboard in JSON says what the page says")
     CHECK(tasks["lesson_id"] == 504);
     CHECK(tasks["state"] == "locked");
     CHECK(tasks["link"] == "https://stepik.org/lesson/504/step/4");
-    CHECK(got["next"] == tasks);
+    CHECK(got["next"] == course["modules"][0]["lessons"][1]); // it is unlocking
     CHECK(course["modules"][0]["lessons"][0]["state"] == "open");
     CHECK(course["modules"][0]["lessons"][0]["link"].is_null());
     const auto page = c.dashboard();

@@ -291,8 +291,7 @@ TEST_CASE("a user without a Stepik account is directed to the linking page")
     const auto id = w.add_account("anna@example.org", "123456789");
     auto b = w.new_browser();
     b.sign_in("anna@example.org", "123456789");
-    const std::string next_link =
-        "href=\"https://watch.example.org/profile/identities\">Link Stepik in your profile.</a>";
+    const std::string next_link = "href=\"/connect/stepik\">Connect Stepik</a>";
     CHECK(b.get("/dashboard").contains(next_link));
 
     // Where a lesson was unlocked manually the others of its course say it, too.
@@ -304,8 +303,7 @@ TEST_CASE("a user without a Stepik account is directed to the linking page")
         "insert into fixture.v_grants (grant_id, user_id, course_id, lesson_id, subscription_code, state, "
         "cause, priority, attempts) values (gen_random_uuid(), '" +
         id + "', 5, 501, 'S', 'confirmed', 'manual', 'fresh', 1)");
-    CHECK(b.get("/lessons/502")
-            .contains("/profile/identities?next=%2Fgo%2F5%2F502\">Link Stepik in your profile.</a>"));
+    CHECK(b.get("/lessons/502").contains("/connect/stepik?next=%2Fgo%2F5%2F502\">Connect Stepik</a>"));
     CHECK(b.get("/dashboard").contains(next_link));
 
     // An admin who looks at it would be led to their own profile.
@@ -315,7 +313,7 @@ TEST_CASE("a user without a Stepik account is directed to the linking page")
     admin.sign_in("emil@example.net", "555555555");
     const auto site = "/admin/students/" + id + "/view-as";
     for (const auto& page : {admin.post(site, {{"csrf", admin.csrf()}}), admin.get(site + "/5/502")}) {
-        CHECK(page.contains("Link Stepik in your profile."));
+        CHECK(page.contains("Connect Stepik"));
         CHECK_FALSE(page.contains("/profile/identities"));
     }
 }

@@ -85,10 +85,10 @@ TEST_CASE_METHOD(flooded_site, "after a flood of every route, a known student's 
     for (const auto& path : routes_with_any_address)
         for (int i = 0; i < 20; ++i)
             request_email(path, fmt::format("victim{}@example.org", i));
-    CHECK(g.count_rows("accounts.mail_queue") == 20 + 12 + 10 + 12);
+    CHECK(g.count_rows("accounts.mail_queue") == 20 + 12 + 10 + 20);
     send_all_that_may_go();
     CHECK(server.emails().size() == 6);
-    CHECK(g.query_value("select n from catalog.v_problems where kind = 'email_budget'") == "48");
+    CHECK(g.query_value("select n from catalog.v_problems where kind = 'email_budget'") == "56");
 
     CHECK(request_email("/login/email", "nobody@example.org") == 303);
     CHECK(request_email("/login/email", "anna@example.org") == 303);

@@ -297,17 +297,16 @@ TEST_CASE("an account created by a launch is replaced by an existing one, unless
             " select 'billing', id, 5, now(), 'x', 'bought' from accounts.users where telegram_id = 424242");
     CHECK(c.post_init_data(data).contains("start=link") == !has_bought);
 
-    const std::string page(64, 'a');
-    c.g.sql("insert into accounts.telegram_links (token_hash, telegram_id, expires_at) values (sha256('" +
-            page + "'), 424242, now() + interval '5 minutes')");
     c.sign_in();
-    const auto linked =
-        c.b.post("/profile/identities/telegram/confirm", {{"csrf", c.b.csrf()}, {"token", page}});
-    CHECK(linked.status == (has_bought ? 409 : 303));
+    const auto page =
+        c.b.get(c.g.call("POST", "/v1/telegram-links/pages", R"({"telegram_id": 424242})").at("/path")).text;
+    const auto linked = c.g.call("POST", "/v1/telegram-links",
+        R"({"telegram_id": 424242, "token": ")" + page.substr(page.find("=link_") + 6, 32) + "\"}");
+    CHECK(linked.status == (has_bought ? 409 : 200));
     const int moved = has_bought ? 0 : 1;
     CHECK(c.g.count_rows("accounts.users where merged_into = '" + c.anna + "' and deleted_at is not null") ==
           moved);
-    CHECK(c.g.count_rows("accounts.v_new_telegram_links where user_id = '" + c.anna + "'") == moved);
+    CHECK(c.g.count_rows("accounts.users where telegram_id = 424242 and id = '" + c.anna + "'") == moved);
     CHECK(c.get(token, "/app/parts/dashboard").status == (has_bought ? 200 : 401));
     // The page that is still open goes on in the account that has Telegram now.
     c.token_for(data);

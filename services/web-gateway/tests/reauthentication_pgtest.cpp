@@ -61,7 +61,6 @@ TEST_CASE("sign-in methods cannot be changed without a fresh sign-in")
     for (const auto& [target, form] : std::map<std::string, fields>{
              {"/profile/api-keys", {{"once", c.once}, {"name", "x"}, {"scope-me", "on"}, {"days", ""}}},
              {"/profile/identities/google/unlink", {}},
-             {"/profile/identities/telegram/confirm", {{"token", "x"}}},
              {"/profile/password",
                  {{"now", c.password}, {"password", "another one 12"}, {"again", "another one 12"}}},
              {"/profile/password/remove", {}}, {"/profile/delete", {{"email", "anna@example.org"}}}})

@@ -238,21 +238,14 @@ TEST_CASE(
     s.add_account("vera@example.org", "123456789");
     auto b = s.new_browser();
     const auto no = s.sign_in("telegram", b, "vera", "/lessons/7");
-    const auto at = no.text.find("/profile/identities/telegram/confirm?token=");
-    REQUIRE(at != std::string::npos);
-    auto confirm = no.text.substr(at, no.text.find('"', at) - at);
-    confirm.replace(confirm.find("&amp;"), 5, "&");
-    REQUIRE(b.sign_in("vera@example.org", "123456789", confirm).header("Location") == confirm);
-    const auto page = b.get(confirm);
-    CHECK(page.contains("href=\"/lessons/7\""));
-    const auto links = [&](const std::string& next) {
-        return b
-            .post("/profile/identities/telegram/confirm",
-                {{"csrf", page.hidden_field("csrf")}, {"token", page.hidden_field("token")}, {"next", next}})
-            .header("Location");
-    };
-    CHECK(links(page.hidden_field("next")) == "/lessons/7");
-    CHECK(links("//evil.example.org") == "/dashboard");
+    const std::string offer = "/login/add-method?method=telegram&next=%2Flessons%2F7";
+    REQUIRE(no.contains("/login?next=" + base::percent_encode(offer)));
+    REQUIRE(b.sign_in("vera@example.org", "123456789", offer).header("Location") == offer);
+    const auto page = b.get(offer);
+    CHECK(page.contains("/profile/identities/telegram/link"));
+    CHECK(page.hidden_field("next") == "/lessons/7");
+    CHECK(b.get("/login/add-method?method=telegram&next=//evil.example.org").hidden_field("next") ==
+          "/dashboard");
 }
 
 TEST_CASE("Telegram sign-in on the site asks before using a provisional account", "[with-all]")

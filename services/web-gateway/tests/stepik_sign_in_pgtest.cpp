@@ -291,7 +291,7 @@ TEST_CASE("a user who linked the wrong Stepik account is warned and can replace 
     auto b = s.new_browser();
     REQUIRE(b.sign_in("anna@example.org", "123456789").status == 303);
     REQUIRE(s.link("stepik", b, "902").status == 303);
-    CHECK(b.get("/dashboard").contains("Using a different Stepik account?"));
+    CHECK(b.get("/dashboard").contains("I use a different Stepik account"));
     CHECK(
         b.get("/profile/identities").contains("This Stepik account is not enrolled in any of our courses."));
     const fields replaced{{"csrf", b.csrf()}, {"replace", "on"}};
@@ -315,6 +315,11 @@ TEST_CASE("a sign-in stores the Stepik tokens encrypted, for as long as the acco
 {
     stepik_sign_in_fixture s;
     auto b = s.new_browser();
+    s.g.sql("insert into fixture.v_course_health (course_id) select course_id from catalog.courses;"
+            " update fixture.v_course_health set last_good_sweep_at = now()");
+    s.sign_in("stepik", b, "900");
+    CHECK(s.g.count_rows("accounts.stepik_connections") == 0); // every course has a gradebook
+    s.g.sql("insert into fixture.v_token_courses (course_id) values (5)");
     s.sign_in("stepik", b, "900");
     const auto id = s.session_user_id(b);
     REQUIRE(s.g.count_rows(

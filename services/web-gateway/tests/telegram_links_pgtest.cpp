@@ -265,11 +265,12 @@ TEST_CASE("an emailed code verifies account ownership, and guesses are limited")
     CHECK(known.status == 202);
     CHECK(unknown.status == 202);
     CHECK(known.text.size() == unknown.text.size());
-    CHECK(w.g.count_rows("accounts.mail_queue") == 1);
+    CHECK(w.g.count_rows("accounts.mail_queue") == 2);
     const auto due = w.g.take_email();
+    const auto to_newcomer = w.g.take_email().value();
     REQUIRE(due);
     CHECK(due->kind == "telegram_code");
-    CHECK(due->email == "anna@example.org");
+    CHECK(due->email == "Anna@example.org");
     CHECK(due->language == "uk"); // as the student speaks with the bot
     const auto code = due->token;
     REQUIRE(code.size() == 8);
@@ -282,6 +283,8 @@ TEST_CASE("an emailed code verifies account ownership, and guesses are limited")
     const auto spaced = code.substr(0, 4) + " " + code.substr(4);
     CHECK(w.post_telegram_link(42, "code", spaced).at("/user_id") == w.anna);
     CHECK(w.post_telegram_link(42, "code", code).at("/is_new") == "false");
+    CHECK(w.post_telegram_link(43, "code", to_newcomer.token).at("/is_new") == "true");
+    CHECK(w.g.query_value("select email from accounts.users where telegram_id = 43") == "nobody@example.org");
 
     REQUIRE(w.request_code(45, "boris@example.net").status == 202);
     const auto second = w.g.take_email();
@@ -348,51 +351,42 @@ TEST_CASE("a phone number stops working for sign-in once the student has signed 
     CHECK(w.telegram_id_of(w.anna) == "(none)");
 }
 
-TEST_CASE("the site asks the signed-in user to confirm before linking a Telegram account")
+TEST_CASE("a sign-in from the bot links only the Telegram account that began it, when that returns")
 {
     telegram_links_fixture w;
     const auto made = [&](int telegram_id) {
-        const auto out = w.call_as_bot("POST", "/v1/telegram-links/pages",
-            R"({"telegram_id": )" + std::to_string(telegram_id) + R"(, "username": "ann"})");
-        REQUIRE(out.status == 201);
-        CHECK(out.at("/can_link_by_email") == "true");
-        return out.at("/path");
+        return w
+            .call_as_bot("POST", "/v1/telegram-links/pages",
+                R"({"bot": "own_bot", "lesson_id": 501, "telegram_id": )" + std::to_string(telegram_id) + "}")
+            .at("/path");
     };
-    const auto path = made(42);
-    const auto away = w.b.get(path);
-    CHECK(away.status == 302);
-    CHECK(away.header("Location").starts_with("/login?next=%2Fprofile%2Fidentities%2Ftelegram%2Fconfirm"));
+    const auto return_token = [&](browser& b, int telegram_id) {
+        const std::string before = "https://t.me/own_bot?start=link_";
+        const auto page = b.get(made(telegram_id));
+        REQUIRE(page.contains(before));
+        return page.text.substr(page.text.find(before) + before.size(), 32);
+    };
+    auto path = made(42);
+    CHECK(w.b.get(path).header("Location").starts_with("/login?next=%2Fconnect%2Ftelegram"));
     CHECK(w.b.sign_in("anna@example.org", "123456789", path).header("Location") == path);
-    const auto page = w.b.get(path);
-    CHECK(page.contains("Link Telegram account @ann"));
-    CHECK(page.contains("anna@example.org"));
-    CHECK(w.telegram_id_of(w.anna) == "(none)"); // viewing does not confirm
-    const fields form{{"csrf", page.hidden_field("csrf")}, {"token", page.hidden_field("token")}};
-    const fields forged{{"token", page.hidden_field("token")}};
-    CHECK(w.b.post("/profile/identities/telegram/confirm", forged).status == 403);
-    const auto done = w.b.post("/profile/identities/telegram/confirm", form);
-    CHECK(done.status == 303);
-    CHECK(w.b.get(done.header("Location")).contains("You can now use the bot"));
-    CHECK(w.telegram_id_of(w.anna) == "42");
-    CHECK(w.b.post("/profile/identities/telegram/confirm", form).status == 303); // a double click
-    w.g.sql("update accounts.telegram_links set expires_at = now()");
-    CHECK(w.b.get(path).header("Location") == "/profile/identities?by_bot=1"); // it is linked already
-    auto late = w.signed_in_browser("boris@example.net", "222222222");
-    CHECK(late.get(path).contains("Ask the bot for a new one"));
+    CHECK(w.b.get(path.replace(path.find("own_bot"), 3, "bad")).status == 404);
 
+    const auto forwarded = return_token(w.b, 42);
+    CHECK(w.post_telegram_link(43, "token", forwarded).error_summary() == "404 proof_not_found token");
+    CHECK(w.post_telegram_link(42, "token", forwarded).status == 404); // it was used up
+    const auto late = return_token(w.b, 42);
+    w.g.sql("update accounts.telegram_links set expires_at = now()");
+    CHECK(w.post_telegram_link(42, "token", late).status == 404);
+    CHECK(w.telegram_id_of(w.anna) == "(none)");
+    CHECK(w.post_telegram_link(42, "token", return_token(w.b, 42)).at("/lesson_id") == "501");
+    CHECK(w.telegram_id_of(w.anna) == "42");
+
+    // An access code proves nothing for a merge.
     auto other = w.signed_in_browser("boris@example.net", "222222222");
-    const auto press = [&](const std::string& address) {
-        const auto shown = other.get(address);
-        return other.post("/profile/identities/telegram/confirm",
-            {{"csrf", shown.hidden_field("csrf")}, {"token", shown.hidden_field("token")}});
-    };
-    CHECK(press(made(42)).contains("linked to another user"));
-    CHECK(press(made(43)).status == 303);
-    const auto second = made(44);
-    CHECK(press(second).contains("You have already linked another Telegram account"));
-    w.g.sql("insert into accounts.password_hashes (user_id, hash) values ('" + w.boris +
-            "', 'x')"); // else it is the last sign-in method
-    REQUIRE(other.post("/profile/identities/telegram/unlink", {{"csrf", other.csrf()}}).status == 303);
-    CHECK(press(second).status == 303); // what was in the way is gone
-    CHECK(w.telegram_id_of(w.boris) == "44");
+    CHECK(w.post_telegram_link(42, "token", return_token(other, 42)).error_summary() ==
+          "409 duplicate telegram_id");
+    CHECK(w.post_telegram_link(44, "token", return_token(w.b, 44)).error_summary() ==
+          "409 has_another_account telegram_id");
+    w.g.sql("update accounts.sessions set created_at = now() - interval '11 minutes'");
+    CHECK(other.get(made(45)).header("Location") == "/login/reauthenticate");
 }

@@ -21,7 +21,7 @@ class lesson_links
 public:
     lesson_links(
         const bot_context& ctx, const update_context& t, const visible_courses& s, const lesson_card& c)
-        : ctx_(ctx), site_(s.is_own ? ctx.site : std::string()), v_(t.tr), c_(c),
+        : ctx_(ctx), t_(t), site_(s.is_own ? ctx.site : std::string()), v_(t.tr), c_(c),
           is_group_(t.update.is_group), in_app_(ctx.has_mini_app && !is_group_),
           id_(std::to_string(c.lesson.id)),
           which_(s.is_in_several_courses(c.lesson.id) ? "?course=" + std::to_string(c.course_id) : "")
@@ -40,7 +40,9 @@ public:
                 {c_.link.starts_with('/') ? callback_button(label, make_callback_data("ask", {c_.course_id}))
                                           : url_button(label, c_.link)});
         }
-        if (c_.leads_to_site() && !site_.empty())
+        if (c_.link == courses::connect_stepik_path && !site_.empty()) // this button returns to the lesson
+            rows.push_back({connect_stepik_button(t_, c_.lesson.id)});
+        else if (c_.leads_to_site() && !site_.empty())
             rows.push_back({site_page_button(
                 ctx_, c_.link, (c_.needs_stepik_link() ? "🔗 " : "🛒 ") + c_.action, is_group_)});
         std::vector<button> row;
@@ -84,6 +86,7 @@ private:
     }
 
     const bot_context& ctx_;
+    const update_context& t_;
     std::string site_; // empty: there is no site, or it has nothing for this person
     const texts::localizer& v_;
     const lesson_card& c_;

@@ -175,7 +175,7 @@ message menu_page(const bot_context& ctx, const update_context& t, const visible
     else
         out = all.size() == 1 ? modules_message(ctx, t, s, *all.front(), 0, greeting)
                               : courses_message(ctx, t, s, all, page, greeting);
-    if (s.why_none)
+    if (s.why_none && now.html.empty()) // a ticket holder may never have heard of Stepik
         out.rows.insert(out.rows.begin(),
             std::vector{s.why_none->link == courses::connect_stepik_path
                             ? connect_stepik_button(t)

@@ -62,10 +62,10 @@ void add_first_step(db::transaction& tx, const bot_context& ctx, const bot& thro
     const texts::localizer& tr, const base::uuid& user_id, message& to)
 {
     visible_courses own;
-    own.view = courses::read_student_snapshot(tx, user_id);
+    own.view = courses::read_student_snapshot(tx, user_id, true);
     message step;
     add_next_step(step, ctx, tr, find_next_step(tr, own.view, own.courses_of(through)));
-    if (own.view.courses.empty() && !ctx.site.empty()) {
+    if (own.view.courses.empty() && own.view.home_items.empty() && !ctx.site.empty()) {
         const auto why = courses::explain_no_courses(tr, own.view.student, courses::connect_stepik_path);
         step.html = "\n\n" + escape_html(why.sentence);
         // Unlike a message, the page updates itself when Stepik answers.

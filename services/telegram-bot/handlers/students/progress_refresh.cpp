@@ -4,11 +4,11 @@
 #include "domain/callback_data.hpp"
 #include "handlers/conversation/formatting.hpp"
 #include "handlers/students/menu.hpp"
-#include "handlers/students/next_step.hpp"
 #include "handlers/students/screens.hpp"
 #include "storage/outgoing_messages.hpp"
 #include "storage/progress_sync_requests.hpp"
 
+#include "coursegate/courses/next_action.hpp"
 #include "coursegate/courses/student_snapshot.hpp"
 #include "coursegate/events/sync_completed.hpp"
 #include "coursegate/outbox/outbox.hpp"
@@ -117,11 +117,19 @@ private:
             sign + card->lesson.title, make_callback_data("lesson", {card->course_id, lesson_id}))});
     }
 
-    // Adds what is missing for the lesson that was asked about, or else for the next lesson.
+    // A student who refreshes waits for a locked lesson, even if there is a video left to watch.
+    std::int64_t awaited_lesson(const courses::student_course& course) const
+    {
+        courses::next_action_chooser chooser(course, view_.now);
+        courses::for_each_lesson(view_, course, [&](const courses::visible_lesson& l) { chooser.add(l); });
+        return chooser.first_locked_lesson();
+    }
+
+    // Adds what is missing for the lesson that was asked about, or else for the first locked one.
     void add_remaining_tasks(const courses::student_course& course)
     {
-        const auto card = m_.lesson_id != 0 ? build_lesson_card(v_, view_, course, m_.lesson_id)
-                                            : find_next_step(v_, view_, {&course}).lesson;
+        const auto card =
+            build_lesson_card(v_, view_, course, m_.lesson_id != 0 ? m_.lesson_id : awaited_lesson(course));
         if (!card)
             return;
         out_.html += "\n\n" + escape_html(card->sentence);

@@ -49,6 +49,12 @@ void add_library_section(message& to, const bot_context& ctx, const courses::lib
         to.html += "\n" + library_item_html(item);
     if (first_few(section.items).size() < section.items.size())
         to.html += "\n…";
+    if (section.id == "deadlines") { // their buttons come before those of the courses
+        message buttons;
+        for (const auto& item : first_few(section.items))
+            add_item_button(buttons, ctx, item.path, item.action + " · " + item.title);
+        to.rows.insert(to.rows.begin(), buttons.rows.begin(), buttons.rows.end());
+    }
     if (section.id == "channels") // the others have their pages under "more"
         add_item_button(to, ctx, section.items.front().path, section.title);
 }

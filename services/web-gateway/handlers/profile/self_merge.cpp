@@ -29,10 +29,25 @@ constexpr auto both_have_roles = say("Both accounts have a staff role. Ask an ad
 constexpr auto both_have_stepik =
     say("These accounts are linked to different Stepik accounts. Ask an admin to merge them.");
 
+// Which account of an offered merge was entered by Telegram. A stranger's link to the bot may have put that Telegram
+// account there, so as in the bot, that account leaves and its other sign-in methods end.
+enum class telegram_side : char
+{
+    none = 'n',
+    first = 'f',
+    second = 's',
+};
+
 struct first_sign_in
 {
     base::uuid user_id{};
     std::int64_t at = 0; // microseconds since 1970, by the database's clock
+    telegram_side by_telegram = telegram_side::none;
+
+    merge_authority authority() const
+    {
+        return by_telegram == telegram_side::none ? merge_authority::full : merge_authority::telegram;
+    }
 };
 
 std::int64_t to_microseconds(base::time_point t)
@@ -53,7 +68,8 @@ std::optional<first_sign_in> read_first_sign_in_cookie(
         return std::nullopt;
     const auto& text = kept->expose();
     const auto blank = text.find(' ');
-    const first_sign_in out{*base::parse_uuid(text.substr(0, blank)), std::stoll(text.substr(blank + 1))};
+    const first_sign_in out{*base::parse_uuid(text.substr(0, blank)), std::stoll(text.substr(blank + 1)),
+        static_cast<telegram_side>(text.back())};
     const bool is_fresh = out.at > to_microseconds(who.auth.now - fresh_sign_in_window);
     const bool is_earlier = out.at < to_microseconds(who.auth.signed_in_at);
     return is_fresh && is_earlier && out.user_id != who.user_id ? std::optional(out) : std::nullopt;
@@ -61,15 +77,18 @@ std::optional<first_sign_in> read_first_sign_in_cookie(
 
 // Nothing unless both sign-ins count. Throws `request_error` if both accounts have a role or a verified Stepik ID.
 // Each sign-in by the user's own method has revoked the authors' access to that account (ownership_verification.hpp),
-// so all sign-in methods move, as they do for an admin.
+// so all sign-in methods move, as they do for an admin. `telegram_side` is the exception.
 std::optional<merge_plan> plan_self_merge(
     db::transaction& tx, const visitor& who, const std::optional<first_sign_in>& first)
 {
     if (!first || !is_owners_session(tx, who) || !is_sign_in_still_valid(tx, first->user_id, first->at))
         return std::nullopt;
-    const auto target = choose_merge_target(tx, who.user_id, first->user_id);
+    const auto target = first->by_telegram == telegram_side::first ? who.user_id
+                        : first->by_telegram == telegram_side::second
+                            ? first->user_id
+                            : choose_merge_target(tx, who.user_id, first->user_id);
     auto plan =
-        plan_merge(tx, target, target == who.user_id ? first->user_id : who.user_id, merge_authority::full);
+        plan_merge(tx, target, target == who.user_id ? first->user_id : who.user_id, first->authority());
     // The dropped ID could earn its lessons again, and pass them to one friend's account after another.
     const auto has_stepik = [&](const user& u) {
         return u.stepik_user_id && is_verified_stepik_account(tx, *u.stepik_user_id);
@@ -80,10 +99,11 @@ std::optional<merge_plan> plan_self_merge(
     return plan;
 }
 
-void keep_first_sign_in(const gateway& g, const visitor& who, http::response& out)
+void keep_first_sign_in(const gateway& g, const visitor& who, telegram_side by_telegram, http::response& out)
 {
-    const base::secret first(
-        base::to_string(who.user_id) + " " + std::to_string(to_microseconds(who.auth.signed_in_at)));
+    const base::secret first(base::to_string(who.user_id) + " " +
+                             std::to_string(to_microseconds(who.auth.signed_in_at)) + " " +
+                             static_cast<char>(by_telegram));
     const auto box = base::to_base64(g.keys.encrypt({"cookie", merge_cookie, "first"}, first));
     out.headers.add("Set-Cookie", format_set_cookie(merge_cookie, box, fresh_sign_in_window));
 }
@@ -118,7 +138,10 @@ async::task<std::optional<http::response>> offer_merge(gateway& g, const http::r
         co_return std::nullopt;
     auto out = signed_in_response(
         token, with_next_param(std::string(self_merge_path), next), name_of(proved.provider));
-    keep_first_sign_in(g, who, out);
+    const auto by_telegram = is_telegram_sign_in(who.auth.signed_in_by)       ? telegram_side::first
+                             : proved.provider == identity_provider::telegram ? telegram_side::second
+                                                                              : telegram_side::none;
+    keep_first_sign_in(g, who, by_telegram, out);
     co_return out;
 }
 
@@ -142,6 +165,7 @@ async::task<http::response> self_merge_page(gateway& g, http::request& request, 
     const page_translator tr(g.pages, who);
     nlohmann::json data;
     data["error"] = error.empty() ? std::string() : tr.text(error);
+    data["is_suggested"] = request.query.get("suggested").has_value();
     data["done"] = request.query.get("done").has_value();
     if (const auto next = request.query.get("next"))
         data["next"] = safe_redirect_path(*next);
@@ -152,16 +176,23 @@ async::task<http::response> self_merge_page(gateway& g, http::request& request, 
     co_return g.pages.render("self_merge", data, reader_of(who));
 }
 
-async::task<http::response> begin_self_merge_form(gateway& g, http::request&, const visitor& who)
+async::task<http::response> begin_self_merge_form(gateway& g, http::request& request, const visitor& who)
 {
-    const std::string path(self_merge_path);
+    const auto next = submitted_form(request).text_or("next", ""); // set if we have suggested the merge
+    const auto path = with_next_param(std::string(self_merge_path), next);
     require_fresh_sign_in(who, path);
-    auto body = [&](db::transaction& tx) { return is_owners_session(tx, who); };
+    auto body = [&](db::transaction& tx) {
+        const bool is_own = is_owners_session(tx, who);
+        if (is_own && !is_sign_in_still_valid(tx, who.user_id, to_microseconds(who.auth.signed_in_at)))
+            throw reauth_required(auth_challenge::sign_in, path);
+        return is_own;
+    };
     const bool counts = co_await g.db.transact(body);
     if (!counts)
         co_return http::response::redirect(path);
     auto out = http::response::redirect(with_next_param("/login?again=1", path));
-    keep_first_sign_in(g, who, out);
+    const bool by_telegram = !next.empty() && is_telegram_sign_in(who.auth.signed_in_by);
+    keep_first_sign_in(g, who, by_telegram ? telegram_side::first : telegram_side::none, out);
     co_return out;
 }
 
@@ -184,7 +215,7 @@ async::task<http::response> self_merge_form(gateway& g, http::request& request, 
         const auto plan = plan_self_merge(tx, who, first);
         if (!plan || base::to_string(plan->source.id) != shown_to_leave)
             return false;
-        merge_accounts(tx, by, plan->target.id, plan->source.id, merge_authority::full);
+        merge_accounts(tx, by, plan->target.id, plan->source.id, first->authority());
         visitor staying;
         staying.user_id = session.user_id = plan->target.id;
         session.second_factor_verified_at =

@@ -19,6 +19,7 @@
 #include "storage/accounts/identities.hpp"
 #include "storage/accounts/ownership_verification.hpp"
 #include "storage/accounts/provisional_accounts.hpp"
+#include "storage/accounts/self_merges.hpp"
 #include "storage/accounts/sign_up.hpp"
 #include "storage/accounts/stepik_account_lookup.hpp"
 #include "storage/accounts/unclaimed_accounts.hpp"
@@ -41,7 +42,6 @@ constexpr auto attempt_expired_text =
     say("Sign-in timed out or was started in another window. Please try again.");
 constexpr auto consent_denied_text =
     say("Sign-in with {method} was cancelled. Try again or use another sign-in method.");
-constexpr auto provider_down_text = say("{method} is not responding. Please try again in a minute.");
 constexpr auto email_exists_text =
     say("An account with the same email address as this {method} account already exists. Sign in with "
         "your usual method, then link {method} in your profile.");
@@ -302,15 +302,20 @@ async::task<http::response> complete_identity_link(
     const auto by = here->as_actor(request);
     ownership_proof shown;
     shown.session_id = here->session_id;
+    bool suggests_merge = false;
     auto body = [&](db::transaction& tx) {
         const auto outcome = link_identity(tx, by, here->user_id, who, shown, a.replaces);
         if (outcome == link_result::linked || outcome == link_result::already_linked)
             request_enrollment_syncs(tx, by, who, here->user_id);
+        suggests_merge = outcome == link_result::linked && is_owners_session(tx, *here) &&
+                         has_other_account(tx, here->user_id, who.verified_emails);
         return outcome;
     };
     const auto done = co_await g.db.transact(body);
     if (done == link_result::linked || done == link_result::already_linked) {
-        auto out = http::response::redirect(a.next.empty() ? identities_path : a.next);
+        const auto next = a.next.empty() ? identities_path : a.next;
+        auto out = http::response::redirect(
+            suggests_merge ? with_next_param(std::string(self_merge_path) + "?suggested=1", next) : next);
         out.headers.set("Cache-Control", "no-store");
         co_return out;
     }

@@ -80,7 +80,8 @@ std::string with_next_param(const std::string& path, const std::string& next)
 {
     if (next.empty())
         return path;
-    if (path == "/login" && next == self_merge_path) // else the first account's session would lead on at once
+    if (path == "/login" &&
+        next.starts_with(self_merge_path)) // else the first account's session would lead on at once
         return with_next_param("/login?again=1", next);
     return path + (path.find('?') == path.npos ? "?next=" : "&next=") +
            base::percent_encode(safe_redirect_path(next));

@@ -5,6 +5,7 @@
 #include "handlers/middleware/page_auth.hpp"
 #include "handlers/middleware/sign_in_log.hpp"
 #include "handlers/sign_in/duplicate_account_prompt.hpp"
+#include "handlers/sign_in/linking_texts.hpp"
 #include "handlers/sign_in/login_protection.hpp"
 #include "handlers/sign_in/oauth_sign_in.hpp"
 #include "handlers/sign_in/return_path.hpp"
@@ -70,6 +71,9 @@ async::task<http::response> complete_stepik_sign_in(gateway& g, http::request& r
         const auto first = co_await landing_path(g, token, next);
         co_return signed_in_response(token, first, "stepik");
     }
+    if (how == stepik_match_status::not_enrolled && !who.unchecked_courses.empty())
+        co_return sign_in_error_page(
+            g, request, 502, provider_down_text, title_of(identity_provider::stepik), next);
     log_failed_sign_in(g, request, "stepik", "unknown", "stepik/" + std::to_string(who.id));
     auto out = http::response::redirect(with_next_param("/login", next));
     out.headers.add("Set-Cookie", format_set_cookie(stepik_cookie, cookie, stepik_proof_ttl));

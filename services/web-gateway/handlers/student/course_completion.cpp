@@ -21,7 +21,7 @@ namespace {
 struct finished_course
 {
     student_snapshot view{};
-    std::size_t index = 0; // in view.courses
+    std::int64_t course_id = 0; // one of view.courses
     std::optional<last_pass> last{};
     completion_link link{};
 };
@@ -31,15 +31,14 @@ nlohmann::json next_step_links(
     const page_translator& tr, const dashboard_view& all, const course_view& finished)
 {
     auto out = nlohmann::json::array();
-    std::vector<const lesson_view*> unseen;
+    std::int64_t unwatched = 0;
     for (const auto& m : finished.modules)
-        for (const auto& l : m.lessons)
-            if (l.state == display_state::open && !l.video.is_watched)
-                unseen.push_back(&l);
-    if (!unseen.empty())
-        out.push_back({{"path", unseen.front()->path}, {"label", unseen.front()->title},
-            {"about", tr.plural(say("{n} video left to watch"), say("{n} videos left to watch"),
-                          std::ssize(unseen))}});
+        unwatched += std::ranges::count_if(m.lessons,
+            [](const lesson_view& l) { return l.state == display_state::open && !l.video.is_watched; });
+    if (unwatched > 0 && finished.next.has_video())
+        out.push_back({{"path", finished.card->lesson.path}, {"label", finished.card->lesson.title},
+            {"about",
+                tr.plural(say("{n} video left to watch"), say("{n} videos left to watch"), unwatched)}});
     for (const auto& c : all.courses)
         if (!c.progress.is_complete())
             out.push_back({{"path", "/dashboard#course-" + std::to_string(c.course_id)}, {"label", c.title},
@@ -55,7 +54,7 @@ nlohmann::json completion_json(const gateway& g, const visitor& who, const finis
 {
     const page_translator tr(g.pages, who);
     const auto all = make_dashboard_view(tr, found.view, {});
-    const auto& view = all.courses.at(found.index);
+    const auto& view = *std::ranges::find(all.courses, found.course_id, &course_view::course_id);
     nlohmann::json out{{"course_id", view.course_id}, {"course_title", view.title},
         {"is_finished", view.progress.is_complete()}, {"progress", view.progress.label}};
     if (!view.progress.is_complete())
@@ -94,7 +93,7 @@ async::task<nlohmann::json> load_completion_data(gateway& g, http::request& requ
         if (found == all.end())
             throw request_error(error_kind::not_found, slug::course_not_found,
                 "You do not have access to this course.", "course_id");
-        out.index = static_cast<std::size_t>(found - all.begin());
+        out.course_id = course_id;
         out.link = find_completion_link(tx, who.user_id, course_id);
         if (out.view.student.stepik_user_id)
             out.last = last_pass_of(tx, course_id, *out.view.student.stepik_user_id);

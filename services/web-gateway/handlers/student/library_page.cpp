@@ -30,8 +30,10 @@ nlohmann::json library_data(
             c.lapse ? c.lapse->sentence : c.end, "", "/dashboard#course-" + std::to_string(c.course_id)});
     if (!own.items.empty())
         out["shelves"].push_back(library_section_data(own));
-    for (const auto& section : library_sections(tr, std::move(items)))
-        out[section.id == "more" ? "more" : "shelves"].push_back(library_section_data(section));
+    for (const auto& section : library_sections(tr, std::move(items))) {
+        const bool has_own_place = section.id == "more" || section.id == "deadlines";
+        out[std::string(has_own_place ? section.id : "shelves")].push_back(library_section_data(section));
+    }
     return out;
 }
 

@@ -109,6 +109,13 @@ create or replace view problem_students as
     union all
     select kind, course_id, user_id from access.v_delayed_students;
 
+-- Students' Stepik tokens are kept only while there is such a course. A new course may turn out to have no gradebook.
+create or replace view courses_needing_tokens as
+    select course_id from learning.v_token_courses
+    union all
+    select course_id from courses left join learning.v_course_health using (course_id)
+    where state = 'connected' and last_good_sweep_at is null;
+
 -- The result of the main job in each running course. A video counts once for each student who has earned it.
 create or replace view v_course_readiness as
     select course_id, coalesce(nullif(title, ''), course_id::text) as course_title, v.earned,

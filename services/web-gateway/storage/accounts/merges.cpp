@@ -182,6 +182,13 @@ private:
     merge_plan& plan_;
 };
 
+template <class T>
+void drop_method(merge_plan& p, const char* name, std::optional<T>& method)
+{
+    if (std::exchange(method, std::nullopt))
+        p.dropped_fields.emplace_back(name);
+}
+
 // An author may have added a sign-in method, or the author's own address, to an account that the author
 // created. After a merge with an account that the student uses, that would open everything there. So the
 // student's own account stays, with only its own sign-in methods.
@@ -202,24 +209,22 @@ void prevent_author_takeover(merge_plan& p, const account_credentials& here, acc
     }
     if (!theirs.is_authors || !here.has_come_in)
         return;
-    const auto end = [&](const char* word, auto& method) {
-        if (std::exchange(method, std::nullopt))
-            p.dropped_fields.emplace_back(word);
-    };
-    end("email", theirs.email);
-    end("phone", theirs.phone);
-    end("google", theirs.google);
+    drop_method(p, "email", theirs.email);
+    drop_method(p, "phone", theirs.phone);
+    drop_method(p, "google", theirs.google);
     if (theirs.is_telegram_verified)
-        end("telegram", theirs.telegram);
+        drop_method(p, "telegram", theirs.telegram);
     // The Stepik ID moves as an unverified ID entered by the author: its results count, and it signs nobody in.
     if (std::exchange(theirs.is_stepik_verified, false))
         theirs.stepik_id_scope_course_ids = theirs.makers_courses;
 }
 
 // The Stepik ID still counts for progress, but signs nobody in.
-void keep_only_telegram(account_credentials& theirs)
+void keep_only_telegram(merge_plan& p, account_credentials& theirs)
 {
-    theirs.email = theirs.google = theirs.phone = theirs.password = std::nullopt;
+    drop_method(p, "email", theirs.email); // and with it the password
+    drop_method(p, "phone", theirs.phone);
+    drop_method(p, "google", theirs.google);
     theirs.is_stepik_verified = false;
 }
 
@@ -267,7 +272,7 @@ merge_plan build_merge_plan(db::transaction& tx, const base::uuid& target, const
     out.sessions = theirs.sessions;
     const auto here = load_credentials(tx, target);
     if (authority == merge_authority::telegram)
-        keep_only_telegram(theirs);
+        keep_only_telegram(out, theirs);
     if (authority == merge_authority::author)
         prevent_author_takeover(out, here, theirs);
     plan_credential_moves(out, here, theirs);

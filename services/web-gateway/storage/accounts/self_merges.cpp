@@ -23,7 +23,17 @@ constexpr db::statement select_mergeable{"accounts.select_mergeable", R"(
       and not exists (select from accounts.second_factors f where f.user_id = u.id and f.confirmed_at is not null)
     having count(*) = 2 and count(stepik_verified_at) < 2 and count(telegram_verified_at) < 2)"};
 
+constexpr db::statement select_accounts_of_emails{"accounts.select_accounts_of_emails",
+    "select id from accounts.users where lower(email) = any (array(select lower(e) from unnest($1::text[]) e))"
+    " and email_verified_at is not null and deleted_at is null"};
+
 } // namespace
+
+bool has_other_account(db::transaction& tx, const base::uuid& user_id, const std::vector<std::string>& emails)
+{
+    return std::ranges::any_of(db::column<base::uuid>(tx.exec(select_accounts_of_emails, emails), "id"),
+        [&](const base::uuid& other) { return can_merge_while_linking(tx, user_id, other); });
+}
 
 bool can_merge_while_linking(db::transaction& tx, const base::uuid& one, const base::uuid& other)
 {

@@ -19,4 +19,8 @@ bool is_sign_in_still_valid(db::transaction& tx, const base::uuid& user_id, std:
 // Accounts with a role or a second factor, and those with different Stepik or Telegram accounts, are merged only from the profile.
 bool can_merge_while_linking(db::transaction& tx, const base::uuid& one, const base::uuid& other);
 
+// Whether another such account has one of these addresses, which the person has proved.
+bool has_other_account(
+    db::transaction& tx, const base::uuid& user_id, const std::vector<std::string>& emails);
+
 } // namespace coursegate::web_gateway

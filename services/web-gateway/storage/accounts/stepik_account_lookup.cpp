@@ -184,7 +184,7 @@ identity identity_of(const stepik_account& who)
     out.subject = std::to_string(who.id);
     out.display_name = out.subject;
     out.verified_emails = who.emails;
-    out.stepik_courses = who.courses;
+    out.stepik_courses = who.courses.empty() ? who.unchecked_courses : who.courses;
     return out;
 }
 

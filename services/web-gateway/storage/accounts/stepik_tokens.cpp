@@ -10,7 +10,7 @@ constexpr db::statement upsert_connection{"accounts.save_stepik_connection", R"(
     insert into accounts.stepik_connections as c (stepik_user_id, connection_id, connected_at, access_token_ciphertext,
         refresh_token_ciphertext, expires_at)
     select $1, gen_random_uuid(), now(), $2, $3, now() + $4::bigint * interval '1 second'
-    where exists (select from learning.v_token_courses)
+    where exists (select from catalog.courses_needing_tokens)
     on conflict (stepik_user_id) do update set connection_id = excluded.connection_id,
       connected_at = excluded.connected_at, access_token_ciphertext = excluded.access_token_ciphertext,
       refresh_token_ciphertext = excluded.refresh_token_ciphertext, expires_at = excluded.expires_at
@@ -22,7 +22,7 @@ constexpr db::statement select_token_courses{"learning.token_courses",
 constexpr db::statement delete_unused_connections{"accounts.purge_stepik_connections", R"(
     delete from accounts.stepik_connections where connection_id in (
       select connection_id from accounts.stepik_connections c where connected_at < now() - interval '1 hour'
-        and not (exists (select from learning.v_token_courses)
+        and not (exists (select from catalog.courses_needing_tokens)
           and exists (select from accounts.v_stepik_tokens t where t.stepik_user_id = c.stepik_user_id)) limit $1))"};
 
 } // namespace

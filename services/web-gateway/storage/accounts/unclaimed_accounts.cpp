@@ -28,7 +28,7 @@ constexpr db::statement select_by_phone{"accounts.waiting_accounts_of_phone", R"
 constexpr db::statement select_invitations{"accounts.invitations_of_emails", R"(
     select u.id from accounts.users u
     where lower(u.email) = any (array(select lower(e) from unnest($2::text[]) as e)) and u.id <> $1
-      and u.deleted_at is null and accounts.acts_as_author(u.created_by) and not accounts.has_signed_in(u.id)
+      and u.deleted_at is null and not accounts.has_signed_in(u.id)
       and not exists (select from accounts.user_roles r where r.user_id = u.id)
       and not exists (select from accounts.users o where lower(o.email) = lower(u.email) and o.id <> $1
         and not o.has_duplicate_email and o.email_verified_at is not null)

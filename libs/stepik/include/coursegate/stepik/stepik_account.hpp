@@ -23,8 +23,9 @@ struct stepik_account
     std::int64_t id = 0;
     std::string first_name; // validated like any other input, or empty
     std::string last_name;
-    std::vector<std::string> emails{};   // verified by Stepik, the primary first
-    std::vector<std::int64_t> courses{}; // connected courses that the person is enrolled in
+    std::vector<std::string> emails{};             // verified by Stepik, the primary first
+    std::vector<std::int64_t> courses{};           // connected courses that the person is enrolled in
+    std::vector<std::int64_t> unchecked_courses{}; // those about which Stepik has failed to answer
 
     // Name and id, so that the person recognises the account.
     std::string display_name() const
