@@ -54,10 +54,10 @@ const queries = {
   '/block-sender': `token=${notifications[1]}`,
   '/login/password/set': 'token=unknown',
   '/profile/email/confirm': 'token=unknown',
-  '/profile/identities/telegram/confirm': 'token=unknown',
+  '/connect/telegram': 'state=unknown',
 };
 // Expected errors: an unknown link, and a form from a signed-out user.
-const refused = { '/profile/identities/telegram/confirm': 404, 'a large form': 413, 'dead ends': 404 };
+const refused = { '/connect/telegram': 404, 'a large form': 413, 'dead ends': 404 };
 const leadsOn = ['/login', '/login/password', '/login/link', '/login/email', '/login/email/link', '/login/add-method']; // who is signed in
 // Screenshots of the students' main pages.
 const shown = { '/': 'home', '/dashboard': 'dashboard', '/lessons/{id}': 'lesson' };

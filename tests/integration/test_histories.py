@@ -33,6 +33,9 @@ HISTORIES = {  # name: (the course with the single subscription, the actions)
         set_rule A2 on_pass lock
         decide bob A2 reset
         solve eve A2 all
+        decide eve B2 open
+        link_to_new_account eve
+        merge_accounts eve
         remove_video A2
         """,
     ),

@@ -15,6 +15,7 @@ from aiosmtpd.controller import Controller
 from support.box_office import add_person, add_show, add_telegram, buy, move_start_to_next_hour
 from support.channels import connect_channel
 from support.clock import wait_out_end_of_day
+from support.free_courses import enable_sign_in
 from support.phone import OFFSET, Phone, link_account, enable_staff_commands
 from support.publisher import add_post
 from support.school import School
@@ -357,10 +358,9 @@ def approver_conversations(world):
 
 
 def record_conversations(world, mailbox, mail_port):
-    world.gateway_url = f"http://127.0.0.1:{free_port()}"
+    enable_sign_in(world)
     world.start_all(
         web_gateway={
-            "APP_URL": world.gateway_url,
             "TELEGRAM_BOT_TOKEN": BOT_TOKEN,
             "SMTP_URL": f"smtp://127.0.0.1:{mail_port}",
             "MAIL_FROM": "site@example.org",

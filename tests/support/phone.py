@@ -50,6 +50,12 @@ class Phone:
     def send(self, text):
         self.world.control("POST", "/telegram/send", {"user": self.id, "text": text})
 
+    def ask(self, text, *fragments):
+        """Sends `text`, and returns the next message of the bot that holds all `fragments`."""
+        last = max((m["message_id"] for m in self.messages()), default=0)
+        self.send(text)
+        return self.wait_for_message(*fragments, after=last)
+
     def wait_for_message(self, *fragments, limit=60, after=0):
         """The last message of the bot (with an id above `after`) that holds all of `words`, once there is one."""
 

@@ -3,7 +3,7 @@ import time
 import uuid
 
 import pytest
-from support.histories.model import Video
+from support.histories.model import Access, Student, Video
 from support.world import DAEMONS, Failed
 from visitor import Refused
 
@@ -102,7 +102,7 @@ def move_video(school, lesson, target):
     school.submit(
         f"/admin/courses/{lesson.course.id}/media/remedy", action="move", lesson=lesson.id, to_lesson=target.id
     )
-    for student in school.students:
+    for student in school.accounts():
         old, new = school.access[student, lesson], school.access[student, target]
         if new.manual is not False:
             new.stays_unlocked |= old.stays_unlocked
@@ -219,6 +219,8 @@ def switch_plan(school, course, refusal):
     course.is_free = not course.is_free
     school.configure_sandbox(refuses_quietly=refusal == "quiet")
     school.control(course, "/course/plan", free=course.is_free)
+    for student in school.students:
+        student.has_token &= school.needs_tokens()
 
 
 # ---- on Boomstream -------------------------------------------------------------------------------
@@ -308,6 +310,48 @@ def unlink(school, student):
 def connect(school, student):
     require(not student.has_token and not school.faults["stepik"])
     school.connect_stepik(student)
+
+
+def require_settled_access(school):
+    """The model does not say what becomes of a decision that has yet to take effect."""
+    require(not any(school.faults.values()) and not any(course.wrong_key for course in school.courses))
+    require(all(access.watched for access in school.access.values() if access.manual))
+
+
+@action(NEXT_SWEEP, 4)
+def link_to_new_account(school, student):
+    require(not student.former_account)
+    require_settled_access(school)
+    if student.is_linked:
+        unlink(school, student)
+    former = student.former_account = Student(f"former {student.name}", None, student.user_id, login=student.login)
+    student.login += "2"
+    student.user_id = school.add_account(student.login)
+    school.connect_stepik(student)
+    for lesson in school.lessons:
+        old = school.access[student, lesson]
+        school.access[former, lesson] = old if old.manual is not None else Access()
+        school.access[student, lesson] = Access(manual=False if old.manual is False else None, is_passed=old.is_passed)
+
+
+@action(AT_ONCE, 8)
+def merge_accounts(school, student):
+    require(former := student.former_account)
+    require_settled_access(school)
+    pairs = [(school.access[former, lesson], school.access[student, lesson]) for lesson in school.lessons]
+    # If both accounts have a record of a lesson, the one that stays keeps its own.
+    require(
+        all(
+            old.manual in (None, own.manual) or not (own.may_stay_unlocked or own.manual is not None)
+            for old, own in pairs
+        )
+    )
+    request = {"from": former.user_id, "reason": "a test", "dry_run": False}
+    school.world.gateway("POST", f"/v1/users/{student.user_id}/merge", request)
+    for old, own in pairs:
+        own.manual = own.manual if old.manual is None else old.manual
+        own.may_stay_unlocked |= old.may_stay_unlocked
+    student.former_account = None
 
 
 # ---- failures ------------------------------------------------------------------------------------

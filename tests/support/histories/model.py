@@ -51,6 +51,8 @@ class Student:
     solved: set = field(default_factory=set)
     is_linked: bool = False
     has_token: bool = False
+    login: str = None  # the name in the account's email address
+    former_account: "Student" = None  # it has lost the Stepik ID to this one
 
 
 @dataclass
@@ -70,6 +72,12 @@ class Model:
         self.courses, self.lessons, self.students = [], [], []
         self.faults = {"stepik": None, "boomstream": None}
         self.access = collections.defaultdict(Access)  # by (student, lesson)
+
+    def accounts(self):
+        return self.students + [student.former_account for student in self.students if student.former_account]
+
+    def needs_tokens(self):
+        return any(course.is_free for course in self.courses)
 
     def is_down(self, provider, course):
         fault = self.faults[provider]
@@ -112,7 +120,7 @@ class Model:
 
     def remember(self, playing):
         """Ends a step. `playing` has the videos that have played, by (student, lesson)."""
-        for student in self.students:
+        for student in self.accounts():
             for lesson in self.lessons:
                 access, course = self.access[student, lesson], lesson.course
                 access.watched = playing.get((student, lesson))

@@ -33,16 +33,16 @@ class School(Model):
         enable_sign_in(world)
         world.start_all(**(settings or {"stepik_sync": {"STEPIK_SWEEP_SECONDS": "0"}}))
         self.configure_sandbox(page_size=2)
-        author = self._add_account("author")
+        author = self.add_account("author")
         for number, name in enumerate(("ann", "bob", "eve"), 900001001):
-            self.students.append(Student(name, number, self._add_account(name)))
+            self.students.append(Student(name, number, self.add_account(name), login=name))
         for number, name in enumerate("AB", 300001):
             self._add_course(Course(name, number, f"VIDEOS0{name}", name == single, is_free=name == "B"))
             world.gateway("PUT", f"/v1/users/{author}/roles", {"role": "author", "course_id": number})
         for student in self.students:
             self.connect_stepik(student)
 
-    def _add_account(self, name, **more):
+    def add_account(self, name, **more):
         return self.world.gateway("POST", "/v1/users", {"email": f"{name}@example.org", "locale": "en", **more})["id"]
 
     def _add_course(self, course):
@@ -139,11 +139,11 @@ class School(Model):
         if student.is_linked:
             connect_stepik(self.world, student.stepik_id)
         else:
-            browser = self.world.visitor(f"{student.name}@example.org")  # linking needs a fresh sign-in
+            browser = self.world.visitor(f"{student.login}@example.org")  # linking needs a fresh sign-in
             consent = browser.send("/profile/identities", "/profile/identities/stepik/link")
             allow_access(self.world, browser, consent, student.stepik_id)
             self._visitors.clear()  # linking has ended the other sessions
-        student.is_linked = student.has_token = True
+        student.is_linked, student.has_token = True, self.needs_tokens()
 
     # ---- time ------------------------------------------------------------------------------------
     def move_clock(self, seconds):

@@ -32,7 +32,7 @@ class Verdict:
         # These come first, because they have to be found without the help of a player that fails.
         if found := list(self._unreported_lessons(problems)):
             return found
-        for student in school.students:
+        for student in school.accounts():
             courses = school.world.gateway("GET", f"/v1/users/{student.user_id}/lessons")["courses"]
             stages = {lesson["lesson_id"]: lesson["stage"] for course in courses for lesson in course["lessons"]}
             for lesson in school.lessons:
@@ -71,7 +71,7 @@ class Verdict:
 
     def _watch(self, student, lesson):
         """Presses Watch and reports a stalled player, as a browser does. Returns what the student then reads."""
-        browser, path = self.school.visitor(student.name), f"/lessons/{lesson.id}"
+        browser, path = self.school.visitor(student.login), f"/lessons/{lesson.id}"
         frame = player = ""
         try:
             frame = html.unescape(re.search(r'<iframe[^>]* src="([^"]+)', browser.send(path, f"{path}/watch"))[1])

@@ -1,0 +1,271 @@
+"""The site, the Mini App, the API and the bot offer a student the same next action, and explain a locked lesson in the
+same words. The students are random; SEED chooses others."""
+import dataclasses
+import html
+import os
+import random
+import re
+import uuid
+
+import pytest
+
+from support.box_office import seller
+from support.free_courses import enable_sign_in
+from support.phone import Phone
+from support.school import School
+from support.second_course import SECOND_COURSE, SECOND_TITLE, add_second_course, enrol_in
+from support.site_crawler import mini_app_token
+from support.world import COURSE, World, call, eventually
+from visitor import Visitor
+
+pytestmark = pytest.mark.modules("billing")
+
+VIDEOS = 5  # in each course
+
+
+@dataclasses.dataclass
+class Progress:
+    passed: int = 0  # the first lessons
+    has_begun_tasks: bool = False  # of the lesson after them
+    watched: int = 0  # the first videos, to the end
+    is_halfway: bool = False  # through the video after them
+    hours_ago: int = 0
+    is_locked: bool = False  # the author has locked the first video
+
+
+@dataclasses.dataclass
+class Student:
+    courses: dict  # Progress by course; empty: no Stepik account
+    purchase: str = None  # of a month of the sample course: "active" or "lapsed"
+    browser: Visitor = None
+    stepik_id: int = None
+
+
+def random_student(rng):
+    def progress():
+        passed = rng.randint(0, VIDEOS)
+        return Progress(
+            passed=passed,
+            has_begun_tasks=passed < VIDEOS and rng.random() < 0.4,
+            watched=rng.randint(0, passed),
+            is_halfway=rng.random() < 0.5,
+            hours_ago=rng.choice([0, 5, 30, 500]),
+            is_locked=passed > 0 and rng.random() < 0.3,
+        )
+
+    courses = rng.sample([COURSE, SECOND_COURSE], rng.choice([1, 2, 2]))
+    return Student({course: progress() for course in courses}, rng.choice([None, None, "active", "lapsed"]))
+
+
+SEED = int(os.environ.get("SEED", 1))
+STUDENTS = {
+    "four_new_videos": Student({COURSE: Progress(4)}),
+    "moved_on": Student(
+        {COURSE: Progress(1, is_halfway=True, hours_ago=500), SECOND_COURSE: Progress(1, is_halfway=True)}
+    ),
+    "beginner": Student({COURSE: Progress()}),
+    "no_stepik": Student({}),
+    "buyer": Student({}, "active"),
+    "lapsed": Student({}, "lapsed"),
+    **{f"random_{n}": random_student(random.Random(f"{SEED}/{n}")) for n in range(10)},
+}
+
+
+def expected_actions(lessons):
+    return {
+        "four_new_videos": ("watch", lessons[COURSE][3]),
+        "moved_on": ("watch", lessons[SECOND_COURSE][0]),
+        "beginner": ("unlock", lessons[COURSE][0]),
+        "no_stepik": None,
+        "buyer": ("watch", lessons[COURSE][0]),
+        "lapsed": None,
+    }
+
+
+# ---- making the students -------------------------------------------------------------------------
+def add_monthly_product(school):
+    seller(school)
+    product = str(uuid.uuid4())
+    shop = school.world.gateway("GET", "/v1/sellers")["sellers"][0]["seller_id"]
+    fields = {"seller_id": shop, "title": "Club", "state": "on_sale", "term": "month"}
+    fields |= {"prices": [{"currency": "RUB", "amount": "490"}], "contents": [{"course_id": COURSE}]}
+    school.world.gateway("PUT", f"/v1/products/{product}", fields)
+    return product
+
+
+def study(school, student):
+    world = school.world
+    for course, progress in student.courses.items():
+        enrol_in(world, course, student.stepik_id)
+        who, lessons = {"course": course, "user": student.stepik_id}, school.videos[course]
+        for lesson in lessons[: progress.passed]:
+            world.control("POST", "/pass", {**who, "lesson": lesson})
+        if progress.has_begun_tasks:
+            tasks = "select step_id from learning.stepik_steps where lesson_id = %s and gradable order by position"
+            for (step,) in world.sql(tasks, lessons[progress.passed])[:-1]:
+                world.control("POST", "/pass", {**who, "step": step})
+
+
+def wait_for_videos(school, student, is_final):
+    """Before the final state, no purchase has lapsed and no video is locked."""
+    wanted = {lesson for course, p in student.courses.items() for lesson in school.videos[course][: p.passed]}
+    if student.purchase == "active" or (student.purchase and not is_final):
+        wanted |= set(school.videos[COURSE])
+    if is_final:
+        wanted -= {school.videos[course][0] for course, p in student.courses.items() if p.is_locked}
+    query = "select lesson_id from access.v_grants where user_id = %s and state = 'confirmed'"
+    eventually(
+        60, f"{student} has {wanted}", lambda: {row[0] for row in school.world.sql(query, student.browser.id)} == wanted
+    )
+
+
+def take_videos_away(school, student):
+    world, user = school.world, student.browser
+    for course, progress in student.courses.items():
+        if progress.is_locked:
+            lesson = school.videos[course][0]
+            world.gateway(
+                "POST", "/v1/revocations", {"user": user.email, "course": course, "lesson": lesson, "reason": "A test"}
+            )
+    if student.purchase == "lapsed":
+        world.sql("update billing.entitlements set until = now() where user_id = %s", user.id)
+        world.sql(
+            "insert into access.reconcile_queue values (%s, 'fresh') on conflict (user_id) do update set since = now()",
+            user.id,
+        )
+
+
+def watch_and_age(school, student):
+    world, user = school.world, student.browser.id
+    for course, progress in student.courses.items():
+        ((then,),) = world.sql("select now() - %s * interval '1 hour'", progress.hours_ago)
+        world.sql(
+            "update access.grants set confirmed_at = %s where (user_id, course_id, state) = (%s, %s, 'confirmed')",
+            then,
+            user,
+            course,
+        )
+        world.sql(
+            "update learning.enrollments set last_viewed = %s where (stepik_user_id, course_id) = (%s, %s)",
+            then,
+            student.stepik_id,
+            course,
+        )
+        for n, lesson in enumerate(school.videos[course][: progress.watched + progress.is_halfway]):
+            world.sql(
+                "insert into accounts.playback_positions (user_id, course_id, lesson_id, part, position, last_at, ended_at) values %s",
+                (user, course, lesson, 1, 60, then, then if n < progress.watched else None),
+            )
+
+
+@pytest.fixture(scope="module")
+def school():
+    with World("next_action") as world:
+        enable_sign_in(world)
+        school = School(world, ("billing", "telegram-bot"), telegram_bot={"TELEGRAM_CHAT_MESSAGES_PER_SECOND": "20"})
+        world.control("PUT", "/settings", {"telegram_time_scale": 20})
+        school.videos = {COURSE: school.lessons[:VIDEOS], SECOND_COURSE: add_second_course(world, VIDEOS)}
+        world.attach_videos(school.videos[COURSE])
+        product = add_monthly_product(school)
+        for stepik_id, student in enumerate(STUDENTS.values(), 900005001):
+            student.stepik_id, email = stepik_id, f"{stepik_id}@example.org"
+            study(school, student)
+            linked = {"stepik_user_id": stepik_id} if student.courses else {}
+            account = world.gateway("POST", "/v1/users", {"email": email, "locale": "en", **linked})
+            student.browser = world.visitor(email)
+            student.browser.id, student.browser.email = account["id"], email
+            if student.purchase:
+                world.gateway("POST", "/v1/orders", {"product_id": product, "email": email})
+        for student in STUDENTS.values():
+            wait_for_videos(school, student, is_final=False)
+            take_videos_away(school, student)
+        for student in STUDENTS.values():
+            wait_for_videos(school, student, is_final=True)
+        count = sum(len(student.courses) for student in STUDENTS.values())
+        eventually(
+            60,
+            "all are enrolled",
+            lambda: len(world.sql("select from learning.enrollments where stepik_user_id > 900005000")) == count,
+        )
+        for daemon in ("stepik-sync", "boomstream-grant"):  # nothing may change between two screens
+            world.stop(daemon)
+        for student in STUDENTS.values():
+            watch_and_age(school, student)
+        yield school
+        world.assert_no_crashes()
+
+
+def link_telegram(world, user):
+    """Follows the link from the profile to the bot. Returns the phone and the bot's greeting."""
+    phone = Phone(
+        world, world.control("POST", "/telegram/users", {"first_name": "Anna", "language_code": "en"})["user"]
+    )
+    token = re.search(r"start=(link_[\w-]+)", user.send("/profile/identities", "/profile/identities/telegram/bot"))[1]
+    phone.press(phone.ask(f"/start {token}"), "link_yes_")
+    return phone, phone.wait_for_message("Your account is linked")
+
+
+# ---- reading the screens: ("watch" or "unlock", lesson), or None ------------------------------------
+def action_of(state, lesson):
+    return "watch" if state == "open" else "unlock", int(lesson)
+
+
+def action_on_page(page):
+    first_course = "".join(page.split('<section class="course"')[1:2])
+    card = re.search(r'class="turn (\w+)" id="turn-(\d+)"', first_course)
+    return card and action_of(*card.groups())
+
+
+def action_in_message(message):
+    for _, _, target in Phone.buttons(message):
+        if found := re.search(r"(/app/watch/|^lesson_\d+_|/lesson/)(\d+)", target):
+            return "watch" if "watch" in found[1] else "unlock", int(found[2])
+    return None
+
+
+def reason_on_page(page, lesson):
+    pattern = rf'data-lesson="{lesson["course_id"]}-{lesson["lesson_id"]}".*?<p class="reason">(.*?)</p>'
+    return html.unescape(re.search(pattern, page, re.S)[1])
+
+
+def as_in_outline(sentence):
+    """The outline shortens the commonest reason, because the lesson's title is just above it."""
+    tasks = re.search(r"The video unlocks when you solve all tasks in “.*”(?:: (\d+ of \d+) so far)?\.$", sentence)
+    return f"Solve all tasks to unlock the video: {tasks[1] or '0 of 1'} so far." if tasks else sentence
+
+
+@pytest.mark.parametrize("name", STUDENTS)
+def test_every_screen_offers_the_same(school, name):
+    world, student = school.world, STUDENTS[name]
+    browser, site = student.browser, world.gateway_url
+    keys = browser.send("/profile/api-keys", "/profile/api-keys", name="test", **{"scope-me": "on"})
+    api = call(site, "GET", "/v1/me/dashboard", token=re.search(r"cgk_[\w-]{20,}", keys)[0])[1]
+    phone, greeting = link_telegram(world, browser)
+    status, app_home = call(site, "GET", "/app/parts/dashboard", token=mini_app_token(Visitor(site), phone.id))
+    assert status == 200
+    pages = {"site": browser.get("/dashboard"), "Mini App": app_home}
+    messages = {"greeting": greeting, **{command: phone.ask(command) for command in ("/start", "/home", "/next")}}
+
+    offered = {"API": api["next"] and action_of(api["next"]["state"], api["next"]["lesson_id"])}
+    offered |= {screen: action_on_page(page) for screen, page in pages.items()}
+    offered |= {screen: action_in_message(message) for screen, message in messages.items()}
+    assert offered == dict.fromkeys(offered, expected_actions(school.videos).get(name, offered["API"])), student
+    if button := {"no_stepik": "Connect Stepik", "lapsed": "Buy again"}.get(name):
+        assert [screen for screen, shown in (pages | messages).items() if button not in str(shown)] == []
+
+    for course in api["courses"]:
+        lessons = [lesson for module in course["modules"] for lesson in module["lessons"]]
+        for lesson in [lesson for lesson in lessons if lesson["state"] == "locked"][:1]:
+            for page in pages.values():
+                assert reason_on_page(page, lesson) == as_in_outline(lesson["sentence"])
+            assert reason_on_page(browser.get(lesson["path"]), lesson) == lesson["sentence"]
+            assert lesson["sentence"] in phone.ask(f"/start lesson_{lesson['lesson_id']}")["text"]
+
+
+def test_the_latest_course_comes_first_and_the_other_is_folded(school):
+    browser = STUDENTS["moved_on"].browser
+    home = browser.get("/dashboard")
+    assert re.findall(r'<h2 id="course-(\d+)"', home) == [str(SECOND_COURSE), str(COURSE)]
+    assert re.findall(r'<details id="outline-(\d+)">', home) == [str(COURSE)]
+    assert SECOND_TITLE in browser.get(f"/finished/{SECOND_COURSE}")
+    assert SECOND_TITLE not in browser.get(f"/finished/{COURSE}")
