@@ -1,5 +1,7 @@
 #include "config.hpp"
 
+#include <algorithm>
+
 namespace coursegate::boomstream_grant {
 
 config read_config(runtime::environment& env)
@@ -25,6 +27,8 @@ config read_config(runtime::environment& env)
     out.workers.call_deadline = deadline;
     // One connection per call in flight and two for lists; the shared rate is kept in the database, not here.
     out.web.connections_per_host = static_cast<std::size_t>(out.workers.budget.concurrency) + 2;
+    // The calls that one course has in flight must not be enough to open the circuit for all.
+    out.web.circuit_after = std::max(out.web.circuit_after, out.workers.budget.concurrency + 1);
     env.reject_known_secrets({out.boomstream.url});
     return out;
 }

@@ -40,26 +40,27 @@ public:
         std::vector<lesson_decision> out;
         out.reserve(verdicts.size());
         for (std::size_t i = 0; i < verdicts.size(); ++i) {
-            const auto& v = verdicts[i];
+            const auto& ruling = verdicts[i];
             const auto& terms = terms_[i];
-            lesson_decision d;
-            d.lesson_id = terms.lesson_id;
-            d.open = v.open;
-            d.why = v.why;
-            d.detail = verdict_detail_text(v, terms);
-            d.opens_at = v.opens_at;
-            d.has_lapsed = v.has_lapsed;
-            d.ends_at = v.ends_at;
-            if (v.allowed_by) {
-                origins[i] = access_origin_of(v, terms, v.previous ? &origins[*v.previous] : nullptr);
-                d.lacks = v.missing;
-                d.clocks = origins[i].clocks;
-                d.grant_cause = origins[i].grant_cause;
-                d.entitled_by = origins[i].entitled_by;
-                if (!v.missing)
-                    d.desired = desired_grants(terms.lesson_id, origins[i]);
+            lesson_decision decision;
+            decision.lesson_id = terms.lesson_id;
+            decision.open = ruling.open;
+            decision.why = ruling.why;
+            decision.detail = verdict_detail_text(ruling, terms);
+            decision.opens_at = ruling.opens_at;
+            decision.has_lapsed = ruling.has_lapsed;
+            decision.ends_at = ruling.ends_at;
+            if (ruling.allowed_by) {
+                origins[i] =
+                    access_origin_of(ruling, terms, ruling.previous ? &origins[*ruling.previous] : nullptr);
+                decision.lacks = ruling.missing;
+                decision.clocks = origins[i].clocks;
+                decision.grant_cause = origins[i].grant_cause;
+                decision.entitled_by = origins[i].entitled_by;
+                if (!ruling.missing)
+                    decision.desired = desired_grants(terms.lesson_id, origins[i]);
             }
-            out.push_back(std::move(d));
+            out.push_back(std::move(decision));
         }
         return out;
     }
@@ -69,25 +70,25 @@ private:
     // Stepik.
     void add_unlisted_lessons()
     {
-        std::set<std::int64_t> strangers;
+        std::set<std::int64_t> unlisted;
         for (const auto& [id, parts] : course_.media)
-            strangers.insert(id);
+            unlisted.insert(id);
         for (const auto& [id, h] : held_)
-            strangers.insert(id);
+            unlisted.insert(id);
         for (const auto& [id, m] : manual_)
-            strangers.insert(id);
-        for (const auto& l : course_.terms)
-            strangers.erase(l.lesson_id);
-        for (const auto id : strangers) {
-            unlock_conditions l;
-            l.lesson_id = id;
-            l.is_removed = true;
+            unlisted.insert(id);
+        for (const auto& lesson : course_.terms)
+            unlisted.erase(lesson.lesson_id);
+        for (const auto id : unlisted) {
+            unlock_conditions lesson;
+            lesson.lesson_id = id;
+            lesson.is_removed = true;
             if (const auto media = course_.media.find(id); media != course_.media.end()) {
-                l.has_video = !media->second.empty();
+                lesson.has_video = !media->second.empty();
                 for (const auto& part : media->second)
-                    l.names_subscription = l.names_subscription || part.subscription_code;
+                    lesson.names_subscription = lesson.names_subscription || part.subscription_code;
             }
-            terms_.push_back(l);
+            terms_.push_back(lesson);
         }
     }
 
@@ -104,61 +105,62 @@ private:
                 out.joined_at = done_.enrolled->joined_at;
         }
         out.lessons.reserve(terms_.size());
-        for (const auto& l : terms_) {
-            courses::lesson_status there;
-            there.passed = done_.passed.contains(l.lesson_id);
-            if (const auto h = held_.find(l.lesson_id); h != held_.end()) {
-                there.granted = h->second.is_asked;
-                there.lent = h->second.is_entitlement_only;
-                there.lapsed = h->second.has_lapsed;
-                there.confirmed = h->second.confirmed;
+        for (const auto& lesson : terms_) {
+            courses::lesson_status status;
+            status.passed = done_.passed.contains(lesson.lesson_id);
+            if (const auto h = held_.find(lesson.lesson_id); h != held_.end()) {
+                status.granted = h->second.is_asked;
+                status.lent = h->second.is_entitlement_only;
+                status.lapsed = h->second.has_lapsed;
+                status.confirmed = h->second.confirmed;
             }
-            if (const auto m = manual_.find(l.lesson_id); m != manual_.end())
-                there.manual = m->second.open;
-            out.lessons.push_back(there);
+            if (const auto m = manual_.find(lesson.lesson_id); m != manual_.end())
+                status.manual = m->second.open;
+            out.lessons.push_back(status);
         }
         out.entitlements = done_.entitlements;
         out.own_end = done_.own_end;
         return out;
     }
 
-    std::string verdict_detail_text(const verdict& v, const unlock_conditions& l) const
+    std::string verdict_detail_text(const verdict& ruling, const unlock_conditions& lesson) const
     {
         courses::reason_details about;
-        about.previous_id = v.previous ? terms_[*v.previous].lesson_id : 0;
-        about.days = l.days;
-        about.opens_at = v.opens_at;
-        if (const auto m = manual_.find(l.lesson_id); m != manual_.end()) {
+        about.previous_id = ruling.previous ? terms_[*ruling.previous].lesson_id : 0;
+        about.days = lesson.days;
+        about.opens_at = ruling.opens_at;
+        if (const auto m = manual_.find(lesson.lesson_id); m != manual_.end()) {
             about.by = m->second.actor;
             about.because = m->second.reason;
         }
-        if (v.entitlement) {
-            about.by = done_.entitlements[*v.entitlement].slice;
-            about.because = done_.entitlements[*v.entitlement].source;
+        if (ruling.entitlement) {
+            about.by = done_.entitlements[*ruling.entitlement].slice;
+            about.because = done_.entitlements[*ruling.entitlement].source;
         }
-        about.has_lapsed = v.has_lapsed;
-        return describe_decision(v.why, about);
+        about.has_lapsed = ruling.has_lapsed;
+        return describe_decision(ruling.why, about);
     }
 
-    origin access_origin_of(const verdict& v, const unlock_conditions& l, const origin* previous) const
+    origin access_origin_of(
+        const verdict& ruling, const unlock_conditions& lesson, const origin* previous) const
     {
-        if (!v.entitlement)
-            return unlock_origin(v, l, previous);
-        if (const auto m = manual_.find(l.lesson_id); m != manual_.end() && m->second.open)
+        if (!ruling.entitlement)
+            return unlock_origin(ruling, lesson, previous);
+        if (const auto m = manual_.find(lesson.lesson_id); m != manual_.end() && m->second.open)
             return {cause::manual, m->second.at, false, {}}; // outlasts the entitlement
-        const auto& e = done_.entitlements[*v.entitlement];
-        auto out = unlock_origin(v, l, previous);
+        const auto& e = done_.entitlements[*ruling.entitlement];
+        auto out = unlock_origin(ruling, lesson, previous);
         if (e.since > out.since) // the entitlement was the last condition met
             out = {out.grant_cause, e.since, false, {}};
         out.entitled_by = e.source == canary_source ? e.source : e.slice;
         return out;
     }
 
-    origin unlock_origin(const verdict& v, const unlock_conditions& l, const origin* previous) const
+    origin unlock_origin(const verdict& ruling, const unlock_conditions& lesson, const origin* previous) const
     {
-        switch (*v.allowed_by) {
+        switch (*ruling.allowed_by) {
         case reason::passed: {
-            const auto& p = done_.passed.at(l.lesson_id);
+            const auto& p = done_.passed.at(lesson.lesson_id);
             return {cause::on_pass, p.seen_at, p.backfill, p};
         }
         case reason::always:
@@ -174,16 +176,16 @@ private:
         case reason::days_passed: {
             // Allowed from that day, or from when we first saw the student if that was later.
             const auto& e = *done_.enrolled;
-            const auto day = courses::add_days(e.joined_at, l.days);
+            const auto day = courses::add_days(e.joined_at, lesson.days);
             return {cause::after_days, std::max(day, e.seen_at), e.first_sweep && day <= e.seen_at, {}};
         }
         case reason::granted_manually:
-            return {cause::manual, manual_.at(l.lesson_id).at, false, {}};
+            return {cause::manual, manual_.at(lesson.lesson_id).at, false, {}};
         case reason::entitled:
-            return {cause::entitled, done_.entitlements[*v.entitlement].since, false, {}};
+            return {cause::entitled, done_.entitlements[*ruling.entitlement].since, false, {}};
         case reason::stays_open: // a video that has moved here was not earned by a pass of this lesson
-            return {done_.passed.contains(l.lesson_id) ? cause::on_pass : cause::backfill,
-                held_.at(l.lesson_id).since, false, {}};
+            return {done_.passed.contains(lesson.lesson_id) ? cause::on_pass : cause::backfill,
+                held_.at(lesson.lesson_id).since, false, {}};
         default:
             throw std::logic_error("boomstream-grant: unlock reason does not grant access");
         }
@@ -219,36 +221,37 @@ private:
     desired_grant& add_video(std::vector<desired_grant>& all, const std::string& subscription,
         const std::string& video, bool moves) const
     {
-        auto w = std::ranges::find(all, subscription, &desired_grant::subscription);
-        if (w == all.end()) {
-            w = all.emplace(all.end());
-            w->subscription = subscription;
-            w->boom_media = video;
-            w->moves = true;
+        auto desired = std::ranges::find(all, subscription, &desired_grant::subscription);
+        if (desired == all.end()) {
+            desired = all.emplace(all.end());
+            desired->subscription = subscription;
+            desired->boom_media = video;
+            desired->moves = true;
         }
-        w->moves = w->moves && moves;
-        w->covers.videos.push_back(video);
+        desired->moves = desired->moves && moves;
+        desired->covers.videos.push_back(video);
         if (course_.subscription_type_of(subscription) == subscription_type::single)
-            w->covers.scopes = w->covers.videos;
-        return *w;
+            desired->covers.scopes = desired->covers.videos;
+        return *desired;
     }
 
-    void set_cause(desired_grant& w, std::int64_t lesson_id, const origin& o) const
+    void set_cause(desired_grant& desired, std::int64_t lesson_id, const origin& source) const
     {
-        const auto attached = course_.media_first_seen.find({lesson_id, w.subscription});
+        const auto attached = course_.media_first_seen.find({lesson_id, desired.subscription});
         const auto video_since = attached == course_.media_first_seen.end() ? now_ : attached->second;
-        if (w.moves)
-            w.priority = call_priority::backfill;
-        const bool old = w.moves || o.backfill || o.since < who_->since || o.since < video_since;
-        w.grant_cause = o.grant_cause;
-        w.entitled_by = o.entitled_by;
-        if (old && o.grant_cause != cause::manual) {
-            w.grant_cause = o.entitled_by.empty() ? cause::backfill : cause::entitled;
-            w.priority = call_priority::backfill;
+        if (desired.moves)
+            desired.priority = call_priority::backfill;
+        const bool old =
+            desired.moves || source.backfill || source.since < who_->since || source.since < video_since;
+        desired.grant_cause = source.grant_cause;
+        desired.entitled_by = source.entitled_by;
+        if (old && source.grant_cause != cause::manual) {
+            desired.grant_cause = source.entitled_by.empty() ? cause::backfill : cause::entitled;
+            desired.priority = call_priority::backfill;
         }
     }
 
-    std::vector<desired_grant> desired_grants(std::int64_t lesson_id, const origin& o) const
+    std::vector<desired_grant> desired_grants(std::int64_t lesson_id, const origin& source) const
     {
         std::vector<desired_grant> out;
         for (const auto& part : course_.media.at(lesson_id)) {
@@ -263,8 +266,8 @@ private:
             if (group == nullptr || who_->may_leave.contains(*group) || is_migration_started(part, *code))
                 add_video(out, *code, part.boom_media, group != nullptr);
         }
-        for (auto& w : out)
-            set_cause(w, lesson_id, o);
+        for (auto& desired : out)
+            set_cause(desired, lesson_id, source);
         return out;
     }
 

@@ -7,9 +7,10 @@ namespace coursegate::boomstream_grant {
 
 namespace {
 
-bool needs_migration(const buyer_slot& s)
+bool needs_migration(const buyer_slot& slot)
 {
-    return std::ranges::any_of(s.grants, [](const planned_grant* g) { return g->active() && g->is_leaving; });
+    return std::ranges::any_of(
+        slot.grants, [](const planned_grant* g) { return g->active() && g->is_leaving; });
 }
 
 } // namespace
@@ -17,27 +18,27 @@ bool needs_migration(const buyer_slot& s)
 void planner::plan_buyers()
 {
     fill_buyer_slots();
-    for (auto& [key, s] : slots_)
-        if (s.is_needed())
-            reuse_buyer(s);
+    for (auto& [key, slot] : slots_)
+        if (slot.is_needed())
+            reuse_buyer(slot);
     for (auto& g : grants_)
         confirm_or_reopen_grant(g);
     leave_former_subscriptions(); // needs the grants confirmed above
-    for (auto& [key, s] : slots_)
-        if (s.is_needed())
-            ensure_slot_buyer(s);
+    for (auto& [key, slot] : slots_)
+        if (slot.is_needed())
+            ensure_slot_buyer(slot);
         else
-            remove_slot_buyers(s);
+            remove_slot_buyers(slot);
     for (auto& g : grants_)
         finish_closing(g);
 }
 
 buyer_slot& planner::slot_of(const std::string& subscription, const std::string& scope)
 {
-    auto& s = slots_[{subscription, scope}];
-    s.subscription = subscription;
-    s.scope = scope;
-    return s;
+    auto& slot = slots_[{subscription, scope}];
+    slot.subscription = subscription;
+    slot.scope = scope;
+    return slot;
 }
 
 void planner::fill_buyer_slots()
@@ -46,48 +47,48 @@ void planner::fill_buyer_slots()
         for (const auto& scope : g.covers.scopes)
             slot_of(g.subscription, scope).grants.push_back(&g);
     for (const auto& b : student_.buyers) {
-        auto& s = slot_of(b.subscription, b.scope);
-        s.is_busy = s.is_busy || b.in_flight || b.is_uncertain;
+        auto& slot = slot_of(b.subscription, b.scope);
+        slot.is_busy = slot.is_busy || b.in_flight || b.is_uncertain;
         if (b.state == buyer_state::live)
-            s.live = &b;
+            slot.live = &b;
         else if (b.state == buyer_state::closing)
-            s.closing.push_back(&b);
+            slot.closing.push_back(&b);
         else
-            s.pending = &b;
+            slot.pending = &b;
     }
 }
 
-void planner::reuse_buyer(buyer_slot& s)
+void planner::reuse_buyer(buyer_slot& slot)
 {
     const auto& who = student_.who;
     if (!who.has_code)
         return;
-    if (s.awaits_call() && s.pending->boom_code_version != who.boom_code_version)
-        discard_pending_buyer(s);
-    if (s.live || (s.pending && (!s.awaits_call() || s.pending->is_uncertain)))
+    if (slot.awaits_call() && slot.pending->boom_code_version != who.boom_code_version)
+        discard_pending_buyer(slot);
+    if (slot.live || (slot.pending && (!slot.awaits_call() || slot.pending->is_uncertain)))
         return;
-    const auto kept = std::ranges::find_if(s.closing, [&](const buyer* b) {
+    const auto kept = std::ranges::find_if(slot.closing, [&](const buyer* b) {
         return !b->in_flight && !b->is_uncertain && !b->is_shared &&
                b->boom_code_version == who.boom_code_version;
     });
-    if (kept == s.closing.end())
+    if (kept == slot.closing.end())
         return;
-    s.live = *kept;
-    s.closing.erase(kept);
-    plan_.buyers_to_reopen.push_back(s.live->id);
-    if (s.pending)
-        discard_pending_buyer(s);
+    slot.live = *kept;
+    slot.closing.erase(kept);
+    plan_.buyers_to_reopen.push_back(slot.live->id);
+    if (slot.pending)
+        discard_pending_buyer(slot);
 }
 
-void planner::discard_pending_buyer(buyer_slot& s)
+void planner::discard_pending_buyer(buyer_slot& slot)
 {
-    if (s.pending->is_uncertain) {
-        plan_.buyers_to_close.push_back(s.pending->id);
-        s.closing.push_back(s.pending);
+    if (slot.pending->is_uncertain) {
+        plan_.buyers_to_close.push_back(slot.pending->id);
+        slot.closing.push_back(slot.pending);
     }
     else
-        plan_.buyers_to_drop.push_back(s.pending->id);
-    s.pending = nullptr;
+        plan_.buyers_to_drop.push_back(slot.pending->id);
+    slot.pending = nullptr;
 }
 
 void planner::confirm_or_reopen_grant(planned_grant& g)
@@ -96,10 +97,10 @@ void planner::confirm_or_reopen_grant(planned_grant& g)
     const buyer* live = nullptr;
     bool is_being_deleted = false;
     for (const auto& scope : g.covers.scopes) {
-        const auto& s = slot_of(g.subscription, scope);
-        is_being_deleted = is_being_deleted || !s.closing.empty();
-        if (s.live) {
-            live = s.live;
+        const auto& slot = slot_of(g.subscription, scope);
+        is_being_deleted = is_being_deleted || !slot.closing.empty();
+        if (slot.live) {
+            live = slot.live;
             open.push_back(scope);
         }
     }
@@ -118,39 +119,39 @@ void planner::confirm_or_reopen_grant(planned_grant& g)
     g.covers.playable_scopes = std::move(open);
 }
 
-void planner::ensure_slot_buyer(buyer_slot& s)
+void planner::ensure_slot_buyer(buyer_slot& slot)
 {
     const bool outdated =
-        s.live && student_.who.has_code && s.live->boom_code_version != student_.who.boom_code_version;
-    if (!s.pending && (!s.live || outdated))
-        add_buyer(s, outdated ? call_priority::fresh : call_priority::backfill);
-    if (s.awaits_call())
-        reschedule_buyer(*s.pending, s.grants, outdated);
-    for (const auto* b : {s.live, s.pending}) {
-        update_expiry(b, s.grants);
-        if (b && b->needs_migration_from_group != needs_migration(s))
+        slot.live && student_.who.has_code && slot.live->boom_code_version != student_.who.boom_code_version;
+    if (!slot.pending && (!slot.live || outdated))
+        add_buyer(slot, outdated ? call_priority::fresh : call_priority::backfill);
+    if (slot.awaits_call())
+        reschedule_buyer(*slot.pending, slot.grants, outdated);
+    for (const auto* b : {slot.live, slot.pending}) {
+        update_expiry(b, slot.grants);
+        if (b && b->needs_migration_from_group != needs_migration(slot))
             plan_.move_changes.push_back({b->id, !b->needs_migration_from_group});
     }
     // With a live buyer that another lesson needs, closing a lesson needs no call to Boomstream.
-    for (auto* g : s.grants)
-        g->awaits_deletion = g->awaits_deletion || (!s.live && !s.closing.empty());
+    for (auto* g : slot.grants)
+        g->awaits_deletion = g->awaits_deletion || (!slot.live && !slot.closing.empty());
 }
 
-void planner::remove_slot_buyers(buyer_slot& s)
+void planner::remove_slot_buyers(buyer_slot& slot)
 {
     const bool is_requested =
-        std::ranges::any_of(s.grants, [](const planned_grant* g) { return g->to_close || g->closing; });
-    if (s.live)
-        (is_requested ? plan_.buyers_to_close : plan_.buyers_to_leave).push_back(s.live->id);
-    for (const auto* b : s.closing)
+        std::ranges::any_of(slot.grants, [](const planned_grant* g) { return g->to_close || g->closing; });
+    if (slot.live)
+        (is_requested ? plan_.buyers_to_close : plan_.buyers_to_leave).push_back(slot.live->id);
+    for (const auto* b : slot.closing)
         if (b->is_spare)
             plan_.buyers_to_close.push_back(b->id);
-    if (s.awaits_call())
-        discard_pending_buyer(s);
-    else if (s.pending)
+    if (slot.awaits_call())
+        discard_pending_buyer(slot);
+    else if (slot.pending)
         recheck_soon(); // its call is in flight
-    for (auto* g : s.grants)
-        g->awaits_deletion = g->awaits_deletion || s.live || s.pending || !s.closing.empty();
+    for (auto* g : slot.grants)
+        g->awaits_deletion = g->awaits_deletion || slot.live || slot.pending || !slot.closing.empty();
 }
 
 void planner::finish_closing(planned_grant& g)
@@ -167,18 +168,18 @@ void planner::finish_closing(planned_grant& g)
     g.to_close = false;
 }
 
-void planner::add_buyer(const buyer_slot& s, call_priority priority)
+void planner::add_buyer(const buyer_slot& slot, call_priority priority)
 {
     new_buyer out;
     out.id = new_id_();
-    out.subscription = s.subscription;
-    out.scope = s.scope;
+    out.subscription = slot.subscription;
+    out.scope = slot.scope;
     out.priority = priority;
-    out.free = !s.is_busy;
-    out.replaces = s.live || !s.closing.empty() ||
-                   std::ranges::count(s.grants, grant_state::confirmed, &planned_grant::state) > 0;
+    out.free = !slot.is_busy;
+    out.replaces = slot.live || !slot.closing.empty() ||
+                   std::ranges::count(slot.grants, grant_state::confirmed, &planned_grant::state) > 0;
     const planned_grant* first = nullptr;
-    for (const auto* g : s.grants) {
+    for (const auto* g : slot.grants) {
         if (g->needs_buyer())
             out.priority = higher_priority(out.priority, g->priority);
         // Never call Boomstream for a lesson whose access has ended.
@@ -190,12 +191,12 @@ void planner::add_buyer(const buyer_slot& s, call_priority priority)
     if (!first)
         return;
     out.course_id = first->course_id;
-    out.boom_media = s.scope == whole_group ? first->boom_media : s.scope;
+    out.boom_media = slot.scope == whole_group ? first->boom_media : slot.scope;
     const auto course = courses_.find(out.course_id);
     if (course == courses_.end())
         return; // the catalog no longer has the course, so there is no API key
-    out.ends_at = latest_expiry(s.grants).value_or(course->second->ends_at);
-    if (needs_migration(s))
+    out.ends_at = latest_expiry(slot.grants).value_or(course->second->ends_at);
+    if (needs_migration(slot))
         plan_.move_changes.push_back({out.id, true});
     plan_.buyers.push_back(std::move(out));
 }
@@ -206,10 +207,10 @@ std::optional<base::time_point> planner::lesson_expiry(const planned_grant& g) c
     return lesson == decided_.end() ? std::nullopt : lesson->second.ends_at;
 }
 
-std::optional<base::time_point> planner::latest_expiry(const std::vector<planned_grant*>& mine) const
+std::optional<base::time_point> planner::latest_expiry(const std::vector<planned_grant*>& grants) const
 {
     std::optional<base::time_point> out;
-    for (const auto* g : mine)
+    for (const auto* g : grants)
         if (const auto course = courses_.find(g->course_id); g->active() && course != courses_.end()) {
             const auto latest = course->second->ends_at;
             out = std::max(out, std::optional(std::min(latest, lesson_expiry(*g).value_or(latest))));
@@ -217,11 +218,11 @@ std::optional<base::time_point> planner::latest_expiry(const std::vector<planned
     return out;
 }
 
-void planner::update_expiry(const buyer* b, const std::vector<planned_grant*>& mine)
+void planner::update_expiry(const buyer* b, const std::vector<planned_grant*>& grants)
 {
     if (b == nullptr)
         return;
-    if (const auto end = latest_expiry(mine); end && *end != b->ends_at)
+    if (const auto end = latest_expiry(grants); end && *end != b->ends_at)
         plan_.expiry_changes.push_back({b->id, *end});
 }
 
@@ -238,17 +239,18 @@ void planner::sort_new_buyers()
     for (auto& b : plan_.buyers)
         if (const auto g = first_grant(b);
             g != new_.end() && g->grant_cause == cause::entitled && b.priority == call_priority::fresh)
-            b.follows = first_lessons.try_emplace(b.course_id, g->lesson_id).first->second != g->lesson_id;
+            b.is_deferred =
+                first_lessons.try_emplace(b.course_id, g->lesson_id).first->second != g->lesson_id;
 }
 
-void planner::reschedule_buyer(const buyer& b, const std::vector<planned_grant*>& mine, bool outdated)
+void planner::reschedule_buyer(const buyer& b, const std::vector<planned_grant*>& grants, bool outdated)
 {
     plan::reschedule out;
     out.buyer_id = b.id;
     out.priority = b.priority;
     out.boom_media = b.boom_media;
     const planned_grant* chosen = nullptr;
-    for (const auto* g : mine) {
+    for (const auto* g : grants) {
         if (!g->needs_buyer())
             continue;
         out.priority = higher_priority(out.priority, g->priority);
@@ -262,7 +264,7 @@ void planner::reschedule_buyer(const buyer& b, const std::vector<planned_grant*>
     if (outdated)
         out.priority = call_priority::fresh;
     if (out.now)
-        for (auto* g : mine)
+        for (auto* g : grants)
             if (g->active() && g->state == grant_state::failed)
                 retry_grant(*g);
     if (out.now || out.priority != b.priority || out.boom_media != b.boom_media)

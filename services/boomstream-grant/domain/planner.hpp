@@ -131,7 +131,7 @@ private:
     std::optional<base::time_point> latest_expiry(const std::vector<planned_grant*>& mine) const;
     void update_expiry(const buyer* b, const std::vector<planned_grant*>& mine);
 
-    // Sorts new buyers in course order. Of those needed by entitlements, all but the first lesson's get `follows`.
+    // Sorts new buyers in course order. Of those needed by entitlements, all but the first lesson's are deferred.
     void sort_new_buyers();
 
     // Updates the priority, media and retry time of a buyer that waits for its call or for manual action.

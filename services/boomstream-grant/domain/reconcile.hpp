@@ -123,9 +123,9 @@ struct new_buyer
     std::string scope = whole_group;
     call_priority priority = call_priority::fresh;
     base::time_point ends_at{};
-    bool free = true;      // false: another call for this scope has to end first
-    bool replaces = false; // its scope has another buyer, or a grant that is confirmed already
-    bool follows = false;  // a later call of one purchase: it yields to all other calls of its queue
+    bool free = true;         // false: another call for this scope has to end first
+    bool replaces = false;    // its scope has another buyer, or a grant that is confirmed already
+    bool is_deferred = false; // a later call of one purchase: it yields to all other calls of its queue
 };
 
 struct plan

@@ -11,26 +11,36 @@ namespace coursegate::boomstream_grant {
 namespace {
 
 constexpr std::chrono::seconds health_write_interval{2}; // a course's success is stored at most this often
-constexpr std::chrono::seconds default_pause{1};         // after "too many requests" without Retry-After
+
+void record_response(call_outcome& result, const call_result<granted>& response)
+{
+    if (response.has_value()) {
+        result.ends_at = response->ends_at;
+        result.activations_left = response->activations_left;
+    }
+    else
+        result.error = response.error();
+}
 
 } // namespace
 
 void workers::start_calls(call_priority priority, std::vector<call> calls)
 {
-    for (auto& c : calls) {
-        c.priority = priority; // the queue whose permit the call holds
-        calls_.spawn("call", [this, c = std::move(c)] { return execute_call(c); });
+    for (auto& claimed : calls) {
+        claimed.priority = priority; // the queue whose permit the call holds
+        calls_.spawn("call",
+            [this, claimed = std::move(claimed)]() mutable { return execute_call(std::move(claimed)); });
     }
 }
 
 // After a crash before the request is sent, while it is in flight, or before its response is stored,
 // buyers.request_deadline passes and some instance repeats the call (storage/unconfirmed_calls.hpp).
-async::task<void> workers::execute_call(call c)
+async::task<void> workers::execute_call(call claimed)
 {
     // The call stays awaited until its outcome is stored. Its claim may expire while the database is slow.
-    const auto awaited = awaited_.insert(c.buyer_id);
+    const auto awaited = awaited_.insert(claimed.buyer_id);
     try {
-        auto result = co_await send_call(std::move(c));
+        auto result = co_await send_call(std::move(claimed));
         co_await finish_call(std::move(result));
     }
     catch (...) {
@@ -40,97 +50,89 @@ async::task<void> workers::execute_call(call c)
     awaited_.erase(awaited);
 }
 
-async::task<call_outcome> workers::send_call(call c)
+async::task<call_outcome> workers::send_call(call claimed)
 {
-    call_outcome r;
-    access what = std::move(c.what);
-    r.made = std::move(c);
-    r.made.what = access{};
-    r.made.what.subscription = what.subscription;
-    r.made.what.media = what.media;
-    r.made.what.activations = what.activations;
-    r.made.what.ends_at = what.ends_at;
-    const bool had_alias = what.has_alias;
+    call_outcome result;
+    access request = std::move(claimed.request);
+    result.made = std::move(claimed);
+    result.made.request = access{}; // the outcome keeps no secrets
+    result.made.request.subscription = request.subscription;
+    result.made.request.media = request.media;
+    result.made.request.activations = request.activations;
+    result.made.request.ends_at = request.ends_at;
+    const bool had_alias = request.has_alias;
     try {
-        switch (r.made.kind) {
+        switch (result.made.kind) {
         case call_kind::grant: {
-            const auto got = co_await provider_.grant(std::move(what));
-            if (got.has_value()) {
-                r.ends_at = got->ends_at;
-                r.activations_left = got->activations_left;
-            }
-            else
-                r.refused = got.error();
-            if (r.refused && r.refused->code == outcome::other_code && had_alias) {
+            const auto response = co_await provider_.grant(std::move(request));
+            record_response(result, response);
+            if (result.error && result.error->code == outcome::other_code && had_alias) {
                 // Boomstream ignores our code even for a generated address, so don't retry automatically.
-                r.refused->code = outcome::rejected;
-                r.refused->needs_person = true;
-                r.is_final = true;
+                result.error->code = outcome::rejected;
+                result.error->needs_person = true;
+                result.is_final = true;
             }
             break;
         }
         case call_kind::extend: {
-            const auto got = co_await (
-                r.made.is_repeat ? provider_.grant(std::move(what)) : provider_.extend(std::move(what)));
-            if (got.has_value()) {
-                r.ends_at = got->ends_at;
-                r.activations_left = got->activations_left;
-            }
-            else
-                r.refused = got.error();
+            const auto response = co_await (result.made.is_repeat ? provider_.grant(std::move(request))
+                                                                  : provider_.extend(std::move(request)));
+            record_response(result, response);
             break;
         }
         case call_kind::revoke: {
-            const auto got = co_await provider_.revoke(
-                std::move(what.api_key), std::move(what.subscription), std::move(what.hash));
-            if (!got.has_value())
-                r.refused = got.error();
+            const auto response = co_await provider_.revoke(
+                std::move(request.api_key), std::move(request.subscription), std::move(request.hash));
+            if (!response.has_value())
+                result.error = response.error();
             break;
         }
         }
     }
     catch (const std::exception& e) {
         // The client has a bug. The request may have been sent, so the outcome is unknown.
-        log::error(
-            "Boomstream request failed unexpectedly", {{"buyer_id", r.made.buyer_id}, {"error", e.what()}});
+        log::error("Boomstream request failed unexpectedly",
+            {{"buyer_id", result.made.buyer_id}, {"error", e.what()}});
         call_error unexpected;
         unexpected.message = "the request failed unexpectedly";
-        r.refused = unexpected;
+        result.error = unexpected;
     }
-    std::optional<std::chrono::milliseconds> rest;
-    if (r.refused && r.refused->code == outcome::busy) {
-        rest = std::clamp<std::chrono::milliseconds>(r.refused->wait.value_or(default_pause),
-            std::chrono::milliseconds(100), std::chrono::minutes(10));
-        r.refused->wait = rest;
-    }
-    if (rest)
-        co_await budget_.pause(*rest);
-    if (r.refused)
+    co_await throttle_after_call(result.made.course_id, result.error);
+    if (result.error)
         log::debug("Boomstream request failed",
-            {{"buyer_id", r.made.buyer_id}, {"kind", to_string(r.made.kind)},
-                {"outcome", to_string(r.refused->code)}, {"message", r.refused->message}});
-    co_return r;
+            {{"buyer_id", result.made.buyer_id}, {"kind", to_string(result.made.kind)},
+                {"outcome", to_string(result.error->code)}, {"message", result.error->message}});
+    co_return result;
 }
 
 // Stores the result and returns the call's permit. A rejected move keeps its permit until the rejection is stored,
 // because the permit would otherwise start the next move of a course whose moves have to stop.
-async::task<void> workers::finish_call(call_outcome r)
+async::task<void> workers::finish_call(call_outcome result)
 {
-    const auto priority = r.made.priority;
-    const bool keeps_permit = r.made.leaves_group && r.refused;
+    const auto priority = result.made.priority;
+    auto slot = std::move(result.made.slot);
+    const bool keeps_permit = result.made.leaves_group && result.error;
     if (!keeps_permit)
-        budget_.finish_call(priority);
+        release_call(priority, slot);
     std::exception_ptr failure;
     try {
-        co_await results_.add(std::move(r));
+        co_await results_.add(std::move(result));
     }
     catch (...) {
         failure = std::current_exception();
     }
     if (keeps_permit)
-        budget_.finish_call(priority);
+        release_call(priority, slot);
     if (failure)
         std::rethrow_exception(failure);
+}
+
+void workers::release_call(call_priority priority, course_slot& slot)
+{
+    slot.reset();
+    budget_.finish_call(priority);
+    if (limiter_.take_denial())
+        wake_queues();
 }
 
 async::task<void> workers::save_results(std::vector<call_outcome> results)
@@ -138,12 +140,12 @@ async::task<void> workers::save_results(std::vector<call_outcome> results)
     base::backoff pause({std::chrono::milliseconds(100), std::chrono::seconds(5)});
     for (int attempt_count = 1;; ++attempt_count) {
         try {
-            std::set<std::int64_t> lately;
+            std::set<std::int64_t> recently_healthy;
             for (const auto& [course, at] : health_recorded_at_)
                 if (steady::now() - at < health_write_interval)
-                    lately.insert(course);
-            auto body = [&results, &lately](
-                            db::transaction& tx) { return save_call_results(tx, results, lately); };
+                    recently_healthy.insert(course);
+            auto body = [&results, &recently_healthy](
+                            db::transaction& tx) { return save_call_results(tx, results, recently_healthy); };
             const auto done = co_await db_.transact(body);
             after_settlement(done);
             co_return;
@@ -161,19 +163,17 @@ async::task<void> workers::save_results(std::vector<call_outcome> results)
     }
 }
 
-void workers::after_settlement(const settlement_result& s)
+void workers::after_settlement(const settlement_result& settled)
 {
-    record_confirmation_metrics(s.confirmed);
-    for (const auto id : s.good)
+    record_confirmation_metrics(settled.confirmed);
+    for (const auto id : settled.good)
         health_recorded_at_[id] = steady::now();
-    for (const auto id : s.bad)
+    for (const auto id : settled.bad)
         health_recorded_at_.erase(id);
-    if (s.unknown)
+    if (settled.unknown)
         unresolved_.wake();
-    if (s.has_due_calls) {
-        fresh_.calls_may_wait = backfill_.calls_may_wait = true;
+    if (settled.has_due_calls)
         wake_queues();
-    }
 }
 
 } // namespace coursegate::boomstream_grant

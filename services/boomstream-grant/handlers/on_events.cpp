@@ -43,12 +43,13 @@ struct on_lesson_passed
 {
     std::shared_ptr<dirty_passes> passes;
 
-    async::task<events::verdict> operator()(const events::lesson_passed& e, events::message_context&) const
+    async::task<events::verdict> operator()(
+        const events::lesson_passed& event, events::message_context&) const
     {
-        dirty_pass one;
-        one.stepik_user_id = e.stepik_user_id;
-        one.priority = e.backfill ? call_priority::backfill : call_priority::fresh;
-        co_await passes->add(one);
+        dirty_pass mark;
+        mark.stepik_user_id = event.stepik_user_id;
+        mark.priority = event.backfill ? call_priority::backfill : call_priority::fresh;
+        co_await passes->add(mark);
         co_return events::verdict::ack();
     }
 };
@@ -63,12 +64,12 @@ struct on_enrollment
 {
     std::shared_ptr<dirty_students> students;
 
-    async::task<events::verdict> operator()(const E& e, events::message_context&) const
+    async::task<events::verdict> operator()(const E& event, events::message_context&) const
     {
-        dirty_student one;
-        one.course_id = e.course_id;
-        one.stepik_user_id = e.stepik_user_id;
-        co_await students->add(one);
+        dirty_student mark;
+        mark.course_id = event.course_id;
+        mark.stepik_user_id = event.stepik_user_id;
+        co_await students->add(mark);
         co_return events::verdict::ack();
     }
 };
@@ -78,12 +79,13 @@ struct on_account_linked
 {
     std::shared_ptr<dirty_students> students;
 
-    async::task<events::verdict> operator()(const events::account_linked& e, events::message_context&) const
+    async::task<events::verdict> operator()(
+        const events::account_linked& event, events::message_context&) const
     {
-        dirty_student one;
-        one.user_id = e.user_id;
-        one.priority = call_priority::backfill;
-        co_await students->add(one);
+        dirty_student mark;
+        mark.user_id = event.user_id;
+        mark.priority = call_priority::backfill;
+        co_await students->add(mark);
         co_return events::verdict::ack();
     }
 };
@@ -94,11 +96,11 @@ struct on_account_changed
 {
     std::shared_ptr<dirty_students> students;
 
-    async::task<events::verdict> operator()(const E& e, events::message_context&) const
+    async::task<events::verdict> operator()(const E& event, events::message_context&) const
     {
-        dirty_student one;
-        one.user_id = e.user_id;
-        co_await students->add(one);
+        dirty_student mark;
+        mark.user_id = event.user_id;
+        co_await students->add(mark);
         co_return events::verdict::ack();
     }
 };
@@ -116,19 +118,19 @@ struct on_course_changed
 {
     db::pool& db;
 
-    async::task<events::verdict> operator()(const E& e, events::message_context& context) const
+    async::task<events::verdict> operator()(const E& event, events::message_context& context) const
     {
-        auto body = [&e](db::transaction& tx) {
-            delete_obsolete_findings(tx, e.course_id);
+        auto body = [&event](db::transaction& tx) {
+            delete_obsolete_findings(tx, event.course_id);
             wake_jobs(tx);
             if constexpr (std::is_same_v<E, events::lesson_media_changed>)
-                for (const auto lesson_id : e.lesson_ids)
-                    request_video_checks(tx, e.course_id, lesson_id);
-            return mark_course_dirty(tx, e.course_id);
+                for (const auto lesson_id : event.lesson_ids)
+                    request_video_checks(tx, event.course_id, lesson_id);
+            return mark_course_dirty(tx, event.course_id);
         };
-        const int named = co_await db.transact(body);
+        const int marked = co_await db.transact(body);
         context.log.info("course changed, students queued for reconciliation",
-            {{"course_id", e.course_id}, {"students", named}});
+            {{"course_id", event.course_id}, {"students", marked}});
         co_return events::verdict::ack();
     }
 };
@@ -139,22 +141,22 @@ struct on_course_connected
     db::pool& db;
 
     async::task<events::verdict> operator()(
-        const events::course_connected& e, events::message_context& context) const
+        const events::course_connected& event, events::message_context& context) const
     {
-        auto body = [&e](db::transaction& tx) {
+        auto body = [&event](db::transaction& tx) {
             // Lock students before buyers, as the workers do, to avoid deadlocks.
-            const int named = mark_course_dirty(tx, e.course_id);
-            delete_obsolete_findings(tx, e.course_id);
-            schedule_key_probe_now(tx, e.course_id);
-            request_video_checks(tx, e.course_id);
-            retry_blocked_calls(tx, e.course_id);
-            retry_group_migrations(tx, e.course_id);
+            const int marked = mark_course_dirty(tx, event.course_id);
+            delete_obsolete_findings(tx, event.course_id);
+            schedule_key_probe_now(tx, event.course_id);
+            request_video_checks(tx, event.course_id);
+            retry_blocked_calls(tx, event.course_id);
+            retry_group_migrations(tx, event.course_id);
             wake_jobs(tx);
-            return named;
+            return marked;
         };
-        const int named = co_await db.transact(body);
+        const int marked = co_await db.transact(body);
         context.log.info("course connected, students queued for reconciliation",
-            {{"course_id", e.course_id}, {"students", named}});
+            {{"course_id", event.course_id}, {"students", marked}});
         co_return events::verdict::ack();
     }
 };
@@ -170,23 +172,23 @@ void subscribe(events::subscriptions& subs, async::executor ex, db::pool& db, co
         const auto written_by = co_await db.autocommit(body);
         if (written_by.empty())
             co_return; // earlier messages marked all these students, and wait for the flush themselves
-        const bool is_urgent = std::any_of(
-            all.begin(), all.end(), [](const dirty_pass& p) { return p.priority == call_priority::fresh; });
+        const bool is_urgent = std::any_of(all.begin(), all.end(),
+            [](const dirty_pass& mark) { return mark.priority == call_priority::fresh; });
         if (is_urgent)
             co_await async::sleep_for(flush_delay);
-        auto keep = [&written_by](db::transaction& tx) { flush_dirty_marks(tx, written_by); };
-        co_await db.autocommit(keep);
+        auto flush = [&written_by](db::transaction& tx) { flush_dirty_marks(tx, written_by); };
+        co_await db.autocommit(flush);
     };
     auto write_students = [&db](std::vector<dirty_student> all) -> async::task<void> {
         auto body = [&all](db::transaction& tx) { mark_students_dirty(tx, all); };
         co_await db.autocommit(body);
         std::vector<base::uuid> accounts;
-        for (const auto& one : all)
-            if (one.user_id != base::uuid{})
-                accounts.push_back(one.user_id);
-        auto forget = [&accounts](db::transaction& tx) { redact_deleted_accounts(tx, accounts); };
+        for (const auto& mark : all)
+            if (mark.user_id != base::uuid{})
+                accounts.push_back(mark.user_id);
+        auto redact = [&accounts](db::transaction& tx) { redact_deleted_accounts(tx, accounts); };
         if (!accounts.empty())
-            co_await db.autocommit(forget);
+            co_await db.autocommit(redact);
     };
     const auto passed =
         std::make_shared<dirty_passes>(ex, 200, write_passes, async::batch_options{.concurrency = 2});

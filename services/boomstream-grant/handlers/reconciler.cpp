@@ -12,113 +12,126 @@ namespace coursegate::boomstream_grant {
 namespace {
 
 // The first call for a buyer that the plan creates.
-call first_call_of(const batch& b, const student& s, const new_buyer& n, const course_row& course,
-    const base::secret& api_key, base::secret code)
+call first_call_of(const batch& loaded, const student& learner, const new_buyer& added,
+    const course_row& course, const base::secret& api_key, base::secret code)
 {
-    call c;
-    c.buyer_id = n.id;
-    c.call_number = 1;
-    c.kind = call_kind::grant;
-    c.user_id = s.who.user_id;
-    c.course_id = course.course_id;
-    c.priority = n.priority;
-    c.scope = n.scope;
-    c.replaces = n.replaces;
-    c.what.api_key = api_key;
-    c.what.subscription = n.subscription;
-    c.what.media = n.boom_media;
-    c.what.email = b.emails.at(s.who.user_id);
-    c.what.hash = std::move(code);
-    c.what.ends_at = n.ends_at;
-    return c;
+    call out;
+    out.buyer_id = added.id;
+    out.call_number = 1;
+    out.kind = call_kind::grant;
+    out.user_id = learner.who.user_id;
+    out.course_id = course.course_id;
+    out.priority = added.priority;
+    out.scope = added.scope;
+    out.replaces = added.replaces;
+    out.request.api_key = api_key;
+    out.request.subscription = added.subscription;
+    out.request.media = added.boom_media;
+    out.request.email = loaded.emails.at(learner.who.user_id);
+    out.request.hash = std::move(code);
+    out.request.ends_at = added.ends_at;
+    return out;
 }
 
 // Skips the statement in the usual round, whose calls all go out at once.
-void prioritise_waiting_students(db::transaction& tx, const batch& b, write_result& w)
+void prioritize_waiting_students(db::transaction& tx, const batch& loaded, write_result& written)
 {
-    const auto has_queued_call = [](const student& s) {
-        return std::ranges::count(s.buyers, buyer_state::pending, &buyer::state) > 0;
+    const auto has_queued_call = [](const student& learner) {
+        return std::ranges::count(learner.buyers, buyer_state::pending, &buyer::state) > 0;
     };
-    if ((w.has_due_calls || std::ranges::any_of(b.students, has_queued_call)) &&
-        prioritize_awaited_lessons(tx, b.dirty_ids))
-        w.has_due_calls = w.has_due_fresh_calls = true;
+    if ((written.has_due_calls || std::ranges::any_of(loaded.students, has_queued_call)) &&
+        prioritize_awaited_lessons(tx, loaded.dirty_ids))
+        written.has_due_calls = written.has_due_fresh_calls = true;
+}
+
+// Whether a new buyer's call needs none of the checks in claim_calls(), and so can save its round trips.
+bool may_skip_queue(
+    const batch& loaded, const student& learner, const new_buyer& added, const course_row& course)
+{
+    const bool course_allows_call = course.connected && !course.writes_paused && !course.has_ended;
+    const bool may_be_migration = added.priority == call_priority::backfill && !learner.who.may_leave.empty();
+    const bool email_is_decided =
+        added.scope == whole_group ||
+        loaded.settings.all.at(added.course_id)->allow_duplicate_emails.contains(added.subscription);
+    return added.free && !added.is_deferred && course_allows_call && !may_be_migration && email_is_decided;
+}
+
+struct batch_plan
+{
+    std::vector<plan> plans;                    // one per student
+    std::map<base::uuid, new_buyer_code> codes; // by buyer
+    std::vector<call> calls;                    // those that skip the queue
+};
+
+batch_plan plan_batch(
+    db::transaction& tx, const base::keyring& keys, batch& loaded, int max_calls, course_limiter& limiter)
+{
+    std::map<std::int64_t, const course_settings*> settings;
+    for (const auto& [course_id, cached] : loaded.settings.all)
+        settings.emplace(course_id, cached.get());
+    const std::function<base::uuid()> new_id = base::new_uuid;
+    project_codes codes(tx, keys, loaded.courses);
+
+    batch_plan out;
+    for (const auto& learner : loaded.students) {
+        out.plans.push_back(reconcile(learner, settings, loaded.now, new_id));
+        for (const auto& added : out.plans.back().buyers) {
+            auto code = codes.choose_code(loaded.codes[learner.who.user_id], added.id, added.course_id,
+                learner.who.boom_code_version, code_sharing_key(added.subscription, added.scope));
+            auto& stored = out.codes[added.id];
+            stored.hash_ciphertext = std::move(code.box);
+            stored.hash_hmac = std::move(code.hmac);
+
+            const auto& course = *std::ranges::find(loaded.courses, added.course_id, &course_row::course_id);
+            if (std::ssize(out.calls) >= max_calls || !may_skip_queue(loaded, learner, added, course))
+                continue;
+            const auto api_key = usable_api_key(keys, course);
+            auto slot = limiter.try_acquire(added.course_id, added.priority);
+            if (api_key.empty() || !slot)
+                continue;
+            stored.is_asked = true;
+            out.calls.push_back(first_call_of(loaded, learner, added, course, api_key, std::move(code.code)));
+            out.calls.back().slot = std::move(slot);
+        }
+    }
+    return out;
 }
 
 } // namespace
 
-round_result reconcile_round(db::transaction& tx, settings_cache& known, const base::keyring& keys,
-    call_priority priority, int students, int permits, due_calls older,
-    std::chrono::milliseconds claim_duration, const fair_scheduler& shares)
+round_result reconcile_round(db::transaction& tx, settings_cache& cache, const base::keyring& keys,
+    call_priority priority, int max_students, int permits, due_calls older,
+    std::chrono::milliseconds claim_duration, const fair_scheduler& scheduler, course_limiter limiter)
 {
+    auto loaded = claim_dirty_students(tx, cache, priority, max_students);
+    limiter.set_course_count(std::ranges::count_if(
+        loaded.courses, [](const course_row& course) { return !course.api_key_box.empty(); }));
+
     round_result out;
-    bool claims_due_calls = older != due_calls::no;
-    auto b = claim_dirty_students(tx, known, priority, students);
-    out.students = static_cast<int>(b.students.size());
-    out.more_students = b.full;
-    out.has_locked_students = b.has_locked_students;
+    out.students = static_cast<int>(loaded.students.size());
+    out.more_students = loaded.full;
+    out.has_locked_students = loaded.has_locked_students;
+    out.is_paused = !loaded.courses.empty() && loaded.courses.front().writes_paused;
+    out.more_calls = older == due_calls::yes;
 
-    if (!b.dirty_ids.empty()) {
-        std::map<std::int64_t, const course_settings*> settings;
-        for (const auto& [id, one] : b.settings.all)
-            settings.emplace(id, one.get());
-        std::map<std::int64_t, const course_row*> courses;
-        for (const auto& c : b.courses)
-            courses.emplace(c.course_id, &c);
-        std::map<std::int64_t, base::secret> key_of;
-
-        const std::function<base::uuid()> new_id = base::new_uuid;
-        std::vector<plan> plans;
-        std::map<base::uuid, new_buyer_code> first_codes;
-        project_codes codes(tx, keys, b.courses);
-        for (const auto& s : b.students) {
-            auto p = reconcile(s, settings, b.now, new_id);
-            for (const auto& n : p.buyers) {
-                auto code = codes.choose_code(b.codes[s.who.user_id], n.id, n.course_id,
-                    s.who.boom_code_version, code_sharing_key(n.subscription, n.scope));
-                auto& first = first_codes[n.id];
-                first.hash_ciphertext = std::move(code.box);
-                first.hash_hmac = std::move(code.hmac);
-                if (!n.free || n.follows || older == due_calls::yes ||
-                    static_cast<int>(out.calls.size()) >= permits)
-                    continue;
-                if (n.priority == call_priority::backfill && !s.who.may_leave.empty())
-                    continue; // claim_calls knows whether a move from a group may go out
-                if (n.scope != whole_group &&
-                    !settings.at(n.course_id)->allow_duplicate_emails.contains(n.subscription))
-                    continue; // claim_calls waits for the duplicate email probe, and chooses the address
-                const auto& course = *courses.at(n.course_id);
-                if (!course.key_works || !course.connected || course.writes_paused || course.has_ended)
-                    continue;
-                auto key = key_of.find(course.course_id);
-                if (key == key_of.end()) {
-                    std::string problem;
-                    key = key_of.emplace(course.course_id, decrypt_api_key(keys, course, problem)).first;
-                }
-                if (key->second.empty())
-                    continue;
-                first.is_asked = true;
-                out.calls.push_back(first_call_of(b, s, n, course, key->second, std::move(code.code)));
-            }
-            plans.push_back(std::move(p));
-        }
-        auto w = write_plans(tx, b, plans, first_codes, claim_duration);
-        prioritise_waiting_students(tx, b, w);
-        out.confirmed = std::move(w.confirmed);
-        out.settings = std::move(b.settings.fresh);
-        out.has_due_fresh_calls = w.has_due_fresh_calls;
-        claims_due_calls = claims_due_calls || w.has_due_calls;
+    if (!loaded.dirty_ids.empty()) {
+        auto planned = plan_batch(tx, keys, loaded, older == due_calls::yes ? 0 : permits, limiter);
+        auto written = write_plans(tx, loaded, planned.plans, planned.codes, claim_duration);
+        prioritize_waiting_students(tx, loaded, written);
+        out.calls = std::move(planned.calls);
+        out.confirmed = std::move(written.confirmed);
+        out.settings = std::move(loaded.settings.fresh);
+        out.has_due_fresh_calls = written.has_due_fresh_calls;
+        out.more_calls = out.more_calls || written.has_due_calls;
     }
 
-    const int left = permits - static_cast<int>(out.calls.size());
-    out.is_paused = !b.courses.empty() && b.courses.front().writes_paused;
-    if (claims_due_calls && left > 0) {
-        auto more = claim_calls(tx, keys, b.courses, priority, left, claim_duration, shares);
-        out.more_calls = more.more;
-        for (auto& c : more.calls)
-            out.calls.push_back(std::move(c));
+    const int permits_left = permits - static_cast<int>(out.calls.size());
+    if (out.more_calls && permits_left > 0) {
+        auto claimed =
+            claim_calls(tx, keys, loaded.courses, priority, permits_left, claim_duration, scheduler, limiter);
+        out.more_calls = claimed.more;
+        std::ranges::move(claimed.calls, std::back_inserter(out.calls));
     }
-    else
-        out.more_calls = claims_due_calls;
     return out;
 }
 

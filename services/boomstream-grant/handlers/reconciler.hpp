@@ -2,7 +2,7 @@
 // go out at once.
 //
 // Crash before the commit: the students are still dirty, and nothing is claimed. Crash after the commit: the
-// claimed calls are rows with an request_deadline, see storage/provider_call_queue.hpp.
+// claimed calls are rows with a request_deadline, see storage/provider_call_queue.hpp.
 #pragma once
 
 #include "coursegate/base/keyring.hpp"
@@ -36,8 +36,9 @@ enum class due_calls
 };
 
 // `permits`: calls that may be claimed.
-round_result reconcile_round(db::transaction& tx, settings_cache& known, const base::keyring& keys,
-    call_priority priority, int students, int permits, due_calls older,
-    std::chrono::milliseconds claim_duration, const fair_scheduler& shares = {});
+round_result reconcile_round(db::transaction& tx, settings_cache& cache, const base::keyring& keys,
+    call_priority priority, int max_students, int permits, due_calls older,
+    std::chrono::milliseconds claim_duration, const fair_scheduler& scheduler = {},
+    course_limiter limiter = {});
 
 } // namespace coursegate::boomstream_grant

@@ -21,13 +21,14 @@ async::task<void> workers::refresh_buyers()
     };
     auto limits = co_await db_.transact(body);
     for (auto& n : limits)
-        calls_.spawn("device limit", [this, n = std::move(n)] { return fetch_device_limit(n.buyer); });
+        calls_.spawn(
+            "device limit", [this, n = std::move(n)] { return fetch_device_limit(n.course_id, n.buyer); });
 }
 
 // After a crash before the response is stored, the device limit is requested again in ten minutes.
-async::task<void> workers::fetch_device_limit(access buyer)
+async::task<void> workers::fetch_device_limit(std::int64_t course_id, access buyer)
 {
-    auto permit = co_await acquire_permit(call_priority::fresh);
+    auto permit = co_await acquire_permit(course_id, call_priority::fresh);
     if (!permit)
         co_return;
     const auto subscription = buyer.subscription;

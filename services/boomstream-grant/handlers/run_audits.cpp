@@ -96,7 +96,7 @@ async::task<call_result<std::vector<listed_buyer>>> workers::list_for_audit(
     int asked = 0;
     const auto until = steady::now() + max_permit_wait;
     while (steady::now() < until && asked < 4 && !stopping_) {
-        auto permit = co_await acquire_permit(call_priority::fresh);
+        auto permit = co_await acquire_permit(a.course_id, call_priority::fresh);
         bool slot = false;
         bool mine = false;
         auto body = [&](db::transaction& tx) {
@@ -184,7 +184,7 @@ async::task<void> workers::run_audit(audit_start a)
             kept.push_back(finding_json(f, subscription, c.repaired[i]));
         }
         if (c.repairs > 0) {
-            backfill_.calls_may_wait = true;
+            backfill_.may_have_due_calls = true;
             wake_queues();
         }
     }

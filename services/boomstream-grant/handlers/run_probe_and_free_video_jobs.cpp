@@ -3,8 +3,6 @@
 #include "handlers/visitor_buyers.hpp"
 #include "handlers/workers.hpp"
 
-#include <algorithm>
-
 namespace coursegate::boomstream_grant {
 
 namespace {
@@ -20,10 +18,9 @@ async::task<std::chrono::microseconds> workers::run_next_email_probe()
         [this](db::transaction& tx) { return claim_email_probe(tx, keys_, claim_duration()); });
     if (!next)
         co_return co_await db_.read_once(is_email_probe_due_soon) ? settings_.poll : idle_wait;
-    const job_context job{
-        db_, provider_, [this] { return acquire_permit(call_priority::fresh); }, claim_duration()};
+    const job_context job{db_, provider_,
+        [this, &next] { return acquire_permit(next->course_id, call_priority::fresh); }, claim_duration()};
     const auto failure = co_await run_email_probe(job, keys_, *next);
-    fresh_.calls_may_wait = backfill_.calls_may_wait = true;
     wake_queues();
     co_return co_await finish_job(next->course_id, failure);
 }
@@ -36,8 +33,8 @@ async::task<std::chrono::microseconds> workers::sync_next_free_video()
     });
     if (!next)
         co_return co_await db_.read_once(is_free_video_due_soon) ? settings_.poll : idle_wait;
-    const job_context job{
-        db_, provider_, [this] { return acquire_permit(call_priority::backfill); }, claim_duration()};
+    const job_context job{db_, provider_,
+        [this, &next] { return acquire_permit(next->course_id, call_priority::backfill); }, claim_duration()};
     const auto failure = co_await update_visitor_buyers(job, *next);
     co_return co_await finish_job(next->course_id, failure);
 }
@@ -47,9 +44,7 @@ async::task<std::chrono::microseconds> workers::finish_job(
     std::int64_t course_id, std::optional<call_error> failure)
 {
     using namespace std::chrono_literals;
-    if (failure && failure->code == outcome::busy)
-        co_await budget_.pause(
-            std::clamp<std::chrono::milliseconds>(failure->wait.value_or(1s), 100ms, 10min));
+    co_await throttle_after_call(course_id, failure);
     if (failure && failure->code == outcome::misconfigured) {
         const std::map<std::int64_t, std::string> bad{{course_id, failure->message}};
         co_await db_.transact([&bad](db::transaction& tx) { record_api_key_health(tx, {}, bad); });

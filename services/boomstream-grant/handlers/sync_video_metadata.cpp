@@ -33,7 +33,7 @@ async::task<void> workers::fetch_video_metadata(videos_due due)
         ~busy_guard() { is_busy = false; }
     } const done{is_syncing_videos_};
 
-    auto permit = co_await acquire_permit(call_priority::backfill);
+    auto permit = co_await acquire_permit(due.course_id, call_priority::backfill);
     if (!permit)
         co_return;
     auto key = due.api_key;
@@ -62,7 +62,7 @@ async::task<void> workers::fetch_video_metadata(videos_due due)
         p.media = v.media;
         p.url = v.poster_url;
         if (!v.poster_url.empty()) {
-            auto image = co_await load_poster(v.media, v.poster_url);
+            auto image = co_await load_poster(due.course_id, v.media, v.poster_url);
             if (!image)
                 continue;
             p.image = std::move(*image);
@@ -86,14 +86,14 @@ async::task<void> workers::check_videos(videos_due& due, const std::vector<video
             evidence.exists = true;
             evidence.is_processed = found->is_processed;
         }
-        else if (const auto permit = co_await acquire_permit(call_priority::backfill))
+        else if (const auto permit = co_await acquire_permit(due.course_id, call_priority::backfill))
             if (const auto exists = co_await provider_.has_video(due.api_key, video.boom_media);
                 exists.has_value())
                 evidence.exists = *exists;
 
         const auto& subscription = video.subscription_code;
         if (!subscription.empty() && !lists.contains(subscription))
-            if (const auto permit = co_await acquire_permit(call_priority::backfill))
+            if (const auto permit = co_await acquire_permit(due.course_id, call_priority::backfill))
                 lists.emplace(subscription, co_await provider_.list_videos(due.api_key, subscription));
         if (const auto list = lists.find(subscription); list != lists.end() && list->second.has_value()) {
             const auto listed = std::ranges::find(*list->second, video.boom_media, &video_info::media);
@@ -119,9 +119,10 @@ async::task<void> workers::count_students()
 }
 
 // Never log or expose the URL: it may contain the video's code.
-async::task<std::optional<std::string>> workers::load_poster(const std::string& media, std::string url)
+async::task<std::optional<std::string>> workers::load_poster(
+    std::int64_t course_id, const std::string& media, std::string url)
 {
-    auto permit = co_await acquire_permit(call_priority::backfill);
+    auto permit = co_await acquire_permit(course_id, call_priority::backfill);
     if (!permit)
         co_return std::nullopt;
     auto file = co_await provider_.download_poster(std::move(url));

@@ -50,23 +50,6 @@ async::task<void> workers::verify_all_migrations()
             calls_.spawn("verify buyers", [this, u = std::move(u)] { return verify_migrations(u); });
 }
 
-// Waits for a permit. A list uses the fresh queue if a student's video depends on it. Returns nullopt on timeout or
-// shutdown.
-async::task<std::optional<budget::permit>> workers::acquire_permit(call_priority priority)
-{
-    std::optional<budget::permit> out;
-    try {
-        auto entered = co_await budget_.acquire(priority);
-        if (entered.has_value())
-            out = std::move(*entered);
-    }
-    catch (const base::dependency_down&) {
-        if (!stopping_)
-            throw;
-    }
-    co_return out;
-}
-
 // Get the permit first: the subscription's 5 s rate limit must start with the list request, not with the wait
 // for a permit.
 async::task<void> workers::verify_migrations(unverified_list u)
@@ -79,7 +62,7 @@ async::task<void> workers::verify_migrations(unverified_list u)
     };
     const reading_guard done_with_it{reading_, u.subscription};
 
-    auto permit = co_await acquire_permit(call_priority::backfill);
+    auto permit = co_await acquire_permit(u.course_id, call_priority::backfill);
     if (!permit)
         co_return;
     auto take = [this, &u](db::transaction& tx) { return claim_unverified_moves(tx, keys_, u); };
@@ -137,7 +120,7 @@ async::task<void> workers::probe_due_keys()
 async::task<void> workers::probe_key(key_probe p)
 {
     if (!p.subscription.empty()) {
-        auto permit = co_await acquire_permit(call_priority::fresh);
+        auto permit = co_await acquire_permit(p.course_id, call_priority::fresh);
         if (!permit)
             co_return;
         const auto response = co_await provider_.list_subscriptions(std::move(p.api_key));
@@ -159,7 +142,6 @@ async::task<void> workers::probe_key(key_probe p)
     if (!p.was_bad)
         co_return;
     log::info("Boomstream API key works again", {{"course_id", p.course_id}});
-    fresh_.calls_may_wait = backfill_.calls_may_wait = true;
     wake_queues();
 }
 

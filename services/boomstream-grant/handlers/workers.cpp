@@ -27,13 +27,13 @@ constexpr std::chrono::hours long_round_timeout{24}; // a round may read many lo
 
 // Reserves a quarter of the concurrency for fresh passes: at least one call if the concurrency is two or
 // more.
-budget::settings call_limit_settings(const budget_settings& s, const video_provider& provider)
+budget::settings call_limit_settings(const budget_settings& settings, const video_provider& provider)
 {
     budget::settings out;
     out.provider = "boomstream";
-    out.per_second = s.rate;
-    out.max_concurrent = s.concurrency;
-    out.reserved_for_urgent = s.concurrency > 1 ? std::max(1, s.concurrency / 4) : 0;
+    out.per_second = settings.rate;
+    out.max_concurrent = settings.concurrency;
+    out.reserved_for_urgent = settings.concurrency > 1 ? std::max(1, settings.concurrency / 4) : 0;
     out.priorities.resize(2); // in the order of the enum
     out.priorities[0].name = to_string(call_priority::fresh);
     out.priorities[0].is_urgent = true;
@@ -44,14 +44,14 @@ budget::settings call_limit_settings(const budget_settings& s, const video_provi
 
 } // namespace
 
-workers::workers(
-    async::executor ex, db::pool& db, const base::keyring& keys, video_provider& provider, worker_settings s)
-    : db_(db), keys_(keys), provider_(provider), settings_(s), loops_(ex),
+workers::workers(async::executor ex, db::pool& db, const base::keyring& keys, video_provider& provider,
+    worker_settings settings)
+    : db_(db), keys_(keys), provider_(provider), settings_(settings), loops_(ex),
       fresh_{call_priority::fresh, loops_.add("high priority", [this] { return poll_queue(fresh_); })},
       backfill_{
           call_priority::backfill, loops_.add("backfill priority", [this] { return poll_queue(backfill_); })},
       unresolved_(loops_.add("unconfirmed calls", [this] { return poll_unresolved(); })),
-      budget_(ex, db, call_limit_settings(s.budget, provider)),
+      budget_(ex, db, call_limit_settings(settings.budget, provider)), limiter_(settings.budget.concurrency),
       results_(
           ex, 200, [this](std::vector<call_outcome> results) { return save_results(std::move(results)); }),
       calls_(ex), image_workers_({"pictures", 1, 4, true})
@@ -69,9 +69,9 @@ workers::workers(
     auto& audits = loops_.add("audits", [this] { return run_next_audit(); });
     audits.set_stall_timeout(long_round_timeout);
     db.on_commit(audits_topic, audits.waker());
-    auto& trials = loops_.add("email probes", [this] { return run_next_email_probe(); });
-    trials.set_stall_timeout(long_round_timeout);
-    db.on_commit(email_probes_topic, trials.waker());
+    auto& email_probes = loops_.add("email probes", [this] { return run_next_email_probe(); });
+    email_probes.set_stall_timeout(long_round_timeout);
+    db.on_commit(email_probes_topic, email_probes.waker());
     auto& free_videos = loops_.add("free videos", [this] { return sync_next_free_video(); });
     free_videos.set_stall_timeout(long_round_timeout);
     db.on_commit(free_videos_topic, free_videos.waker());
@@ -96,40 +96,41 @@ async::task<void> workers::stop()
 
 async::health workers::check() const
 {
-    auto h = loops_.check();
-    if (h.ok && writes_paused_)
-        h.detail = "an operator has paused all writes to Boomstream";
-    return h;
+    auto health = loops_.check();
+    if (health.ok && writes_paused_)
+        health.detail = "an operator has paused all writes to Boomstream";
+    return health;
 }
 
 void workers::wake_queues()
 {
+    fresh_.may_have_due_calls = backfill_.may_have_due_calls = true;
     fresh_.loop.wake();
     backfill_.loop.wake();
 }
 
 // --- Priority queues ---
 
-async::task<std::chrono::microseconds> workers::poll_queue(work_queue& s)
+async::task<std::chrono::microseconds> workers::poll_queue(work_queue& queue)
 {
     const std::chrono::microseconds poll = settings_.poll;
-    const bool booked = s.retry_in.count() > 0;
+    const bool has_retry = queue.retry_in.count() > 0;
     // A call that becomes due sends no wake-up, and a busy queue never sleeps until its timeout, so poll by the clock.
-    const bool poll_now = steady::now() >= s.next_poll;
+    const bool poll_now = steady::now() >= queue.next_poll;
     if (poll_now)
-        s.next_poll = steady::now() + poll;
-    if (!s.loop.was_woken() && !booked) { // one cheap query shows whether there is work
-        const bool has_work = co_await has_pending_work(s.priority);
+        queue.next_poll = steady::now() + poll;
+    if (!queue.loop.was_woken() && !has_retry) { // one cheap query shows whether there is work
+        const bool has_work = co_await has_pending_work(queue.priority);
         if (!has_work)
             co_return idle_poll_.value_or(settings_.poll);
-        s.calls_may_wait = true;
+        queue.may_have_due_calls = true;
     }
     else if (poll_now)
-        s.calls_may_wait = true;
-    const bool more = co_await run_round(s);
+        queue.may_have_due_calls = true;
+    const bool more = co_await run_round(queue);
     if (more)
         co_return std::chrono::microseconds(0);
-    co_return s.retry_in.count() > 0 ? std::min(s.retry_in, poll) : poll;
+    co_return queue.retry_in.count() > 0 ? std::min(queue.retry_in, poll) : poll;
 }
 
 void workers::sleep_until_work_is_due()
@@ -147,48 +148,49 @@ async::task<bool> workers::has_pending_work(call_priority priority)
 }
 
 // Returns true if the queue should run again at once.
-async::task<bool> workers::run_round(work_queue& s)
+async::task<bool> workers::run_round(work_queue& queue)
 {
-    const int students = s.priority == call_priority::fresh ? settings_.student_batch_size
-                                                            : std::max(1, settings_.student_batch_size / 4);
-    const auto permit = co_await budget_.try_acquire(s.priority, students);
-    s.lacks_permit = permit.calls == 0;
-    const bool check = s.calls_may_wait;
-    s.calls_may_wait = false; // set again if new calls become due during the transaction
-    round_result r;
+    const int max_students = queue.priority == call_priority::fresh
+                                 ? settings_.student_batch_size
+                                 : std::max(1, settings_.student_batch_size / 4);
+    const auto permit = co_await budget_.try_acquire(queue.priority, max_students);
+    queue.lacks_permit = permit.calls == 0;
+    const bool has_older_calls = queue.may_have_due_calls;
+    queue.may_have_due_calls = false; // set again if new calls become due during the transaction
+    round_result round;
     try {
         const auto claim = claim_duration();
-        auto body = [this, &s, &permit, students, check, claim](db::transaction& tx) {
-            const auto calls = check ? due_calls::yes : due_calls::no;
-            return reconcile_round(
-                tx, known_courses_, keys_, s.priority, students, permit.calls, calls, claim, s.shares);
+        auto body = [this, &queue, &permit, max_students, has_older_calls, claim](db::transaction& tx) {
+            const auto calls = has_older_calls ? due_calls::yes : due_calls::no;
+            return reconcile_round(tx, known_courses_, keys_, queue.priority, max_students, permit.calls,
+                calls, claim, queue.scheduler, limiter_);
         };
-        r = co_await db_.transact(body);
+        round = co_await db_.transact(body);
     }
     catch (...) {
         // The commit is in doubt. If the claim was committed, its request_deadline passes and the call is retried.
-        budget_.return_unused(s.priority, permit.calls);
-        s.calls_may_wait = true;
+        budget_.return_unused(queue.priority, permit.calls);
+        queue.may_have_due_calls = true;
         throw;
     }
-    known_courses_.store(std::move(r.settings));
-    record_confirmation_metrics(r.confirmed);
-    const int made = static_cast<int>(r.calls.size());
-    for (const auto& c : r.calls)
-        s.shares.record_call(c.course_id);
-    start_calls(s.priority, std::move(r.calls));
-    budget_.return_unused(s.priority, permit.calls - made);
-    s.calls_may_wait = s.calls_may_wait || r.more_calls || r.is_paused;
-    s.retry_in = r.more_calls ? permit.retry_in : std::chrono::microseconds{0};
-    if (r.has_locked_students || (r.more_calls && permit.calls > 0 && made == 0))
-        s.retry_in = lock_retry_delay;
-    if (s.priority == call_priority::fresh)
-        budget_.set_urgent_waiting(s.calls_may_wait && !r.is_paused);
-    else if (r.has_due_fresh_calls) {
-        fresh_.calls_may_wait = true;
+    known_courses_.store(std::move(round.settings));
+    record_confirmation_metrics(round.confirmed);
+    const int started = static_cast<int>(round.calls.size());
+    for (const auto& claimed : round.calls)
+        queue.scheduler.record_call(claimed.course_id);
+    start_calls(queue.priority, std::move(round.calls));
+    budget_.return_unused(queue.priority, permit.calls - started);
+    queue.may_have_due_calls = queue.may_have_due_calls || round.more_calls || round.is_paused;
+    queue.retry_in = round.more_calls ? permit.retry_in : std::chrono::microseconds{0};
+    if (round.has_locked_students || (round.more_calls && permit.calls > 0 && started == 0))
+        queue.retry_in = lock_retry_delay;
+    if (queue.priority == call_priority::fresh)
+        budget_.set_urgent_waiting(queue.may_have_due_calls && !round.is_paused);
+    else if (round.has_due_fresh_calls) {
+        fresh_.may_have_due_calls = true;
         fresh_.loop.wake();
     }
-    co_return r.more_students || (r.more_calls && made > 0);
+    co_return round.more_students || (round.more_calls && started > 0);
 }
 
 // --- Timers ------------------------------------------------------------------------------------------------
@@ -257,16 +259,16 @@ async::task<void> workers::report_health()
         bool is_paused = false;
     };
     auto body = [this, &circuit, rate](db::transaction& tx) {
-        backlog_counts n;
-        n.is_paused = are_writes_paused(tx);
+        backlog_counts counts;
+        counts.is_paused = are_writes_paused(tx);
         finish_device_renewals(tx); // requests whose buyers were lost and recreated meanwhile
         budget::save_provider_state(tx, "boomstream", circuit, rate);
         flag_unreadable_api_keys(tx, keys_, read_courses(tx));
-        n.grants = count_pending_grants(tx);
-        n.students = count_dirty(tx);
-        return n;
+        counts.grants = count_pending_grants(tx);
+        counts.students = count_dirty(tx);
+        return counts;
     };
-    const auto n = co_await db_.transact(body);
+    const auto counts = co_await db_.transact(body);
     static auto& fresh = metrics::get_gauge(
         "coursegate_grants_waiting", "Unconfirmed grants, by priority", {{"priority", "fresh"}});
     static auto& backfill = metrics::get_gauge(
@@ -281,14 +283,14 @@ async::task<void> workers::report_health()
         "coursegate_courses_without_boomstream", "Courses with an invalid Boomstream API key");
     static auto& paused =
         metrics::get_gauge("coursegate_boomstream_writes_paused", "1 while writes to Boomstream are paused");
-    paused.set(n.is_paused ? 1 : 0);
-    writes_paused_ = n.is_paused;
-    fresh.set(n.grants.fresh);
-    backfill.set(n.grants.backfill);
-    oldest.set(static_cast<double>(n.grants.oldest.count()));
-    bad.set(n.grants.bad_courses);
-    fresh_students.set(n.students.first);
-    backfill_students.set(n.students.second);
+    paused.set(counts.is_paused ? 1 : 0);
+    writes_paused_ = counts.is_paused;
+    fresh.set(counts.grants.fresh);
+    backfill.set(counts.grants.backfill);
+    oldest.set(static_cast<double>(counts.grants.oldest.count()));
+    bad.set(counts.grants.bad_courses);
+    fresh_students.set(counts.students.first);
+    backfill_students.set(counts.students.second);
 }
 
 } // namespace coursegate::boomstream_grant

@@ -53,7 +53,7 @@ class workers final : public async::component
 {
 public:
     workers(async::executor ex, db::pool& db, const base::keyring& keys, video_provider& provider,
-        worker_settings s);
+        worker_settings settings);
     ~workers() override;
 
     std::string_view name() const override { return "workers"; }
@@ -88,30 +88,36 @@ private:
     {
         call_priority priority;
         async::loop& loop;
-        bool calls_may_wait = true;           // some call of this queue may be due
+        bool may_have_due_calls = true;       // some call of this queue may be due
         bool lacks_permit = false;            // the latest round got no permit
         std::chrono::microseconds retry_in{}; // a due call may go out after this delay
         steady::time_point next_poll{};       // when to look for due calls even without a wake-up
-        fair_scheduler shares{};
+        fair_scheduler scheduler{};
     };
 
     // workers.cpp
-    async::task<std::chrono::microseconds> poll_queue(work_queue& s);
-    async::task<bool> run_round(work_queue& s);
+    async::task<std::chrono::microseconds> poll_queue(work_queue& queue);
+    async::task<bool> run_round(work_queue& queue);
     async::task<bool> has_pending_work(call_priority priority);
     void wake_queues();
 
     // execute_calls.cpp
     void start_calls(call_priority priority, std::vector<call> calls);
-    async::task<void> execute_call(call c);
-    async::task<call_outcome> send_call(call c);
-    async::task<void> finish_call(call_outcome r);
+    async::task<void> execute_call(call claimed);
+    async::task<call_outcome> send_call(call claimed);
+    async::task<void> finish_call(call_outcome result);
+    void release_call(call_priority priority, course_slot& slot);
     async::task<void> save_results(std::vector<call_outcome> results);
-    void after_settlement(const settlement_result& s);
+    void after_settlement(const settlement_result& settled);
     std::chrono::milliseconds claim_duration() const
     {
         return settings_.call_deadline + settings_.late_effect_window;
     }
+
+    // isolate_courses.cpp
+    async::task<std::optional<budget::permit>> acquire_permit(std::int64_t course_id, call_priority priority);
+    async::task<void> throttle_after_call(std::int64_t course_id, std::optional<call_error>& error);
+    async::task<void> probe_another_course(std::int64_t failing_course_id);
 
     // verify_calls.cpp
     async::task<std::chrono::microseconds> poll_unresolved();
@@ -119,12 +125,11 @@ private:
     async::task<void> verify_all_migrations();
     async::task<void> probe_due_keys();
     async::task<void> verify_migrations(unverified_list u);
-    async::task<std::optional<coursegate::budget::permit>> acquire_permit(call_priority priority);
     async::task<void> probe_key(key_probe p);
 
     // refresh_buyers.cpp
     async::task<void> refresh_buyers();
-    async::task<void> fetch_device_limit(access buyer);
+    async::task<void> fetch_device_limit(std::int64_t course_id, access buyer);
 
     // run_probe_and_free_video_jobs.cpp
     async::task<std::chrono::microseconds> run_next_email_probe();
@@ -135,7 +140,8 @@ private:
     // sync_video_metadata.cpp
     async::task<void> fetch_video_metadata(videos_due due);
     async::task<void> check_videos(videos_due& due, const std::vector<video_info>& known);
-    async::task<std::optional<std::string>> load_poster(const std::string& media, std::string url);
+    async::task<std::optional<std::string>> load_poster(
+        std::int64_t course_id, const std::string& media, std::string url);
 
     // run_audits.cpp
     async::task<std::chrono::microseconds> run_next_audit();
@@ -154,6 +160,7 @@ private:
     work_queue fresh_, backfill_;
     async::loop& unresolved_;
     coursegate::budget::call_budget budget_;
+    course_limiter limiter_;
     // Without batches, 2 cores open 270 videos a second instead of 970.
     async::batcher<call_outcome> results_;
     async::task_group calls_;

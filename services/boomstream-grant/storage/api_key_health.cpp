@@ -30,11 +30,11 @@ constexpr db::statement mark_unhealthy{"access.mark_unhealthy", R"(
       updated_at = case when h.ok then now() else h.updated_at end
     where (h.ok, h.reasons) is distinct from (false, excluded.reasons))"};
 
-constexpr db::statement make_rows{"access.make_health_rows",
+constexpr db::statement make_rows{"access.make_rows",
     "insert into provider_health (course_id) select id from unnest($1::bigint[]) "
     "as id order by id on conflict do nothing"};
 
-constexpr db::statement set_probe{"access.probe_at_once",
+constexpr db::statement set_probe{"access.set_probe",
     "update provider_health set next_probe_at = now(), probe_count = 0 where course_id = $1 and not ok"};
 
 // Claims unhealthy courses whose probe is due. If Boomstream has not responded to any call for a minute, also claims
@@ -61,7 +61,7 @@ constexpr db::statement count_unfinished{"access.count_unfinished", R"(
     from grants where state in ('pending', 'requested', 'failed'))"};
 
 constexpr db::statement select_pause{
-    "access.are_writes_paused", "select exists (select from accounts.v_boomstream_pause) as paused"};
+    "access.select_pause", "select exists (select from accounts.v_boomstream_pause) as paused"};
 
 void record_problems(db::transaction& tx, const std::map<std::int64_t, texts::phrase>& by_course)
 {

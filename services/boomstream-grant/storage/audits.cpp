@@ -11,6 +11,7 @@
 #include "storage/external_buyers.hpp"
 #include "storage/grant_events.hpp"
 #include "storage/secret_encryption.hpp"
+#include "storage/student_locks.hpp"
 
 #include <algorithm>
 
@@ -28,7 +29,7 @@ constexpr db::statement insert_audit{"access.insert_audit",
     "insert into audits (request_id, course_id, dry_run, max_repairs, actor) values ($1, "
     "$2, $3, $4, $5) on conflict do nothing"};
 
-constexpr db::statement insert_daily{"access.insert_daily_audits", R"(
+constexpr db::statement insert_daily{"access.insert_daily", R"(
     insert into audits (request_id, course_id, dry_run, max_repairs, actor, scheduled_date)
     select gen_random_uuid(), c.course_id, true, 0, 'daily audit', current_date from catalog.v_courses c
     where c.state = 'connected' and c.boomstream_api_key_ciphertext is not null
@@ -49,26 +50,23 @@ constexpr db::statement claim_audit{"access.claim_audit", R"(
     returning a.request_id, a.course_id, a.dry_run, a.max_repairs, a.actor, a.scheduled_date is not null as daily,
       a.claim_count, a.repaired)"};
 
-constexpr db::statement renew{"access.renew_audit",
+constexpr db::statement renew{"access.renew",
     "update audits set claimed_until = now() + $2::bigint * interval '1 second' where "
     "request_id = $1 and state = 'running' and claim_count = $3"};
 
-constexpr db::statement add_repairs{"access.add_audit_repairs",
+constexpr db::statement add_repairs{"access.add_repairs",
     "update audits set repaired = repaired + $2 where request_id = $1 and state = 'running' and claim_count = $3"};
 
-constexpr db::statement lock_repaired{"access.lock_students_of_repairs",
-    "select user_id from students where user_id = any($1::uuid[]) order by user_id for update"};
-
-constexpr db::statement select_subscriptions{"access.select_audit_subscriptions", R"(
+constexpr db::statement select_subscriptions{"access.select_subscriptions", R"(
     select distinct code from (select subscription_code as code from buyers where course_id = $1
       union select coalesce(m.subscription_code, c.default_subscription) from catalog.v_lesson_media m
       join catalog.v_courses c using (course_id) where m.course_id = $1
       union select subscription_code from catalog.v_subscriptions where course_id = $1) s
     where code is not null order by code)"};
 
-constexpr db::statement read_clock{"access.audit_clock", "select clock_timestamp() as at"};
+constexpr db::statement read_clock{"access.read_clock", "select clock_timestamp() as at"};
 
-constexpr db::statement select_local_buyers{"access.select_our_buyers", R"(
+constexpr db::statement select_local_buyers{"access.select_local_buyers", R"(
     select buyer_id, user_id, state, hash_ciphertext, request_deadline is null and settled_at < $2 as settled,
       activations_left, max_activations,
       -- Another course may use the same subscription; its own audit checks its buyers' expiry.
@@ -98,7 +96,7 @@ constexpr db::statement close_again{"access.close_again", R"(
       (select from buyers o where o.user_id = b.user_id and o.subscription_code = b.subscription_code
         and o.state <> 'gone' and coalesce(o.hash_hmac = b.hash_hmac, true)))"};
 
-constexpr db::statement finish{"access.finish_audit", R"(
+constexpr db::statement finish{"access.finish", R"(
     update audits set state = case when $7::text is null then 'done' else 'failed' end, missing = $2,
       extra = $3, wrong_expiry_count = $4,
       repaired = $5, findings = $6::jsonb, detail = $7, claimed_until = null, finished_at = now()
@@ -267,7 +265,7 @@ int repair_findings(db::transaction& tx, const std::vector<finding>& findings, c
     for (const auto& f : findings)
         if (f.can_repair && f.user_id)
             students.push_back(*f.user_id);
-    tx.exec(lock_repaired, students);
+    tx.exec(lock_students, students);
 
     int done = 0;
     if (const auto ids = buyer_ids_of_kind(findings, finding_kind::missing); !ids.empty()) {

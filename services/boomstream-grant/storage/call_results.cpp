@@ -50,7 +50,7 @@ double random_jitter()
 
 struct attempt_counts
 {
-    int failures = 0, misses = 0;
+    int failures = 0, unsent = 0;
     base::time_point now{};
     bool awaits_video = false;
 };
@@ -59,8 +59,8 @@ std::map<base::uuid, attempt_counts> load_attempt_counts(
     db::transaction& tx, const std::vector<const call_outcome*>& calls)
 {
     std::vector<base::uuid> ids;
-    for (const auto* r : calls)
-        ids.push_back(r->made.buyer_id);
+    for (const auto* result : calls)
+        ids.push_back(result->made.buyer_id);
     std::map<base::uuid, attempt_counts> out;
     for (const auto& row : tx.exec(select_attempts, ids))
         out[get<base::uuid>(row, "buyer_id")] = {get<int>(row, "failures"), get<int>(row, "unsent_count"),
@@ -69,55 +69,58 @@ std::map<base::uuid, attempt_counts> load_attempt_counts(
 }
 
 // When to retry a call that had no effect. Empty: the call waits for manual action.
-std::optional<base::time_point> next_retry_time(const call_outcome& r, const attempt_counts& t)
+std::optional<base::time_point> next_retry_time(const call_outcome& result, const attempt_counts& attempts)
 {
-    if (r.refused->code == outcome::misconfigured)
-        return t.now; // held back by the course's health, not by a clock
-    if (r.refused->code != outcome::rejected)
-        return t.now + r.refused->wait.value_or(backoff_after_unsent(t.misses + 1, random_jitter()));
-    if (r.is_final &&
-        !r.made.replaces) // an unlocked lesson has no failed grant that a person could try again
+    if (result.error->code == outcome::misconfigured)
+        return attempts.now; // held back by the course's health, not by a clock
+    if (result.error->code != outcome::rejected)
+        return attempts.now +
+               result.error->wait.value_or(backoff_after_unsent(attempts.unsent + 1, random_jitter()));
+    if (result.is_final &&
+        !result.made.replaces) // an unlocked lesson has no failed grant that a person could try again
         return std::nullopt;
-    if (t.awaits_video) // the check of the video resumes it, so its students do not use up the budget
-        return t.now + std::chrono::days(1);
-    return t.now + backoff_after_rejection(t.failures + 1, random_jitter());
+    if (attempts.awaits_video) // the check of the video resumes it, so its students do not use up the budget
+        return attempts.now + std::chrono::days(1);
+    return attempts.now + backoff_after_rejection(attempts.failures + 1, random_jitter());
 }
 
-void record_failed_calls(db::transaction& tx, settlement& s, const std::vector<const call_outcome*>& calls)
+void record_failed_calls(
+    db::transaction& tx, settlement& settling, const std::vector<const call_outcome*>& calls)
 {
     if (calls.empty())
         return;
-    s.out.has_due_calls = true;
+    settling.out.has_due_calls = true;
     const auto before = load_attempt_counts(tx, calls);
     call_attempts ended;
     times due;
     std::vector<bool> rejected;
     std::vector<std::string> reasons;
     std::map<base::uuid, std::size_t> positions;
-    for (const auto* r : calls) {
-        const auto t = before.find(r->made.buyer_id);
-        positions[r->made.buyer_id] = due.size();
-        ended.add(r->made.buyer_id, r->made.call_number);
-        due.push_back(next_retry_time(*r, t == before.end() ? attempt_counts() : t->second));
-        rejected.push_back(r->refused->code == outcome::rejected);
-        reasons.push_back(r->refused->message);
-        if (r->refused->needs_person && !r->is_final)
-            record_rejected_video(tx, r->made.course_id, r->made.what.media);
+    for (const auto* result : calls) {
+        const auto attempts = before.find(result->made.buyer_id);
+        positions[result->made.buyer_id] = due.size();
+        ended.add(result->made.buyer_id, result->made.call_number);
+        due.push_back(
+            next_retry_time(*result, attempts == before.end() ? attempt_counts() : attempts->second));
+        rejected.push_back(result->error->code == outcome::rejected);
+        reasons.push_back(result->error->message);
+        if (result->error->needs_person && !result->is_final)
+            record_rejected_video(tx, result->made.course_id, result->made.request.media);
     }
     std::vector<base::uuid> failing, waiting;
     std::vector<std::string> failing_reasons, waiting_reasons;
     times failing_due, waiting_due;
-    for (const auto& id : s.reschedule_calls(ended, due, rejected, reasons)) {
+    for (const auto& id : settling.reschedule_calls(ended, due, rejected, reasons)) {
         const auto i = positions.at(id);
         (rejected[i] ? failing : waiting).push_back(id);
         (rejected[i] ? failing_reasons : waiting_reasons).push_back(reasons[i]);
         (rejected[i] ? failing_due : waiting_due).push_back(due[i]);
     }
-    s.record_rejections(failing, failing_reasons, failing_due);
+    settling.record_rejections(failing, failing_reasons, failing_due);
     std::vector<base::uuid> others;
-    for (const auto* r : calls)
-        if (r->refused->code == outcome::other_code)
-            others.push_back(r->made.buyer_id);
+    for (const auto* result : calls)
+        if (result->error->code == outcome::other_code)
+            others.push_back(result->made.buyer_id);
     if (!others.empty())
         tx.exec(use_alias, others);
     if (!waiting.empty())
@@ -125,19 +128,19 @@ void record_failed_calls(db::transaction& tx, settlement& s, const std::vector<c
 }
 
 // A buyer that is wrongly taken for gone would never be deleted, so a refusal that names the video does not count.
-bool is_buyer_unknown(const call_outcome& r)
+bool is_buyer_unknown(const call_outcome& result)
 {
-    return r.made.kind == call_kind::extend && !r.made.is_repeat && r.refused->needs_person &&
-           !boomstream::is_video_not_found(r.refused->message);
+    return result.made.kind == call_kind::extend && !result.made.is_repeat && result.error->needs_person &&
+           !boomstream::is_video_not_found(result.error->message);
 }
 
-void add_granted_call(added_buyers& all, const call_outcome& r)
+void add_granted_call(added_buyers& all, const call_outcome& result)
 {
-    all.made.add(r.made.buyer_id, r.made.call_number);
-    all.ends.push_back(r.ends_at);
-    all.devices.push_back(r.activations_left.value_or(-1));
-    all.replaces = all.replaces || r.made.replaces;
-    all.per_video = all.per_video || r.made.scope != whole_group;
+    all.made.add(result.made.buyer_id, result.made.call_number);
+    all.ends.push_back(result.ends_at);
+    all.devices.push_back(result.activations_left.value_or(-1));
+    all.replaces = all.replaces || result.made.replaces;
+    all.per_video = all.per_video || result.made.scope != whole_group;
 }
 
 void record_key_health(db::transaction& tx, settlement_result& out,
@@ -157,80 +160,80 @@ settlement_result save_call_results(db::transaction& tx, const std::vector<call_
     const std::set<std::int64_t>& recently_healthy)
 {
     std::vector<base::uuid> users, called;
-    for (const auto& r : results) {
-        users.push_back(r.made.user_id);
-        called.push_back(r.made.buyer_id);
+    for (const auto& result : results) {
+        users.push_back(result.made.user_id);
+        called.push_back(result.made.buyer_id);
     }
 
     std::set<std::int64_t> good;
     added_buyers granted;
-    call_attempts extended, renewed, lost, buried, unknown, stopped, put_off, not_moved;
+    call_attempts extended, renewed, missing, deleted, unknown, stopped, postponed, not_moved;
     std::vector<std::int64_t> renewed_devices;
     times extended_to, extended_ends;
     std::vector<std::string> lost_reasons, unknown_reasons;
     std::map<std::int64_t, std::string> bad;
     std::vector<const call_outcome*> without_effect;
-    for (const auto& r : results) {
-        const auto& made = r.made;
-        if (!r.refused && made.kind == call_kind::extend) {
+    for (const auto& result : results) {
+        const auto& made = result.made;
+        if (!result.error && made.kind == call_kind::extend) {
             renewed.add(made.buyer_id, made.call_number);
-            renewed_devices.push_back(made.what.activations.value_or(-1));
+            renewed_devices.push_back(made.request.activations.value_or(-1));
         }
-        if (!r.refused || r.refused->code == outcome::rejected)
+        if (!result.error || result.error->code == outcome::rejected)
             good.insert(made.course_id); // even a rejection proves that the key works
-        if (!r.refused && (made.moves || made.is_first_move)) {
+        if (!result.error && (made.moves || made.is_first_move)) {
             unknown.add(made.buyer_id, made.call_number);
             unknown_reasons.emplace_back(awaiting_verification);
         }
-        else if (made.moves && r.refused && r.refused->code == outcome::other_code)
+        else if (made.moves && result.error && result.error->code == outcome::other_code)
             stopped.add(made.buyer_id, made.call_number);
-        else if (made.leaves_group && r.refused && r.refused->code == outcome::other_code)
+        else if (made.leaves_group && result.error && result.error->code == outcome::other_code)
             not_moved.add(made.buyer_id, made.call_number);
-        else if (made.moves && r.refused && made.kind == call_kind::grant && r.refused->needs_person)
-            put_off.add(made.buyer_id, made.call_number);
-        else if (!r.refused && made.kind == call_kind::grant)
-            add_granted_call(granted, r);
-        else if (!r.refused && made.kind == call_kind::revoke)
-            buried.add(made.buyer_id, made.call_number);
-        else if (!r.refused) {
+        else if (made.moves && result.error && made.kind == call_kind::grant && result.error->needs_person)
+            postponed.add(made.buyer_id, made.call_number);
+        else if (!result.error && made.kind == call_kind::grant)
+            add_granted_call(granted, result);
+        else if (!result.error && made.kind == call_kind::revoke)
+            deleted.add(made.buyer_id, made.call_number);
+        else if (!result.error) {
             extended.add(made.buyer_id, made.call_number);
-            extended_to.emplace_back(made.what.ends_at);
-            extended_ends.push_back(r.ends_at);
+            extended_to.emplace_back(made.request.ends_at);
+            extended_ends.push_back(result.ends_at);
         }
-        else if (is_buyer_unknown(r)) {
-            lost.add(made.buyer_id, made.call_number);
-            lost_reasons.push_back(r.refused->message);
+        else if (is_buyer_unknown(result)) {
+            missing.add(made.buyer_id, made.call_number);
+            lost_reasons.push_back(result.error->message);
         }
-        else if (r.refused->code == outcome::unknown) {
+        else if (result.error->code == outcome::unknown) {
             unknown.add(made.buyer_id, made.call_number);
-            unknown_reasons.push_back(r.refused->message);
+            unknown_reasons.push_back(result.error->message);
         }
         else {
-            if (r.refused->code == outcome::misconfigured)
-                bad[made.course_id] = r.refused->message;
-            without_effect.push_back(&r);
+            if (result.error->code == outcome::misconfigured)
+                bad[made.course_id] = result.error->message;
+            without_effect.push_back(&result);
         }
     }
 
-    settlement s(tx, users, called, granted);
-    s.out.good = std::move(good);
-    s.out.has_due_calls = granted.replaces; // the old buyer is to be deleted
-    s.record_extensions(extended, extended_to, extended_ends);
-    s.record_device_renewals(renewed, renewed_devices);
+    settlement settling(tx, users, called, granted);
+    settling.out.good = std::move(good);
+    settling.out.has_due_calls = granted.replaces; // the old buyer is to be deleted
+    settling.record_extensions(extended, extended_to, extended_ends);
+    settling.record_device_renewals(renewed, renewed_devices);
     record_repeated_calls(tx, results);
     resume_rejected_calls(tx, results);
-    s.record_missing_buyers(lost, lost_reasons);
-    s.record_deletions(buried);
-    s.out.unknown = !unknown.empty();
-    if (s.out.unknown)
+    settling.record_missing_buyers(missing, lost_reasons);
+    settling.record_deletions(deleted);
+    settling.out.unknown = !unknown.empty();
+    if (settling.out.unknown)
         tx.exec(mark_unknown, unknown.ids, unknown.numbers, unknown_reasons, awaiting_verification);
-    record_failed_calls(tx, s, without_effect);
+    record_failed_calls(tx, settling, without_effect);
     stop_code_migration(tx, stopped,
         std::string(texts::say("Boomstream returned a different access code from the one sent.")));
-    postpone_code_migrations(tx, put_off);
+    postpone_code_migrations(tx, postponed);
     stop_group_migrations(tx, not_moved);
-    record_key_health(tx, s.out, bad, recently_healthy);
-    return s.finish();
+    record_key_health(tx, settling.out, bad, recently_healthy);
+    return settling.finish();
 }
 
 } // namespace coursegate::boomstream_grant

@@ -15,8 +15,8 @@ namespace {
 // `(state = …) is true` hides a condition from the partial indexes. They look empty to the planner, which
 // would scan them whole for each buyer, but in a burst they hold thousands of rows.
 
-// The id list is wrapped in a SELECT for the reason given at NAMED in student_batch_loader.cpp.
-constexpr db::statement lock_students_of_calls{"access.lock_students_of_answers", R"(
+// The id list is wrapped in a SELECT for the reason given at claim_dirty in student_batch_loader.cpp.
+constexpr db::statement lock_students_of_calls{"access.lock_students_of_calls", R"(
     select s.user_id, exists (select from requests r where r.user_id = s.user_id and r.state = 'pending')
       -- The code was rotated while the old one was in flight, or the last lesson has left the subscription.
       or exists (select from buyers b join accounts.v_users u using (user_id)
@@ -31,7 +31,7 @@ constexpr db::statement lock_students_of_calls{"access.lock_students_of_answers"
       or exists (select from grants g join grants o on o.user_id = g.user_id and o.course_id = g.course_id
           and o.lesson_id = g.lesson_id and o.grant_id <> g.grant_id
         where g.user_id = s.user_id and g.state <> 'revoked' and g.playable_scopes <> g.scopes
-          and o.state in ('requested', 'confirmed')) as look_again
+          and o.state in ('requested', 'confirmed')) as needs_recheck
     from students s where s.user_id = any (array(select unnest($1::uuid[]))) order by s.user_id for update of s)"};
 
 // A rotation: closes the buyer with the old code as soon as the buyer with the new code is live. In a move, the old
@@ -52,7 +52,7 @@ constexpr db::statement confirm_buyers{"access.confirm_buyers", R"(
     from unnest($1::uuid[], $2::bigint[], $3::timestamptz[], $4::bigint[]) as t (buyer_id, call_number, ends_at, devices)
     where b.buyer_id = t.buyer_id and b.call_number = t.call_number and (b.state = 'requested') is true)"};
 
-constexpr db::statement confirm_complete{"access.confirm_complete_grants", R"(
+constexpr db::statement confirm_complete{"access.confirm_complete", R"(
     update grants g set state = 'confirmed', confirmed_at = clock_timestamp(), buyer_id = b.buyer_id, end_date = b.end_date,
       playable_scopes = g.scopes, attempts = g.attempts + case when g.state = 'requested' then 1 else 0 end, next_attempt_at = null,
       provider_reason = null, request_deadline = null, updated_at = now()
@@ -64,7 +64,7 @@ constexpr db::statement confirm_complete{"access.confirm_complete_grants", R"(
     returning g.*)"};
 
 // A grant that still lacks buyers, and has no call in flight, takes the state of the buyer that waits longest.
-constexpr db::statement release_incomplete{"access.release_incomplete_grants", R"(
+constexpr db::statement release_incomplete{"access.release_incomplete", R"(
     update grants x set state = case when w.failures > 0 then 'failed' else 'pending' end, provider_reason = w.reason,
       next_attempt_at = case when w.failures > 0 then w.due_at end, request_deadline = null, updated_at = now(),
       failed_at = case when w.failures > 0 then w.settled_at else x.failed_at end
@@ -104,7 +104,7 @@ constexpr db::statement record_devices{"access.record_devices", R"(
     from unnest($1::uuid[], $2::bigint[], $3::bigint[]) as t (buyer_id, call_number, devices)
     where b.buyer_id = t.buyer_id and b.call_number = t.call_number and b.state = 'live' and b.renew)"};
 
-constexpr db::statement mark_buyers_missing{"access.lose_buyers", R"(
+constexpr db::statement mark_buyers_missing{"access.mark_buyers_missing", R"(
     update buyers b set state = 'gone', extend = false, request_deadline = null, due_at = null, reason = t.reason,
       settled_at = now()
     from unnest($1::uuid[], $2::bigint[], $3::text[]) as t (buyer_id, call_number, reason)
@@ -180,7 +180,7 @@ settlement::settlement(db::transaction& tx, const std::vector<base::uuid>& users
         all.push_back({release_incomplete, {made.ids}});
     const auto results = db::exec_by_key(tx, "access.confirm_calls", all);
     for (const auto& row : results[0])
-        if (get<bool>(row, "look_again") || (replaces && added.per_video)) // a replaced video may go now
+        if (get<bool>(row, "needs_recheck") || (replaces && added.per_video)) // a replaced video may go now
             to_recheck_.push_back(get<base::uuid>(row, "user_id"));
     if (!made.empty())
         add_issued_events(results[confirming]);
@@ -194,49 +194,50 @@ void settlement::add_issued_events(const pqxx::result& grants)
     }
 }
 
-void settlement::record_extensions(const call_attempts& f, const times& asked, const times& ends)
+void settlement::record_extensions(const call_attempts& calls, const times& requested, const times& ends)
 {
-    if (!f.empty())
-        tx_.exec(end_extensions, f.ids, f.numbers, db::timestamp_array(asked), db::timestamp_array(ends));
+    if (!calls.empty())
+        tx_.exec(end_extensions, calls.ids, calls.numbers, db::timestamp_array(requested),
+            db::timestamp_array(ends));
 }
 
-void settlement::record_missing_buyers(const call_attempts& f, const std::vector<std::string>& reasons)
+void settlement::record_missing_buyers(const call_attempts& calls, const std::vector<std::string>& reasons)
 {
-    if (f.empty())
+    if (calls.empty())
         return;
-    for (const auto& row : tx_.exec(mark_buyers_missing, f.ids, f.numbers, reasons))
+    for (const auto& row : tx_.exec(mark_buyers_missing, calls.ids, calls.numbers, reasons))
         to_recheck_.push_back(get<base::uuid>(row, "user_id"));
 }
 
-void settlement::record_device_renewals(const call_attempts& f, const std::vector<std::int64_t>& devices)
+void settlement::record_device_renewals(const call_attempts& calls, const std::vector<std::int64_t>& devices)
 {
-    if (f.empty() || tx_.exec(record_devices, f.ids, f.numbers, devices).affected_rows() == 0)
+    if (calls.empty() || tx_.exec(record_devices, calls.ids, calls.numbers, devices).affected_rows() == 0)
         return;
     finish_device_renewals(tx_);
     out.has_due_calls = true;
 }
 
-void settlement::record_deletions(const call_attempts& f)
+void settlement::record_deletions(const call_attempts& calls)
 {
-    if (f.empty())
+    if (calls.empty())
         return;
-    for (const auto& row : tx_.exec(mark_buyers_deleted, f.ids, f.numbers)) {
+    for (const auto& row : tx_.exec(mark_buyers_deleted, calls.ids, calls.numbers)) {
         add_grant_revoked_event(envelopes_, row);
         ++out.revoked;
     }
-    tx_.exec(delete_former, f.ids);
+    tx_.exec(delete_former, calls.ids);
 }
 
-std::vector<base::uuid> settlement::reschedule_calls(const call_attempts& f, const times& due,
+std::vector<base::uuid> settlement::reschedule_calls(const call_attempts& calls, const times& due,
     const std::vector<bool>& rejected, const std::vector<std::string>& reasons)
 {
     std::vector<base::uuid> to_be_added;
-    if (f.empty())
+    if (calls.empty())
         return to_be_added;
     auto missed = rejected;
     missed.flip();
-    for (const auto& row :
-        tx_.exec(release_calls, f.ids, f.numbers, db::timestamp_array(due), rejected, missed, reasons))
+    for (const auto& row : tx_.exec(
+             release_calls, calls.ids, calls.numbers, db::timestamp_array(due), rejected, missed, reasons))
         if (parse_buyer_state(get<std::string>(row, "state")) == buyer_state::pending)
             to_be_added.push_back(get<base::uuid>(row, "buyer_id"));
     return to_be_added;

@@ -11,7 +11,7 @@
 
 namespace coursegate::boomstream_grant {
 
-// Calls with their call_number numbers. The number keeps the outcome of an earlier call from being applied to a
+// Calls with their numbers. The number keeps the outcome of an earlier call from being applied to a
 // later call for the same buyer.
 struct call_attempts
 {
@@ -50,16 +50,16 @@ public:
 
     // Stores how many new devices each successful updatebuyer call allowed; -1: the call was not about
     // devices.
-    void record_device_renewals(const call_attempts& f, const std::vector<std::int64_t>& devices);
+    void record_device_renewals(const call_attempts& calls, const std::vector<std::int64_t>& devices);
     // updatebuyer succeeded. `requested`: the expiry dates that we sent; `ends`: those that Boomstream returned, if any.
-    void record_extensions(const call_attempts& f, const times& asked, const times& ends);
+    void record_extensions(const call_attempts& calls, const times& requested, const times& ends);
     // Boomstream does not know these live buyers: their students are reconciled and become buyers again.
-    void record_missing_buyers(const call_attempts& f, const std::vector<std::string>& reasons);
+    void record_missing_buyers(const call_attempts& calls, const std::vector<std::string>& reasons);
     // deletebuyer worked.
-    void record_deletions(const call_attempts& f);
+    void record_deletions(const call_attempts& calls);
     // The calls had no effect and are due again at `due`; a call without a due time waits for manual action. Returns
     // the buyers that are still to be added.
-    std::vector<base::uuid> reschedule_calls(const call_attempts& f, const times& due,
+    std::vector<base::uuid> reschedule_calls(const call_attempts& calls, const times& due,
         const std::vector<bool>& rejected, const std::vector<std::string>& reasons);
     // Boomstream rejected these buyers.
     void record_rejections(

@@ -1,14 +1,17 @@
 #include "coursegate/base/enum_names.hpp"
 #include "coursegate/db/transaction.hpp"
 #include "coursegate/log/log.hpp"
+#include "storage/bulk_calls.hpp"
 #include "storage/call_settlement.hpp"
 #include "storage/device_activations.hpp"
 #include "storage/dirty_students.hpp"
 #include "storage/secret_encryption.hpp"
+#include "storage/student_locks.hpp"
 
 #include <algorithm>
 
 #include <boost/algorithm/string/replace.hpp>
+#include <fmt/format.h>
 
 namespace coursegate::boomstream_grant {
 
@@ -17,32 +20,48 @@ using db::get_optional;
 
 namespace {
 
-// Reads course by course, so that the query never scans the backlog of a course with a broken key. A paused or ended
-// course unlocks nothing new, but its revokes and changes of the end date still go out.
-constexpr db::statement select_due_calls{"access.select_due_calls", R"(
+// The conditions under which the due call of buyer `b` in course `c` may be sent. They are SQL fragments, because
+// PostgreSQL does not inline a function that has a subquery.
+
+// A paused or ended course unlocks nothing new, but its revocations and expiry changes are still sent.
+const std::string course_allows_call = "(c.connected or b.state in ('closing', 'live'))";
+
+// The rejection of the key that made this call due may be newer than the list of courses.
+const std::string api_key_works =
+    "not exists (select from provider_health h where h.course_id = c.course_id and not h.ok)";
+
+const std::string no_call_in_flight = R"(
+    b.request_deadline is null and not exists (select from buyers o where o.user_id = b.user_id
+      and o.subscription_code = b.subscription_code and o.scope = b.scope and o.request_deadline is not null))";
+
+// Deleting an old buyer after adding one with the same code would delete the new one.
+const std::string code_awaits_no_deletion = R"(
+    not (b.state = 'pending' and exists (select from buyers o where o.user_id = b.user_id
+      and o.subscription_code = b.subscription_code and o.scope = b.scope and o.state = 'closing'
+      and coalesce(o.hash_hmac = b.hash_hmac, true))))";
+
+// In a single subscription, the duplicate email probe decides which address a new buyer gets.
+const std::string email_is_decided = R"(
+    (b.scope = '*' or b.state <> 'pending' or b.subscription_code = any (array(
+      select subscription_code from duplicate_email_probes a where a.course_id = c.course_id and a.admits_buyers))))";
+
+// Migrations from a group wait for the course's first one, and for manual action once one has failed.
+const std::string migration_may_proceed = R"(
+    (b.priority = 'fresh' or not exists (select from moving_buyers m where m.buyer_id = b.buyer_id
+      and (m.is_stopped or m.is_untried and exists (select from moving_buyers o where o.course_id = c.course_id
+        and o.is_untried and o.buyer_id < b.buyer_id)))))";
+
+// Reads course by course, so that the query never scans the backlog of a course with a broken key.
+const std::string select_due_calls_sql = fmt::format(R"(
     select d.* from unnest($1::bigint[], $2::boolean[]) as c (course_id, connected) cross join lateral (
       select b.buyer_id, b.user_id, b.course_id, b.subscription_code, b.boom_media, b.scope, b.state,
         b.call_number, b.due_at, b.is_deferred
       from buyers b where b.course_id = c.course_id and b.priority = $3 and b.due_at <= now()
-        and (c.connected or b.state in ('closing', 'live')) and b.request_deadline is null
-        -- The refusal of the key that made this call due may be newer than the list of courses.
-        and not exists (select from provider_health h where h.course_id = c.course_id and not h.ok)
-        and not exists (select from buyers o where o.user_id = b.user_id
-          and o.subscription_code = b.subscription_code and o.scope = b.scope
-          and o.request_deadline is not null)
-        -- A buyer about to be deleted may have the code that this one is to be added with: first the one, then
-        -- the other.
-        and not (b.state = 'pending' and exists (select from buyers o where o.user_id = b.user_id
-            and o.subscription_code = b.subscription_code and o.scope = b.scope and o.state = 'closing'
-            and coalesce(o.hash_hmac = b.hash_hmac, true)))
-        and (b.scope = '*' or b.state <> 'pending' or b.subscription_code = any (array(
-          select subscription_code from duplicate_email_probes a where a.course_id = c.course_id and a.admits_buyers)))
-        -- Moves from a group wait for the course's first move, and for a person once one has failed.
-        and (b.priority = 'fresh' or not exists (select from moving_buyers m where m.buyer_id = b.buyer_id
-          and (m.is_stopped or m.is_untried and exists (select from moving_buyers o where o.course_id = c.course_id
-            and o.is_untried and o.buyer_id < b.buyer_id))))
+        and {} and {} and {} and {} and {} and {}
       order by b.is_deferred, b.due_at limit $4 for update of b skip locked) d)",
-    db::plan_each_call};
+    course_allows_call, api_key_works, no_call_in_flight, code_awaits_no_deletion, email_is_decided,
+    migration_may_proceed);
+const db::statement select_due_calls{"access.select_due_calls", select_due_calls_sql, db::plan_each_call};
 
 constexpr db::statement select_pending_work{"access.select_pending_work", R"(
     select exists (select from reconcile_queue where priority = $1) or exists (select from catalog.v_courses c
@@ -56,11 +75,8 @@ constexpr db::statement retry_waiting_calls{"access.retry_waiting_calls",
     "update buyers set due_at = now(), failures = 0"
     " where course_id = $1 and state = 'pending' and (due_at is null or failures > 0) and request_deadline is null"};
 
-constexpr db::statement lock_free_students{"access.lock_free_students",
-    "select user_id from students where user_id = any($1::uuid[]) order by user_id for update skip locked"};
-
 // OFFSET keeps the planner from hashing all live buyers instead of looking one up.
-constexpr db::statement select_call_parts{"access.select_call_parts", R"(
+constexpr db::statement select_call_parameters{"access.select_call_parameters", R"(
     select b.buyer_id, b.hash_ciphertext, b.ends_at, b.replaced_buyer_id is not null as is_migration, u.email,
       b.is_repeat and not b.renew as is_repeat,
       -- A call for a group may name any of its videos, so one that is missing or replaced must not hold up the others.
@@ -79,7 +95,7 @@ constexpr db::statement select_call_parts{"access.select_call_parts", R"(
 
 // Checks again for a call in flight for the same student and subscription: the first check ran before the student's
 // row was locked. The first call decides the buyer's address permanently.
-constexpr db::statement mark_in_flight{"access.mark_in_flight", R"(
+const std::string mark_in_flight_sql = fmt::format(R"(
     update buyers b set state = case when b.state = 'pending' then 'requested' else b.state end,
       due_at = null, is_deferred = false, is_repeat = false, call_number = b.call_number + 1, requested_at = clock_timestamp(),
       request_deadline = now() + $3::bigint * interval '1 millisecond', verify_after = null,
@@ -87,18 +103,14 @@ constexpr db::statement mark_in_flight{"access.mark_in_flight", R"(
       uses_alias_email = b.uses_alias_email or (b.scope <> '*' and b.call_number = 0 and b.state = 'pending' and not exists (select from duplicate_email_probes a
         where a.course_id = b.course_id and a.subscription_code = b.subscription_code and a.allows_duplicate_email))
     from unnest($1::uuid[], $2::bigint[]) as t (buyer_id, call_number)
-    where b.buyer_id = t.buyer_id and b.call_number = t.call_number and b.request_deadline is null
-      and not exists (select from buyers o where o.user_id = b.user_id
-        and o.subscription_code = b.subscription_code and o.scope = b.scope
-        and o.request_deadline is not null)
-      and not (b.state = 'pending' and exists (select from buyers o where o.user_id = b.user_id
-          and o.subscription_code = b.subscription_code and o.scope = b.scope and o.state = 'closing'
-          and coalesce(o.hash_hmac = b.hash_hmac, true)))
-    returning b.buyer_id, b.call_number, b.uses_alias_email)"};
+    where b.buyer_id = t.buyer_id and b.call_number = t.call_number and {} and {}
+    returning b.buyer_id, b.call_number, b.uses_alias_email)",
+    no_call_in_flight, code_awaits_no_deletion);
+const db::statement mark_in_flight{"access.mark_in_flight", mark_in_flight_sql};
 
 // Drops buyers whose code can't be decrypted, or that never had one (rows from before this daemon made
 // codes). Boomstream does not know them, so the student is reconciled again and gets a new buyer.
-constexpr db::statement drop_codeless{"access.drop_buyers_without_code",
+constexpr db::statement drop_buyers_without_code{"access.drop_buyers_without_code",
     "delete from buyers where buyer_id = any($1::uuid[]) and state = 'pending' and request_deadline is null"
     " returning user_id"};
 
@@ -109,18 +121,18 @@ constexpr db::statement postpone_calls{"access.postpone_calls", R"(
 
 } // namespace
 
-constexpr db::statement mark_grants_asked{"access.mark_grants_asked", R"(
+constexpr db::statement mark_grants_requested{"access.mark_grants_requested", R"(
     update grants g set state = 'requested', requested_at = clock_timestamp(), request_deadline = b.request_deadline, next_attempt_at = null,
       updated_at = now()
     from unnest($1::uuid[]) as t (buyer_id) join buyers b using (buyer_id)
     where g.user_id = b.user_id and g.subscription_code = b.subscription_code and b.scope = any (g.scopes)
       and g.state in ('pending', 'failed'))"};
 
-std::string_view to_string(call_kind k)
+std::string_view to_string(call_kind kind)
 {
     static constexpr base::enum_names<call_kind, 3> all{
         {{{call_kind::grant, "grant"}, {call_kind::extend, "extend"}, {call_kind::revoke, "revoke"}}}};
-    return all.name_of(k);
+    return all.name_of(kind);
 }
 
 std::string alias_email(const base::uuid& buyer_id)
@@ -130,164 +142,178 @@ std::string alias_email(const base::uuid& buyer_id)
 
 namespace {
 
-// Keyed by whether a call follows, and by the time at which it became due.
+// Keyed by whether a call is deferred, and by the time at which it became due.
 using due_order = std::multimap<std::pair<bool, base::time_point>, call>;
 
 due_order read_due_calls(const pqxx::result& rows, call_priority priority)
 {
     due_order all;
     for (const auto& row : rows) {
-        call c;
-        c.buyer_id = get<base::uuid>(row, "buyer_id");
-        c.user_id = get<base::uuid>(row, "user_id");
-        c.course_id = get<std::int64_t>(row, "course_id");
-        c.call_number = get<int>(row, "call_number");
-        c.priority = priority;
-        c.what.subscription = get<std::string>(row, "subscription_code");
-        c.scope = get<std::string>(row, "scope");
-        c.what.media = get<std::string>(row, "boom_media");
+        call due_call;
+        due_call.buyer_id = get<base::uuid>(row, "buyer_id");
+        due_call.user_id = get<base::uuid>(row, "user_id");
+        due_call.course_id = get<std::int64_t>(row, "course_id");
+        due_call.call_number = get<int>(row, "call_number");
+        due_call.priority = priority;
+        due_call.request.subscription = get<std::string>(row, "subscription_code");
+        due_call.scope = get<std::string>(row, "scope");
+        due_call.request.media = get<std::string>(row, "boom_media");
         const auto state = parse_buyer_state(get<std::string>(row, "state"));
-        c.kind = state == buyer_state::closing ? call_kind::revoke
-                 : state == buyer_state::live  ? call_kind::extend
-                                               : call_kind::grant;
-        all.emplace(
-            std::pair(get<bool>(row, "is_deferred"), get<base::time_point>(row, "due_at")), std::move(c));
+        due_call.kind = state == buyer_state::closing ? call_kind::revoke
+                        : state == buyer_state::live  ? call_kind::extend
+                                                      : call_kind::grant;
+        all.emplace(std::pair(get<bool>(row, "is_deferred"), get<base::time_point>(row, "due_at")),
+            std::move(due_call));
     }
     return all;
 }
 
-std::vector<call> in_fair_order(const due_order& all, const fair_scheduler& shares)
+std::vector<call> in_fair_order(const due_order& all, const fair_scheduler& scheduler)
 {
     std::vector<fair_scheduler::due_call> due;
     std::vector<const call*> calls;
-    for (const auto& [key, c] : all) {
-        due.push_back({c.course_id, key.first});
-        calls.push_back(&c);
+    for (const auto& [key, due_call] : all) {
+        due.push_back({due_call.course_id, key.first});
+        calls.push_back(&due_call);
     }
     std::vector<call> out;
-    for (const auto i : shares.round_robin_order(due))
+    for (const auto i : scheduler.round_robin_order(due))
         out.push_back(*calls[i]);
     return out;
 }
 
-void read_call_columns(const pqxx::row& row, call& c)
+void read_call_columns(const pqxx::row& row, call& due_call)
 {
-    c.is_repeat = c.kind == call_kind::extend && get<bool>(row, "is_repeat");
-    c.what.media = get_optional<std::string>(row, "group_video").value_or(c.what.media);
-    c.replaces = get<bool>(row, "replaces");
-    c.moves = c.kind == call_kind::grant && get<bool>(row, "is_migration");
+    due_call.is_repeat = due_call.kind == call_kind::extend && get<bool>(row, "is_repeat");
+    due_call.request.media = get_optional<std::string>(row, "group_video").value_or(due_call.request.media);
+    due_call.replaces = get<bool>(row, "replaces");
+    due_call.moves = due_call.kind == call_kind::grant && get<bool>(row, "is_migration");
     const auto is_first_move = get_optional<bool>(row, "is_first_move");
-    c.leaves_group = is_first_move.has_value();
-    c.is_first_move = is_first_move.value_or(false);
-    c.what.ends_at = get<base::time_point>(row, "ends_at");
-    c.what.email = get_optional<std::string>(row, "email").value_or("");
-    if (const auto n = get_optional<int>(row, "activations"); n && c.kind == call_kind::extend)
-        c.what.activations = *n > 0 ? *n : default_activations;
+    due_call.leaves_group = is_first_move.has_value();
+    due_call.is_first_move = is_first_move.value_or(false);
+    due_call.request.ends_at = get<base::time_point>(row, "ends_at");
+    due_call.request.email = get_optional<std::string>(row, "email").value_or("");
+    if (const auto devices = get_optional<int>(row, "activations");
+        devices && due_call.kind == call_kind::extend)
+        due_call.request.activations = *devices > 0 ? *devices : default_activations;
 }
 
 // Claims the calls for `claim_duration`. A call whose buyer has changed meanwhile is left out.
-std::vector<call> mark_calls_claimed(db::transaction& tx, const call_attempts& f,
+std::vector<call> mark_calls_claimed(db::transaction& tx, const call_attempts& attempts,
     std::map<base::uuid, call>& chosen, std::chrono::milliseconds claim_duration)
 {
     const std::int64_t claim_ms = claim_duration.count();
     std::vector<base::uuid> added;
     std::vector<call> out;
-    for (const auto& row : tx.exec(mark_in_flight, f.ids, f.numbers, claim_ms)) {
-        auto& c = chosen.at(get<base::uuid>(row, "buyer_id"));
-        c.call_number = get<int>(row, "call_number");
-        c.what.has_alias = get<bool>(row, "uses_alias_email");
-        if (c.what.has_alias)
-            c.what.email = alias_email(c.buyer_id);
-        if (c.kind == call_kind::grant)
-            added.push_back(c.buyer_id);
-        out.push_back(std::move(c));
+    for (const auto& row : tx.exec(mark_in_flight, attempts.ids, attempts.numbers, claim_ms)) {
+        auto& due_call = chosen.at(get<base::uuid>(row, "buyer_id"));
+        due_call.call_number = get<int>(row, "call_number");
+        due_call.request.has_alias = get<bool>(row, "uses_alias_email");
+        if (due_call.request.has_alias)
+            due_call.request.email = alias_email(due_call.buyer_id);
+        if (due_call.kind == call_kind::grant)
+            added.push_back(due_call.buyer_id);
+        out.push_back(std::move(due_call));
     }
     if (!added.empty())
-        tx.exec(mark_grants_asked, added);
+        tx.exec(mark_grants_requested, added);
     return out;
+}
+
+// Takes at most one call per (student, subscription, scope). The result is keyed by buyer.
+std::map<base::uuid, call> choose_calls(std::vector<call> candidates, int limit, course_limiter& limiter)
+{
+    std::set<std::tuple<base::uuid, std::string, std::string>> taken;
+    std::map<base::uuid, call> chosen;
+    for (auto& due_call : candidates) {
+        if (std::ssize(chosen) == limit)
+            break;
+        due_call.slot = limiter.try_acquire(due_call.course_id, due_call.priority);
+        if (due_call.slot &&
+            taken.emplace(due_call.user_id, due_call.request.subscription, due_call.scope).second)
+            chosen.emplace(due_call.buyer_id, std::move(due_call));
+    }
+    return chosen;
+}
+
+// Locks the students and fills in the calls' parameters. Returns the calls that can be sent.
+call_attempts prepare_calls(db::transaction& tx, const base::keyring& keys,
+    const std::map<std::int64_t, base::secret>& api_keys, call_priority priority,
+    std::map<base::uuid, call>& chosen)
+{
+    std::vector<base::uuid> users, buyer_ids;
+    for (const auto& [buyer_id, due_call] : chosen) {
+        users.push_back(due_call.user_id);
+        buyer_ids.push_back(buyer_id);
+    }
+    std::set<base::uuid> locked;
+    for (const auto& row : tx.exec(lock_free_students, users))
+        locked.insert(get<base::uuid>(row, "user_id"));
+
+    call_attempts attempts;
+    std::vector<base::uuid> codeless, postponed;
+    for (const auto& row : tx.exec(select_call_parameters, buyer_ids)) {
+        auto& due_call = chosen.at(get<base::uuid>(row, "buyer_id"));
+        if (!locked.contains(due_call.user_id))
+            continue;
+        read_call_columns(row, due_call);
+        due_call.request.api_key = api_keys.at(due_call.course_id);
+        base::result<base::secret> hash = base::secret();
+        if (!row["hash_ciphertext"].is_null())
+            hash = decrypt_access_code(keys, due_call.buyer_id, db::get_bytes(row, "hash_ciphertext"));
+        if (!hash.has_value() || hash->empty()) {
+            if (!hash.has_value())
+                log::error("could not decrypt access code of student",
+                    {{"buyer_id", due_call.buyer_id}, {"error", hash.error().code.message()}});
+            (due_call.kind == call_kind::grant ? codeless : postponed).push_back(due_call.buyer_id);
+            continue;
+        }
+        due_call.request.hash = std::move(*hash);
+        attempts.add(due_call.buyer_id, due_call.call_number);
+    }
+    if (!codeless.empty()) {
+        std::vector<base::uuid> students;
+        for (const auto& row : tx.exec(drop_buyers_without_code, codeless))
+            students.push_back(get<base::uuid>(row, "user_id"));
+        mark_users_dirty(tx, students, priority);
+    }
+    if (!postponed.empty())
+        tx.exec(postpone_calls, postponed, unreadable_code);
+    return attempts;
 }
 
 } // namespace
 
 claimed_calls claim_calls(db::transaction& tx, const base::keyring& keys,
     const std::vector<course_row>& courses, call_priority priority, int limit,
-    std::chrono::milliseconds claim_duration, const fair_scheduler& shares)
+    std::chrono::milliseconds claim_duration, const fair_scheduler& scheduler, course_limiter limiter)
 {
-    claimed_calls out;
-    if (limit <= 0)
-        return out;
-    std::map<std::int64_t, base::secret> key_of;
-    std::vector<std::int64_t> ids;
+    std::map<std::int64_t, base::secret> api_keys;
+    std::vector<std::int64_t> course_ids;
     std::vector<bool> connected;
-    for (const auto& c : courses) {
-        if (!c.key_works || c.writes_paused)
+    for (const auto& course : courses) {
+        auto key = usable_api_key(keys, course);
+        if (key.empty() || course.writes_paused || !limiter.has_free_slot(course.course_id, priority))
             continue;
-        std::string problem;
-        auto key = decrypt_api_key(keys, c, problem);
-        if (key.empty())
-            continue; // flag_unreadable_api_keys() reports it to the author
-        key_of.emplace(c.course_id, std::move(key));
-        ids.push_back(c.course_id);
-        connected.push_back(c.connected && !c.has_ended);
+        api_keys.emplace(course.course_id, std::move(key));
+        course_ids.push_back(course.course_id);
+        connected.push_back(course.connected && !course.has_ended);
     }
-    if (ids.empty())
-        return out;
+    if (course_ids.empty() || limit <= 0)
+        return {};
 
-    auto all =
-        read_due_calls(tx.exec(select_due_calls, ids, connected, to_string(priority), limit), priority);
-    if (all.empty())
-        return out;
-    out.more = static_cast<int>(all.size()) >= limit;
+    const auto due = read_due_calls(
+        tx.exec(select_due_calls, course_ids, connected, to_string(priority), limit), priority);
+    if (due.empty())
+        return {};
 
-    // One call per (student, subscription, scope).
-    std::set<std::tuple<base::uuid, std::string, std::string>> taken;
-    std::vector<base::uuid> users, buyer_ids;
-    std::map<base::uuid, call> chosen;
-    for (auto& c : in_fair_order(all, shares)) {
-        if (static_cast<int>(chosen.size()) == limit ||
-            !taken.emplace(c.user_id, c.what.subscription, c.scope).second)
-            continue;
-        users.push_back(c.user_id);
-        buyer_ids.push_back(c.buyer_id);
-        chosen.emplace(c.buyer_id, std::move(c));
-    }
-    std::set<base::uuid> locked;
-    for (const auto& row : tx.exec(lock_free_students, users))
-        locked.insert(get<base::uuid>(row, "user_id"));
-
-    call_attempts f;
-    std::vector<base::uuid> codeless, impossible;
-    for (const auto& row : tx.exec(select_call_parts, buyer_ids)) {
-        auto& c = chosen.at(get<base::uuid>(row, "buyer_id"));
-        if (!locked.contains(c.user_id))
-            continue;
-        read_call_columns(row, c);
-        c.what.api_key = key_of.at(c.course_id);
-        base::result<base::secret> hash = base::secret();
-        if (!row["hash_ciphertext"].is_null())
-            hash = decrypt_access_code(keys, c.buyer_id, db::get_bytes(row, "hash_ciphertext"));
-        if (!hash.has_value() || hash->empty()) {
-            if (!hash.has_value())
-                log::error("could not decrypt access code of student",
-                    {{"buyer_id", c.buyer_id}, {"error", hash.error().code.message()}});
-            (c.kind == call_kind::grant ? codeless : impossible).push_back(c.buyer_id);
-            continue;
-        }
-        c.what.hash = std::move(*hash);
-        f.add(c.buyer_id, c.call_number);
-    }
-    if (!codeless.empty()) {
-        std::vector<base::uuid> without;
-        for (const auto& row : tx.exec(drop_codeless, codeless))
-            without.push_back(get<base::uuid>(row, "user_id"));
-        mark_users_dirty(tx, without, priority);
-    }
-    if (!impossible.empty())
-        tx.exec(postpone_calls, impossible, unreadable_code);
-    if (f.empty())
-        return out;
-
-    out.calls = mark_calls_claimed(tx, f, chosen, claim_duration);
+    claimed_calls out;
+    out.more = std::ssize(due) >= limit;
+    auto chosen = choose_calls(in_fair_order(due, scheduler), limit, limiter);
+    if (const auto attempts = prepare_calls(tx, keys, api_keys, priority, chosen); !attempts.empty())
+        out.calls = mark_calls_claimed(tx, attempts, chosen, claim_duration);
+    if (out.more && priority == call_priority::fresh)
+        defer_bulk_calls(tx, course_ids);
     return out;
 }
 
@@ -301,10 +327,10 @@ void retry_blocked_calls(db::transaction& tx, std::int64_t course_id)
 
 db::due_condition work_is_pending(call_priority priority)
 {
-    const auto sql_for = [](call_priority p) {
+    const auto sql_for = [](call_priority queue) {
         return "(" +
                boost::replace_all_copy(
-                   std::string(select_pending_work.sql), "$1", "'" + std::string(to_string(p)) + "'") +
+                   std::string(select_pending_work.sql), "$1", "'" + std::string(to_string(queue)) + "'") +
                ")";
     };
     static const auto fresh = sql_for(call_priority::fresh), backfill = sql_for(call_priority::backfill);

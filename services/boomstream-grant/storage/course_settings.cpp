@@ -25,7 +25,7 @@ constexpr db::statement insert_media_first_seen{"access.insert_media_first_seen"
     select $1, lesson_id, code from unnest($2::bigint[], $3::text[]) as t (lesson_id, code)
     order by lesson_id, code on conflict do nothing)"};
 
-constexpr db::statement select_types{"access.select_subscription_types", R"(
+constexpr db::statement select_types{"access.select_types", R"(
     select subscription_code, coalesce(s.kind, '') as kind, coalesce(a.allows_duplicate_email, false) as allows_duplicate_email
     from catalog.v_subscriptions s left join duplicate_email_probes a using (course_id, subscription_code) where course_id = $1)"};
 

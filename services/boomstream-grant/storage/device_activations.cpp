@@ -4,6 +4,7 @@
 #include "storage/dirty_students.hpp"
 #include "storage/provider_call_queue.hpp"
 #include "storage/secret_encryption.hpp"
+#include "storage/student_locks.hpp"
 
 #include <algorithm>
 #include <unordered_map>
@@ -14,9 +15,6 @@ using db::get;
 
 namespace {
 
-constexpr db::statement lock_owners{"access.lock_owners_of_buyers",
-    "select user_id from students where user_id = any($1::uuid[]) order by user_id for update"};
-
 constexpr db::statement update_activations{"access.update_activations", R"(
     update buyers b set activations_left = t.n, max_activations = greatest(b.max_activations, t.n),
       activations_exhausted_at = case when t.n = 0 and b.max_activations > 0 then coalesce(b.activations_exhausted_at, now()) end
@@ -24,12 +22,12 @@ constexpr db::statement update_activations{"access.update_activations", R"(
     where b.buyer_id = t.buyer_id and b.state = 'live' and b.request_deadline is null)"};
 
 // Renews buyers whose subscription's device limit is cached, without calling Boomstream.
-constexpr db::statement renew_with_known_limit{"access.set_known_activations", R"(
+constexpr db::statement renew_with_known_limit{"access.renew_with_known_limit", R"(
     update buyers b set renew = true, extend = true, due_at = now(), priority = 'fresh' from subscription_lists l
     where b.state = 'live' and b.max_activations = 0 and not b.renew and b.request_deadline is null
       and l.subscription_code = b.subscription_code and l.activations > 0)"};
 
-constexpr db::statement select_without_limit{"access.select_subscriptions_without_number", R"(
+constexpr db::statement select_without_limit{"access.select_without_limit", R"(
     select distinct on (b.subscription_code) b.subscription_code, b.course_id, b.buyer_id, b.boom_media,
       b.hash_ciphertext, b.uses_alias_email, coalesce(u.email, '') as email
     from buyers b left join subscription_lists l using (subscription_code) left join accounts.v_users u using (user_id)
@@ -77,7 +75,7 @@ void record_activations(
     }
     if (ids.empty())
         return;
-    tx.exec(lock_owners, students);
+    tx.exec(lock_students, students);
     tx.exec(update_activations, ids, numbers);
 }
 
@@ -121,7 +119,7 @@ void save_device_limit(db::transaction& tx, const std::string& subscription, int
 
 int renew_activations(db::transaction& tx, const base::uuid& user_id, std::int64_t course_id)
 {
-    tx.exec(lock_owners, std::vector<base::uuid>{user_id});
+    tx.exec(lock_students, std::vector<base::uuid>{user_id});
     const auto n = static_cast<int>(tx.exec(renew_buyers, user_id, course_id).affected_rows());
     if (n > 0)
         tx.wake_after_commit(fresh_topic);

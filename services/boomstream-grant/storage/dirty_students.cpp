@@ -10,13 +10,16 @@ namespace {
 // statement waits; that worker's commit deletes the row, and it is inserted again here.
 
 // Does not wait for the disk; flush_dirty_marks() does. OFFSET keeps the look-up from becoming a scan of all
-// accounts, and the SELECTs around the lists let PostgreSQL keep its plan.
-constexpr db::statement insert_dirty_by_stepik_id{"access.name_by_stepik_id", R"(
-    insert into reconcile_queue as d (user_id, priority)
-    select u.user_id, max(t.priority) from unnest((select $1::bigint[]), (select $2::text[])) as t (stepik_user_id, priority),
+// accounts, and the SELECTs around the lists let PostgreSQL keep its plan. A new pass is backdated, so that it is
+// reconciled before a whole cohort that was marked earlier.
+constexpr db::statement insert_dirty_by_stepik_id{"access.insert_dirty_by_stepik_id", R"(
+    insert into reconcile_queue as d (user_id, priority, since)
+    select u.user_id, max(t.priority), now() - case when max(t.priority) = 'fresh' then interval '1 day' else interval '0' end
+    from unnest((select $1::bigint[]), (select $2::text[])) as t (stepik_user_id, priority),
       lateral (select user_id from accounts.v_users where stepik_user_id = t.stepik_user_id offset 0) u
     where (select set_config('synchronous_commit', 'off', true)) = 'off' group by u.user_id order by 1
-    on conflict (user_id) do update set priority = 'fresh' where d.priority = 'backfill' and excluded.priority = 'fresh'
+    on conflict (user_id) do update set priority = 'fresh', since = excluded.since
+      where excluded.priority = 'fresh' and (d.priority = 'backfill' or d.since > excluded.since)
     returning pg_backend_pid() || '/' || extract(epoch from pg_postmaster_start_time()) as written_by)"};
 
 // Writes only a WAL record, so that its commit waits until all earlier commits are on disk. It checks that
@@ -27,12 +30,12 @@ constexpr db::statement wait_for_disk{"access.wait_for_disk", R"(
     where exists (select from pg_stat_get_activity(split_part($1, '/', 1)::int))
       and split_part($1, '/', 2)::numeric = extract(epoch from pg_postmaster_start_time()))"};
 
-constexpr db::statement insert_dirty_users{"access.name_users", R"(
+constexpr db::statement insert_dirty_users{"access.insert_dirty_users", R"(
     insert into reconcile_queue as d (user_id, priority) select distinct id, $2::text from unnest($1::uuid[]) as id order by 1
     on conflict (user_id) do update set priority = 'fresh' where d.priority = 'backfill' and excluded.priority = 'fresh')"};
 
 // One statement for accounts and enrollments, so that all rows are locked in id order.
-constexpr db::statement insert_dirty_students{"access.name_students", R"(
+constexpr db::statement insert_dirty_students{"access.insert_dirty_students", R"(
     insert into reconcile_queue as d (user_id, priority) select user_id, max(priority) from (
       select user_id, priority from unnest($1::uuid[], $2::text[]) as t (user_id, priority)
       union all select u.user_id, case when e.in_first_sweep then 'backfill' else 'fresh' end
@@ -42,7 +45,7 @@ constexpr db::statement insert_dirty_students{"access.name_students", R"(
     ) named group by user_id order by 1
     on conflict (user_id) do update set priority = 'fresh' where d.priority = 'backfill' and excluded.priority = 'fresh')"};
 
-constexpr db::statement insert_dirty_course{"access.name_course", R"(
+constexpr db::statement insert_dirty_course{"access.insert_dirty_course", R"(
     insert into reconcile_queue as d (user_id, priority)
     select user_id, 'backfill' from (
       select u.user_id from accounts.v_users u join learning.v_enrollments e using (stepik_user_id)
@@ -56,11 +59,11 @@ constexpr db::statement insert_dirty_course{"access.name_course", R"(
     on conflict (user_id) do update set priority = 'fresh' where d.priority = 'backfill' and excluded.priority = 'fresh')",
     db::plan_each_call};
 
-constexpr db::statement bump_version{"access.raise_course_version",
+constexpr db::statement bump_version{"access.bump_version",
     "insert into course_versions as v (course_id) values ($1) on conflict "
     "(course_id) do update set version = v.version + 1"};
 
-constexpr db::statement insert_dirty_unfinished{"access.name_unfinished", R"(
+constexpr db::statement insert_dirty_unfinished{"access.insert_dirty_unfinished", R"(
     insert into reconcile_queue as d (user_id, priority)
     select user_id, max(priority) from (
       -- A request that waits for a missing prerequisite may wait for weeks.
@@ -70,11 +73,11 @@ constexpr db::statement insert_dirty_unfinished{"access.name_unfinished", R"(
     on conflict (user_id) do update set priority = 'fresh' where d.priority = 'backfill' and excluded.priority = 'fresh')",
     db::plan_each_call};
 
-constexpr db::statement insert_dirty_due{"access.name_due", R"(
+constexpr db::statement insert_dirty_due{"access.insert_dirty_due", R"(
     insert into reconcile_queue as d (user_id, priority) select user_id, 'fresh' from students where recheck_at <= now() order by 1
     on conflict (user_id) do update set priority = 'fresh' where d.priority = 'backfill' and excluded.priority = 'fresh')"};
 
-constexpr db::statement insert_dirty_stale{"access.name_stale", R"(
+constexpr db::statement insert_dirty_stale{"access.insert_dirty_stale", R"(
     insert into reconcile_queue as d (user_id, priority)
     select user_id, 'backfill' from (select u.user_id from accounts.v_users u left join students s
         using (user_id)
@@ -83,20 +86,20 @@ constexpr db::statement insert_dirty_stale{"access.name_stale", R"(
     on conflict (user_id) do update set priority = 'fresh' where d.priority = 'backfill' and excluded.priority = 'fresh')",
     db::plan_each_call};
 
-constexpr db::statement count_by_priority{"access.count_dirty", R"(
+constexpr db::statement count_by_priority{"access.count_by_priority", R"(
     select count(*) filter (where priority = 'fresh') as fresh,
       count(*) filter (where priority = 'backfill') as backfill
     from (select priority from reconcile_queue limit 100000) d)"};
 
-int wake_workers_if_marked(db::transaction& tx, const pqxx::result& r, bool fresh, bool backfill)
+int wake_workers_if_marked(db::transaction& tx, const pqxx::result& rows, bool fresh, bool backfill)
 {
-    if (r.affected_rows() > 0) {
+    if (rows.affected_rows() > 0) {
         if (fresh)
             tx.wake_after_commit(fresh_topic);
         if (backfill)
             tx.wake_after_commit(backfill_topic);
     }
-    return static_cast<int>(r.affected_rows());
+    return static_cast<int>(rows.affected_rows());
 }
 
 } // namespace
@@ -109,10 +112,10 @@ std::string mark_passes_dirty(db::transaction& tx, const std::vector<dirty_pass>
     std::vector<std::int64_t> ids;
     std::vector<std::string> priorities;
     bool fresh = false, backfill = false;
-    for (const auto& p : passes) {
-        ids.push_back(p.stepik_user_id);
-        priorities.emplace_back(to_string(p.priority));
-        (p.priority == call_priority::fresh ? fresh : backfill) = true;
+    for (const auto& pass : passes) {
+        ids.push_back(pass.stepik_user_id);
+        priorities.emplace_back(to_string(pass.priority));
+        (pass.priority == call_priority::fresh ? fresh : backfill) = true;
     }
     const auto marked = tx.exec(insert_dirty_by_stepik_id, ids, priorities);
     wake_workers_if_marked(tx, marked, fresh, backfill);
@@ -143,14 +146,14 @@ int mark_students_dirty(db::transaction& tx, const std::vector<dirty_student>& s
     std::vector<base::uuid> users;
     std::vector<std::string> priorities;
     std::vector<std::int64_t> courses, stepik_ids;
-    for (const auto& m : students)
-        if (m.user_id == base::uuid{}) {
-            courses.push_back(m.course_id);
-            stepik_ids.push_back(m.stepik_user_id);
+    for (const auto& student : students)
+        if (student.user_id == base::uuid{}) {
+            courses.push_back(student.course_id);
+            stepik_ids.push_back(student.stepik_user_id);
         }
         else {
-            users.push_back(m.user_id);
-            priorities.emplace_back(to_string(m.priority));
+            users.push_back(student.user_id);
+            priorities.emplace_back(to_string(student.priority));
         }
     return wake_workers_if_marked(
         tx, tx.exec(insert_dirty_students, users, priorities, courses, stepik_ids), true, true);
@@ -180,8 +183,8 @@ int mark_stale_dirty(db::transaction& tx, std::chrono::seconds age, int limit)
 
 std::pair<int, int> count_dirty(db::transaction& tx)
 {
-    const auto r = tx.exec(count_by_priority);
-    return {db::get<int>(r[0], "fresh"), db::get<int>(r[0], "backfill")};
+    const auto rows = tx.exec(count_by_priority);
+    return {db::get<int>(rows[0], "fresh"), db::get<int>(rows[0], "backfill")};
 }
 
 } // namespace coursegate::boomstream_grant

@@ -19,7 +19,7 @@ namespace {
 constexpr db::statement select_external_buyers{"access.select_external_buyers",
     "select external_buyer_id, hash_hmac from external_buyers where subscription_code = $1"};
 
-constexpr db::statement insert_found{"access.insert_external_buyers", R"(
+constexpr db::statement insert_found{"access.insert_found", R"(
     insert into external_buyers as f (external_buyer_id, course_id, subscription_code, hash_hmac, hash_ciphertext, email,
         ends_at, activations_left)
     select t.id, $1, $2, t.hmac, t.box, t.email, t.ends_at, nullif(t.n, -1)
@@ -33,7 +33,7 @@ constexpr db::statement insert_found{"access.insert_external_buyers", R"(
 constexpr db::statement delete_external{
     "access.delete_external", "delete from external_buyers where external_buyer_id = any($1::uuid[])"};
 
-constexpr db::statement mark_ignored{"access.leave_external_buyers",
+constexpr db::statement mark_ignored{"access.mark_ignored",
     "update external_buyers set is_ignored = true where course_id = $1 and not is_ignored"};
 
 // Creates the student's row if it is missing, as a worker would.
@@ -45,7 +45,7 @@ constexpr db::statement lock_student{"access.lock_student",
     "select s.user_id from students s join accounts.v_users u using (user_id) where s.user_id = $1"
     " for update of s"};
 
-constexpr db::statement select_one{"access.select_foreign_buyer", R"(
+constexpr db::statement select_one{"access.select_one", R"(
     select f.subscription_code, f.hash_ciphertext, f.ends_at, f.activations_left,
       exists (select from buyers b where b.user_id = $3 and b.subscription_code = f.subscription_code
         and b.state = 'live') as has_own,
@@ -58,12 +58,12 @@ constexpr db::statement select_one{"access.select_foreign_buyer", R"(
     from external_buyers f where f.external_buyer_id = $1 and f.course_id = $2 for update)"};
 
 // The external buyer may be the student's own buyer, which we lost track of for a while.
-constexpr db::statement is_students_own{"access.is_own_buyer", R"(
+constexpr db::statement is_students_own{"access.is_students_own", R"(
     select exists (select from buyers where user_id = $1 and subscription_code = $2 and hash_hmac = $3
       and state <> 'gone') as is_own)"};
 
 // The lessons that the subscription unlocks, and whether one of them is unlocked to the student already.
-constexpr db::statement select_lessons{"access.select_lessons_of_subscription", R"(
+constexpr db::statement select_lessons{"access.select_lessons", R"(
     select m.lesson_id, min(m.boom_media) as boom_media,
       coalesce((select d.open from lesson_decisions d where d.user_id = $3 and d.course_id = m.course_id
         and d.lesson_id = m.lesson_id), false) as is_open

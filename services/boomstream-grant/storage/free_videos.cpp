@@ -14,9 +14,9 @@ namespace {
 
 // One instance at a time, so that an older reading of the catalog never overwrites a newer one.
 constexpr db::statement lock_free_videos{
-    "access.hold_free_videos", "select pg_advisory_xact_lock(hashtext('access.free_videos'))"};
+    "access.lock_free_videos", "select pg_advisory_xact_lock(hashtext('access.free_videos'))"};
 
-constexpr db::statement sync_with_catalog{"access.follow_free_lessons", R"(
+constexpr db::statement sync_with_catalog{"access.sync_with_catalog", R"(
     with wanted as (
       select course_id, m.boom_media, w.subscription_code, w.requested_at, lesson_id, m.part, row_number() over
         (partition by course_id order by s.module_position, s.lesson_position, lesson_id, m.part)::int as position
@@ -40,24 +40,24 @@ constexpr db::statement claim_free_video{"access.claim_free_video", R"(
       order by is_wanted, position limit 1 for update skip locked)
     returning *)"};
 
-constexpr db::statement select_video_due_soon{"access.near_free_video",
+constexpr db::statement select_video_due_soon{"access.select_video_due_soon",
     "select 1 from free_videos where coalesce(claimed_until, due_at) < now() + interval '15 seconds' limit 1"};
 
-constexpr db::statement add_visitor{"access.add_visitor_buyer", R"(
+constexpr db::statement add_visitor{"access.add_visitor", R"(
     insert into visitor_buyers (free_video_id, day, hash) values ($1, (now() at time zone 'UTC')::date, $2)
     on conflict do nothing)"};
 
-constexpr db::statement select_visitors{"access.select_visitor_buyers", R"(
+constexpr db::statement select_visitors{"access.select_visitors", R"(
     select day::text, hash, (day + 2)::timestamp at time zone 'UTC' as ends_at,
       not $2::boolean or day < (now() at time zone 'UTC')::date - 1 as is_over
     from visitor_buyers where free_video_id = $1 order by visitor_buyers.day desc)"};
 
-constexpr db::statement renew_claim{"access.renew_free_video", R"(
+constexpr db::statement renew_claim{"access.renew_claim", R"(
     update free_videos set claimed_until = now() + $3::bigint * interval '1 millisecond'
     where free_video_id = $1 and claim_count = $2 and not exists (select from accounts.v_boomstream_pause))"};
 
-constexpr db::statement update_visitor{"access.set_visitor_live",
-    "update visitor_buyers set is_live = $3 where free_video_id = $1 and hash = $2"};
+constexpr db::statement update_visitor{
+    "access.update_visitor", "update visitor_buyers set is_live = $3 where free_video_id = $1 and hash = $2"};
 
 constexpr db::statement delete_visitor{
     "access.delete_visitor", "delete from visitor_buyers where free_video_id = $1 and hash = $2"};

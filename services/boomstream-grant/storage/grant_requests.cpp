@@ -2,12 +2,13 @@
 
 #include "coursegate/db/transaction.hpp"
 #include "storage/dirty_students.hpp"
+#include "storage/student_locks.hpp"
 
 namespace coursegate::boomstream_grant {
 
 namespace {
 
-constexpr db::statement insert_grant_request{"access.insert_order",
+constexpr db::statement insert_grant_request{"access.insert_grant_request",
     "insert into requests (request_id, kind, user_id, course_id, lesson_id, actor, reason, requested_at,"
     " message_to_student) values ($1, $2, $3, $4, $5, $6, $7, $8, $9) on conflict do nothing"};
 
@@ -17,7 +18,7 @@ constexpr db::statement undo_request{"access.undo_request", R"(
     values ($1, $2, $3, $4, $5, $6, '', $7) on conflict (request_id) do update
       set kind = excluded.kind, state = 'pending', at = now() where r.kind <> excluded.kind)"};
 
-constexpr db::statement insert_lost{"access.insert_lost_requests", R"(
+constexpr db::statement insert_lost{"access.insert_lost", R"(
     insert into requests (request_id, kind, user_id, course_id, lesson_id, actor, reason, requested_at, message_to_student)
     select request_id, kind, user_id, course_id, lesson_id, actor, reason, requested_at, message_to_student
     from accounts.v_manual_requests h
@@ -25,14 +26,11 @@ constexpr db::statement insert_lost{"access.insert_lost_requests", R"(
       and not exists (select from requests r where r.request_id = h.request_id)
     on conflict do nothing returning user_id)"};
 
-constexpr db::statement undo_lost{"access.undo_lost_requests", R"(
+constexpr db::statement undo_lost{"access.undo_lost", R"(
     update requests r set kind = 'undone_' || r.kind, state = 'pending', at = now() from accounts.v_requests h
     where r.requested_at > now() - interval '1 day' and r.kind in ('grant', 'revoke') and h.request_id = r.request_id
       and h.undone_at < now() - interval '1 minute'
     returning r.user_id)"};
-
-constexpr db::statement lock_reset_students{"access.lock_reset_students",
-    "select from students where user_id = any ($1::uuid[]) order by user_id for update"};
 
 // From here on a grant is like one whose purchase has ended (rules_source): whatever unlocks its lesson adopts it, and
 // otherwise it is revoked without a lock. A later manual decision has the last word.
@@ -58,7 +56,7 @@ constexpr db::statement outdate_reset_courses{"access.outdate_reset_courses", R"
 
 void finish_resets(db::transaction& tx, const std::vector<base::uuid>& user_ids)
 {
-    tx.exec(lock_reset_students, user_ids);
+    tx.exec(lock_students, user_ids);
     tx.exec(apply_resets, user_ids);
 }
 

@@ -7,7 +7,7 @@
 namespace coursegate::boomstream_grant {
 namespace {
 
-constexpr db::statement end_former{"access.end_former_buyers", R"(
+constexpr db::statement end_former{"access.end_former", R"(
     update buyers set due_at = now() where buyer_id in (
       select b.buyer_id from buyers b left join accounts.v_users u using (user_id) left join catalog.v_courses c using (course_id)
       where b.is_selected_for_migration and b.state = 'closing' and b.due_at > now() + interval '1 hour'
@@ -39,7 +39,7 @@ constexpr db::statement allow_migration{"access.allow_migration", R"(
     returning b.user_id)"};
 
 // The planner then withdraws the grants that these students were about to get.
-constexpr db::statement cancel_migrations{"access.call_off_group_migrations", R"(
+constexpr db::statement cancel_migrations{"access.cancel_migrations", R"(
     update buyers set is_selected_for_migration = false where buyer_id in (select buyer_id from buyers
       where course_id in (select course_id from group_migrations where is_stopped)
         and needs_migration_from_group and state = 'live' and is_selected_for_migration for update skip locked)
@@ -50,7 +50,7 @@ constexpr db::statement record_verified{"access.record_verified", R"(
     select course_id, subscription_code, false from buyers where buyer_id = any($1::uuid[]) on conflict do nothing)"};
 
 // The calls are due again, but select_due_calls holds them back. A list with pages may hide a buyer that exists.
-constexpr db::statement fail_group_migrations{"access.stop_group_migrations", R"(
+constexpr db::statement fail_group_migrations{"access.fail_group_migrations", R"(
     with ended as (update buyers b set state = 'pending', request_deadline = null, due_at = now(), reason = null,
           is_uncertain = true, settled_at = now()
         from unnest($1::uuid[], $2::bigint[]) as t (buyer_id, call_number)
@@ -63,7 +63,7 @@ constexpr db::statement fail_group_migrations{"access.stop_group_migrations", R"
     on conflict (course_id, subscription_code) do update set is_stopped = true)"};
 
 constexpr db::statement delete_stop{
-    "access.retry_group_migrations", "delete from group_migrations where course_id = $1 and is_stopped"};
+    "access.delete_stop", "delete from group_migrations where course_id = $1 and is_stopped"};
 
 } // namespace
 

@@ -50,7 +50,7 @@ constexpr db::statement insert_grants{"access.insert_grants", R"(
       left join lateral (select buyer_id, end_date from buyers where buyer_id = t.buyer_id limit 1) b on true
       returning g.*) select * from i where state = 'confirmed')"};
 
-constexpr db::statement confirm_grants{"access.confirm_grants_without_call", R"(
+constexpr db::statement confirm_grants{"access.confirm_grants", R"(
     update grants g set state = 'confirmed', confirmed_at = clock_timestamp(), buyer_id = b.buyer_id,
       end_date = b.end_date,
       next_attempt_at = null, provider_reason = null, request_deadline = null, updated_at = now()
@@ -61,7 +61,7 @@ constexpr db::statement retry_grants{"access.retry_grants",
     "update grants set state = 'pending', next_attempt_at = null, updated_at = now()"
     " where grant_id = any($1::uuid[]) and state = 'failed'"};
 
-constexpr db::statement prioritize_grants{"access.raise_grants",
+constexpr db::statement prioritize_grants{"access.prioritize_grants",
     "update grants set priority = 'fresh', updated_at = now()"
     " where grant_id = any($1::uuid[]) and priority = 'backfill' and state in ('pending', 'failed')"};
 
@@ -85,23 +85,23 @@ constexpr db::statement restore_grants{"access.restore_grants", R"(
       end_date = null, updated_at = now()
     where grant_id = any($1::uuid[]) and state = 'revoked')"};
 
-constexpr db::statement update_causes{"access.adopt_grants", R"(
+constexpr db::statement update_causes{"access.update_causes", R"(
     update grants g set cause = t.cause, entitled_by = nullif(t.entitled_by, ''), updated_at = now()
     from unnest($1::uuid[], $2::text[], $3::text[]) as t (grant_id, cause, entitled_by) where g.grant_id = t.grant_id)"};
 
-constexpr db::statement change_media{"access.change_grant_media", R"(
+constexpr db::statement change_media{"access.change_media", R"(
     update grants g set boom_media = t.media, updated_at = now()
     from unnest($1::uuid[], $2::text[]) as t (grant_id, media)
     where g.grant_id = t.grant_id)"};
 
-constexpr db::statement change_coverage{"access.change_grant_coverage", R"(
+constexpr db::statement change_coverage{"access.change_coverage", R"(
     update grants g set videos = string_to_array(t.videos, ','), scopes = string_to_array(t.scopes, ','),
       playable_scopes = string_to_array(t.playable_scopes, ','), updated_at = now()
     from unnest($1::uuid[], $2::text[], $3::text[], $4::text[]) as t (grant_id, videos, scopes, playable_scopes)
     where g.grant_id = t.grant_id)"};
 
 constexpr db::statement delete_grants{
-    "access.withdraw_grants", "delete from grants where grant_id = any($1::uuid[]) and state <> 'requested'"};
+    "access.delete_grants", "delete from grants where grant_id = any($1::uuid[]) and state <> 'requested'"};
 
 constexpr db::statement revoke_grants{"access.revoke_grants", R"(
     update grants g set state = 'revoked', closing = false, revoked_at = clock_timestamp(),
@@ -174,7 +174,7 @@ constexpr db::statement reschedule_buyers{"access.reschedule_buyers", R"(
 
 // Buyers with the nearest end go first: the update is due 30 days before the end, so from that date it goes
 // before passes queued later. Earlier it is not urgent. If a call is in flight, another call follows it.
-constexpr db::statement update_expiries{"access.move_ends", R"(
+constexpr db::statement update_expiries{"access.update_expiries", R"(
     update buyers b set ends_at = t.ends_at, is_repeat = false, extend = b.state <> 'pending' or b.is_uncertain,
       priority = case when b.state = 'live' and not b.extend then 'backfill' else b.priority end,
       due_at = case when b.state = 'live' and b.request_deadline is null
@@ -182,7 +182,7 @@ constexpr db::statement update_expiries{"access.move_ends", R"(
     from unnest($1::uuid[], $2::timestamptz[]) as t (buyer_id, ends_at)
     where b.buyer_id = t.buyer_id and b.state in ('pending', 'requested', 'live'))"};
 
-constexpr db::statement update_requests{"access.answer_orders", R"(
+constexpr db::statement update_requests{"access.update_requests", R"(
     update requests r set state = t.state, detail = t.detail, at = case when t.state = 'pending' then r.at
       else now() end
     from unnest($1::uuid[], $2::text[], $3::text[]) as t (request_id, state, detail)
@@ -218,7 +218,7 @@ struct buyer_columns
     std::vector<std::int64_t> courses, versions;
     std::vector<std::string> codes, media, scopes, priorities, boxes, hmacs;
     std::vector<std::optional<base::time_point>> ends;
-    std::vector<bool> asked, follows;
+    std::vector<bool> asked, is_deferred;
 };
 
 struct decision_columns
@@ -377,7 +377,7 @@ private:
             coming_.hmacs.push_back(code.hash_hmac);
             coming_.ends.emplace_back(n.ends_at);
             coming_.asked.push_back(code.is_asked);
-            coming_.follows.push_back(n.follows);
+            coming_.is_deferred.push_back(n.is_deferred);
             if (code.is_asked)
                 asked.push_back(&n);
             else {
@@ -462,7 +462,7 @@ private:
             queue_statement(insert_buyers, coming_.ids, coming_.users, coming_.courses, coming_.codes,
                 coming_.media, coming_.priorities, coming_.versions, db::bytea_array_param(coming_.boxes),
                 db::bytea_array_param(coming_.hmacs), db::timestamp_array(coming_.ends), coming_.asked,
-                claim_ms_, coming_.follows, coming_.scopes);
+                claim_ms_, coming_.is_deferred, coming_.scopes);
         if (!move_of_.empty())
             queue_statement(change_moves, move_of_, must_move_);
     }
@@ -489,7 +489,7 @@ private:
             queue_statement(change_coverage, coverage_of_, coverages_.videos, coverages_.scopes,
                 coverages_.playable_scopes);
         if (!asked_buyers_.empty())
-            queue_statement(mark_grants_asked, asked_buyers_);
+            queue_statement(mark_grants_requested, asked_buyers_);
         if (!fresh_.ids.empty())
             issuing_.push_back(queue_statement(insert_grants, fresh_.ids, fresh_.users, fresh_.courses,
                 fresh_.lessons, fresh_.codes, fresh_.media, fresh_.stepik_ids, fresh_.states, fresh_.causes,

@@ -6,13 +6,14 @@
 //   unknown  a crash, a lost response: see unconfirmed_calls.hpp.
 //
 // Crash before the claim's commit: nothing happened. Crash after that commit, or between the call and the settling
-// commit: request_deadline passes, and the call is retried. Settling is idempotent, because it matches the call's call_number
-// number.
+// commit: request_deadline passes, and the call is retried. Settling is idempotent, because it matches the
+// call_number.
 #pragma once
 
 #include "clients/video_provider.hpp"
 #include "coursegate/base/keyring.hpp"
 #include "coursegate/db/pool.hpp"
+#include "domain/course_limiter.hpp"
 #include "domain/fair_scheduler.hpp"
 #include "storage/confirmation_metrics.hpp"
 #include "storage/course_settings.hpp"
@@ -49,7 +50,8 @@ struct call
     bool leaves_group = false;  // see group_subscription_migration.hpp
     bool is_first_move = false; // of those, and Boomstream's list must confirm it
     bool is_repeat = false;     // an `extend` that is sent as addbuyer: see stalled_players.hpp
-    access what;                // for a revoke only key, subscription and hash count
+    access request;             // for a revoke only key, subscription and hash count
+    course_slot slot{};
 };
 
 // The email address used when the student's real address cannot hold one more code. Each buyer has its own address,
@@ -59,7 +61,7 @@ std::string alias_email(const base::uuid& buyer_id);
 struct call_outcome
 {
     call made;
-    std::optional<call_error> refused;       // nullopt: it succeeded
+    std::optional<call_error> error;         // nullopt: it succeeded
     std::optional<base::time_point> ends_at; // as returned by Boomstream
     std::optional<int> activations_left{};   // as returned by Boomstream
     bool is_final = false;                   // rejected, and no retry can help
@@ -73,13 +75,14 @@ struct claimed_calls
 
 // Claims up to `limit` calls that are due in this queue. Courses whose key does not work or can't be decrypted are
 // skipped (flag_unreadable_api_keys reports it to the author). Students whose row another transaction has locked are left for a
-// later round. Courses take turns in the order of `shares`; record the calls there after the commit.
+// later round. Courses take turns in the order of `scheduler`; record the calls there after the commit.
 claimed_calls claim_calls(db::transaction& tx, const base::keyring& keys,
     const std::vector<course_row>& courses, call_priority priority, int limit,
-    std::chrono::milliseconds claim_duration, const fair_scheduler& shares = {});
+    std::chrono::milliseconds claim_duration, const fair_scheduler& scheduler = {},
+    course_limiter limiter = {});
 
-// Marks the grants as asked that wait for the buyers $1 (uuid[]), whose calls have just been claimed.
-extern const db::statement mark_grants_asked;
+// Marks the grants as requested that wait for the buyers $1 (uuid[]), whose calls have just been claimed.
+extern const db::statement mark_grants_requested;
 
 // Makes the course's rejected calls due again. Call it when the course's connection changes.
 void retry_blocked_calls(db::transaction& tx, std::int64_t course_id);

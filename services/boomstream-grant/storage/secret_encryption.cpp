@@ -73,4 +73,10 @@ base::result<base::secret> decrypt_access_code(
     return keys.decrypt(code_encryption_context(row), box);
 }
 
+base::secret usable_api_key(const base::keyring& keys, const course_row& course)
+{
+    std::string problem; // flag_unreadable_api_keys() reports it to the author
+    return course.key_works ? decrypt_api_key(keys, course, problem) : base::secret();
+}
+
 } // namespace coursegate::boomstream_grant

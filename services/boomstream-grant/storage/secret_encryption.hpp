@@ -32,4 +32,7 @@ inline constexpr const char* unreadable_code =
     "The Boomstream access code of this student cannot be decrypted (it was encrypted with a "
     "different SECRET_KEY).";
 
+// Empty if the course has no key, Boomstream has rejected it, or it cannot be decrypted.
+base::secret usable_api_key(const base::keyring& keys, const course_row& course);
+
 } // namespace coursegate::boomstream_grant

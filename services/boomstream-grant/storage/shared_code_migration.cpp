@@ -3,6 +3,7 @@
 #include "coursegate/log/log.hpp"
 #include "storage/access_codes.hpp"
 #include "storage/dirty_students.hpp"
+#include "storage/student_locks.hpp"
 
 #include <map>
 
@@ -14,14 +15,11 @@ namespace {
 
 constexpr int student_batch_size = 500;
 
-constexpr db::statement select_shared{"access.select_shared_codes", R"(
+constexpr db::statement select_shared{"access.select_shared", R"(
     select b.user_id, b.hash_hmac from buyers b
     join unnest($1::bigint[], $2::text[]) as p (course_id, project) using (course_id)
     where b.state = 'live' and b.migration_due_at is null and b.hash_hmac is not null and b.scope = '*'
     group by b.user_id, b.hash_hmac having count(distinct p.project) > 1 limit $3)"};
-
-constexpr db::statement lock_migrating_students{"access.lock_students_of_moves",
-    "select user_id from students where user_id = any($1::uuid[]) order by user_id for update skip locked"};
 
 constexpr db::statement mark_shared{"access.mark_shared", R"(
     update buyers b set migration_due_at = now() from unnest($1::uuid[], $2::bytea[]) as t (user_id, hmac)
@@ -29,7 +27,7 @@ constexpr db::statement mark_shared{"access.mark_shared", R"(
       and b.user_id = any($3::uuid[]))"};
 
 // `watched` is per lesson: if a lesson's videos are in several subscriptions, watching one counts for all.
-constexpr db::statement end_spare{"access.end_spare_buyers", R"(
+constexpr db::statement end_spare{"access.end_spare", R"(
     update buyers o set due_at = now() from buyers n
     where o.state = 'closing' and o.migration_due_at is not null and o.due_at > now() and o.request_deadline is null
       and n.replaced_buyer_id = o.buyer_id and n.state = 'live' and (n.activations_left < n.max_activations
@@ -41,27 +39,27 @@ constexpr db::statement end_spare{"access.end_spare_buyers", R"(
 
 // One instance at a time.
 constexpr db::statement lock_moves{
-    "access.lock_code_migrations", "select state from code_migrations for update skip locked"};
+    "access.lock_moves", "select state from code_migrations for update skip locked"};
 
 constexpr db::statement restart_migration{"access.restart_migration",
     "update code_migrations set state = 'trying', course_id = null, detail = '', since = now() where state = 'stopped'"};
 
-constexpr db::statement count_moving{"access.count_moving_codes",
+constexpr db::statement count_moving{"access.count_moving",
     "select count(*)::int as n from buyers where replaced_buyer_id is not null and state in ('pending', 'requested')"};
 
 // Ordered by subscription, so that one list verifies many buyers.
-constexpr db::statement select_to_move{"access.select_codes_to_move", R"(
+constexpr db::statement select_to_move{"access.select_to_move", R"(
     select b.buyer_id, b.user_id from buyers b
     where b.migration_due_at <= now() and b.state = 'live' and b.course_id = any($1::bigint[]) and b.request_deadline is null
       and not exists (select from buyers o where o.user_id = b.user_id
         and o.subscription_code = b.subscription_code and o.state in ('pending', 'requested'))
     order by b.subscription_code, b.user_id limit $2)"};
 
-constexpr db::statement select_codes{"access.select_codes_of_students", R"(
+constexpr db::statement select_codes{"access.select_codes", R"(
     select buyer_id, user_id, course_id, boom_code_version, hash_ciphertext, migration_due_at is not null as is_shared from buyers
     where user_id = any($1::uuid[]) and state <> 'gone' and hash_ciphertext is not null and scope = '*')"};
 
-constexpr db::statement insert_moves{"access.insert_moved_buyers", R"(
+constexpr db::statement insert_moves{"access.insert_moves", R"(
     insert into buyers (buyer_id, user_id, course_id, subscription_code, boom_media, state, priority, boom_code_version,
         hash_ciphertext, hash_hmac, ends_at, due_at, uses_alias_email, replaced_buyer_id)
     select t.buyer_id, o.user_id, o.course_id, o.subscription_code, o.boom_media, 'pending', 'backfill', o.boom_code_version,
@@ -109,7 +107,7 @@ usable_courses find_usable_courses(
 std::set<base::uuid> try_lock_students(db::transaction& tx, const std::vector<base::uuid>& users)
 {
     std::set<base::uuid> out;
-    for (const auto& row : tx.exec(lock_migrating_students, users))
+    for (const auto& row : tx.exec(lock_free_students, users))
         out.insert(get<base::uuid>(row, "user_id"));
     return out;
 }

@@ -1,16 +1,14 @@
 #include "storage/stalled_players.hpp"
 
 #include "storage/dirty_students.hpp"
+#include "storage/student_locks.hpp"
 #include "storage/video_metadata.hpp"
 
 namespace coursegate::boomstream_grant {
 namespace {
 
-constexpr db::statement lock_stalled_student{
-    "access.lock_stalled_student", "select from students where user_id = $1 for update"};
-
 constexpr db::statement schedule_repeats{"access.schedule_repeats", R"(
-    update buyers b set extend = true, repeated_at = now(), priority = 'fresh', due_at = 'epoch',
+    update buyers b set extend = true, repeated_at = now(), priority = 'fresh', is_deferred = false, due_at = 'epoch',
       is_repeat = not b.extend and not exists (select from audit_findings f
         where f.kind = 'repeats_stopped' and f.subscription_code = b.subscription_code)
     from grants g
@@ -50,7 +48,7 @@ constexpr db::statement end_playback_requests{"access.end_playback_requests", R"
 void repair_playback(
     db::transaction& tx, const base::uuid& user_id, std::int64_t course_id, std::int64_t lesson_id)
 {
-    tx.exec(lock_stalled_student, user_id);
+    tx.exec(lock_students, std::vector{user_id});
     tx.exec(schedule_repeats, user_id, course_id, lesson_id);
     request_video_checks(tx, course_id, lesson_id);
     tx.wake_after_commit(fresh_topic);
@@ -61,15 +59,16 @@ void record_repeated_calls(db::transaction& tx, const std::vector<call_outcome>&
     for (const auto& result : results) {
         const auto& made = result.made;
         // Nobody waits for a backfill update, and there may be a million of them.
-        if (made.kind != call_kind::extend || made.priority != call_priority::fresh || made.what.activations)
+        if (made.kind != call_kind::extend || made.priority != call_priority::fresh ||
+            made.request.activations)
             continue;
-        bool has_side_effect = result.refused && result.refused->code == outcome::other_code;
+        bool has_side_effect = result.error && result.error->code == outcome::other_code;
         if (result.activations_left)
             for (const auto& row :
                 tx.exec(record_reported_devices, made.buyer_id, made.call_number, *result.activations_left))
                 has_side_effect = db::get<bool>(row, "has_risen");
         if (made.is_repeat && has_side_effect)
-            tx.exec(stop_repeats, made.course_id, made.what.subscription);
+            tx.exec(stop_repeats, made.course_id, made.request.subscription);
     }
 }
 

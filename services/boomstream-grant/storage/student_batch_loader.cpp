@@ -25,13 +25,13 @@ constexpr db::statement claim_dirty{"access.claim_dirty", R"(
     select user_id, since from taken
     where (select set_config('coursegate.named', array_agg(user_id)::text, true) from taken) <> '')"};
 
-constexpr db::statement requeue_dirty{"access.leave_named",
+constexpr db::statement requeue_dirty{"access.requeue_dirty",
     "insert into reconcile_queue (user_id, priority, since)"
     " select user_id, $3, since from unnest($1::uuid[], $2::timestamptz[]) as t (user_id, since)"};
 
 // Joins the current account; its columns are NULL if there is none. `at` is not now(): the transaction may be
 // older than the purchase that marked the student, and the purchase would then seem not to have begun.
-constexpr db::statement lock_students{"access.lock_students", R"(
+constexpr db::statement lock_claimed_students{"access.lock_claimed_students", R"(
     select s.user_id, s.stepik_user_id as known_stepik_user_id, s.linked_at, s.recheck_at,
       s.reconciled_at < now() - interval '5 minutes' as previewed_long_ago, clock_timestamp() as at,
       u.email, u.stepik_user_id, coalesce(u.has_code, false) as has_code, u.boom_code_version
@@ -62,7 +62,7 @@ constexpr db::statement select_entitlements{"access.select_entitlements", R"(
       and course_id = any (array(select course_id from catalog.v_courses))
       and (until is null or until > now()) group by 1, 2)"};
 
-constexpr db::statement select_student_expiries{"access.select_own_ends",
+constexpr db::statement select_student_expiries{"access.select_student_expiries",
     "select user_id, course_id, access_until from accounts.v_student_expiries where user_id = any (array(table named_students))"};
 
 constexpr db::statement select_grants{"access.select_grants", R"(
@@ -84,7 +84,7 @@ constexpr db::statement select_buyers{"access.select_buyers", R"(
       and (state <> 'gone' or (hash_hmac is not null and migration_due_at is null))
     order by state = 'gone')"};
 
-constexpr db::statement select_requests{"access.select_orders", R"(
+constexpr db::statement select_requests{"access.select_requests", R"(
     select request_id, user_id, course_id, lesson_id, kind in ('grant', 'undone_grant') as is_grant,
       kind in ('undone_grant', 'undone_revoke') as is_undone, actor, reason, requested_at,
       state = 'pending' as pending from requests r where user_id = any (array(table named_students))
@@ -142,7 +142,7 @@ private:
     // Locks the students' rows and reads their data. The results are in the order that read_batch() expects.
     std::vector<pqxx::result> lock_and_load(int limit)
     {
-        const std::vector<db::query> recheck_times{{lock_students, {}}, {select_courses, {}},
+        const std::vector<db::query> recheck_times{{lock_claimed_students, {}}, {select_courses, {}},
             {select_progress, {}}, {select_entitlements, {}}, {select_grants, {}}, {select_buyers, {}},
             {select_decisions, {}}, {select_requests, {}}, {select_student_expiries, {}}};
         std::vector<db::query> all{{claim_dirty, {to_string(priority_), limit}}};

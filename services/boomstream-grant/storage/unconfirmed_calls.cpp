@@ -50,7 +50,7 @@ constexpr db::statement read_later{"access.read_later",
     "update buyers b set verify_after = null from unnest($1::uuid[], $2::bigint[]) as t (buyer_id, call_number)"
     " where b.buyer_id = t.buyer_id and b.call_number = t.call_number and b.state = 'requested'"};
 
-constexpr db::statement select_expired{"access.select_expired_calls", R"(
+constexpr db::statement select_expired{"access.select_expired", R"(
     select buyer_id, call_number, user_id, hash_ciphertext from buyers
     where request_deadline <= now() and reason is distinct from $1 and buyer_id <> all($2::uuid[]))"};
 
@@ -134,8 +134,7 @@ std::vector<unverified_list> find_unverified_lists(db::transaction& tx, const ba
     std::vector<std::int64_t> ids;
     std::map<std::int64_t, base::secret> key_of;
     for (const auto& c : read_courses(tx)) {
-        std::string problem;
-        auto key = c.key_works ? decrypt_api_key(keys, c, problem) : base::secret();
+        auto key = usable_api_key(keys, c);
         if (key.empty())
             continue; // no list can be read without a key
         key_of.emplace(c.course_id, std::move(key));

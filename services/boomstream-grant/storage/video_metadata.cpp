@@ -15,7 +15,7 @@ namespace {
 
 constexpr int video_batch_size = 20;
 
-constexpr db::statement add_attached{"access.add_attached_media", R"(
+constexpr db::statement add_attached{"access.add_attached", R"(
     insert into media (course_id, boom_media, subscription_code)
     select course_id, boom_media, effective_subscription from catalog.v_lesson_media v
     where not exists (select from media m where m.course_id = v.course_id and m.boom_media = v.boom_media
@@ -27,7 +27,7 @@ constexpr db::statement delete_detached{"access.delete_detached", R"(
     delete from media m where not exists (select from catalog.v_lesson_media v
       where v.course_id = m.course_id and v.boom_media = m.boom_media))"};
 
-constexpr db::statement select_courses_with_due_media{"access.courses_with_due_media",
+constexpr db::statement select_courses_with_due_media{"access.select_courses_with_due_media",
     "select course_id from media where next_fetch_at <= now() and course_id = any($1::bigint[]) order by next_fetch_at limit 1"};
 
 constexpr db::statement claim_due{"access.claim_due", R"(
@@ -94,7 +94,7 @@ constexpr db::statement update_poster{"access.update_poster", R"(
         then checked_at + interval '12 hours' else next_fetch_at end
     where course_id = $1 and boom_media = $2)"};
 
-constexpr db::statement bump_media_version{"access.raise_media_version",
+constexpr db::statement bump_media_version{"access.bump_media_version",
     "insert into media_versions as v (course_id) values ($1) on conflict (course_id) do update set version = v.version + 1"};
 
 } // namespace

@@ -2,6 +2,7 @@
 #include "fixture.hpp"
 
 #include "coursegate/testkit/captured_log.hpp"
+#include "storage/rejected_calls.hpp"
 
 using namespace coursegate;
 using namespace coursegate::boomstream_grant;
@@ -279,4 +280,21 @@ TEST_CASE("no log line has a code or a key, whatever Boomstream writes back")
     CHECK_FALSE(log.lines().empty());
     CHECK_FALSE(log.has(w.stub.key));
     CHECK_FALSE(log.has(w.stub.code_for_label("741852963")));
+}
+
+TEST_CASE_METHOD(world, "each course retries its oldest rejected call early", "[rejected]")
+{
+    // Course 3 was rejected too recently, and the call of course 4 was never sent.
+    sql(R"(
+    insert into access.buyers (buyer_id, user_id, course_id, subscription_code, boom_media, state, priority, ends_at,
+        due_at, requested_at, failures, unsent_count)
+    select gen_random_uuid(), gen_random_uuid(), course_id, name, 'MEDIA011', 'pending', 'fresh', '2100-01-01',
+        now() + interval '1 hour', now() - minutes * interval '1 minute', failures, 1 - failures
+    from (values (1, 'newer', 5, 1), (1, 'older', 9, 1), (2, 'only', 5, 1), (3, 'recent', 0, 1), (4, 'unsent', 5, 0))
+      as calls (course_id, name, minutes, failures))");
+    db::session(instance::pool_settings(*this)).transact(retry_sample_calls);
+    CHECK(
+        query_value(
+            "select string_agg(subscription_code, ' ' order by course_id) from access.buyers where due_at <= now()") ==
+        "older only");
 }

@@ -9,6 +9,7 @@
 
 #include <algorithm>
 #include <deque>
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -77,6 +78,8 @@ public:
     std::map<std::string, int> calls; // by method
     std::deque<failure_mode> next;    // faults for the next write calls
     std::deque<failure_mode> next_lists;
+    // Answers every call with this API key instead of the stub.
+    std::map<std::string, std::function<async::task<http::response>()>> overrides;
     std::string key = "stub-key";
     std::set<std::string> other_keys; // of other projects
     std::chrono::milliseconds latency{0};
@@ -157,6 +160,8 @@ private:
         ++calls[method];
         const auto body = nlohmann::json::parse(q.body);
         const auto sent_key = q.headers.get("Authorization").value_or("").substr(7);
+        if (const auto found = overrides.find(sent_key); found != overrides.end())
+            co_return co_await found->second();
         if (sent_key != key && !other_keys.contains(sent_key))
             co_return failure_response("Invalid API key");
         if (body.value("ver", "") != (method == "listbuyers" ? "1.0" : "1.2"))

@@ -112,7 +112,7 @@ create table buyers (
     replaced_buyer_id uuid, -- the buyer with a shared code that this one replaces
     needs_migration_from_group boolean not null default false, -- in a group, and unlocks videos that have gone to a single subscription
     is_selected_for_migration boolean not null default false, -- selected for migration
-    is_deferred boolean not null default false, -- a later call of one purchase: it yields to all other calls of its queue
+    is_deferred boolean not null default false, -- bulk work or a later call of a purchase: it yields to all other calls of its queue
     scope text not null default '*', -- the one video that its code unlocks; '*' in a group
     -- Wanted or closing after a call of unknown outcome, so Boomstream may or may not have it.
     is_uncertain boolean not null default false,

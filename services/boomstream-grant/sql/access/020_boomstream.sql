@@ -73,3 +73,17 @@ create or replace view v_waiting_calls as
 -- buyer_id).
 create or replace view v_buyer_hashes as
     select user_id, subscription_code, buyer_id, hash_ciphertext, nullif(scope, '*') as boom_media from buyers where state = 'live';
+
+-- Due calls that may turn out to be bulk work (storage/bulk_calls.hpp). A waiting student's call is due at 'epoch'.
+-- A rule change or a merge also creates grants for passes, but long after they were seen. OFFSET keeps the planner from
+-- hashing all grants instead of looking up one student's.
+create or replace view undeferred_calls as
+    select buyer_id, course_id, due_at,
+           exists (select from grants g where g.user_id = b.user_id and g.subscription_code = b.subscription_code
+               and b.scope = any (g.scopes) and g.state not in ('confirmed', 'revoked')
+               and g.seen_at > g.queued_at - interval '10 minutes' offset 0) as is_for_new_pass,
+           exists (select from grants g where g.user_id = b.user_id and g.subscription_code = b.subscription_code
+               and b.scope = any (g.scopes) and g.state not in ('confirmed', 'revoked')
+               and g.cause = 'entitled' offset 0) as is_for_purchase
+    from buyers b
+    where priority = 'fresh' and not is_deferred and due_at > 'epoch' and due_at <= now();

@@ -1,0 +1,15 @@
+// A student's row guards their grants and buyers. Rows are locked in id order, so that transactions cannot deadlock.
+#pragma once
+
+#include "coursegate/db/statement.hpp"
+
+namespace coursegate::boomstream_grant {
+
+inline constexpr db::statement lock_students{"access.lock_students",
+    "select user_id from students where user_id = any($1::uuid[]) order by user_id for update"};
+
+// Returns the students that it could lock without waiting.
+inline constexpr db::statement lock_free_students{"access.lock_free_students",
+    "select user_id from students where user_id = any($1::uuid[]) order by user_id for update skip locked"};
+
+} // namespace coursegate::boomstream_grant
