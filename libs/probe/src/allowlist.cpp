@@ -20,7 +20,7 @@ bool is_known_word(std::string_view word)
 {
     return is_among(
         " a access access_expire access_restricted account action activation adaptive addbuyer added addmedia "
-        "address allowed already an and another api apikey application are authentication available bad be "
+        "address allowed already an and another api apikey application are attempts authentication available bad be "
         "blocked buyer buyers by can cannot code config course course-grades courses create created "
         "credentials currency customer date delete deletebuyer deleted denied disabled do does duplicate "
         "duration email email-addresses empty error exceeded exist exists expected expired failed field "
@@ -28,7 +28,7 @@ bool is_known_word(std::string_view word)
         "invalid invalid_client invalid_grant invalid_request invalid_scope is ismanual key lessons limit "
         "list listbuyers listmedia long many media members method missing must name no not oauth2 of on only "
         "or page parameter password past perform period permission plan ppv progresses project provided "
-        "reached recovery request requests required seconds sections short stepics steps subscription "
+        "reached recovery request requests required seconds sections short stepics steps submissions subscription "
         "successfully supported tariff text the this throttled to token too type unauthorized "
         "unauthorized_client units unknown unsupported_grant_type updatebuyer updated used user valid value "
         "versions video was were with wrong you your ",
@@ -47,10 +47,10 @@ bool is_known_value(std::string_view field, std::string_view value)
             " text video choice number string matching sorting math free-answer fill-blanks table code sql "},
         {"needs_permission", " learn assist teach admin "},
         {"needs_plan", " pro premium enterprise "},
-        {"order", " -last_viewed last_viewed "},
+        {"order", " -last_viewed last_viewed desc "},
         {"page", " 1 2 "},
         {"scope", " read write "},
-        {"status", " success failed ready preparing error "},
+        {"status", " success failed ready preparing error correct wrong active "},
         {"subscription_type", " subscription password collection "},
         {"subscriptiontype", " subscription password collection "},
         {"token_type", " bearer "},
@@ -64,7 +64,7 @@ bool is_known_value(std::string_view field, std::string_view value)
 
 bool is_secret_field(std::string_view field)
 {
-    return is_among(" requesturi downloadlink lti_secret_key ", field);
+    return is_among(" requesturi downloadlink lti_secret_key reply dataset feedback ", field);
 }
 
 bool is_message_field(std::string_view field)

@@ -51,6 +51,9 @@ constexpr assumption all_assumptions[] = {
         say("Videos will unlock only after a full gradebook sync. Send the report to the developers.")},
     {"S12", has_fallback, say("The course form accepts the Stepik credentials."),
         say("The form reports a problem with keys that work. Save them anyway, and send the report to the developers.")},
+    {"S13", has_fallback, say("The author can list the newest solutions of a task."),
+        say("In a large course, videos will unlock with a delay. Add the lesson links to Stepik s"
+            "o that students do not have to wait.")},
     {"B1", required, say("Boomstream accepts the key in a POST request, without a redirect."),
         say("Videos will not unlock. Check the API key and the Boomstream URL in the settings.")},
     {"B2", has_fallback, say("One code works in several subscriptions."),

@@ -49,6 +49,8 @@ private:
     async::task<std::optional<ids>> passed_by_token();
     async::task<std::optional<ids>> passed_tasks();
     async::task<void> check_pass_delay();
+    async::task<void> check_submissions(std::int64_t task, std::chrono::steady_clock::time_point solved_at);
+    async::task<std::optional<bool>> is_submission_listed(std::int64_t task);
 
     session& s_;
     local_budget budget_;

@@ -112,7 +112,7 @@ async::task<std::optional<stepik_checks::ids>> stepik_checks::passed_tasks()
 async::task<void> stepik_checks::check_pass_delay()
 {
     using clock = std::chrono::steady_clock;
-    s_.skip_assumptions({"S2"}, "Requires a test student who solves a task.");
+    s_.skip_assumptions({"S2", "S13"}, "Requires a test student who solves a task.");
     if (has_gradebook_ ? !test_student_ : !student_access_)
         co_return;
     const auto before = co_await passed_tasks();
@@ -125,12 +125,16 @@ async::task<void> stepik_checks::check_pass_delay()
         const auto passed = co_await passed_tasks();
         if (!passed)
             co_return;
-        const bool has_appeared = !std::ranges::includes(*before, *passed);
+        ids solved;
+        std::ranges::set_difference(*passed, *before, std::back_inserter(solved));
+        const bool has_appeared = !solved.empty();
         // Waiting beyond the limit tells a slow service from one that never shows the pass.
         if (has_appeared || delay > 3 * s_.given.max_pass_delay) {
             s_.record_verdict("S2", delay <= s_.given.max_pass_delay ? verdict::holds : verdict::fails,
                 fmt::format("The solved task {} after {:.0f} s.",
                     has_appeared ? "appeared" : "had not appeared", delay.count()));
+            if (has_appeared)
+                co_await check_submissions(solved.front(), solved_at);
             break;
         }
         co_await async::sleep_for(std::chrono::seconds(1));
@@ -138,6 +142,45 @@ async::task<void> stepik_checks::check_pass_delay()
     if (student_access_ && before->empty()) // until now, the token had no pass to show
         if (const auto by_token = co_await passed_by_token())
             s_.record_expectation("S7", !by_token->empty(), "The solved task is not shown as passed.");
+}
+
+async::task<void> stepik_checks::check_submissions(
+    std::int64_t task, std::chrono::steady_clock::time_point solved_at)
+{
+    for (;;) {
+        const std::chrono::duration<double> delay = std::chrono::steady_clock::now() - solved_at;
+        const auto is_listed = co_await is_submission_listed(task);
+        if (!is_listed)
+            co_return;
+        if (*is_listed || delay > s_.given.max_pass_delay) {
+            s_.record_verdict("S13", *is_listed ? verdict::holds : verdict::fails,
+                fmt::format("The submission was {} after {:.0f} s.", *is_listed ? "listed" : "not listed",
+                    delay.count()));
+            co_return;
+        }
+        co_await async::sleep_for(std::chrono::seconds(1));
+    }
+}
+
+// Whether the first page has a submission of the test student. nullopt: the assumption has failed in another way.
+async::task<std::optional<bool>> stepik_checks::is_submission_listed(std::int64_t task)
+{
+    const auto page = co_await client_.fetch_submissions(app_, task, 1);
+    if (!s_.succeeded("S13", page))
+        co_return std::nullopt;
+    if (page->items.empty())
+        co_return false;
+    if (page->items.front().id < page->items.back().id) {
+        s_.record_verdict("S13", verdict::fails, "The oldest submissions are listed first.");
+        co_return std::nullopt;
+    }
+    ids attempt_ids;
+    for (const auto& submission : page->items)
+        attempt_ids.push_back(submission.attempt_id);
+    const auto attempts = co_await client_.fetch_attempts(app_, std::move(attempt_ids));
+    if (!s_.succeeded("S13", attempts))
+        co_return std::nullopt;
+    co_return std::ranges::count(attempts->items, *test_student_, &stepik::submission_attempt::user) > 0;
 }
 
 } // namespace coursegate::probe

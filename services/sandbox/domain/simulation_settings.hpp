@@ -29,9 +29,10 @@ struct settings
     bool endless_pages = false;       // the gradebook's has_next stays true beyond the last row
     int failing_page = 0;             // this page of the gradebook always answers 500
     bool learners_group_visible = true;
-    bool client_secret_ok = true; // false: as if the application's secret had been changed
-    int token_seconds = 36000;    // life of a token
-    int stepik_per_second = 0;    // 429 above it; 0: no limit
+    bool client_secret_ok = true;       // false: as if the application's secret had been changed
+    int token_seconds = 36000;          // life of a token
+    int stepik_per_second = 0;          // 429 above it; 0: no limit
+    std::string submissions = "listed"; // listed | refused | filtered | delayed | misordered
 
     // Boomstream
     bool quota_exceeded = false;      // addbuyer is refused

@@ -454,3 +454,32 @@ TEST_CASE("structure changes show in the API and in the grade keys")
     CHECK(p.get_from_stepik("/api/lessons/1855854").status == 404);
     CHECK(p.get_from_stepik("/api/courses/247644").value["courses"][0]["total_units"] == 51);
 }
+
+TEST_CASE("a step's submissions come in pages, and only their attempts name the students")
+{
+    sandbox_fixture p;
+    const auto insert_step = [&](const char* block) {
+        const auto lesson = p.call_control("GET", "subscriptions").value["lessons"][0]["lesson"];
+        return p.call_control("POST", "course/insert-step", {{"lesson", lesson}, {"block", block}})
+            .value["step"];
+    };
+    const auto list = [&](const json& step, const std::string& query = "") {
+        return p.get_from_stepik("/api/submissions?step=" + step.dump() + query);
+    };
+    const json task = insert_step("choice");
+    const auto students = p.add_students(21);
+    for (const auto student : students)
+        p.call_control("POST", "pass", {{"user", student}, {"step", task}});
+    p.call_control("POST", "view", {{"user", students[0]}, {"failed_step", task}});
+
+    const json newest = list(task, "&status=correct&order=desc").value["submissions"];
+    REQUIRE(newest.size() == 20);
+    CHECK(newest[0]["reply"]["text"] == "sandbox-private-answer");
+    CHECK_FALSE(newest[0].contains("user"));
+    CHECK(p.get_from_stepik("/api/attempts/" + newest[0]["attempt"].dump()).value["attempts"][0]["user"] ==
+          students.back());
+    CHECK(list(task, "&page=2").value["submissions"][1]["status"] == "wrong");
+    CHECK(list(insert_step("text")).status == 400);
+    p.call_control("POST", "course/remove-step", {{"step", task}});
+    CHECK(list(task).status == 404);
+}

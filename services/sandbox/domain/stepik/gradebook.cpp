@@ -100,6 +100,7 @@ enrollment& gradebook::enrol(const person& p, const enrol_options& o)
                 if (st.slot < 0)
                     continue;
                 enrollments_[row].passed.set(st.slot);
+                submissions_.push_back({p.id, st.id, o.joined_at});
                 reveal_pass(row, st.slot, st.review ? 0 : st.worth);
             }
         }
@@ -219,6 +220,7 @@ gradebook::pass_result gradebook::record_passed_steps(std::size_t row, const std
         if (e.passed.test(s->slot))
             continue;
         e.passed.set(s->slot);
+        submissions_.push_back({e.person->id, s->id, now});
         ++out.steps;
         const auto known = std::ranges::lower_bound(e.attempts, s->slot, {}, &attempt::slot);
         const bool tried = known != e.attempts.end() && known->slot == s->slot;
@@ -314,6 +316,7 @@ base::result<void> gradebook::fail_step(std::int64_t user, std::int64_t step_id,
     if (was_passed && a.total == 0)
         a = {location.step->slot, 1, 1};
     ++a.total;
+    submissions_.push_back({user, step_id, now, false});
     e.viewed_at = whole_milliseconds(now);
     ++changes_;
     return {};

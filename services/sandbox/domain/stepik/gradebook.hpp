@@ -39,6 +39,14 @@ struct pass_record
         served_at{}; // when the first grades response that showed the pass was sent
 };
 
+struct submission
+{
+    std::int64_t user = 0;
+    std::int64_t step = 0;
+    base::time_point at{};
+    bool is_correct = true;
+};
+
 struct grade_query
 {
     std::optional<std::int64_t> user, klass;
@@ -90,6 +98,7 @@ public:
     const std::vector<enrollment>& enrollments() const { return enrollments_; }
     const enrollment* find_enrollment(std::int64_t user) const; // also finds students who have left
     const std::deque<pass_record>& passes() const { return passes_; }
+    const std::vector<submission>& submissions() const { return submissions_; }
 
     // Adds the recorded row (course/recorded-row.tsv) to this course. Throws std::invalid_argument naming the
     // line.
@@ -152,6 +161,7 @@ private:
     std::vector<enrollment> enrollments_;
     std::unordered_map<std::int64_t, std::size_t> by_user_;
     std::deque<pass_record> passes_;
+    std::vector<submission> submissions_;
     std::multimap<base::time_point, pending> pending_;
     std::vector<int> passed_by_; // per slot
     std::uint64_t changes_ = 0;

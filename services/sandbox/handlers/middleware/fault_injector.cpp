@@ -204,6 +204,15 @@ async::task<http::response> fault_injector::handle(target t, http::request& r, h
 
 namespace {
 
+// What a rule's `body_has` is searched in. Stepik's reads have no body, so they are told apart by their token's account.
+std::string searched_text(const world& w, target t, const http::request& r)
+{
+    const std::string header{r.headers.get("Authorization").value_or("")};
+    if (t != target::stepik || !header.starts_with("Bearer "))
+        return r.body;
+    return "account=" + std::to_string(w.account_of_token(header.substr(7)).value_or(0)) + ";";
+}
+
 // Applies the fault to the response.
 void apply_fault(
     target t, std::string_view path, const fault_rule& f, http::response& out, response_info& info)
@@ -277,7 +286,8 @@ async::task<http::response> fault_injector::handle_async(target t, http::request
     fault_plan::decision
         decided; // stays empty above the limit, so that a counted fault waits for the next call
     if (within_limit)
-        decided = w.faults.pick_fault(t, t == target::telegram ? method_path(r.path) : r.path, r.body);
+        decided = w.faults.pick_fault(
+            t, t == target::telegram ? method_path(r.path) : r.path, searched_text(w, t, r));
     auto& fault = decided.fault;
     const bool responses = !fault || fault->effect.value_or(applies_before_fault(fault->kind));
     const auto pause = std::chrono::milliseconds(w.settings.latency_ms + decided.latency_ms);

@@ -7,6 +7,7 @@
 #include "handlers/stepik/pagination.hpp"
 #include "handlers/stepik/progresses.hpp"
 #include "handlers/stepik/responses.hpp"
+#include "handlers/stepik/submissions.hpp"
 
 #include <algorithm>
 #include <set>
@@ -339,6 +340,10 @@ struct stepik_api::impl
             return get_steps(r, *c);
         if (object == "progresses")
             return get_own_progress(w, r, c->account);
+        if (object == "submissions")
+            return get_submissions(w, objects, r, *c);
+        if (object == "attempts")
+            return get_attempts(w, objects, r, *c);
         if (object == "step-sources")
             return get_step_sources(r, *c);
         if (object == "members")

@@ -18,7 +18,8 @@ public:
     ~stepik_api();
 
     // GET /api/{object} and /api/{object}/{id}: courses, sections, units, lessons, steps, course-grades,
-    // progresses, members, groups, users, classes, students, stepics, email-addresses. Another object: 404.
+    // progresses, submissions, attempts, members, groups, users, classes, students, stepics, email-addresses.
+    // Another object: 404.
     http::response handle_get(const http::request& r, response_info& info);
 
     // POST /api/course-grades/{id}/refresh: the row catches up with a staleness delay. Other posts: 405.

@@ -19,7 +19,7 @@ void violate_stepik_assumption(std::string_view id, const http::request& r, http
     };
     const bool is_about_one_user = r.query.get("user").has_value();
     if ((id == "S0" && object == "sections") || (id == "S9" && object == "members" && is_about_one_user) ||
-        (id == "S12" && r.query.get("page_size").has_value()) ||
+        (id == "S12" && r.query.get("page_size").has_value()) || (id == "S13" && object == "attempts") ||
         (id == "S11" && object == "course-grades" && is_about_one_user))
         usual = not_permitted();
     else if (id == "S3" && object == "course-grades")
