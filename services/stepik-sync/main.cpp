@@ -3,6 +3,7 @@
 #include "config.hpp"
 #include "coursegate/runtime/slice_daemon.hpp"
 #include "coursegate/slices/enabled_modules.hpp"
+#include "handlers/course_gate.hpp"
 #include "handlers/graceful_shutdown.hpp"
 #include "handlers/on_course_connected.hpp"
 #include "handlers/on_structure_sync_due.hpp"
@@ -28,9 +29,10 @@ try {
     http::client web{daemon.executor(), stepik_client::http_client_settings()};
     budget::call_budget budget{
         daemon.executor(), database, stepik_budget(cfg.requests_per_second, cfg.concurrency, instance)};
+    course_gate gate{daemon.executor(), database, budget, cfg.concurrency};
     stepik_client::settings stepik_settings;
     stepik_settings.url = cfg.stepik_url;
-    stepik_client stepik{daemon.executor(), web, budget, stepik_settings};
+    stepik_client stepik{daemon.executor(), web, budget, stepik_settings, &gate};
 
     health_store health{database, cfg.sweep_every};
     structure_store structure{database, cfg.sweep_every};
@@ -41,17 +43,19 @@ try {
     sweep_settings.requests_per_second = cfg.requests_per_second;
     sweep_store sweeps{database, sweep_settings};
     request_store requests{database, std::chrono::seconds(min_poll_seconds)};
+    request_shares shares{cfg.requests_per_second};
     connection_monitor watch{health};
     lookup_store students{database, cfg.sweep_every};
     email_store emails{database, cfg.sweep_every};
     token_store tokens{database, keys};
     student_reader reader{stepik, database, tokens, keys,
-        {{.client_id = cfg.sign_in_client_id, .client_secret = cfg.sign_in_client_secret}, cfg.sweep_every}};
+        {{.client_id = cfg.sign_in_client_id, .client_secret = cfg.sign_in_client_secret},
+            std::chrono::seconds(cfg.sweep_interval_seconds.value_or(enrollment_check_seconds))}};
     lookups people{stepik, reader, students, emails, structure, watch, keys};
 
     auto& subscriptions = daemon.subscriptions();
-    subscriptions.on<events::sync_requested>(
-        "stepik-sync.requests", "stepik_sync.on_sync_requested", on_sync_requested{reader, requests, watch});
+    subscriptions.on<events::sync_requested>("stepik-sync.requests", "stepik_sync.on_sync_requested",
+        on_sync_requested{reader, requests, shares, watch});
     subscriptions.on<events::sweep_page_due>("stepik-sync.work", "stepik_sync.on_sweep_page_due",
         on_sweep_page_due{stepik, sweeps, structure, watch, keys});
     subscriptions.on<events::structure_sync_due>("stepik-sync.work", "stepik_sync.on_structure_sync_due",
@@ -64,7 +68,8 @@ try {
     daemon.run_periodically(
         std::chrono::seconds(10), "unlinked-tokens", [&tokens] { return tokens.delete_unlinked(); });
     graceful_shutdown brake{budget, sweeps};
-    poller schedule{sweeps, reader, database};
+    submission_reader submissions{stepik, database, keys};
+    poller schedule{sweeps, reader, submissions, database};
     const timer_targets ticks{schedule, sweeps, watch, people, students, emails};
     start_timers(daemon, ticks, cfg.sweep_every);
 

@@ -49,6 +49,8 @@ HISTORIES = {  # name: (the course with the single subscription, the actions)
         fail boomstream quota
         solve bob A1 all
         recover boomstream
+        distort_submissions filtered
+        solve bob B2 all
         solve ann B1 first
         change_step B1 disable
         change_step B1 disable

@@ -13,8 +13,8 @@ from support.world import COURSE, World, eventually
 
 pytestmark = pytest.mark.modules()
 
-ASSUMPTIONS = [f"S{n}" for n in range(13)] + [f"B{n}" for n in range(1, 17)]
-NEED_MANUAL_CHECK = {"S2", "S6", "S7", "S8", "B9"}
+ASSUMPTIONS = [f"S{n}" for n in range(14)] + [f"B{n}" for n in range(1, 17)]
+NEED_MANUAL_CHECK = {"S2", "S6", "S7", "S8", "S13", "B9"}
 HAVE_A_FALLBACK = {
     "S1",
     "S2",
@@ -26,6 +26,7 @@ HAVE_A_FALLBACK = {
     "S9",
     "S10",
     "S12",
+    "S13",
     "B2",
     "B10",
     "B12",
@@ -82,10 +83,21 @@ def test_a_false_assumption_is_named_and_no_other(world, probe, assumption):
     assert names_with_verdict("fails", verdicts) == {assumption}, probe.output
     assert re.search(rf"^{assumption} +fails .*\] \w", probe.output, re.M)
     assert probe.exit_code == (0 if assumption in HAVE_A_FALLBACK else 3)
-    assert assumption != "S1" or names_with_verdict("holds", verdicts) >= {"S2", "S6", "S7", "S8", "S9"}
+    assert assumption != "S1" or names_with_verdict("holds", verdicts) >= {"S2", "S6", "S7", "S8", "S9", "S13"}
     assert assumption != "B1" or "GET works" in probe.output
     world.control("PUT", "/settings", {"false_assumption": ""})
     assert (probe.project() == probe.before) == (assumption != "B14")
+
+
+@pytest.mark.parametrize(
+    "mode, detail",
+    [("refused", "HTTP 403"), ("filtered", "not listed"), ("delayed", "not listed"), ("misordered", "listed first")],
+)
+def test_unusable_submissions_are_named(world, probe, mode, detail):
+    world.pass_lesson(probe.student["user"] - 1, probe.lessons[1]["lesson"])
+    world.control("PUT", "/settings", {"submissions": mode})
+    assert names_with_verdict("fails", probe.run("--person", "--max-delay", "1")) == {"S13"}, probe.output
+    assert detail in probe.output
 
 
 def test_what_the_daemons_tolerate_is_no_failure(world, probe):

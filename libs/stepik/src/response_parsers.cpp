@@ -554,6 +554,28 @@ base::result<list_response<group_member>> parse_members(std::string& body)
         });
 }
 
+base::result<list_response<submission>> parse_submissions(std::string& body)
+{
+    return parse_objects<submission>(
+        body, "submissions", [](submission& one, std::string_view key, od::value& v) {
+            if (key == "id")
+                one.id = read_id(v).value_or(0);
+            else if (key == "attempt")
+                one.attempt_id = read_id(v).value_or(0);
+        });
+}
+
+base::result<list_response<submission_attempt>> parse_attempts(std::string& body)
+{
+    return parse_objects<submission_attempt>(
+        body, "attempts", [](submission_attempt& one, std::string_view key, od::value& v) {
+            if (key == "id")
+                one.id = read_id(v).value_or(0);
+            else if (key == "user")
+                one.user = read_id(v).value_or(0);
+        });
+}
+
 base::result<list_response<user_response>> parse_users(std::string& body)
 {
     return parse_objects<user_response>(

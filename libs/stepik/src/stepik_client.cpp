@@ -99,8 +99,9 @@ struct stepik_client::attempt_state
     bool was_sent = false;                   // the last try got as far as Stepik
 };
 
-stepik_client::stepik_client(async::executor ex, http::client& web, budget::rate_limiter& budget, settings s)
-    : executor_(std::move(ex)), web_(web), budget_(budget), settings_(std::move(s))
+stepik_client::stepik_client(
+    async::executor ex, http::client& web, budget::rate_limiter& budget, settings s, call_gate* gate)
+    : executor_(std::move(ex)), web_(web), budget_(budget), settings_(std::move(s)), gate_(gate)
 {}
 
 stepik_client::~stepik_client() = default;
@@ -112,9 +113,20 @@ http::client_settings stepik_client::http_client_settings()
     return s;
 }
 
-async::task<base::result<budget::permit>> stepik_client::acquire_permit(call_priority l)
+std::string stepik_client::upstream_of(caller who) const
 {
-    auto permit = co_await budget_.acquire(l);
+    return gate_ != nullptr && who.course_id != 0 ? "stepik-course-" + std::to_string(who.course_id) : "";
+}
+
+async::task<void> stepik_client::pause(caller who, std::chrono::milliseconds duration)
+{
+    return gate_ != nullptr ? gate_->pause(who, duration) : budget_.pause(duration);
+}
+
+async::task<base::result<budget::permit>> stepik_client::acquire_permit(caller who, call_priority l)
+{
+    auto pending = gate_ != nullptr ? gate_->acquire(who, l) : budget_.acquire(l);
+    auto permit = co_await std::move(pending);
     if (permit.has_value())
         co_return permit;
     const auto& why = permit.error();
@@ -178,11 +190,13 @@ async::task<base::result<base::secret>> stepik_client::token_for(const applicati
 async::task<base::result<issued_tokens>> stepik_client::fetch_token(
     const application& app, base::secret form, call_priority l)
 {
-    auto permit = co_await acquire_permit(l);
+    const caller who{app.course_id};
+    auto permit = co_await acquire_permit(who, l);
     if (!permit.has_value())
         co_return permit.error();
     http::client_request request;
     request.method = "POST";
+    request.upstream = upstream_of(who);
     request.url = settings_.url + "/oauth2/token/";
     request.headers.set(
         "Authorization", "Basic " + base::to_base64(base::percent_encode(app.client_id) + ":" +
@@ -213,8 +227,7 @@ async::task<base::result<issued_tokens>> stepik_client::fetch_token(
     }
     if (status == 429 || status == 497) {
         count_call("token", "rate_limited");
-        permit->release();
-        co_await budget_.pause(backoff_time(*reply, token_backoff));
+        co_await pause(who, backoff_time(*reply, token_backoff));
         co_return base::fail(stepik_errc::rate_limited, "Stepik is temporarily not issuing tokens");
     }
     if (status >= 500) {
@@ -233,8 +246,8 @@ async::task<base::result<issued_tokens>> stepik_client::fetch_token(
         "the token endpoint returned " + std::to_string(status), *reply);
 }
 
-async::task<base::result<stepik_client::raw_response>> stepik_client::send(std::int64_t course_id,
-    const std::string& path, const char* name, const base::secret& token, budget::permit permit)
+async::task<base::result<stepik_client::raw_response>> stepik_client::send(
+    caller who, const std::string& path, const char* name, const base::secret& token, budget::permit permit)
 {
     http::client_request request;
     request.url = settings_.url + path;
@@ -242,6 +255,7 @@ async::task<base::result<stepik_client::raw_response>> stepik_client::send(std::
     request.headers.set("Accept", "application/json");
     request.deadline = settings_.deadline;
     request.max_response_bytes = settings_.max_response_bytes;
+    request.upstream = upstream_of(who);
     if (path.starts_with("/api/step-sources")) // its errors must not open the circuit of the sweeps
         request.upstream = "stepik-step-sources";
     auto reply = co_await web_.send(std::move(request));
@@ -267,11 +281,10 @@ async::task<base::result<stepik_client::raw_response>> stepik_client::send(std::
     }
     if (status == 429) {
         count_call(name, "rate_limited");
-        permit.release();
         const auto quiet = backoff_time(*reply, default_backoff);
         log::warning("Stepik rate limit exceeded",
-            {{"course_id", course_id}, {"call", name}, {"quiet_ms", quiet.count()}});
-        co_await budget_.pause(quiet);
+            {{"course_id", who.course_id}, {"call", name}, {"quiet_ms", quiet.count()}});
+        co_await pause(who, quiet);
         co_return base::fail(
             stepik_errc::rate_limited, text + ", retry after " + std::to_string(quiet.count() / 1000) + " s");
     }
@@ -289,20 +302,21 @@ async::task<base::result<stepik_client::raw_response>> stepik_client::attempt_ca
     const application& app, const std::string& path, const char* name, call_priority l, attempt_state& state)
 {
     if (state.student != nullptr) {
-        auto permit = co_await acquire_permit(l);
+        const caller who{state.student->course_id, state.student->stepik_user_id};
+        auto permit = co_await acquire_permit(who, l);
         state.was_sent = permit.has_value();
         if (!permit.has_value())
             co_return permit.error();
-        co_return co_await send(
-            state.student->course_id, path, name, state.student->token, std::move(*permit));
+        co_return co_await send(who, path, name, state.student->token, std::move(*permit));
     }
+    const caller who{app.course_id};
     for (;;) {
         state.was_sent = false;
         const auto given = co_await token_for(app, l);
         if (!given.has_value())
             co_return given.error();
 
-        auto permit = co_await acquire_permit(l);
+        auto permit = co_await acquire_permit(who, l);
         if (!permit.has_value())
             co_return permit.error();
         // While this call waited for its permit, Stepik may have refused the token in another call, or
@@ -314,7 +328,7 @@ async::task<base::result<stepik_client::raw_response>> stepik_client::attempt_ca
             continue;
         }
         state.was_sent = true;
-        auto response = co_await send(app.course_id, path, name, token, std::move(*permit));
+        auto response = co_await send(who, path, name, token, std::move(*permit));
         if (response.has_value() || response.error().code != stepik_errc::token_refused)
             co_return response;
         if (entry->token == token)
@@ -461,11 +475,11 @@ async::task<base::result<course_response>> stepik_client::fetch_course(const app
     co_return reply;
 }
 
-async::task<base::result<std::string>> stepik_client::download_cover(std::string url)
+async::task<base::result<std::string>> stepik_client::download_cover(caller who, std::string url)
 {
     if (!url.starts_with("https://") && !url.starts_with(settings_.url + "/"))
         co_return base::fail(stepik_errc::bad_response, "cover image URL is not allowed");
-    auto permit = co_await acquire_permit(call_priority::structure);
+    auto permit = co_await acquire_permit(who, call_priority::structure);
     if (!permit.has_value())
         co_return permit.error();
     http::client_request request;
@@ -609,6 +623,25 @@ async::task<base::result<std::optional<base::time_point>>> stepik_client::fetch_
             break;
     }
     co_return std::optional<base::time_point>();
+}
+
+async::task<base::result<list_response<submission>>> stepik_client::fetch_submissions(
+    const application& app, std::int64_t step_id, int page)
+{
+    return call_with_retries<list_response<submission>>(
+        app,
+        "/api/submissions?step=" + std::to_string(step_id) +
+            "&status=correct&order=desc&page=" + std::to_string(page),
+        "submissions", call_priority::sweep, [](raw_response& raw) { return parse_submissions(raw.body); },
+        1);
+}
+
+async::task<base::result<list_response<submission_attempt>>> stepik_client::fetch_attempts(
+    const application& app, std::vector<std::int64_t> ids)
+{
+    return call_with_retries<list_response<submission_attempt>>(
+        app, "/api/attempts" + query_of_ids(ids), "attempts", call_priority::sweep,
+        [](raw_response& raw) { return parse_attempts(raw.body); }, 1);
 }
 
 async::task<base::result<course_response>> stepik_client::course_of_student(

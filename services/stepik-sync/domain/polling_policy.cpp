@@ -11,11 +11,14 @@ constexpr double hour = 3600;
 constexpr int active_sweep_seconds = 90;
 constexpr double max_backoff = 100;
 constexpr double last_task_weight = 5;
+constexpr double unannounced_weight = 10;
+constexpr double awaited_head_start = 1e12; // more than any weighted time
+constexpr double background_share = 0.05;
 constexpr double open_page_weight = 0.25; // a forgotten tab must not delay students who are working
 // Below ten seconds, the longest time for which a page shows how fast a lesson opened.
 constexpr double open_page_seconds = 8;
 // If Stepik is too slow for even half of the budget, active students still get every fourth call.
-constexpr int max_sweep_calls_in_a_row = 3;
+constexpr int max_discovery_calls_in_a_row = 3;
 
 double seconds_until_due(const watched_student& student)
 {
@@ -23,13 +26,17 @@ double seconds_until_due(const watched_student& student)
 }
 
 // The student with the highest priority is read first; 0 means that it is too early.
-double priority_of(const watched_student& student)
+double priority_of(const watched_student& student, discovery_method discovery)
 {
     if (seconds_until_due(student) > 0)
         return 0;
+    if (student.is_awaited)
+        return student.read_ago + awaited_head_start;
     if (!student.is_active)
         return student.read_ago * open_page_weight;
-    return student.read_ago * (student.has_one_task_left ? last_task_weight : 1);
+    const bool is_unannounced = discovery == discovery_method::submissions && student.has_solved_last_task;
+    return student.read_ago * (student.has_one_task_left ? last_task_weight : 1) *
+           (is_unannounced ? unannounced_weight : 1);
 }
 
 struct call_planner
@@ -37,63 +44,75 @@ struct call_planner
     const std::vector<course_demand>& courses;
     int available_polls;
     polling_plan plan;
-    std::vector<int> planned_pages = std::vector<int>(courses.size());
 
-    bool is_planned(const course_demand& course, std::int64_t student) const
+    bool is_planned(const planned_call& call) const
     {
-        for (const auto& call : plan.calls)
-            if (call.course_id == course.course_id && call.stepik_user_id == student)
-                return true;
-        return false;
+        return std::ranges::find(plan.calls, call) != plan.calls.end();
     }
 
-    bool add_student_poll(const course_demand& course, std::int64_t student)
+    bool add_poll(const planned_call& call)
     {
-        if (available_polls == 0)
+        if (available_polls == 0 || is_planned(call))
             return false;
         --available_polls;
-        plan.calls.push_back({course.course_id, student});
+        plan.calls.push_back(call);
         return true;
     }
 
-    bool add_sweep_call_of(std::size_t index)
+    bool add_page_of(const course_demand& course)
     {
-        const auto& course = courses[index];
-        if (planned_pages[index] < course.due_pages) {
-            ++planned_pages[index];
-            plan.calls.push_back({course.course_id});
-            return true;
-        }
-        for (const auto student : course.due_inactive)
-            if (!is_planned(course, student))
-                return add_student_poll(course, student);
-        return false;
+        const planned_call page{course.course_id};
+        if (std::ranges::count(plan.calls, page) >= course.due_pages)
+            return false;
+        plan.calls.push_back(page);
+        return true;
     }
 
-    bool add_watched_poll_of(std::size_t index)
+    bool add_inactive_poll_of(const course_demand& course)
     {
-        const auto& course = courses[index];
+        return std::ranges::any_of(
+            course.due_inactive, [&](std::int64_t id) { return add_poll({course.course_id, id}); });
+    }
+
+    bool add_discovery_call_of(const course_demand& course)
+    {
+        if (!course.sweeps_in_background && add_page_of(course))
+            return true;
+        if (course.discovery != discovery_method::submissions)
+            return add_inactive_poll_of(course);
+        return std::ranges::any_of(
+            course.due_lessons, [&](std::int64_t id) { return add_poll({course.course_id, {}, id}); });
+    }
+
+    bool add_background_call_of(const course_demand& course)
+    {
+        return (course.sweeps_in_background && add_page_of(course)) ||
+               (course.discovery == discovery_method::submissions && add_inactive_poll_of(course));
+    }
+
+    bool add_watched_poll_of(const course_demand& course)
+    {
         const watched_student* best = nullptr;
         double highest = 0;
         for (const auto& student : course.watched) {
-            const double priority = priority_of(student);
-            if (priority > highest && !is_planned(course, student.stepik_user_id)) {
+            const double priority = priority_of(student, course.discovery);
+            if (priority > highest && !is_planned({course.course_id, student.stepik_user_id})) {
                 highest = priority;
                 best = &student;
             }
         }
-        return best != nullptr && add_student_poll(course, best->stepik_user_id);
+        return best != nullptr && add_poll({course.course_id, best->stepik_user_id});
     }
 
     // Round robin: offers a call to each course, starting after `last_course`, until one takes it.
-    bool offer_round_robin(std::int64_t& last_course, bool (call_planner::*add)(std::size_t))
+    bool offer_round_robin(std::int64_t& last_course, bool (call_planner::*add)(const course_demand&))
     {
         std::size_t first = 0;
         while (first < courses.size() && courses[first].course_id <= last_course)
             ++first;
         for (std::size_t n = 0; n < courses.size(); ++n) {
             const auto index = (first + n) % courses.size();
-            if ((this->*add)(index)) {
+            if ((this->*add)(courses[index])) {
                 last_course = courses[index].course_id;
                 return true;
             }
@@ -101,13 +120,14 @@ struct call_planner
         return false;
     }
 
-    bool add_sweep_call()
+    bool add_discovery_call()
     {
         auto& rotation = plan.rotation;
-        if (!offer_round_robin(rotation.last_swept_course, &call_planner::add_sweep_call_of))
+        if (!offer_round_robin(rotation.last_discovery_course, &call_planner::add_discovery_call_of))
             return false;
-        rotation.sweep_credit = std::max(0.0, rotation.sweep_credit - 1);
-        rotation.sweep_calls_in_a_row = std::min(rotation.sweep_calls_in_a_row + 1, max_sweep_calls_in_a_row);
+        rotation.discovery_credit = std::max(0.0, rotation.discovery_credit - 1);
+        rotation.discovery_calls_in_a_row =
+            std::min(rotation.discovery_calls_in_a_row + 1, max_discovery_calls_in_a_row);
         return true;
     }
 
@@ -116,18 +136,28 @@ struct call_planner
         if (available_polls == 0 ||
             !offer_round_robin(plan.rotation.last_watched_course, &call_planner::add_watched_poll_of))
             return false;
-        plan.rotation.sweep_calls_in_a_row = 0;
+        plan.rotation.discovery_calls_in_a_row = 0;
         return true;
     }
 
-    // The halves alternate. Credit is left over when unplanned calls, such as students' own requests, have
-    // used part of the budget. Then sweeps get extra turns, so that their half stays whole.
-    bool add_call()
+    bool add_background_call()
     {
-        const int in_a_row = plan.rotation.sweep_calls_in_a_row;
-        if (in_a_row == 0 || (plan.rotation.sweep_credit >= 1 && in_a_row < max_sweep_calls_in_a_row))
-            return add_sweep_call() || add_watched_poll();
-        return add_watched_poll() || add_sweep_call();
+        auto& rotation = plan.rotation;
+        if (rotation.background_credit < 1 ||
+            !offer_round_robin(rotation.last_background_course, &call_planner::add_background_call_of))
+            return false;
+        --rotation.background_credit;
+        return true;
+    }
+
+    // Discovery and active students alternate. Credit is left over when unplanned calls, such as students' own requests, have
+    // used part of the budget. Then discovery gets extra turns, so that its half stays whole.
+    bool add_due_call()
+    {
+        const int in_a_row = plan.rotation.discovery_calls_in_a_row;
+        if (in_a_row == 0 || (plan.rotation.discovery_credit >= 1 && in_a_row < max_discovery_calls_in_a_row))
+            return add_discovery_call() || add_watched_poll();
+        return add_watched_poll() || add_discovery_call();
     }
 };
 
@@ -138,9 +168,10 @@ int sweep_interval(std::optional<int> setting, double idle_for)
     return setting.value_or(idle_for < hour ? active_sweep_seconds : idle_sweep_seconds);
 }
 
-double inactive_backoff(double idle_for)
+double inactive_backoff(double idle_for, bool has_solved_last_task)
 {
-    return std::min(std::sqrt(std::max(1.0, idle_for / hour)), max_backoff);
+    const double backoff = std::min(std::sqrt(std::max(1.0, idle_for / hour)), max_backoff);
+    return has_solved_last_task ? backoff / unannounced_weight : backoff;
 }
 
 int polling_budget::available_calls() const
@@ -159,12 +190,14 @@ polling_plan plan_calls(const std::vector<course_demand>& courses, const polling
     const polling_rotation& rotation, double now)
 {
     call_planner planner{courses, budget.available_polls(), {{}, rotation}};
-    const double earned = (now - rotation.planned_at) * budget.calls_per_second / 2;
-    planner.plan.rotation.sweep_credit =
-        std::min(rotation.sweep_credit + earned, std::max(2.0, budget.calls_per_second));
+    const double earned = (now - rotation.planned_at) * budget.calls_per_second;
+    const double max_credit = std::max(2.0, budget.calls_per_second);
+    planner.plan.rotation.background_credit =
+        std::min(rotation.background_credit + earned * background_share, max_credit);
+    planner.plan.rotation.discovery_credit = std::min(rotation.discovery_credit + earned / 2, max_credit);
     planner.plan.rotation.planned_at = now;
     int left = budget.available_calls();
-    while (left > 0 && planner.add_call())
+    while (left > 0 && (planner.add_background_call() || planner.add_due_call()))
         --left;
     return std::move(planner.plan);
 }
@@ -173,10 +206,8 @@ double seconds_until_next_call(
     const std::vector<course_demand>& courses, const polling_plan& plan, double limit)
 {
     for (const auto& course : courses) {
-        const auto planned_pages = std::ranges::count_if(plan.calls, [&](const planned_call& call) {
-            return call.course_id == course.course_id && !call.stepik_user_id;
-        });
-        if (course.due_pages > planned_pages || !course.due_inactive.empty())
+        const auto planned_pages = std::ranges::count(plan.calls, planned_call{course.course_id});
+        if (course.due_pages > planned_pages || !course.due_inactive.empty() || !course.due_lessons.empty())
             return 0;
         for (const auto& student : course.watched)
             limit = std::min(limit, seconds_until_due(student));

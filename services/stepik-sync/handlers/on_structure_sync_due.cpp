@@ -53,7 +53,7 @@ async::task<base::result<structure_change>> on_structure_sync_due::fetch_and_sav
     if (course->cover != claim.cover) {
         structure_facts::course_cover cover;
         cover.url = course->cover;
-        auto file = co_await load_cover(course->cover);
+        auto file = co_await load_cover(app->course_id, course->cover);
         cover.file = file.value_or("");
         if (file)
             facts->cover = std::move(cover);
@@ -64,11 +64,13 @@ async::task<base::result<structure_change>> on_structure_sync_due::fetch_and_sav
 }
 
 // Returns nullopt if the cover can't be downloaded now; that must not delay the structure.
-async::task<std::optional<std::string>> on_structure_sync_due::load_cover(std::string url) const
+async::task<std::optional<std::string>> on_structure_sync_due::load_cover(
+    std::int64_t course_id, std::string url) const
 {
     if (url.empty())
         co_return std::string();
-    auto file = co_await stepik_->download_cover(std::move(url));
+    const stepik::caller who{course_id};
+    auto file = co_await stepik_->download_cover(who, std::move(url));
     if (file.has_value() && !file->empty())
         co_return std::move(*file);
     log::warning("could not fetch course cover image",

@@ -26,7 +26,7 @@ public:
 private:
     async::task<base::result<structure_change>> fetch_and_save_structure(
         const structure_claim& claim, events::message_context& context) const;
-    async::task<std::optional<std::string>> load_cover(std::string url) const;
+    async::task<std::optional<std::string>> load_cover(std::int64_t course_id, std::string url) const;
 
     stepik_client* stepik_;
     structure_store* structure_;

@@ -24,8 +24,8 @@ std::string user_message_for(const base::error& e)
 } // namespace
 
 on_sync_requested::on_sync_requested(
-    student_reader& reader, request_store& requests, connection_monitor& watch)
-    : reader_(&reader), requests_(&requests), watch_(&watch)
+    student_reader& reader, request_store& requests, request_shares& shares, connection_monitor& watch)
+    : reader_(&reader), requests_(&requests), shares_(&shares), watch_(&watch)
 {}
 
 async::task<events::verdict> on_sync_requested::operator()(
@@ -37,6 +37,13 @@ async::task<events::verdict> on_sync_requested::operator()(
         co_return events::verdict::ack();
     if (!claim.course.is_connected) {
         const std::string detail = "This course is not connected, or its author has paused it.";
+        co_await requests_->fail_request(e, detail, because);
+        co_return events::verdict::ack();
+    }
+    const auto admission = shares_->try_admit(
+        {e.course_id, e.stepik_user_id, std::chrono::steady_clock::now()}, claim.has_other_courses);
+    if (!admission) {
+        const std::string detail = "Many checks are waiting. This one will be made automatically.";
         co_await requests_->fail_request(e, detail, because);
         co_return events::verdict::ack();
     }

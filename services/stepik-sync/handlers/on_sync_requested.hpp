@@ -1,5 +1,5 @@
 // sync_requested: a person waits for one student's progress. Reads it ahead of every sweep, and always responds with
-// sync_completed. There are no retries beyond those of the Stepik client.
+// sync_completed. If the read fails or is beyond its share, the response is "failed", and the schedule reads the student.
 //
 // Crash before the request is stored, or before its response: the redelivered message finds the request open and
 // continues. Crash after the response: the message finds the request answered. The row is saved as a sweep would save
@@ -8,6 +8,7 @@
 
 #include "coursegate/events/subscriptions.hpp"
 #include "coursegate/events/sync_requested.hpp"
+#include "domain/request_shares.hpp"
 #include "handlers/connection_monitor.hpp"
 #include "handlers/student_reader.hpp"
 #include "storage/sync_request_store.hpp"
@@ -17,7 +18,8 @@ namespace coursegate::stepik_sync {
 class on_sync_requested
 {
 public:
-    on_sync_requested(student_reader& reader, request_store& requests, connection_monitor& watch);
+    on_sync_requested(
+        student_reader& reader, request_store& requests, request_shares& shares, connection_monitor& watch);
 
     async::task<events::verdict> operator()(
         const events::sync_requested& e, events::message_context& context) const;
@@ -25,6 +27,7 @@ public:
 private:
     student_reader* reader_;
     request_store* requests_;
+    request_shares* shares_;
     connection_monitor* watch_;
 };
 

@@ -2,6 +2,7 @@
 
 #include "coursegate/log/log.hpp"
 #include "coursegate/metrics/metrics.hpp"
+#include "storage/credential_pauses.hpp"
 #include "storage/student_activity.hpp"
 
 namespace coursegate::stepik_sync {
@@ -31,8 +32,8 @@ void record_tick_metrics(const schedule_report& report)
 struct reading_guard
 {
     ~reading_guard() { being_read.erase(key); }
-    std::set<enrollment_key>& being_read;
-    enrollment_key key;
+    std::set<planned_call>& being_read;
+    planned_call key;
 };
 
 } // namespace
@@ -42,10 +43,26 @@ async::task<schedule_report> poller::tick(async::task_group& background)
     auto report = co_await sweeps_.run_schedule_tick(being_read_);
     record_tick_metrics(report);
     for (const auto& planned : report.readings) {
-        being_read_.emplace(planned.course.course_id, planned.stepik_user_id);
+        being_read_.insert({planned.course.course_id, planned.stepik_user_id});
         background.spawn("stepik-sync.poll", [this, planned] { return poll_student(planned); });
     }
+    for (const auto& planned : report.lesson_polls) {
+        being_read_.insert({planned.course.course_id, {}, planned.lesson_id});
+        background.spawn("stepik-sync.submissions", [this, planned] { return poll_lesson(planned); });
+    }
     co_return report;
+}
+
+async::task<void> poller::poll_lesson(planned_lesson_poll planned)
+{
+    const reading_guard guard{being_read_, {planned.course.course_id, {}, planned.lesson_id}};
+    try {
+        if (co_await submissions_.read_and_save(planned))
+            co_await sweeps_.choose_discovery();
+    }
+    catch (const base::dependency_down&) {
+        // Other components report the outage, and the lesson stays due.
+    }
 }
 
 // Errors are not reported here: the sweeps detect connection problems.
@@ -56,9 +73,14 @@ async::task<void> poller::poll_student(planned_poll planned)
         const auto saved =
             co_await reader_.read_and_save(planned.course, planned.stepik_user_id, call_priority::sweep);
         const auto code = saved.has_value() ? std::error_code() : saved.error().code;
-        if (code == stepik_errc::rate_limited || code == stepik_errc::busy)
+        if (code == stepik_errc::busy)
             co_return; // the student stays due
-        const auto body = [&](db::transaction& tx) { record_poll(tx, planned, !saved.has_value()); };
+        const auto body = [&](db::transaction& tx) {
+            if (code == stepik_errc::rate_limited)
+                postpone_until_tokens_are_issued(tx, {planned.course.course_id, planned.stepik_user_id});
+            else
+                record_poll(tx, planned, !saved.has_value());
+        };
         co_await pool_.autocommit(body);
     }
     catch (const base::dependency_down&) {

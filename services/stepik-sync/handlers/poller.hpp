@@ -1,4 +1,4 @@
-// Runs the schedule, and reads the single students that it plans. Only the leader gets a plan, so instances do not
+// Runs the schedule, and reads the students and submissions that it plans. Only the leader gets a plan, so instances do not
 // read the same student twice.
 //
 // A planned poll is not stored. After a crash before its progress commits, the student is still due, and the next
@@ -8,6 +8,7 @@
 
 #include "coursegate/async/task_group.hpp"
 #include "handlers/student_reader.hpp"
+#include "handlers/submission_reader.hpp"
 #include "storage/sweep_store.hpp"
 
 #include <set>
@@ -17,8 +18,8 @@ namespace coursegate::stepik_sync {
 class poller
 {
 public:
-    poller(sweep_store& sweeps, student_reader& reader, db::pool& pool)
-        : sweeps_(sweeps), reader_(reader), pool_(pool)
+    poller(sweep_store& sweeps, student_reader& reader, submission_reader& submissions, db::pool& pool)
+        : sweeps_(sweeps), reader_(reader), submissions_(submissions), pool_(pool)
     {}
 
     // One tick of the schedule. The polls run in `background`, because a timer that waits for Stepik makes the daemon
@@ -27,11 +28,13 @@ public:
 
 private:
     async::task<void> poll_student(planned_poll planned);
+    async::task<void> poll_lesson(planned_lesson_poll planned);
 
     sweep_store& sweeps_;
     student_reader& reader_;
+    submission_reader& submissions_;
     db::pool& pool_;
-    std::set<enrollment_key> being_read_;
+    std::set<planned_call> being_read_;
 };
 
 } // namespace coursegate::stepik_sync

@@ -28,8 +28,8 @@ bool is_rate_limit_error(const base::error& e)
     return e.code == stepik_errc::rate_limited || e.code == stepik_errc::busy;
 }
 
-// True if calls for other courses would fail, too.
-bool affects_all_courses(const base::error& e)
+// True if calls for other courses may fail, too.
+bool may_affect_all_courses(const base::error& e)
 {
     return is_rate_limit_error(e) || e.code == stepik_errc::unreachable;
 }
@@ -159,7 +159,7 @@ async::task<bool> lookups::handle_failure(const lookup_claim& claim, base::error
     co_await students_.postpone_course(claim, is_rate_limit_error(why)        ? 2s
                                               : is_object_specific_error(why) ? doubt_backoff
                                                                               : course_backoff);
-    co_return !affects_all_courses(why);
+    co_return !may_affect_all_courses(why);
 }
 
 async::task<absence> lookups::resolve_absence(const lookup_claim& claim, const progress_snapshot& result)
@@ -222,7 +222,7 @@ async::task<bool> lookups::look_up_next_email()
         co_await emails_.postpone_course(*claim, is_rate_limit_error(why) ? 2s
                                                  : is_refused             ? doubt_backoff
                                                                           : course_backoff);
-        co_return !affects_all_courses(why);
+        co_return !may_affect_all_courses(why);
     }
     refusals_.erase(claim->course.course_id);
     co_await emails_.save_search_result(*claim, *search);

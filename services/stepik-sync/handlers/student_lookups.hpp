@@ -1,5 +1,5 @@
 // Looks up single people at Stepik, one at a time, in the gaps between sweeps: students that a sweep's pages did not
-// list, linked accounts that no sweep has found, and the emails of unlinked accounts.
+// list, people who may be staff, and the emails of unlinked accounts.
 //
 // The schedule's leader makes them. They get a small share while the schedule can use the whole budget, and what is
 // left otherwise. The due lookups are stored in the database: a crash at any point costs one call, which is repeated

@@ -8,7 +8,7 @@ namespace coursegate::stepik_sync {
 student_reader::student_reader(
     stepik_client& stepik, db::pool& pool, token_store& tokens, const base::keyring& keys, const settings& s)
     : pool_(pool), grade_book_(stepik, keys),
-      student_tokens_(stepik, token_refresh(stepik, tokens, s.sign_in), keys, s.sweep_every)
+      student_tokens_(stepik, token_refresh(stepik, tokens, s.sign_in), keys, s.max_enrollment_age)
 {}
 
 progress_source& student_reader::source_of(const student_context& context)

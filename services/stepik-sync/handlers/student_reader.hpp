@@ -12,7 +12,7 @@ public:
     struct settings
     {
         application sign_in; // the Stepik application that students authorise
-        std::chrono::seconds sweep_every{300};
+        std::chrono::seconds max_enrollment_age{300};
     };
 
     student_reader(stepik_client& stepik, db::pool& pool, token_store& tokens, const base::keyring& keys,

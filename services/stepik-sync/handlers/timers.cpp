@@ -39,6 +39,7 @@ void start_timers(runtime::slice_daemon& daemon, const timer_targets& t, std::ch
         wake();
         co_return;
     });
+    daemon.run_periodically(30s, "discovery", [&sweeps = t.sweeps] { return sweeps.choose_discovery(); });
     daemon.run_periodically(10s, "course-health", [&watch = t.watch] { return watch.evaluate_all(); });
     daemon.run_periodically(
         5 * beat, "new-accounts", [&emails = t.emails] { return emails.enqueue_new_accounts(); });

@@ -34,6 +34,7 @@ async::task<base::result<progress_snapshot>> token_source::read(
         co_return base::fail(stepik_errc::busy, "the course tasks have not been synced yet");
     student_access student;
     student.course_id = context.course.course_id;
+    student.stepik_user_id = context.stepik_user_id;
     // Stepik may revoke an access token early, so a 401 gets a second attempt with a refreshed one.
     for (bool is_retry = false;; is_retry = true) {
         const auto token = co_await tokens_.access_token(context.stepik_user_id, student.token, l);

@@ -36,7 +36,7 @@ constexpr db::statement claim_email{"learning.claim_email", R"(
       from email_lookups l join catalog.v_courses v using (course_id) join courses c using (course_id)
       join accounts.v_without_stepik a using (user_id)
       where v.state = 'connected' and c.learners_group is not null and l.due_at <= now()
-        and coalesce(l.claimed_until < now(), true)
+        and coalesce(l.claimed_until < now(), true) and l.course_id not in (select course_id from paused_applications)
       order by l.not_found_count, l.due_at desc limit 1 for update of l skip locked),
       claimed as (
       update email_lookups l set claimed_until = now() + interval '2 minutes', account_updated_at = n.updated_at

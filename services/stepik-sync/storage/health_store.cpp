@@ -38,10 +38,12 @@ constexpr db::statement upsert_health{"learning.upsert_health", R"(
 // $1: one course, or null for all. A course has no row in `courses` until the leader starts its first sync.
 constexpr db::statement read_facts{"learning.health_facts", R"(
     select c.course_id, v.state <> 'connected' as paused, v.connected_at,
-      coalesce(v.sweep_interval_seconds, 0) as sweep_interval_seconds,
+      -- A sweep in the background may take hours.
+      coalesce(v.sweep_interval_seconds, case when c.progress_source = 'grade_book' and c.discovery <> 'pages' then 8 * 3600 end, 0) as sweep_interval_seconds,
       coalesce(h.token_state, 'unknown') as token_state, coalesce(h.course_found, true) as course_found,
       h.can_view_grades, h.has_learners_group, coalesce(h.failed_calls, 0) as failed_calls, h.failing_since,
-      (select paused_until from call_budgets where provider = 'stepik' and paused_until > now()) as rate_limited_until,
+      greatest((select paused_until from call_budgets where provider = 'stepik' and paused_until > now()),
+        (select paused_until from paused_applications p where p.course_id = c.course_id)) as rate_limited_until,
       coalesce(h.last_error, '') as last_error,
       c.progress_source = 'student_tokens' as uses_student_tokens, c.needed_plan, c.token_failures, c.token_error,
       c.good_sweep_ended_at, c.structure_read_at, c.unreadable_lessons, c.skipped_rows, c.unconfirmed_absences,

@@ -11,14 +11,14 @@
 
 namespace coursegate::stepik_sync {
 
-using enrollment_key = std::pair<std::int64_t, std::int64_t>; // course id, Stepik user id
-
 struct polled_course
 {
     course_row course;
     int sweep_interval_seconds = 0; // the interval that applies now
     bool is_sweep_due = false;
     double next_sweep_in = 0; // seconds, if a due sweep begins now; 0 while one is requested or overdue
+    bool has_fixed_interval = false;
+    discovery_method discovery = discovery_method::pages;
 };
 using polled_courses = std::map<std::int64_t, polled_course>; // by id
 
@@ -31,18 +31,33 @@ struct planned_poll
     std::int64_t stepik_user_id = 0;
     int sweep_interval_seconds = 0;
     double idle_for = 0; // seconds since the student's results changed, or since their first sync
+    bool is_unannounced =
+        false; // the course relies on submissions, and none will announce this student's pass
+    base::time_point planned_at{};
+};
+
+struct planned_lesson_poll
+{
+    course_row course;
+    std::int64_t lesson_id = 0;
+    std::int64_t step_id = 0;
+    std::vector<std::int64_t> submission_ids;    // that the last successful poll listed …
+    std::optional<base::time_point> listed_at{}; // … which was planned then
+    base::time_point planned_at{};
 };
 
 struct polling_demand
 {
     polling_budget budget;
-    std::vector<course_demand> courses;        // sorted by id
-    std::map<enrollment_key, double> idle_for; // of each student in `courses`
+    std::vector<course_demand> courses; // sorted by id
+    // What it takes to make each call that `courses` wants.
+    std::map<planned_call, planned_poll> students;
+    std::map<planned_call, planned_lesson_poll> lessons;
 };
 
 // `configured` has the rate and the concurrency of the settings. Of each kind of student in a course, the
 // result has only as many as one plan can read.
 polling_demand read_polling_demand(db::transaction& tx, const polled_courses& courses,
-    const polling_budget& configured, const std::set<enrollment_key>& being_read);
+    const polling_budget& configured, const std::set<planned_call>& being_read);
 
 } // namespace coursegate::stepik_sync

@@ -135,6 +135,7 @@ constexpr db::statement count_failure{"learning.structure_failed", R"(
       structure_due_at > $2::timestamptz as asked_again)"};
 constexpr db::statement postpone_structure{"learning.postpone_structure",
     "update courses set structure_due_at = greatest(now() + $2::bigint * interval '1 second', "
+    "  (select paused_until from paused_applications where course_id = $1::bigint), "
     "  (select paused_until from call_budgets where provider = 'stepik')) where course_id = $1::bigint"};
 
 constexpr db::statement update_course_info{"learning.course_seen", R"(

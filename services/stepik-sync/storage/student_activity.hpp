@@ -25,4 +25,10 @@ void record_activity(
 // Records that a planned sync has ended, which decides when the next one is due.
 void record_poll(db::transaction& tx, const planned_poll& planned, bool has_failed);
 
+// Makes the students active, and due until one read succeeds. `students` has no duplicates.
+void request_reads(db::transaction& tx, std::int64_t course_id, const std::vector<std::int64_t>& students);
+
+// A student who has asked for a read is probably about to pass something, and so becomes active.
+void record_served_request(db::transaction& tx, std::int64_t course_id, std::int64_t student);
+
 } // namespace coursegate::stepik_sync

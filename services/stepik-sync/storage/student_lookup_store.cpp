@@ -24,22 +24,35 @@ constexpr db::statement enqueue_missing{"learning.list_missing", R"(
     where course_id = $1::bigint and left_at is null and not is_teacher and last_read_at < $2::timestamptz
     order by stepik_user_id
     on conflict (course_id, stepik_user_id) do update set was_enrolled = true, due_at = now(), not_found_count = 0)"};
-// Keeps the results of earlier lookups. No page lists staff, so they are looked up like unknown students.
-constexpr db::statement enqueue_linked{"learning.list_linked", R"(
+// Sweeps list students, but no page lists staff. So this looks up known staff, and visitors who study in no other course.
+// Only after a sweep with skipped pages may any account be missing. Keeps the results of earlier lookups.
+constexpr db::statement enqueue_unlisted{"learning.enqueue_unlisted", R"(
+    with students as not materialized (select * from enrollments where left_at is null and not is_teacher),
+      visitors as (select stepik_user_id from accounts.v_visits where at > now() - interval '1 day'
+        union select stepik_user_id from accounts.v_online_students),
+      wanted as (
+      select stepik_user_id from enrollments where course_id = $1::bigint and is_teacher and left_at is null
+      union select stepik_user_id from visitors v where not exists (select from students where stepik_user_id = v.stepik_user_id)
+      union select stepik_user_id from accounts.v_students, courses c where c.course_id = $1::bigint and c.skipped_pages > 0),
+      given_up as (
+      delete from lookups l where course_id = $1::bigint and not_found_count > 2
+        and not exists (select from wanted where stepik_user_id = l.stepik_user_id)
+        and not exists (select from enrollments where course_id = l.course_id and stepik_user_id = l.stepik_user_id))
     insert into lookups (course_id, stepik_user_id, was_enrolled, due_at)
-    select $1::bigint, s.stepik_user_id, false, now() from accounts.v_students s
-    where s.stepik_user_id is not null and not exists (select from enrollments e
-      where e.course_id = $1::bigint and e.stepik_user_id = s.stepik_user_id and e.left_at is null
-        and not e.is_teacher)
-    order by s.stepik_user_id on conflict do nothing)"};
+    select $1::bigint, stepik_user_id, false, now() from wanted w join accounts.v_students using (stepik_user_id)
+    where not exists (select from students where course_id = $1::bigint and stepik_user_id = w.stepik_user_id)
+    order by stepik_user_id on conflict do nothing)"};
 constexpr db::statement clear_doubted_absences{"learning.clear_doubted_absences",
     "update courses set unconfirmed_absences = 0 where course_id = $1::bigint and unconfirmed_absences > 0"};
 
+// A requested read is due since '-infinity', and goes first.
 constexpr db::statement claim_lookup{"learning.claim_lookup", R"(
     with next as (
       select l.course_id, l.stepik_user_id from lookups l join catalog.v_courses v using (course_id)
       where v.state = 'connected' and l.due_at <= now() and coalesce(l.claimed_until < now(), true)
-      order by l.was_enrolled desc, l.not_found_count, l.due_at limit 1 for update of l skip locked),
+        and l.course_id not in (select course_id from paused_courses)
+        and (l.course_id, l.stepik_user_id) not in (table paused_students)
+      order by isfinite(l.due_at), l.was_enrolled desc, l.not_found_count, l.due_at limit 1 for update of l skip locked),
       claimed as (
       update lookups l set claimed_until = now() + interval '2 minutes' from next n
       where l.course_id = n.course_id and l.stepik_user_id = n.stepik_user_id
@@ -104,7 +117,7 @@ void enqueue_student_lookups(db::transaction& tx, std::int64_t course_id, base::
     tx.exec(delete_resolved, course_id, started_at);
     if (tx.exec(enqueue_missing, course_id, started_at).affected_rows() == 0)
         tx.exec(clear_doubted_absences, course_id);
-    tx.exec(enqueue_linked, course_id);
+    tx.exec(enqueue_unlisted, course_id);
 }
 
 lookup_store::lookup_store(db::pool& pool, std::chrono::seconds sweep_every)

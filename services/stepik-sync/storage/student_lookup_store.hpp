@@ -1,5 +1,5 @@
-// Students that the last full sweep did not list are looked up one by one: students who were enrolled, and accounts
-// here that are linked to a Stepik ID. A lookup finds that the student is enrolled after all, has left, or never was
+// Students that the last full sweep did not list are looked up one by one: students who were enrolled, and people
+// who may be staff. A lookup finds that the student is enrolled after all, has left, or never was
 // in the course; the last result is remembered.
 //
 // The list is rebuilt in the transaction that ends a successful sweep. A claim keeps other instances away from a row
@@ -34,7 +34,7 @@ class lookup_store
 public:
     lookup_store(db::pool& pool, std::chrono::seconds sweep_every);
 
-    // Claims the next lookup: students who were enrolled first, then those with the fewest absences.
+    // Claims the next lookup: requested reads, then students who were enrolled, then those with the fewest absences.
     async::task<std::optional<lookup_claim>> claim_next_lookup();
 
     async::task<rows_saved> record_enrolled(const lookup_claim& claim, const progress_snapshot& result);

@@ -1,4 +1,7 @@
 #include "storage/sweep_store.hpp"
+#include "storage/discovery_store.hpp"
+#include "storage/student_activity.hpp"
+#include "storage/submission_hints.hpp"
 
 #include "coursegate/db/lease.hpp"
 #include "coursegate/db/transaction.hpp"
@@ -37,7 +40,8 @@ constexpr db::statement find_due{"learning.find_due", R"(
     union all
     select 'stuck', s.course_id, s.sweep_id,
       extract(epoch from now() - greatest(s.last_progress_at, b.paused_until))::int
-    from sweeps s join call_budgets b on b.provider = 'stepik'
+    from sweeps s cross join lateral (select greatest(paused_until, (select max(paused_until) from credential_pauses p
+      where p.course_id = s.course_id)) as paused_until from call_budgets where provider = 'stepik') b
     where s.finished_at is null and greatest(s.last_progress_at, b.paused_until) < now() - interval
       '60 seconds'
     union all
@@ -49,8 +53,8 @@ constexpr db::statement mark_structure_requested{"learning.mark_structure_reques
     "on conflict (course_id) do update set structure_requested_at = now()"};
 
 constexpr db::statement begin_sweep{"learning.begin_sweep", R"(
-    update courses c set sweep_due_at = 'infinity' where c.course_id = $1::bigint
-    returning c.last_page, c.learners_count, c.page_rows, c.last_sweep_good,
+    update courses c set sweep_due_at = 'infinity' from courses old where c.course_id = $1::bigint and old.course_id = c.course_id
+    returning old.sweep_due_at <= now() as is_requested, c.last_page, c.learners_count, c.page_rows, c.last_sweep_good,
       c.first_sweep_done_at is null as is_first, c.deleted_step_ids <> '{}' as lacks_steps)"};
 // When an author deletes a task, the rows of students who had not solved it don't change, although it may
 // have been their last open task. Clear their digests, so that this sweep decides them again.
@@ -70,8 +74,8 @@ constexpr db::statement drop_old_pages{"learning.drop_old_pages",
     "delete from sweep_pages p using sweeps s "
     "where s.course_id = $1::bigint and s.finished_at is not null and p.sweep_id = s.sweep_id"};
 constexpr db::statement insert_sweep{"learning.insert_sweep",
-    "insert into sweeps (sweep_id, course_id, term, is_first, pages_expected, pages_scheduled) "
-    "values ($1::uuid, $2::bigint, $3::bigint, $4::boolean, $5::int, $6::int)"};
+    "insert into sweeps (sweep_id, course_id, term, is_first, pages_expected, pages_scheduled, is_requested) "
+    "values ($1::uuid, $2::bigint, $3::bigint, $4::boolean, $5::int, $6::int, $7::boolean)"};
 constexpr db::statement insert_pages{"learning.insert_pages",
     "insert into sweep_pages (sweep_id, page) select $1::uuid, n from generate_series($2::int, $3::int) n "
     "on conflict do nothing"};
@@ -111,6 +115,8 @@ constexpr db::statement purge_sweeps{"learning.purge_sweeps",
     "  (select max(started_at) from sweeps l where l.course_id = s.course_id)"};
 constexpr db::statement purge_requests{
     "learning.purge_requests", "delete from sync_requests where finished_at < now() - interval '90 days'"};
+constexpr db::statement purge_pauses{
+    "learning.purge_pauses", "delete from credential_pauses where paused_until < now() - interval '1 hour'"};
 constexpr db::statement purge_checks{
     "learning.purge_checks", "delete from student_checks where requested_at < now() - interval '1 day'"};
 
@@ -359,7 +365,8 @@ struct schedule_run
         if (db::get<bool>(course, "lacks_steps"))
             tx.exec(invalidate_row_digests, course_id);
         tx.exec(drop_old_pages, course_id);
-        tx.exec(insert_sweep, sweep_id, course_id, term, db::get<bool>(course, "is_first"), expected, pages);
+        tx.exec(insert_sweep, sweep_id, course_id, term, db::get<bool>(course, "is_first"), expected, pages,
+            db::get<bool>(course, "is_requested"));
         tx.exec(insert_pages, sweep_id, 1, pages);
         ++out.sweeps_begun;
     }
@@ -367,14 +374,13 @@ struct schedule_run
     void execute_plan(const polling_plan& plan, const polling_demand& demand, const polled_courses& courses)
     {
         std::map<std::int64_t, int> pages;
-        for (const auto& [course_id, student] : plan.calls) {
-            if (student) {
-                const auto& polled = courses.at(course_id);
-                out.readings.push_back({polled.course, *student, polled.sweep_interval_seconds,
-                    demand.idle_for.at({course_id, *student})});
-            }
+        for (const auto& call : plan.calls) {
+            if (call.stepik_user_id)
+                out.readings.push_back(demand.students.at(call));
+            else if (call.lesson_id)
+                out.lesson_polls.push_back(demand.lessons.at(call));
             else
-                ++pages[course_id];
+                ++pages[call.course_id];
         }
         for (const auto& [course_id, count] : pages)
             out.pages_retried += publish_due_pages(tx, course_id, count, term, {});
@@ -412,6 +418,7 @@ struct schedule_run
             e.request_id = request_id;
             e.course_id = course_id;
             e.stepik_user_id = db::get<std::int64_t>(request, "stepik_user_id");
+            request_reads(tx, course_id, {e.stepik_user_id});
             e.outcome = "failed";
             e.detail = detail;
             e.checked_at = db::get<base::time_point>(request, "finished_at");
@@ -425,7 +432,7 @@ struct schedule_run
 
 sweep_store::sweep_store(db::pool& pool, settings s) : pool_(pool), settings_(std::move(s)) {}
 
-async::task<schedule_report> sweep_store::run_schedule_tick(std::set<enrollment_key> being_read)
+async::task<schedule_report> sweep_store::run_schedule_tick(std::set<planned_call> being_read)
 {
     const std::chrono::duration<double> now = std::chrono::steady_clock::now().time_since_epoch();
     const auto body = [&](db::transaction& tx) {
@@ -461,6 +468,14 @@ async::task<schedule_report> sweep_store::run_schedule_tick(std::set<enrollment_
     co_return co_await pool_.transact(body);
 }
 
+async::task<void> sweep_store::choose_discovery()
+{
+    const auto body = [this](db::transaction& tx) {
+        choose_discovery_methods(tx, settings_.sweep_interval_seconds.has_value());
+    };
+    co_await pool_.transact(body);
+}
+
 async::task<void> sweep_store::release_leadership()
 {
     const auto body = [this](db::transaction& tx) {
@@ -477,6 +492,8 @@ async::task<void> sweep_store::purge_old_records()
         tx.exec(purge_sweeps);
         tx.exec(purge_requests);
         tx.exec(purge_checks);
+        tx.exec(purge_pauses);
+        purge_submission_hints(tx);
     };
     co_await pool_.transact(body);
 }

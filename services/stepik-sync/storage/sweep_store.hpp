@@ -57,7 +57,8 @@ struct schedule_report
     int pages_retried = 0;
     int structures_due = 0;
     int requests_expired = 0;
-    std::vector<planned_poll> readings{}; // for the caller to make
+    std::vector<planned_poll> readings{};            // for the caller to make
+    std::vector<planned_lesson_poll> lesson_polls{}; // the same
     bool is_budget_used_up = false;
     double idle_seconds = 0; // until another tick is needed, unless a commit names schedule_topic
 };
@@ -79,7 +80,9 @@ public:
     // One tick of the schedule, one transaction: takes or renews the lease and, when this instance leads,
     // starts what is due and plans the next calls, leaving out the students in `being_read`. After a crash,
     // the next tick of any instance finds the same things due. Ticks of one instance must not overlap.
-    async::task<schedule_report> run_schedule_tick(std::set<enrollment_key> being_read = {});
+    async::task<schedule_report> run_schedule_tick(std::set<planned_call> being_read = {});
+
+    async::task<void> choose_discovery(); // discovery_store.hpp
     // Deletes old sweeps, requests and cooldowns. Safe on any instance at any time.
     async::task<void> purge_old_records();
     async::task<void> release_leadership(); // clean stop: the next leader need not wait for the lease

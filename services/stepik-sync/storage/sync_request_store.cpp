@@ -1,4 +1,5 @@
 #include "storage/sync_request_store.hpp"
+#include "storage/student_activity.hpp"
 
 #include "coursegate/db/transaction.hpp"
 #include "coursegate/events/sync_completed.hpp"
@@ -16,6 +17,7 @@ constexpr db::statement open_request{"learning.open_request", R"(
       insert into sync_requests (request_id, course_id, stepik_user_id, requested_by)
       values ($1::uuid, $2::bigint, $3::bigint, $4::text) on conflict (request_id) do nothing)
     select coalesce(r.finished_at is not null, false) as answered,
+      exists (select from catalog.v_courses where state = 'connected' and course_id <> $2::bigint) as has_other_courses,
       v.state, v.stepik_client_id, v.stepik_client_secret_ciphertext, v.sweep_interval_seconds, v.updated_at
     from (select 1) one left join sync_requests r on r.request_id = $1::uuid
     left join catalog.v_courses v on v.course_id = $2::bigint)"};
@@ -37,9 +39,6 @@ constexpr db::statement delete_check{"learning.delete_check",
     "delete from student_checks where course_id = $1::bigint and stepik_user_id = "
     "$2::bigint and request_id = $3::uuid"};
 
-// Without a gradebook, an idle student would not be read again for hours.
-constexpr db::statement reset_poll_backoff{"learning.reset_poll_backoff",
-    "update enrollments set poll_backoff = 1 where course_id = $1::bigint and stepik_user_id = $2::bigint"};
 constexpr db::statement finish_request{"learning.finish_request",
     "update sync_requests set finished_at = now(), outcome = $2::text, detail = $3::text "
     "where request_id = $1::uuid and finished_at is null returning finished_at"};
@@ -83,6 +82,7 @@ async::task<request_claim> request_store::begin_request(
         if (db::get<bool>(row, "answered"))
             return out;
         out.course = read_course(row, e.course_id);
+        out.has_other_courses = db::get<bool>(row, "has_other_courses");
         if (tx.exec(start_check, e.course_id, e.stepik_user_id, e.request_id, cooldown).empty()) {
             const auto left = tx.exec(read_check, e.course_id, e.stepik_user_id, cooldown);
             const int seconds = left.empty() ? 0 : std::max(0, db::get<int>(left[0], "seconds_left"));
@@ -101,6 +101,7 @@ async::task<rows_saved> request_store::complete_request(
 {
     const auto body = [&](db::transaction& tx) {
         auto saved = save_progress_snapshot(tx, result, because);
+        record_served_request(tx, e.course_id, e.stepik_user_id);
         std::vector<std::int64_t> lessons;
         for (const auto& [student, lesson] : saved.passes)
             if (student == e.stepik_user_id)
@@ -123,7 +124,7 @@ async::task<void> request_store::fail_request(
     const events::sync_requested& e, std::string detail, events::cause because)
 {
     const auto body = [&](db::transaction& tx) {
-        tx.exec(reset_poll_backoff, e.course_id, e.stepik_user_id);
+        request_reads(tx, e.course_id, {e.stepik_user_id});
         tx.exec(delete_check, e.course_id, e.stepik_user_id, e.request_id);
         finish_and_publish_response(tx, e, "failed", {}, detail, because);
     };

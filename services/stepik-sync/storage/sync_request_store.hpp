@@ -25,6 +25,7 @@ struct request_claim
     };
     state what = state::answered;
     course_row course;
+    bool has_other_courses = false; // that share the budget
 };
 
 class request_store

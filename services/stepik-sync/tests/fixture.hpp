@@ -8,6 +8,7 @@
 #include "coursegate/events/sync_requested.hpp"
 #include "coursegate/testkit/database.hpp"
 #include "coursegate/testkit/run.hpp"
+#include "handlers/course_gate.hpp"
 #include "handlers/on_course_connected.hpp"
 #include "handlers/on_structure_sync_due.hpp"
 #include "handlers/on_sweep_page_due.hpp"
@@ -25,16 +26,17 @@ struct instance
     instance(async::executor ex, const testkit::database& database, const std::string& stepik_url,
         const base::keyring& keyring, const std::string& name)
         : pool(ex, database.settings_as("stepik-sync")), web(ex, stepik_client::http_client_settings()),
-          budget(ex, pool, stepik_budget(5000, 8, name)),
-          stepik(ex, web, budget, client_settings(stepik_url)), health(pool, std::chrono::seconds(300)),
-          structure(pool, std::chrono::seconds(300)), sweeps(pool, sweep_settings(name)),
-          requests(pool, std::chrono::seconds(30)), watch(health), students(pool, std::chrono::seconds(300)),
-          emails(pool, std::chrono::seconds(300)), tokens(pool, keyring),
+          budget(ex, pool, stepik_budget(5000, 8, name)), gate(ex, pool, budget, 8),
+          stepik(ex, web, budget, client_settings(stepik_url), &gate),
+          health(pool, std::chrono::seconds(300)), structure(pool, std::chrono::seconds(300)),
+          sweeps(pool, sweep_settings(name)), requests(pool, std::chrono::seconds(30)), watch(health),
+          students(pool, std::chrono::seconds(300)), emails(pool, std::chrono::seconds(300)),
+          tokens(pool, keyring),
           reader(stepik, pool, tokens, keyring,
               {{.client_id = "sign-in", .client_secret = base::secret("sign-in-secret")}}),
           people(stepik, reader, students, emails, structure, watch, keyring),
           on_page(stepik, sweeps, structure, watch, keyring), on_structure(stepik, structure, watch, keyring),
-          on_connected(structure), on_sync(reader, requests, watch)
+          on_connected(structure), on_sync(reader, requests, shares, watch)
     {}
 
     static stepik_client::settings client_settings(const std::string& url)
@@ -55,11 +57,13 @@ struct instance
     db::pool pool;
     http::client web;
     coursegate::budget::call_budget budget;
+    course_gate gate;
     stepik_client stepik;
     health_store health;
     structure_store structure;
     sweep_store sweeps;
     request_store requests;
+    request_shares shares{5000};
     connection_monitor watch;
     lookup_store students;
     email_store emails;
@@ -154,6 +158,21 @@ public:
       stepik_client_secret_ciphertext = excluded.stepik_client_secret_ciphertext, sweep_interval_seconds = excluded.sweep_interval_seconds)"};
         database.owner().transact([&](db::transaction& tx) {
             tx.exec(insert, stub_stepik::course_id, state, db::bytea_param(box), sweep_interval_seconds);
+        });
+    }
+
+    // Stores new tokens as web-gateway does.
+    void store_tokens(std::int64_t student, const std::string& token)
+    {
+        static constexpr db::statement insert{"test.sign_in",
+            "insert into accounts.stepik_connections values ($1, gen_random_uuid(), now(), $2, $3, 'infinity')"};
+        stub.access_tokens[token] = stub.refresh_tokens[token] = student;
+        const auto box = [&](const char* column) {
+            return db::bytea_param(keys.encrypt(
+                {"accounts.stepik_connections", column, std::to_string(student)}, base::secret(token)));
+        };
+        database.owner().transact([&](db::transaction& tx) {
+            tx.exec(insert, student, box("access_token_ciphertext"), box("refresh_token_ciphertext"));
         });
     }
 

@@ -25,20 +25,10 @@ struct free_course : world
         take_events();
     }
 
-    // Stores new tokens as web-gateway does.
     void sign_in()
     {
-        static constexpr db::statement insert{"test.sign_in",
-            "insert into accounts.stepik_connections values ($1, gen_random_uuid(), now(), $2, $3, 'infinity')"};
-        stub.access_tokens["first"] = stub.refresh_tokens["first"] = vera;
-        const auto box = [&](const char* column) {
-            return db::bytea_param(keys.encrypt(
-                {"accounts.stepik_connections", column, std::to_string(vera)}, base::secret("first")));
-        };
         sql("delete from accounts.stepik_connections");
-        database.owner().transact([&](db::transaction& tx) {
-            tx.exec(insert, vera, box("access_token_ciphertext"), box("refresh_token_ciphertext"));
-        });
+        store_tokens(vera, "first");
     }
 
     // A scheduled sync. Returns its error, if any.

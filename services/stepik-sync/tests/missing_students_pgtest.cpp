@@ -9,12 +9,14 @@ using namespace coursegate::stepik_sync;
 
 struct absence_world : world
 {
-    // An account here that is linked to a Stepik ID.
+    // An account here that is linked to a Stepik ID, and has one of our pages open.
     void add_linked_account(std::int64_t stepik_user_id)
     {
         const auto id = std::to_string(stepik_user_id);
         sql("insert into accounts.users (id, email, stepik_user_id) values (gen_random_uuid(), '" + id +
             "@example.org', " + id + ")");
+        sql("insert into accounts.online_students values ('" + id + "', '{" + id +
+            "}', now() + interval '1 hour')");
     }
     std::string departed_students()
     {
@@ -100,6 +102,19 @@ TEST_CASE_METHOD(
     CHECK(take_pass_events().size() == 1);
     CHECK(stub.single_lookups == asked + 1);
     CHECK(departed_students().empty());
+}
+
+TEST_CASE_METHOD(
+    absence_world, "an account that does not visit, or that studies another course, costs no lookup")
+{
+    stub.add_student(ben);
+    add_linked_account(ann);
+    sql(GENERATE(as<std::string>(), "delete from accounts.online_students",
+        "insert into enrollments (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep, "
+        "discovery_source) values (1, 900000101, now(), now(), true, gen_random_uuid())"));
+    initial_sync();
+    run_lookups();
+    CHECK(stub.single_lookups == 0);
 }
 
 TEST_CASE_METHOD(absence_world, "accounts that are not enrolled are remembered, and found when they join")

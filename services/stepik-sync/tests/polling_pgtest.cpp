@@ -1,5 +1,5 @@
 // The polling policy gets the right facts from the database, and its plan is carried out.
-#include "fixture.hpp"
+#include "polling_fixture.hpp"
 
 #include "storage/student_activity.hpp"
 
@@ -8,42 +8,17 @@ using namespace coursegate::stepik_sync;
 
 namespace {
 
-using student_ids = std::vector<std::int64_t>;
-
-struct polling_world : world
+struct polling_world : polling_fixture
 {
     polling_world()
     {
-        stub.add_student(ann);
-        stub.add_student(ben);
+        for (const auto student : {ann, ben}) {
+            stub.add_student(student);
+            add_account(student);
+        }
         stub.pass_step(ben, 101); // backfill is not activity
         initial_sync();
         take_events();
-    }
-
-    void backdate_students(const std::string& time)
-    {
-        for (const std::string column :
-            {"last_read_at", "first_seen_at", "results_changed_at", "polled_at", "poll_not_before"})
-            sql("update enrollments set " + column + " = " + column + " - interval '" + time + "'");
-    }
-
-    student_ids planned_students(const std::set<enrollment_key>& being_read = {})
-    {
-        student_ids out;
-        for (const auto& r :
-            run_on_loop([&]() { return one->sweeps.run_schedule_tick(being_read); }).readings)
-            out.push_back(r.stepik_user_id);
-        return out;
-    }
-
-    // One tick, and the syncs that it has started.
-    void run_poller_tick(instance& on)
-    {
-        poller schedule{on.sweeps, on.reader, on.pool};
-        async::task_group background{loop.get_executor()};
-        run_on_loop([&]() { return schedule.tick(background); });
-        run_on_loop([&]() { return background.close(false); });
     }
 
     void solve(std::int64_t student, std::int64_t step)
@@ -111,6 +86,7 @@ TEST_CASE_METHOD(polling_world, "a student with an open page is read between the
     sql("insert into accounts.online_students values ('gateway', '{900000101}', now() + interval '1 hour')");
     CHECK(planned_students() == student_ids{ann});
     const std::string obstacle = GENERATE("update call_budgets set paused_until = now() + interval '1 hour'",
+        "insert into credential_pauses select course_id, 0, now() + interval '1 hour' from courses",
         "update catalog.courses set state = 'paused'", "update enrollments set left_at = now()");
     sql(obstacle);
     CHECK(planned_students().empty());
@@ -177,8 +153,9 @@ TEST_CASE_METHOD(polling_world, "a small course's sweep does not queue behind a 
 }
 
 TEST_CASE_METHOD(
-    polling_world, "without a gradebook, connected students are read less and less often", "[polling]")
+    polling_world, "with a fixed interval, connected students are read less and less often", "[polling]")
 {
+    connect_course("secret", "connected", 90);
     sql("update courses set progress_source = 'student_tokens'");
     sql("insert into student_tokens (stepik_user_id, connection_id, connected_at) "
         "values (900000101, gen_random_uuid(), now())");
@@ -194,5 +171,55 @@ TEST_CASE_METHOD(
     sql("update student_tokens set lost_at = now()");
     CHECK(planned_students().empty());
     sql("update enrollments set results_changed_at = now()");
+    CHECK(planned_students().empty());
+}
+
+TEST_CASE_METHOD(polling_world, "learners without an account are not read one by one", "[polling]")
+{
+    stub.add_student(ben + 1);
+    run_full_sweep();
+    solve(ben + 1, 101);
+    CHECK(planned_students().empty());
+    add_account(ben + 1);
+    CHECK(planned_students() == student_ids{ben + 1});
+}
+
+TEST_CASE_METHOD(
+    polling_world, "a long gradebook with few accounts is swept only in the background", "[polling]")
+{
+    sql("update courses set last_page = 1500");
+    run_on_loop([&] { return one->sweeps.choose_discovery(); });
+    backdate_students("1 minute");
+    backdate("sweeps", {"started_at"}, "5 minutes");
+    auto settings = instance::sweep_settings("one");
+    settings.requests_per_second = 2;
+    sweep_store sweeps{one->pool, settings};
+    const auto tick = [&] {
+        sql("update sweep_pages set done_at = now() where sent_at is not null");
+        return run_on_loop([&] { return sweeps.run_schedule_tick(); }).readings.size();
+    };
+    for (int n = 0; n < 10; ++n)
+        CHECK(tick() == 2);
+    const auto pages = take_events({"sweep_page_due"}).size();
+    CHECK(pages >= 2); // a new leader's credit; each further page takes ten seconds
+    CHECK(pages < 10);
+}
+
+TEST_CASE_METHOD(
+    polling_world, "a student whose request has failed stays due until a read succeeds", "[polling]")
+{
+    stub.pass_lesson(ann, 10);
+    events::sync_requested request;
+    request.request_id = base::new_uuid();
+    request.course_id = stub_stepik::course_id;
+    request.stepik_user_id = ann;
+    run_on_loop([&] { return one->requests.fail_request(request, "calls are paused", {}); });
+    stub.overrides["/api/course-grades"] = {stub_stepik::error_response(400, "no")};
+    for (const std::size_t passes : {0U, 1U}) {
+        backdate_students("1 hour");
+        run_poller_tick(*one);
+        CHECK(take_pass_events().size() == passes);
+    }
+    backdate_students("10 minutes");
     CHECK(planned_students().empty());
 }

@@ -29,7 +29,7 @@ course_demand course_with(std::int64_t id, int pages, int active)
 
 struct call_counts
 {
-    std::map<std::int64_t, int> pages, students; // by course
+    std::map<std::int64_t, int> pages, students, lessons; // by course
 };
 
 // The first 600 calls under a constant demand, if planned calls end at this rate. The budget is two a second.
@@ -41,7 +41,7 @@ call_counts count_planned_calls(const std::vector<course_demand>& courses, doubl
         const auto plan = plan_calls(courses, {2, 2, 3}, rotation, n / per_second);
         rotation = plan.rotation;
         for (const auto& call : plan.calls)
-            ++(call.stepik_user_id ? out.students : out.pages)[call.course_id];
+            ++(call.stepik_user_id ? out.students : call.lesson_id ? out.lessons : out.pages)[call.course_id];
     }
     return out;
 }
@@ -62,6 +62,7 @@ TEST_CASE("inactive students are read less and less often, but never dropped", "
     CHECK(inactive_backoff(3600) == 1);
     CHECK(inactive_backoff(25 * 3600) == 5);
     CHECK(inactive_backoff(1e10) == 100);
+    CHECK(inactive_backoff(25 * 3600, true) == 0.5);
 }
 
 TEST_CASE("students with one task left go first, but do not starve the others", "[polling]")
@@ -95,6 +96,40 @@ TEST_CASE("sweeps keep their call a second while unplanned calls use part of the
 TEST_CASE("active students are read even if Stepik is too slow for the sweeps' half", "[polling]")
 {
     CHECK(count_planned_calls({course_with(1, 500, 100)}, 0.5).students[1] == 150);
+}
+
+TEST_CASE("an awaited student goes ahead of all others, but is not read too soon", "[polling]")
+{
+    CHECK(polling_order({{1, 600, true, true}, {.stepik_user_id = 2, .read_ago = 3, .is_awaited = true},
+              {.stepik_user_id = 3, .read_ago = 1, .is_awaited = true}}) == student_ids{2, 1});
+}
+
+TEST_CASE("a student whose pass no submission will announce is read sooner", "[polling]")
+{
+    course_demand course{
+        1, 0, {}, {{1, 20}, {.stepik_user_id = 2, .read_ago = 4, .has_solved_last_task = true}}};
+    CHECK(plan_calls({course}, {}, {}, 0).calls.at(0).stepik_user_id == 1);
+    course.discovery = discovery_method::submissions;
+    CHECK(plan_calls({course}, {}, {}, 0).calls.at(0).stepik_user_id == 2);
+}
+
+TEST_CASE("submissions get half of the budget, and a background sweep a twentieth", "[polling]")
+{
+    auto course = course_with(1, 500, 100);
+    course.discovery = discovery_method::submissions;
+    course.due_lessons = {10, 20};
+    course.sweeps_in_background = true;
+    auto calls = count_planned_calls({course});
+    CHECK(calls.lessons[1] == Approx(300).margin(2));
+    CHECK(calls.pages[1] == Approx(30).margin(2));
+    CHECK(calls.students[1] == Approx(270).margin(2));
+}
+
+TEST_CASE("inactive students are still read beside the submissions", "[polling]")
+{
+    auto calls = count_planned_calls({{1, 0, {7}, {}, {10}, discovery_method::submissions}});
+    CHECK(calls.students[1] == Approx(30).margin(2));
+    CHECK(calls.lessons[1] == Approx(570).margin(2));
 }
 
 TEST_CASE("courses get equal shares, whatever their size", "[polling]")

@@ -1,198 +1,171 @@
-// One course under the polling policy, in simulated time. As in the daemon, a plan is made every second, and
-// its calls queue for a budget of two calls a second. Calls take no time.
-//
-// The load is an assumption, not a recording: 3 % of the students begin a visit in each hour, a visit has 1
-// to 5 lessons, a lesson has 1 to 5 tasks, and a task takes 120 s on average (exponentially distributed).
+// A school under the polling policy, in simulated time. As in the daemon, a plan is made every second, and its calls queue
+// for a budget of two calls a second. The calls that follow from them queue there, too. Calls take no time.
 #pragma once
 
-#include "domain/polling_policy.hpp"
+#include "simulated_course.hpp"
 
-#include <algorithm>
-#include <cmath>
 #include <deque>
-#include <random>
+#include <functional>
+#include <string_view>
 
 namespace coursegate::stepik_sync {
 
 class polling_simulation
 {
 public:
-    polling_simulation(std::size_t students, bool has_grade_book, unsigned seed)
-        : random_(seed), students_(students), has_grade_book_(has_grade_book)
+    // Runs until every pass is seen. One that is still unseen after twice the duration has an infinite wait.
+    polling_simulation(const std::vector<course_shape>& shapes, unsigned seed)
     {
-        for (auto& s : students_) {
-            s.updated_at = -active_seconds - random_exponential(between_visits);
-            s.backoff = inactive_backoff(-s.updated_at);
-            s.read_at = -random_uniform() * s.backoff * sweep_interval({}, 0);
-            add_random_visits(s);
+        for (const auto& shape : shapes) {
+            const auto& course = courses.emplace_back(shape, seed + 100 * courses.size());
+            auto& demand = demands_.emplace_back(course_demand{std::ssize(courses)});
+            demand.discovery = cheapest_discovery(
+                {.pages = shape.has_gradebook ? std::optional(course.pages()) : std::nullopt,
+                    .students = shape.students,
+                    .lessons = simulated_course::lesson_count,
+                    .are_submissions_suspended = !shape.has_submissions});
+            demand.sweeps_in_background = shape.has_gradebook && demand.discovery != discovery_method::pages;
         }
+        const auto has_unseen = [](const simulated_course& course) {
+            return course.waits.size() < course.passes;
+        };
+        for (int second = 0;
+            second < 2 * simulated_course::duration && std::ranges::any_of(courses, has_unseen); ++second)
+        {
+            plan(second);
+            make_next_call(second + 0.01);
+            make_next_call(second + 0.51);
+        }
+        for (auto& course : courses)
+            course.waits.resize(course.passes, HUGE_VAL);
     }
 
-    // Returns the seconds from each lesson's last task to the sync that showed it. A pass that is still unseen after
-    // twice the duration has an infinite wait.
-    std::vector<double> simulate_pass_delays()
-    {
-        for (; waits_.size() < passes_ && now_ < 2 * duration; ++now_) {
-            plan_next_calls();
-            execute_next_call(now_ + 0.01);
-            execute_next_call(now_ + 0.51);
-        }
-        waits_.resize(passes_, HUGE_VAL);
-        return waits_;
-    }
+    std::deque<simulated_course> courses;
+    std::map<std::string_view, int> calls; // by kind, while students arrive
 
 private:
-    static constexpr double duration = 8 * 3600;
-    static constexpr double between_visits = 3600 / 0.03;
-    static constexpr std::size_t page_rows = 20;
-    static constexpr std::int64_t next_page = -1, course_object = -2; // in the queue, beside students' ids
-
-    struct solved_task
+    void enqueue(std::string_view kind, std::function<void()> on_response)
     {
-        double at;
-        bool ends_lesson;
-        bool leaves_one_task;
-    };
-    struct student
-    {
-        std::vector<solved_task> tasks;
-        std::size_t seen = 0;
-        double read_at = 0, updated_at = 0, backoff = 1;
-        bool has_one_task_left = false, is_active = false, is_queued = false;
-    };
-
-    // The standard distributions differ between libraries.
-    double random_uniform() { return (static_cast<double>(random_()) + 0.5) / 4294967296.0; }
-    double random_exponential(double mean) { return -mean * std::log(random_uniform()); }
-    int random_one_to_five() { return 1 + static_cast<int>(5 * random_uniform()); }
-
-    void add_random_visits(student& s)
-    {
-        int tasks_left = random_one_to_five();
-        for (double at = random_exponential(between_visits); at < duration;
-            at += random_exponential(between_visits))
-            for (int lessons = random_one_to_five(); lessons > 0;) {
-                at += random_exponential(120);
-                const bool ends_lesson = --tasks_left == 0;
-                if (ends_lesson) {
-                    tasks_left = random_one_to_five();
-                    --lessons;
-                    ++passes_;
-                }
-                s.tasks.push_back({at, ends_lesson, tasks_left == 1});
-            }
+        calls[kind] += now_ < simulated_course::duration ? 1 : 0;
+        queue_.push_back(std::move(on_response));
     }
 
-    void plan_next_calls()
+    void make_next_call(double at)
     {
-        auto& course = courses_.front();
-        const int interval = sweep_interval({}, now_ - changed_at_);
-        if (course.due_pages + budget_.pages_in_flight == 0 && now_ - swept_at_ >= interval) {
-            swept_at_ = now_;
-            next_row_ = 0;
-            course.due_pages = has_grade_book_ ? static_cast<int>(students_.size() / page_rows) : 1;
-        }
-        list_active(course);
-        if (!has_grade_book_ && std::fmod(now_, 30) == 0) // every second would make the test slow
-            list_inactive(course, interval);
-        const auto planned = plan_calls(courses_, budget_, rotation_, now_);
-        rotation_ = planned.rotation;
-        for (const auto& one : planned.calls) {
-            const auto id = one.stepik_user_id.value_or(next_page);
-            queue_.push_back(id);
-            if (id == next_page) {
-                --course.due_pages;
-                ++budget_.pages_in_flight;
-                continue;
-            }
-            students_[static_cast<std::size_t>(id)].is_queued = true;
-            ++budget_.polls_in_flight;
-            if (!course.due_inactive.empty() && course.due_inactive.front() == id)
-                course.due_inactive.erase(course.due_inactive.begin());
-        }
-    }
-
-    // Updates the list in place, which is several times faster than building it again without optimisation.
-    void list_active(course_demand& course)
-    {
-        student* const all = students_.data();
-        watched_student* const list = course.watched.data();
-        for (auto n = course.watched.size(); n-- > 0;) {
-            auto& s = all[list[n].stepik_user_id];
-            list[n].read_ago = s.is_queued ? 0 : now_ - s.read_at;
-            list[n].has_one_task_left = s.has_one_task_left;
-            if (now_ - s.updated_at >= active_seconds) {
-                s.is_active = false;
-                list[n] = course.watched.back();
-                course.watched.pop_back();
-            }
-        }
-    }
-
-    void list_inactive(course_demand& course, int interval)
-    {
-        std::vector<std::pair<double, std::int64_t>> due;
-        std::int64_t id = 0;
-        for (const auto& s : students_) {
-            if (!s.is_active && !s.is_queued && now_ - s.read_at >= interval * s.backoff)
-                due.emplace_back((s.read_at - now_) / s.backoff, id);
-            ++id;
-        }
-        const auto last = due.begin() + std::min<std::ptrdiff_t>(std::ssize(due), 60); // the calls of 30 s
-        std::partial_sort(due.begin(), last, due.end());
-        course.due_inactive.clear();
-        for (auto one = due.begin(); one != last; ++one)
-            course.due_inactive.push_back(one->second);
-    }
-
-    void execute_next_call(double at)
-    {
+        now_ = at;
         if (queue_.empty())
             return;
-        const auto id = queue_.front();
+        queue_.front()();
         queue_.pop_front();
-        if (id == next_page) {
-            --budget_.pages_in_flight;
-            if (next_row_ == 0)
-                queue_.push_front(course_object);
-            for (std::size_t n = 0; has_grade_book_ && n < page_rows; ++n)
-                sync_student(next_row_++, at);
-        }
-        else if (id != course_object) {
-            --budget_.polls_in_flight;
-            auto& s = sync_student(static_cast<std::size_t>(id), at);
-            s.is_queued = false;
-            s.backoff = inactive_backoff(at - s.updated_at);
-        }
     }
 
-    student& sync_student(std::size_t id, double at)
+    void list_demand(simulated_course& course, course_demand& demand, int second) const
     {
-        auto& s = students_[id];
-        s.read_at = at;
-        for (; s.seen < s.tasks.size() && s.tasks[s.seen].at <= at; ++s.seen) {
-            const auto& task = s.tasks[s.seen];
-            if (task.ends_lesson)
-                waits_.push_back(at - task.at);
-            if (!s.is_active)
-                courses_.front().watched.push_back({static_cast<std::int64_t>(id)});
-            s.is_active = true;
-            s.has_one_task_left = task.leaves_one_task;
-            s.updated_at = changed_at_ = at;
+        const bool has_gradebook = course.shape.has_gradebook;
+        const int interval =
+            has_gradebook ? sweep_interval({}, now_ - course.changed_at) : idle_sweep_seconds;
+        if (course.pages_left == 0 && now_ - course.swept_at >= interval) {
+            course.swept_at = now_;
+            course.next_row = 0;
+            demand.due_pages = course.pages_left = has_gradebook ? course.pages() : 1;
         }
-        return s;
+        course.list_active(demand, now_);
+        const int period = 1 + course.shape.students / 30; // every second would make the test slow
+        if (!has_gradebook && second % period == 0)
+            course.list_inactive(demand, now_, 2 * period + 4);
+        if (demand.discovery == discovery_method::submissions)
+            course.list_lessons(demand, now_);
     }
 
-    std::mt19937 random_;
-    std::vector<student> students_;
-    bool has_grade_book_;
-    std::vector<course_demand> courses_{course_demand{1}};
+    void plan(int second)
+    {
+        now_ = second;
+        for (std::size_t n = 0; n < courses.size(); ++n)
+            list_demand(courses[n], demands_[n], second);
+        const auto planned = plan_calls(demands_, budget_, rotation_, now_);
+        rotation_ = planned.rotation;
+        for (const auto& call : planned.calls) {
+            auto& course = courses[static_cast<std::size_t>(call.course_id - 1)];
+            auto& demand = demands_[static_cast<std::size_t>(call.course_id - 1)];
+            ++(call.is_sweep_page() ? budget_.pages_in_flight : budget_.polls_in_flight);
+            if (call.is_sweep_page()) {
+                --demand.due_pages;
+                enqueue("gradebook page", [&] { read_page(course); });
+            }
+            else if (call.lesson_id) {
+                std::erase(demand.due_lessons, *call.lesson_id);
+                auto& lesson = course.lessons[static_cast<std::size_t>(*call.lesson_id)];
+                enqueue("submissions", [&] { read_submissions(course, lesson); });
+            }
+            else {
+                auto& student = course.students[static_cast<std::size_t>(*call.stepik_user_id)];
+                if (auto& due = demand.due_inactive; !due.empty() && due.front() == call.stepik_user_id)
+                    due.erase(due.begin());
+                poll(course, student);
+            }
+        }
+    }
+
+    void read_page(simulated_course& course)
+    {
+        --budget_.pages_in_flight;
+        --course.pages_left;
+        if (course.next_row == 0)
+            enqueue("course", [] {});
+        const auto end = std::min(course.next_row + simulated_course::page_rows, course.students.size());
+        while (course.shape.has_gradebook && course.next_row < end)
+            course.read_student(course.students[course.next_row++], now_);
+    }
+
+    void read_submissions(simulated_course& course, simulated_course::lesson& lesson)
+    {
+        lesson.read_at = now_;
+        const auto save = [&] {
+            for (auto& unread = lesson.unread; !unread.empty() && unread.begin()->first <= lesson.read_at;
+                unread.erase(unread.begin()))
+            {
+                const auto hint = unread.begin()->second;
+                if (auto& student = course.students[hint.student]; student.seen <= hint.lesson_end) {
+                    student.known.is_awaited = true;
+                    course.activate(student, now_);
+                }
+            }
+            lesson.is_queued = false;
+            --budget_.polls_in_flight;
+        };
+        if (!lesson.unread.empty() && lesson.unread.begin()->first <= now_)
+            enqueue("attempts", save);
+        else
+            save();
+    }
+
+    void poll(simulated_course& course, simulated_course::student& student)
+    {
+        student.is_queued = true;
+        const auto go_on = [&] { poll(course, student); };
+        if (!course.shape.has_gradebook && student.token_expires_at <= now_) {
+            student.token_expires_at = now_ + simulated_course::token_seconds;
+            enqueue("token refresh", go_on);
+        }
+        else if (!course.shape.has_gradebook && student.enrollment_due_at <= now_) {
+            student.enrollment_due_at = now_ + enrollment_check_seconds;
+            enqueue("enrollment", go_on);
+        }
+        else
+            enqueue(student.known.is_active ? "active student" : "inactive student", [&] {
+                course.read_student(student, now_);
+                student.is_queued = student.known.is_awaited = false;
+                student.backoff =
+                    inactive_backoff(now_ - student.active_at, student.known.has_solved_last_task);
+                --budget_.polls_in_flight;
+            });
+    }
+
+    std::vector<course_demand> demands_;
     polling_budget budget_;
     polling_rotation rotation_;
-    std::deque<std::int64_t> queue_;
-    double now_ = 0, swept_at_ = -idle_sweep_seconds, changed_at_ = 0;
-    std::size_t next_row_ = 0, passes_ = 0;
-    std::vector<double> waits_;
+    std::deque<std::function<void()>> queue_;
+    double now_ = 0;
 };
 
 } // namespace coursegate::stepik_sync

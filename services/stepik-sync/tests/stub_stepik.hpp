@@ -72,6 +72,16 @@ public:
     std::map<std::string, std::string> images;                 // by name
     std::function<void(std::vector<const student*>&)> arrange; // the rows that a page is cut from
 
+    struct submission
+    {
+        std::int64_t student_id = 0;
+        std::int64_t step_id = 0;
+    };
+    std::vector<submission>
+        submissions; // the oldest first; ids count from 1, and those of their attempts from 1001
+    std::string submission_mode = "listed"; // as in the sandbox
+    std::size_t undelayed_submissions = 0;  // so many are listed in the mode "delayed"
+
     // Queued responses by path prefix, which override the normal ones.
     std::map<std::string, std::deque<http::response>> overrides;
     // Runs while a page of grades is being answered: what happens meanwhile.
@@ -135,6 +145,7 @@ public:
 
     void pass_step(std::int64_t student_id, std::int64_t step_id)
     {
+        submissions.push_back({student_id, step_id});
         auto& s = find_student(student_id);
         for (auto& [key, r] : s.results.items())
             if (r["step_id"] == step_id) {
@@ -190,6 +201,8 @@ private:
         on("GET", "/api/members", &stub_stepik::serve_members);
         on("GET", "/api/users/{id}", &stub_stepik::serve_public_profile);
         on("GET", "/api/progresses", &stub_stepik::serve_progresses);
+        on("GET", "/api/submissions", &stub_stepik::serve_submissions);
+        on("GET", "/api/attempts", &stub_stepik::serve_attempts);
         on("GET", "/api/stepics/1", &stub_stepik::serve_current_user);
         on("GET", "/api/sections", &stub_stepik::serve_sections);
         on("GET", "/api/units", &stub_stepik::serve_units);
@@ -391,6 +404,32 @@ private:
         for (const auto& id : ids)
             each(std::stoll(id), list);
         return json_response(list_page_json(false, name, std::move(list)));
+    }
+
+    http::response serve_submissions(http::request& r)
+    {
+        if (submission_mode == "refused")
+            return error_response(403, "You do not have permission to perform this action.");
+        const auto listed = submission_mode == "delayed" ? undelayed_submissions : submissions.size();
+        std::vector<std::size_t> ids;
+        for (std::size_t id = 1; id <= listed && submission_mode != "filtered"; ++id)
+            if (std::to_string(submissions[id - 1].step_id) == r.query.get("step"))
+                ids.push_back(id);
+        if (r.query.get("order") == "desc" && submission_mode != "misordered")
+            std::ranges::reverse(ids);
+        const std::size_t end = std::stoul(r.query.get("page").value_or("1")) * page_size;
+        auto list = nlohmann::ordered_json::array();
+        for (auto i = end - page_size; i < std::min(end, ids.size()); ++i)
+            list.push_back({{"id", ids[i]}, {"reply", {{"id", 0}}}, {"attempt", ids[i] + 1000}});
+        return json_response(list_page_json(end < ids.size(), "submissions", std::move(list)));
+    }
+
+    http::response serve_attempts(http::request& r)
+    {
+        return serve_by_ids(r, "attempts", [this](std::int64_t id, nlohmann::ordered_json& list) {
+            list.push_back(
+                {{"id", id}, {"user", submissions.at(static_cast<std::size_t>(id - 1001)).student_id}});
+        });
     }
 
     http::response serve_sections(http::request& r)

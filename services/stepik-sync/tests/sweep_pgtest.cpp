@@ -560,7 +560,7 @@ TEST_CASE_METHOD(world, "failed pages are retried after a backoff; a sweep that 
     }
 }
 
-TEST_CASE_METHOD(world, "a 429 pauses everybody, then the sweep goes on")
+TEST_CASE_METHOD(world, "a 429 for the only course pauses everybody, then the sweep goes on")
 {
     stub.add_student(ann);
     initial_sync();

@@ -258,7 +258,7 @@ def unlock_with_false_success(school, student, lesson):
 
 # ---- students, who also watch every video after each action --------------------------------------
 def refresh_progress(school, student, course):
-    """Without a gradebook, an idle student is read only every few hours."""
+    """Without a gradebook, an enrollment is checked only every few hours."""
     if course.is_free and student.is_linked:
         school.world.gateway("POST", "/v1/syncs", {"user": student.user_id, "course": course.id})
 
@@ -269,7 +269,6 @@ def solve(school, student, lesson, tasks):
     for step in sorted(lesson.tasks - student.solved)[: 1 if tasks == "first" else None]:
         school.control(lesson.course, "/pass", user=student.stepik_id, step=step)
         student.solved.add(step)
-    refresh_progress(school, student, lesson.course)
 
 
 def set_enrollment(school, student, course, is_enrolled):
@@ -363,6 +362,12 @@ def fail(school, provider, fault):
         school.world.control("POST", "/faults", {"target": provider, "path": "/api", "share": 1, **how})
     else:
         school.configure_sandbox(**how)
+
+
+@action(NEXT_SWEEP, 5, mode=("listed", "refused", "filtered", "delayed", "misordered"))
+def distort_submissions(school, mode):
+    """They are only hints, so this is no excuse for a video that does not play."""
+    school.configure_sandbox(submissions=mode)
 
 
 @action(NEXT_SWEEP, 25, provider=tuple(FAULTS))

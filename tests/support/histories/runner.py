@@ -80,6 +80,7 @@ class History:
         for line in lines:
             with contextlib.suppress(NotApplicable):
                 self.perform(line)
+        school.connect_bystanders()
         self.check(actions.NEXT_SWEEP, FinalVerdict(school))
 
 

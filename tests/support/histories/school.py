@@ -9,6 +9,7 @@ from support.free_courses import allow_access, connect_stepik, enable_sign_in
 from support.histories.model import Course, Lesson, Model, Student, Video
 from support.world import DAEMONS, call, eventually, wait
 
+BYSTANDERS = range(900002001, 900002005)  # Stepik IDs
 # Work that a failing provider cannot hold up, and work that it can.
 OWN_WORK = """select from accounts.outbox union all select from learning.outbox union all select from access.outbox
     union all select from access.reconcile_queue"""
@@ -41,6 +42,22 @@ class School(Model):
             world.gateway("PUT", f"/v1/users/{author}/roles", {"role": "author", "course_id": number})
         for student in self.students:
             self.connect_stepik(student)
+        self._add_bystanders(self.courses[1])
+
+    def _add_bystanders(self, course):
+        """With more students than lessons, a free course polls submissions. Their access has ended, so they earn nothing."""
+        self.control(course, "/students", list=[{"user": n, "email": f"{n}@stepik.example"} for n in BYSTANDERS])
+        self.connect_bystanders()
+        self.world.sql(
+            "insert into accounts.student_expiries (user_id, course_id, access_until)"
+            " select id, %s, now() from accounts.users where stepik_user_id = any (%s)",
+            course.id,
+            list(BYSTANDERS),
+        )
+
+    def connect_bystanders(self):
+        for stepik_id in BYSTANDERS:
+            connect_stepik(self.world, stepik_id)
 
     def add_account(self, name, **more):
         return self.world.gateway("POST", "/v1/users", {"email": f"{name}@example.org", "locale": "en", **more})["id"]

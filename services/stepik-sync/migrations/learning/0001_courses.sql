@@ -37,7 +37,10 @@ create table courses (
     learners_group bigint, -- where students are found by email; null: not shown to us
     unconfirmed_absences int not null default 0, -- students missing from the gradebook whose departure is implausible
     rating double precision not null default 0, -- the reviews' average, 1 to 5; 0: none
-    reviews int not null default 0
+    reviews int not null default 0,
+    discovery text not null default 'pages', -- domain/discovery.hpp
+    hint_miss_score int not null default 0,
+    hints_suspended_until timestamptz not null default '-infinity'
 );
 
 create table stepik_modules (

@@ -26,13 +26,18 @@ create table enrollments (
     tasks_left int, -- in the lesson that they were working on
     polled_at timestamptz, -- the end of the last planned sync, even if it failed or found no row
     poll_not_before timestamptz not null default '-infinity', -- after a failed sync
-    poll_backoff double precision not null default 1, -- sweep intervals between two syncs with the student's token
+    poll_backoff double precision not null default 1, -- inactive_backoff()
+    has_solved_last_task boolean not null default false, -- of the unpassed lesson that they were working on
+    read_requested_at timestamptz, -- by the student's last request or submission
+    is_awaited boolean not null default false, -- no read has succeeded since
     primary key (course_id, stepik_user_id)
 ) with (fillfactor = 70, autovacuum_vacuum_scale_factor = 0.1);
 -- Authors' pages count who has studied today and who has left, without reading every student.
 create index enrollments_by_visit on enrollments (course_id, last_viewed);
 create index enrollments_by_student on enrollments (stepik_user_id);
 create index enrollments_left on enrollments (course_id) where left_at is not null;
+create index enrollments_requested on enrollments (course_id, read_requested_at) where read_requested_at is not null;
+create index enrollments_awaited on enrollments (course_id) where is_awaited;
 create index enrollments_active on enrollments (course_id, results_changed_at) where results_changed_at is not null;
 
 -- The sets of steps that rows list. All rows of a course usually share one; an edit makes a second. Their union over
@@ -121,7 +126,7 @@ create table lookups (
     claimed_until timestamptz,
     primary key (course_id, stepik_user_id)
 );
-create index lookups_next on lookups (was_enrolled desc, not_found_count, due_at);
+create index lookups_next on lookups (isfinite(due_at), was_enrolled desc, not_found_count, due_at);
 
 -- Accounts without a Stepik ID, in each course whose students they may be.
 create table email_lookups (

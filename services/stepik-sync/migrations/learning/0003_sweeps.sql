@@ -21,6 +21,7 @@ create table sweeps (
     passes int not null default 0,
     finished_at timestamptz,
     outcome text check (outcome in ('good', 'failed', 'refused', 'abandoned')),
+    is_requested boolean not null default false, -- somebody waits for it, so it never runs in the background
     check ((finished_at is null) = (outcome is null))
 );
 -- Two instances that both think they lead cannot both start a sweep.
@@ -59,4 +60,12 @@ create table course_health (
     problem_names text[] not null default '{}', -- the same as slugs, for metrics
     checked_at timestamptz not null default now(),
     reasons jsonb -- `problems` as phrases (texts/phrase.hpp)
+);
+
+-- Credentials that Stepik has answered with a 429. A pause of everybody is in call_budgets.
+create table credential_pauses (
+    course_id bigint not null, -- 0: the application for signing in
+    stepik_user_id bigint not null, -- 0: the application
+    paused_until timestamptz not null,
+    primary key (course_id, stepik_user_id)
 );

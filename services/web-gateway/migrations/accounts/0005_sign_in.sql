@@ -19,6 +19,7 @@ create table sessions (
 );
 create unique index sessions_token_hash_key on sessions (token_hash);
 create index sessions_by_user on sessions (user_id);
+create index sessions_by_start on sessions (created_at);
 create index sessions_by_expiry on sessions (expires_at);
 
 -- One row per failed sign-in of the last hour or so. The account is stored as an HMAC: a copy of

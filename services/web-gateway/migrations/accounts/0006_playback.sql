@@ -37,6 +37,7 @@ create table lesson_views (
     plays_of_merged_account integer not null default 0,
     primary key (course_id, lesson_id, user_id)
 );
+create index lesson_views_by_time on lesson_views (last_at);
 create index lesson_views_by_user on lesson_views (user_id);
 
 -- Students with an open page, whose results stepik-sync reads more often. Unlogged, because each gateway rewrites its

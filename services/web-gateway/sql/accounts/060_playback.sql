@@ -10,3 +10,10 @@ create or replace view v_playback_positions as
     select user_id, course_id, lesson_id, part, position, ended_at is not null as to_the_end, last_at from playback_positions;
 
 create or replace view v_merged_plays as select user_id, course_id, lesson_id, plays_of_kept_account, plays_of_merged_account from lesson_views;
+
+-- Sign-ins, which have no course, and played videos. stepik-sync reads such students often for a while. Select by `at`.
+create or replace view v_visits as
+    select u.stepik_user_id, v.course_id, v.at
+    from (select user_id, null::bigint as course_id, created_at as at from sessions
+          union all select user_id, course_id, last_at from lesson_views) v
+    cross join lateral (select stepik_user_id from users where id = v.user_id offset 0) u;

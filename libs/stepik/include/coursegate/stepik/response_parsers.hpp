@@ -114,6 +114,18 @@ struct group_member
     std::optional<base::time_point> date_joined;
 };
 
+// The student's answer is in the same object, and is never read.
+struct submission
+{
+    std::int64_t id = 0;
+    std::int64_t attempt_id = 0;
+};
+struct submission_attempt
+{
+    std::int64_t id = 0;
+    std::int64_t user = 0;
+};
+
 struct user_response
 {
     std::int64_t id = 0;
@@ -136,6 +148,8 @@ base::result<list_response<lesson_response>> parse_lessons(std::string& body);
 base::result<list_response<step_response>> parse_steps(std::string& body);
 base::result<list_response<step_source_response>> parse_step_sources(std::string& body);
 base::result<list_response<step_progress>> parse_progresses(std::string& body);
+base::result<list_response<submission>> parse_submissions(std::string& body);
+base::result<list_response<submission_attempt>> parse_attempts(std::string& body);
 base::result<list_response<group_member>> parse_members(std::string& body);
 base::result<list_response<user_response>> parse_users(std::string& body);
 

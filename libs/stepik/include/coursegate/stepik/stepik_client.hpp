@@ -10,7 +10,7 @@
 #include "coursegate/base/secret.hpp"
 #include "coursegate/budget/call_budget.hpp"
 #include "coursegate/http/client.hpp"
-#include "coursegate/stepik/call_priority.hpp"
+#include "coursegate/stepik/call_gate.hpp"
 #include "coursegate/stepik/response_parsers.hpp"
 #include "coursegate/stepik/stepik_error.hpp"
 
@@ -37,6 +37,7 @@ struct student_access
 {
     std::int64_t course_id = 0;
     base::secret token;
+    std::int64_t stepik_user_id = 0;
 };
 
 // A response of the token endpoint.
@@ -87,8 +88,10 @@ public:
     // object in a batch of a hundred, which causes up to eleven errors in a row.
     static http::client_settings http_client_settings();
 
-    // `web` and `budget` must outlive the client. Used on one executor.
-    stepik_client(async::executor ex, http::client& web, budget::rate_limiter& budget, settings s);
+    // `web`, `budget` and `gate` must outlive the client. Used on one executor. With a gate, calls reach the budget
+    // through it, and each course has its own circuit breaker.
+    stepik_client(async::executor ex, http::client& web, budget::rate_limiter& budget, settings s,
+        call_gate* gate = nullptr);
     ~stepik_client();
 
     // GET /api/course-grades?course=…&is_teacher=false&page=…
@@ -114,7 +117,7 @@ public:
     async::task<base::result<objects<rating_response>>> fetch_rating(const application& app, std::int64_t id);
 
     // Downloads a course's cover without checking its content. Sends no token: the URL may point to any host.
-    async::task<base::result<std::string>> download_cover(std::string url);
+    async::task<base::result<std::string>> download_cover(caller who, std::string url);
 
     // At most 100 ids per call.
     async::task<base::result<objects<section_response>>> fetch_sections(
@@ -129,6 +132,14 @@ public:
         const application& app, std::vector<std::int64_t> ids);
     // Stepik shows these only to an application whose owner may edit the lessons.
     async::task<base::result<objects<step_source_response>>> fetch_step_sources(
+        const application& app, std::vector<std::int64_t> ids);
+
+    // A page of everybody's correct submissions of a step, the newest first. Whether the owner of a free course may read them
+    // is unproved. Both calls are tried once, at sweep priority.
+    async::task<base::result<list_response<submission>>> fetch_submissions(
+        const application& app, std::int64_t step_id, int page);
+    // Only an attempt names the student. At most one page of ids.
+    async::task<base::result<list_response<submission_attempt>>> fetch_attempts(
         const application& app, std::vector<std::int64_t> ids);
 
     // When `user` joined the course, from /api/members. nullopt: the first pages do not list the user.
@@ -157,12 +168,14 @@ private:
     struct attempt_state;
 
     static base::result<grades_response> read_grades(raw_response& raw);
-    async::task<base::result<budget::permit>> acquire_permit(call_priority l);
+    async::task<base::result<budget::permit>> acquire_permit(caller who, call_priority l);
+    async::task<void> pause(caller who, std::chrono::milliseconds duration);
+    std::string upstream_of(caller who) const;
     async::task<base::result<base::secret>> token_for(const application& app, call_priority l);
     async::task<base::result<issued_tokens>> fetch_token(
         const application& app, base::secret form, call_priority l);
-    async::task<base::result<raw_response>> send(std::int64_t course_id, const std::string& path,
-        const char* name, const base::secret& token, budget::permit permit);
+    async::task<base::result<raw_response>> send(caller who, const std::string& path, const char* name,
+        const base::secret& token, budget::permit permit);
     async::task<base::result<raw_response>> attempt_call(const application& app, const std::string& path,
         const char* name, call_priority l, attempt_state& state);
 
@@ -179,6 +192,7 @@ private:
     http::client& web_;
     budget::rate_limiter& budget_;
     settings settings_;
+    call_gate* gate_;
     std::map<std::int64_t, std::shared_ptr<token_entry>> tokens_; // by course
 };
 

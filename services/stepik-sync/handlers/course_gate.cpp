@@ -1,0 +1,110 @@
+#include "handlers/course_gate.hpp"
+
+#include "coursegate/base/error.hpp"
+#include "domain/usage_counter.hpp"
+
+#include <algorithm>
+
+namespace coursegate::stepik_sync {
+
+namespace {
+
+using namespace std::chrono_literals;
+using steady = std::chrono::steady_clock;
+using stepik::call_priority;
+
+constexpr auto max_awaited_pause = 2s;
+constexpr auto slot_check_interval = 10ms;
+
+// Callers do not wait behind a call that is older than this. Planned calls give up first, to free their places in the plan.
+steady::duration patience_of(call_priority priority)
+{
+    return priority == call_priority::sweep ? 3s : 15s;
+}
+
+} // namespace
+
+struct course_gate::course_slots
+{
+    usage_counter in_flight;
+    usage_counter urgent_waiters;
+    steady::time_point last_started_at;
+    // Only the first of each queue waits for the budget, so the courses take turns there.
+    std::map<call_priority, async::semaphore> queues;
+};
+
+course_gate::course_gate(async::executor ex, db::pool& pool, budget::rate_limiter& budget, int concurrency)
+    : executor_(std::move(ex)), pool_(pool), budget_(budget), slots_per_course_(std::max(1, concurrency - 1))
+{}
+
+async::task<caller_state> course_gate::state_of(stepik::caller who)
+{
+    const auto body = [who](db::transaction& tx) { return read_caller_state(tx, who); };
+    co_return co_await pool_.autocommit(body);
+}
+
+async::task<base::result<budget::permit>> course_gate::acquire(stepik::caller who, call_priority priority)
+{
+    auto state = co_await state_of(who);
+    while (state.pause_left <= max_awaited_pause) {
+        if (state.pause_left > 0ms)
+            co_await async::sleep_for(state.pause_left);
+        auto pending = state.has_other_courses ? acquire_within_share(who.course_id, priority)
+                                               : budget_.acquire(priority);
+        auto permit = co_await std::move(pending);
+        if (!permit.has_value())
+            co_return permit;
+        state = co_await state_of(who); // another call may have been refused during the wait
+        if (state.pause_left == 0ms)
+            co_return permit;
+    }
+    co_return base::fail(budget::errc::backoff,
+        "Stepik requested a backoff, retry in " + std::to_string(state.pause_left / 1s) + " s");
+}
+
+// The course's slot is taken last. Otherwise a planned call would hold it against a student while waiting for the budget.
+async::task<base::result<budget::permit>> course_gate::acquire_within_share(
+    std::int64_t course_id, call_priority priority)
+{
+    auto& course = courses_[course_id];
+    if (!course)
+        course = std::make_shared<course_slots>();
+    const bool is_urgent = priority == call_priority::urgent;
+    const auto is_full = [&] { return course->in_flight.count() >= slots_per_course_; };
+    const auto may_start = [&] { return !is_full() && (is_urgent || course->urgent_waiters.count() == 0); };
+
+    const auto waiting = is_urgent ? course->urgent_waiters.add() : nullptr;
+    auto& queue = course->queues.try_emplace(priority, executor_, 1U).first->second;
+    const auto turn = co_await queue.acquire();
+    while (!is_full() || steady::now() - course->last_started_at < patience_of(priority)) {
+        if (!may_start()) {
+            co_await async::sleep_for(slot_check_interval);
+            continue;
+        }
+        auto permit = co_await budget_.acquire(priority);
+        if (!permit.has_value())
+            co_return permit;
+        if (may_start()) {
+            course->last_started_at = steady::now();
+            using both = std::pair<budget::permit, usage_counter::use>;
+            co_return budget::permit(std::make_shared<both>(std::move(*permit), course->in_flight.add()));
+        }
+    }
+    co_return base::fail(budget::errc::busy, "Stepik has not answered the course's earlier calls");
+}
+
+async::task<void> course_gate::pause(stepik::caller who, std::chrono::milliseconds duration)
+{
+    const auto body = [&](db::transaction& tx) { return pause_credentials(tx, who, duration); };
+    bool pauses_everybody = true;
+    try {
+        pauses_everybody = co_await pool_.transact(body);
+    }
+    catch (const base::dependency_down&) {
+        // Only the budget can keep a pause without the database.
+    }
+    if (pauses_everybody)
+        co_await budget_.pause(duration);
+}
+
+} // namespace coursegate::stepik_sync

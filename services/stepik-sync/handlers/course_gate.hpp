@@ -1,0 +1,38 @@
+// Keeps one course's trouble away from the others, in front of the budget that they share.
+//
+// A 429 pauses only the refused credentials, on all instances (storage/credential_pauses.hpp). And in each instance, a
+// course leaves one concurrency slot to the other courses, in case its own calls hang.
+#pragma once
+
+#include "coursegate/async/signal.hpp"
+#include "storage/credential_pauses.hpp"
+
+#include <map>
+#include <memory>
+
+namespace coursegate::stepik_sync {
+
+class course_gate final : public stepik::call_gate
+{
+public:
+    course_gate(async::executor ex, db::pool& pool, budget::rate_limiter& budget, int concurrency);
+
+    async::task<base::result<budget::permit>> acquire(
+        stepik::caller who, stepik::call_priority priority) override;
+    async::task<void> pause(stepik::caller who, std::chrono::milliseconds duration) override;
+
+private:
+    struct course_slots;
+
+    async::task<caller_state> state_of(stepik::caller who);
+    async::task<base::result<budget::permit>> acquire_within_share(
+        std::int64_t course_id, stepik::call_priority priority);
+
+    async::executor executor_;
+    db::pool& pool_;
+    budget::rate_limiter& budget_;
+    int slots_per_course_;
+    std::map<std::int64_t, std::shared_ptr<course_slots>> courses_;
+};
+
+} // namespace coursegate::stepik_sync
