@@ -6127,7 +6127,7 @@ components:
             waiting: {type: integer, minimum: 0, description: Requests ahead of this one.}
             enrollment_checks:
               type: array
-              description: Further requests of a student's own refresh, for courses that they may have joined.
+              description: Only the bot gets these further requests, for courses that the student may have joined.
               items:
                 type: object
                 required: [course_id, request_id]

@@ -408,3 +408,24 @@ def test_a_student_who_unlinks_and_leaves_is_listed_as_having_left(school):
         "the list has the account",
         lambda: account in str(school.world.gateway("GET", f"/v1/courses/{COURSE}/former-students")),
     )
+
+
+def test_a_person_who_declines_the_merge_stays_in_their_account(school):
+    person = school.person()
+    merge_page(school, person)
+    person.press(person.find("Keep unchanged"))
+    person.open("/profile")
+    assert person.other_email in person.text and len(school.accounts_of(person)) == 2
+
+
+def test_no_merge_is_offered_after_a_forwarded_sign_in_link(school):
+    attacker, victim = school.person(), school.person()
+    attacker.sign_in("email", attacker.other_email)
+    attacker.open(profile_link_to_bot(attacker))
+    attacker.press(attacker.find("Yes, this is me"))
+    attacker.say("/site")
+    victim.sign_in("stepik")
+    victim.open(attacker.find("Open website").target + "&next=/connect/stepik")
+    victim.press(victim.form("/login/link"))
+    victim.confirm_everything()
+    assert victim.status == 409 and "Merge accounts" not in str(victim.trail), victim.trail

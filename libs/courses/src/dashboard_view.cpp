@@ -258,6 +258,8 @@ private:
             return text(say("Your progress was just refreshed. Try again in a moment."));
         if (outcome == "not_enrolled")
             return text(say("You are not enrolled in this course on Stepik."));
+        if (c.enrollment && c.enrollment->last_read_at > c.last_check->state.finished_at)
+            return {}; // polling has made up for it
         return text(say("Stepik did not respond. Try again in a minute."));
     }
 

@@ -255,7 +255,7 @@ TEST_CASE("a finished course has a page of its own, with name, date and what com
     CHECK(page.contains("<p class=\"student\">Anna</p>"));
     CHECK(page.contains("3 lessons passed · 3 February 2026"));
     CHECK(page.contains("data-share=\"I completed the course “Course 5”! "));
-    CHECK(page.contains("href=\"/lessons/501\">Hello <span class=\"facts\">1 video left to watch"));
+    CHECK(page.contains("href=\"/lessons/502\">Loops <span class=\"facts\">1 video left to watch"));
     c.g.sql("update fixture.v_lesson_state set backfill = true"); // Stepik does not say when that was
     CHECK(c.b.get("/finished/5").contains("Completed on 3 February 2026"));
 }

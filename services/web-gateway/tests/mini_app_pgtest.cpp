@@ -299,7 +299,9 @@ TEST_CASE("an account created by a launch is replaced by an existing one, unless
 
     c.sign_in();
     const auto page =
-        c.b.get(c.g.call("POST", "/v1/telegram-links/pages", R"({"telegram_id": 424242})").at("/path")).text;
+        c.b.get(c.g.call("POST", "/v1/telegram-links/pages", R"({"telegram_id": 424242, "bot": "own_bot"})")
+                    .at("/path"))
+            .text;
     const auto linked = c.g.call("POST", "/v1/telegram-links",
         R"({"telegram_id": 424242, "token": ")" + page.substr(page.find("=link_") + 6, 32) + "\"}");
     CHECK(linked.status == (has_bought ? 409 : 200));

@@ -319,7 +319,7 @@ TEST_CASE("a sign-in stores the Stepik tokens encrypted, for as long as the acco
             " update fixture.v_course_health set last_good_sweep_at = now()");
     s.sign_in("stepik", b, "900");
     CHECK(s.g.count_rows("accounts.stepik_connections") == 0); // every course has a gradebook
-    s.g.sql("insert into fixture.v_token_courses (course_id) values (5)");
+    s.g.sql("insert into learning.courses (course_id, progress_source) values (5, 'student_tokens')");
     s.sign_in("stepik", b, "900");
     const auto id = s.session_user_id(b);
     REQUIRE(s.g.count_rows(

@@ -182,7 +182,11 @@ message menu_page(const bot_context& ctx, const update_context& t, const visible
                             : callback_button("🔄 " + t.tr.text(say("Refresh progress")), "check")});
     else if (s.must_connect && !ctx.site.empty())
         out.rows.push_back({connect_stepik_button(t)});
-    out.rows.insert(out.rows.begin(), now.rows.begin(), now.rows.end());
+    // As on the site, only what is urgent comes before the lesson.
+    const bool is_lesson_first = !now.rows.empty() &&
+                                 !courses::now_and_next(t.tr, s.home_items).front().is_urgent &&
+                                 find_next_step(t.tr, s.view, all).action.is_studying();
+    out.rows.insert(out.rows.begin() + (is_lesson_first ? 1 : 0), now.rows.begin(), now.rows.end());
     add_tabs(out, ctx, t, "home");
     return out;
 }

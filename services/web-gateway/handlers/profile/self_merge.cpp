@@ -29,26 +29,23 @@ constexpr auto both_have_roles = say("Both accounts have a staff role. Ask an ad
 constexpr auto both_have_stepik =
     say("These accounts are linked to different Stepik accounts. Ask an admin to merge them.");
 
-// Which account of an offered merge was entered by Telegram. A stranger's link to the bot may have put that Telegram
-// account there, so as in the bot, that account leaves and its other sign-in methods end.
-enum class telegram_side : char
-{
-    none = 'n',
-    first = 'f',
-    second = 's',
-};
-
-struct first_sign_in
+// The account that the person has proved besides the one that they are signed in to.
+struct other_account
 {
     base::uuid user_id{};
-    std::int64_t at = 0; // microseconds since 1970, by the database's clock
-    telegram_side by_telegram = telegram_side::none;
-
-    merge_authority authority() const
-    {
-        return by_telegram == telegram_side::none ? merge_authority::full : merge_authority::telegram;
-    }
+    std::int64_t at = 0; // of the proof: microseconds since 1970, by the database's clock
+    bool is_by_telegram = false;
+    bool is_offered = false;  // we have proposed the merge, on the person's way to somewhere else
+    std::string session_id{}; // in which it was proved; empty if it was the browser's previous sign-in
 };
+
+// A stranger's link to the bot may have put a Telegram account into an account. So in a merge that we offer, the account
+// that was entered by Telegram leaves, and its other sign-in methods end, as in the bot.
+merge_authority self_merge_authority(const visitor& who, const other_account& other)
+{
+    const bool involves_telegram = other.is_by_telegram || is_telegram_sign_in(who.auth.signed_in_by);
+    return other.is_offered && involves_telegram ? merge_authority::telegram : merge_authority::full;
+}
 
 std::int64_t to_microseconds(base::time_point t)
 {
@@ -56,39 +53,45 @@ std::int64_t to_microseconds(base::time_point t)
 }
 
 // The sign-in to another account in this browser, if it is fresh.
-std::optional<first_sign_in> read_first_sign_in_cookie(
+std::optional<other_account> read_other_account(
     const gateway& g, const http::request& request, const visitor& who)
 {
     const auto header = request.headers.get("Cookie");
     const auto box = base::from_base64(find_cookie(header.value_or(""), merge_cookie).value_or(""));
     if (!box.has_value())
         return std::nullopt;
-    const auto kept = g.keys.decrypt({"cookie", merge_cookie, "first"}, *box);
+    const auto kept = g.keys.decrypt({"cookie", merge_cookie, "other"}, *box);
     if (!kept.has_value())
         return std::nullopt;
-    const auto& text = kept->expose();
-    const auto blank = text.find(' ');
-    const first_sign_in out{*base::parse_uuid(text.substr(0, blank)), std::stoll(text.substr(blank + 1)),
-        static_cast<telegram_side>(text.back())};
+    const auto fields = nlohmann::json::parse(kept->expose());
+    const other_account out{*base::parse_uuid(fields.at(0).get<std::string>()), fields.at(1), fields.at(2),
+        fields.at(3), fields.at(4)};
     const bool is_fresh = out.at > to_microseconds(who.auth.now - fresh_sign_in_window);
-    const bool is_earlier = out.at < to_microseconds(who.auth.signed_in_at);
-    return is_fresh && is_earlier && out.user_id != who.user_id ? std::optional(out) : std::nullopt;
+    const bool is_own = out.session_id.empty() ? out.at < to_microseconds(who.auth.signed_in_at)
+                                               : out.session_id == base::to_string(who.session_id);
+    return is_fresh && is_own && out.user_id != who.user_id ? std::optional(out) : std::nullopt;
+}
+
+bool is_owners_session(db::transaction& tx, const visitor& who)
+{
+    return who.auth.signed_in_by != "code" && who.auth.signed_in_by != "staff_link" &&
+           !find_session_issuer(tx, who.session_id);
 }
 
 // Nothing unless both sign-ins count. Throws `request_error` if both accounts have a role or a verified Stepik ID.
 // Each sign-in by the user's own method has revoked the authors' access to that account (ownership_verification.hpp),
-// so all sign-in methods move, as they do for an admin. `telegram_side` is the exception.
+// so as a rule all sign-in methods move, as they do for an admin.
 std::optional<merge_plan> plan_self_merge(
-    db::transaction& tx, const visitor& who, const std::optional<first_sign_in>& first)
+    db::transaction& tx, const visitor& who, const std::optional<other_account>& other)
 {
-    if (!first || !is_owners_session(tx, who) || !is_sign_in_still_valid(tx, first->user_id, first->at))
+    if (!other || !is_owners_session(tx, who) || !is_sign_in_still_valid(tx, other->user_id, other->at))
         return std::nullopt;
-    const auto target = first->by_telegram == telegram_side::first ? who.user_id
-                        : first->by_telegram == telegram_side::second
-                            ? first->user_id
-                            : choose_merge_target(tx, who.user_id, first->user_id);
-    auto plan =
-        plan_merge(tx, target, target == who.user_id ? first->user_id : who.user_id, first->authority());
+    const auto authority = self_merge_authority(who, *other);
+    const auto not_by_telegram = other->is_by_telegram ? who.user_id : other->user_id;
+    const auto target = authority == merge_authority::telegram
+                            ? not_by_telegram
+                            : choose_merge_target(tx, who.user_id, other->user_id);
+    auto plan = plan_merge(tx, target, target == who.user_id ? other->user_id : who.user_id, authority);
     // The dropped ID could earn its lessons again, and pass them to one friend's account after another.
     const auto has_stepik = [&](const user& u) {
         return u.stepik_user_id && is_verified_stepik_account(tx, *u.stepik_user_id);
@@ -99,63 +102,62 @@ std::optional<merge_plan> plan_self_merge(
     return plan;
 }
 
-void keep_first_sign_in(const gateway& g, const visitor& who, telegram_side by_telegram, http::response& out)
+void remember_other_account(const gateway& g, const other_account& other, http::response& out)
 {
-    const base::secret first(base::to_string(who.user_id) + " " +
-                             std::to_string(to_microseconds(who.auth.signed_in_at)) + " " +
-                             static_cast<char>(by_telegram));
-    const auto box = base::to_base64(g.keys.encrypt({"cookie", merge_cookie, "first"}, first));
+    const base::secret fields(nlohmann::json::array(
+        {base::to_string(other.user_id), other.at, other.is_by_telegram, other.is_offered, other.session_id})
+            .dump());
+    const auto box = base::to_base64(g.keys.encrypt({"cookie", merge_cookie, "other"}, fields));
     out.headers.add("Set-Cookie", format_set_cookie(merge_cookie, box, fresh_sign_in_window));
 }
 
 } // namespace
 
-bool is_owners_session(db::transaction& tx, const visitor& who)
+bool can_offer_merge(db::transaction& tx, const visitor& who)
 {
-    return who.auth.signed_in_by != "code" && who.auth.signed_in_by != "staff_link" &&
-           !find_session_issuer(tx, who.session_id);
+    return is_owners_session(tx, who) && !may_be_forwarded(tx, who.session_id);
 }
 
-// A crash after COMMIT signs the browser out, and leaves both accounts as they were.
+// The session stays, so a person who declines is where they were. A crash loses only the proof.
 async::task<std::optional<http::response>> offer_merge(gateway& g, const http::request& request,
     const visitor& who, const identity& proved, const std::string& next)
 {
-    const auto token = generate_token();
-    auto session = prepare_session(request, token, name_of(proved.provider));
-    auto body = [&](db::transaction& tx) {
+    auto body = [&](db::transaction& tx) -> std::optional<base::uuid> {
         const auto owner = find_identity_owner(tx, proved);
-        if (!owner || needs_fresh_sign_in(who) || !is_owners_session(tx, who) ||
+        if (!owner || needs_fresh_sign_in(who) || !can_offer_merge(tx, who) ||
             !can_merge_while_linking(tx, who.user_id, *owner))
-            return false;
-        visitor other;
-        other.user_id = session.user_id = *owner;
-        start_session(tx, other.as_actor(request), session);
-        request_enrollment_syncs(tx, other.as_actor(request), proved, *owner);
-        return true;
+            return std::nullopt;
+        link_identity(
+            tx, who.as_actor(request), *owner, proved); // as at a sign-in, authors lose their access
+        request_enrollment_syncs(tx, who.as_actor(request), proved, *owner);
+        return owner;
     };
-    const bool is_signed_in = co_await g.db.transact(body);
-    if (!is_signed_in)
+    const auto owner = co_await g.db.transact(body);
+    if (!owner)
         co_return std::nullopt;
-    auto out = signed_in_response(
-        token, with_next_param(std::string(self_merge_path), next), name_of(proved.provider));
-    const auto by_telegram = is_telegram_sign_in(who.auth.signed_in_by)       ? telegram_side::first
-                             : proved.provider == identity_provider::telegram ? telegram_side::second
-                                                                              : telegram_side::none;
-    keep_first_sign_in(g, who, by_telegram, out);
+    auto out = http::response::redirect(with_next_param(std::string(self_merge_path), next));
+    out.headers.set("Cache-Control", "no-store");
+    remember_other_account(g,
+        {.user_id = *owner,
+            .at = to_microseconds(who.auth.now),
+            .is_by_telegram = proved.provider == identity_provider::telegram,
+            .is_offered = true,
+            .session_id = base::to_string(who.session_id)},
+        out);
     co_return out;
 }
 
 async::task<http::response> self_merge_page(gateway& g, http::request& request, const visitor& who)
 {
-    const auto first = read_first_sign_in_cookie(g, request, who);
-    if (first)
+    const auto other = read_other_account(g, request, who);
+    if (other)
         require_fresh_sign_in(who);
     std::optional<merge_plan> plan;
     std::string_view error;
     try {
         auto body = [&](db::transaction& tx) {
             error = is_owners_session(tx, who) ? std::string_view() : staff_session_text;
-            plan = plan_self_merge(tx, who, first);
+            plan = plan_self_merge(tx, who, other);
         };
         co_await g.db.transact(body);
     }
@@ -172,6 +174,10 @@ async::task<http::response> self_merge_page(gateway& g, http::request& request, 
     if (plan) {
         data["plan"] = merge_preview(tr, *plan);
         data["plan"]["stays_email"] = display_email(plan->target.email);
+        for (const std::string side :
+            {"stays", "leaves"}) // an account without a name is named by its address
+            if (data["plan"][side] == data["plan"][side + "_email"])
+                data["plan"][side] = "";
     }
     co_return g.pages.render("self_merge", data, reader_of(who));
 }
@@ -191,8 +197,12 @@ async::task<http::response> begin_self_merge_form(gateway& g, http::request& req
     if (!counts)
         co_return http::response::redirect(path);
     auto out = http::response::redirect(with_next_param("/login?again=1", path));
-    const bool by_telegram = !next.empty() && is_telegram_sign_in(who.auth.signed_in_by);
-    keep_first_sign_in(g, who, by_telegram ? telegram_side::first : telegram_side::none, out);
+    remember_other_account(g,
+        {.user_id = who.user_id,
+            .at = to_microseconds(who.auth.signed_in_at),
+            .is_by_telegram = is_telegram_sign_in(who.auth.signed_in_by),
+            .is_offered = !next.empty()},
+        out);
     co_return out;
 }
 
@@ -206,16 +216,16 @@ async::task<http::response> self_merge_form(gateway& g, http::request& request, 
     const auto shown_to_leave = f.text("from");
     const auto next = f.text_or("next", "");
     f.reject_unread_fields();
-    const auto first = read_first_sign_in_cookie(g, request, who);
+    const auto other = read_other_account(g, request, who);
     const auto token = generate_token();
     auto session = prepare_session(request, token, who.auth.signed_in_by);
     auto by = who.as_actor(request);
     by.why = "The owner has signed in to both accounts.";
     auto body = [&](db::transaction& tx) {
-        const auto plan = plan_self_merge(tx, who, first);
+        const auto plan = plan_self_merge(tx, who, other);
         if (!plan || base::to_string(plan->source.id) != shown_to_leave)
             return false;
-        merge_accounts(tx, by, plan->target.id, plan->source.id, first->authority());
+        merge_accounts(tx, by, plan->target.id, plan->source.id, self_merge_authority(who, *other));
         visitor staying;
         staying.user_id = session.user_id = plan->target.id;
         session.second_factor_verified_at =

@@ -19,9 +19,10 @@ namespace coursegate::web_gateway {
 std::string permanent_method_path(const std::string& next)
 {
     const auto wanted = safe_redirect_path(next);
-    // A person who is going to the profile finds the choice there. A person who had to sign in again
+    // A person who is going to the profile, or to link an account, finds the choice there. A person who had to sign in again
     // continues the interrupted action.
-    return wanted.starts_with("/profile") || wanted.starts_with(resume_path)
+    return wanted.starts_with("/profile") || wanted.starts_with("/connect/") ||
+                   wanted.starts_with("/login/add-method") || wanted.starts_with(resume_path)
                ? wanted
                : "/profile/sign-in-methods?next=" + base::percent_encode(wanted);
 }

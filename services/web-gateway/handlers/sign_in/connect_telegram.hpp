@@ -2,7 +2,7 @@
 // on any page, and goes back to Telegram by a one-time return link.
 //
 // The first link only names a Telegram account, so it need not be secret or expire. Nothing is linked until that same
-// Telegram account opens the return link. So neither link is of any use when it is forwarded.
+// Telegram account opens the return link. So a stranger gains nothing by sending either link to somebody.
 #pragma once
 
 #include "handlers/middleware/page_auth.hpp"

@@ -12,6 +12,7 @@
 #include "handlers/sign_in/sign_in.hpp"
 #include "storage/accounts/account_emails.hpp"
 #include "storage/accounts/email_account_lookup.hpp"
+#include "storage/accounts/self_merges.hpp"
 #include "storage/sign_in/email_sign_ins.hpp"
 
 #include "coursegate/base/encoding.hpp"
@@ -149,6 +150,9 @@ bool complete_email_sign_in(db::transaction& tx, const gateway& g, const http::r
     if (found.status == email_match_status::is_reserved ||
         (!creates_new_account && needs_account_prompt(request, found.status)))
         return false;
+    const bool has_asked = find_email_sign_in_by_browser(
+        tx, pending.sign_in_id, derive_email_secrets(g, request, "").browser_hash)
+                               .has_value();
     consume_email_sign_in(tx, pending.sign_in_id);
     visitor who;
     who.user_id = find_or_create_by_email(
@@ -157,6 +161,8 @@ bool complete_email_sign_in(db::transaction& tx, const gateway& g, const http::r
         request, derive_session_token(g, request, derive_link_token(g, pending.sign_in_id)), "mail_link");
     session.user_id = who.user_id;
     start_session(tx, who.as_actor(request), session);
+    if (!has_asked)
+        mark_session_as_forwardable(tx, session.session_id);
     return true;
 }
 

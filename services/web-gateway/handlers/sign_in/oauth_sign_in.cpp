@@ -307,7 +307,7 @@ async::task<http::response> complete_identity_link(
         const auto outcome = link_identity(tx, by, here->user_id, who, shown, a.replaces);
         if (outcome == link_result::linked || outcome == link_result::already_linked)
             request_enrollment_syncs(tx, by, who, here->user_id);
-        suggests_merge = outcome == link_result::linked && is_owners_session(tx, *here) &&
+        suggests_merge = outcome == link_result::linked && can_offer_merge(tx, *here) &&
                          has_other_account(tx, here->user_id, who.verified_emails);
         return outcome;
     };

@@ -14,6 +14,7 @@
 #include "handlers/sign_in/session_start.hpp"
 #include "storage/accounts/account_emails.hpp"
 #include "storage/accounts/identities.hpp"
+#include "storage/accounts/self_merges.hpp"
 #include "storage/accounts/users.hpp"
 #include "storage/daily_limits.hpp"
 #include "storage/sign_in/one_time_sign_in_tokens.hpp"
@@ -80,7 +81,12 @@ std::optional<sign_in_link> redeem_sign_in_link(
     session.issued_by = link->issued_by;
     if (link->signed_in_by == "mail_link")
         apply_email_proof(tx, who.as_actor(request), link->user_id);
+    const auto previous = session.replaces ? find_session(tx, *session.replaces) : std::nullopt;
+    const bool is_reauthentication =
+        previous && previous->user_id == link->user_id && !may_be_forwarded(tx, previous->session_id);
     start_session(tx, who.as_actor(request), session);
+    if (!is_reauthentication)
+        mark_session_as_forwardable(tx, session.session_id);
     return link;
 }
 

@@ -11,6 +11,7 @@
 #include "handlers/sign_in/oauth_sign_in.hpp"
 #include "handlers/sign_in/password_hashing.hpp"
 #include "handlers/sign_in/session_start.hpp"
+#include "handlers/student/progress_refresh.hpp"
 #include "storage/accounts/account_emails.hpp"
 #include "storage/accounts/email_account_lookup.hpp"
 #include "storage/accounts/identities.hpp"
@@ -145,6 +146,10 @@ stored_response link_telegram_account(db::transaction& tx, const api_call& c, co
     if (done == link_result::has_another)
         throw request_error(error_kind::conflict, slug::has_another_account,
             "This user has already linked another Telegram account and must unlink it first.", "telegram_id");
+    // No sweep may have listed a new student yet, and the bot's greeting would say that they are not enrolled.
+    if (const auto view = courses::read_student_snapshot(tx, user_id);
+        view.courses.empty() && view.student.unchecked_courses.empty())
+        look_for_new_courses(tx, account_owner_actor(c, user_id), view);
     return json_response(200, link_result_json(tx, user_id, done == link_result::linked));
 }
 

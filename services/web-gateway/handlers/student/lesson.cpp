@@ -386,6 +386,36 @@ std::optional<nlohmann::json> staff_fallback_json(
     return std::nullopt;
 }
 
+async::task<http::response> own_lesson_page(gateway& g, http::request& request, const visitor& who)
+{
+    const auto seen_by = reader_of(who);
+    const auto seen = co_await load_requested_lesson(g, request, who);
+    const lesson_page_builder builder(g, seen_by);
+    if (seen.in_courses.size() > 1)
+        co_return g.pages.render(
+            "select_course", builder.course_choice_json(lesson_id_of(request), seen.in_courses), seen_by);
+    auto out = g.pages.render("lesson", lesson_page_json(g, seen_by, seen, seen.unused_link), seen_by);
+    g.urls.allow_player(out);
+    co_return out;
+}
+
+// While Stepik has not said whether the student is in the lesson's course, its link's page waits for that.
+async::task<http::response> unknown_lesson_page(gateway& g, const http::request& request, const visitor& who)
+{
+    const auto lesson_id = lesson_id_of(request);
+    auto body = [&](db::transaction& tx) -> std::string {
+        const auto view = read_student_snapshot(tx, who.user_id);
+        for (const auto course_id : courses_with_lesson(tx, lesson_id))
+            if (view.student.is_unchecked(course_id) &&
+                std::ranges::none_of(
+                    view.courses, [&](const auto& own) { return own.course.id == course_id; }))
+                return lesson_link_path(course_id, lesson_id);
+        throw request_error(
+            error_kind::not_found, slug::lesson_not_found, "You do not have access to this lesson.", "id");
+    };
+    co_return http::response::redirect(co_await g.db.snapshot(body));
+}
+
 } // namespace
 
 async::task<http::response> lesson_page(gateway& g, http::request& request, const visitor& who)
@@ -399,14 +429,14 @@ async::task<http::response> lesson_page(gateway& g, http::request& request, cons
         if (staff_page)
             co_return g.pages.render("lesson_for_staff", *staff_page, seen_by);
     }
-    const auto seen = co_await load_requested_lesson(g, request, who);
-    const lesson_page_builder builder(g, seen_by);
-    if (seen.in_courses.size() > 1)
-        co_return g.pages.render(
-            "select_course", builder.course_choice_json(lesson_id_of(request), seen.in_courses), seen_by);
-    auto out = g.pages.render("lesson", lesson_page_json(g, seen_by, seen, seen.unused_link), seen_by);
-    g.urls.allow_player(out);
-    co_return out;
+    try {
+        co_return co_await own_lesson_page(g, request, who);
+    }
+    catch (const request_error& error) {
+        if (error.kind() != error_kind::not_found)
+            throw;
+    }
+    co_return co_await unknown_lesson_page(g, request, who);
 }
 
 // The view is audited, as in view_as_student_page. It is still a plain link, like every lesson, because the

@@ -24,6 +24,7 @@ nlohmann::json library_data(
 {
     nlohmann::json out{{"here", "/library"}, {"shelves", nlohmann::json::array()},
         {"catalog_path", slices::find_page_by_role(slices::page_role::shop).path}};
+    out["is_checking"] = dashboard.courses.empty() && dashboard.in_progress;
     library_section own{"courses", tr.text(say("Courses")), {}};
     for (const auto& c : dashboard.courses)
         own.items.push_back({"course", c.course_id, c.progress.label, c.title,

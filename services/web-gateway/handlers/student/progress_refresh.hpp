@@ -4,7 +4,7 @@
 #include "domain/course.hpp"
 #include "handlers/middleware/page_auth.hpp"
 
-#include "coursegate/courses/access_trail.hpp"
+#include "coursegate/courses/student_snapshot.hpp"
 #include "coursegate/courses/sync_estimate.hpp"
 
 namespace coursegate::web_gateway {
@@ -29,5 +29,9 @@ std::optional<base::uuid> request_limited_refresh(
 
 // POST /v1/me/checks
 async::task<http::response> refresh_progress_route(gateway& g, http::request& request, const visitor& who);
+
+// Asks Stepik about the courses that the student may have joined. Returns the requests by course.
+std::map<std::int64_t, base::uuid> look_for_new_courses(
+    db::transaction& tx, const actor& by, const courses::student_snapshot& view);
 
 } // namespace coursegate::web_gateway

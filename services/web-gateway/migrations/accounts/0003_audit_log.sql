@@ -52,6 +52,7 @@ create table requests (
     constraint requests_kind_known
         check (kind in ('grant', 'revoke', 'sync', 'audit', 'devices', 'takeover', 'reset'))
 );
+create index requests_manual_by_lesson on requests (user_id, course_id, lesson_id) where kind in ('grant', 'revoke', 'reset');
 create index requests_by_age on requests (requested_at);
 -- Each page of a student looks for that student's recent checks.
 create index requests_syncs_by_student on requests (stepik_user_id, requested_at) where kind = 'sync';

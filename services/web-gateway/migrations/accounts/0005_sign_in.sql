@@ -13,6 +13,7 @@ create table sessions (
     second_factor_verified_at timestamptz, -- when the second factor was last shown in it
     -- Actors, as the audit log names them.
     delegated_by text, -- the author whose code or link began it; null: the owner's own
+    may_be_forwarded boolean not null default false, -- it began with a link that this browser had not asked for
     constraint sessions_token_hash_size check (octet_length(token_hash) = 32),
     constraint sessions_signed_in_by_known check (signed_in_by
         in ('code', 'password', 'telegram', 'bot_link', 'google', 'stepik', 'mini_app', 'mail_link', 'staff_link'))

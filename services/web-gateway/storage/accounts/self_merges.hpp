@@ -16,11 +16,15 @@ base::uuid choose_merge_target(db::transaction& tx, const base::uuid& one, const
 // one has revoked other people's access to it since.
 bool is_sign_in_still_valid(db::transaction& tx, const base::uuid& user_id, std::int64_t since);
 
-// Accounts with a role or a second factor, and those with different Stepik or Telegram accounts, are merged only from the profile.
+// Accounts with a role or a second factor, and those with different Stepik or Telegram accounts, get no such offer.
 bool can_merge_while_linking(db::transaction& tx, const base::uuid& one, const base::uuid& other);
 
 // Whether another such account has one of these addresses, which the person has proved.
 bool has_other_account(
     db::transaction& tx, const base::uuid& user_id, const std::vector<std::string>& emails);
+
+// A sign-in link works in any browser, so a stranger can send their own. No merge is offered in such a session.
+void mark_session_as_forwardable(db::transaction& tx, const base::uuid& session_id);
+bool may_be_forwarded(db::transaction& tx, const base::uuid& session_id);
 
 } // namespace coursegate::web_gateway

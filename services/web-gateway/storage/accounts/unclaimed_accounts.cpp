@@ -42,7 +42,8 @@ constexpr db::statement select_invitations{"accounts.invitations_of_emails", R"(
 // restore.
 constexpr db::statement clear_unverified_id{"accounts.clear_unverified_id",
     "update accounts.users set stepik_user_id = null, stepik_id_scope_course_ids = null"
-    " where id = $1 and stepik_user_id is not null and accounts.has_signed_in($2)"};
+    " where id = $1 and stepik_user_id is not null and accounts.has_signed_in($2)"
+    " and (accounts.acts_as_author(created_by) or stepik_id_scope_course_ids is not null)"};
 
 } // namespace
 
