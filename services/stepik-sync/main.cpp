@@ -44,22 +44,22 @@ try {
     sweep_store sweeps{database, sweep_settings};
     request_store requests{database, std::chrono::seconds(min_poll_seconds)};
     request_shares shares{cfg.requests_per_second};
-    connection_monitor watch{health};
+    connection_monitor monitor{health};
     lookup_store students{database, cfg.sweep_every};
     email_store emails{database, cfg.sweep_every};
     token_store tokens{database, keys};
     student_reader reader{stepik, database, tokens, keys,
         {{.client_id = cfg.sign_in_client_id, .client_secret = cfg.sign_in_client_secret},
             std::chrono::seconds(cfg.sweep_interval_seconds.value_or(enrollment_check_seconds))}};
-    lookups people{stepik, reader, students, emails, structure, watch, keys};
+    lookups lookup_runner{stepik, reader, students, emails, structure, monitor, keys};
 
     auto& subscriptions = daemon.subscriptions();
     subscriptions.on<events::sync_requested>("stepik-sync.requests", "stepik_sync.on_sync_requested",
-        on_sync_requested{reader, requests, shares, watch});
+        on_sync_requested{reader, requests, shares, monitor});
     subscriptions.on<events::sweep_page_due>("stepik-sync.work", "stepik_sync.on_sweep_page_due",
-        on_sweep_page_due{stepik, sweeps, structure, watch, keys});
+        on_sweep_page_due{stepik, sweeps, structure, monitor, keys});
     subscriptions.on<events::structure_sync_due>("stepik-sync.work", "stepik_sync.on_structure_sync_due",
-        on_structure_sync_due{stepik, structure, watch, keys});
+        on_structure_sync_due{stepik, structure, monitor, keys});
     subscriptions.on<events::course_connected>(
         "stepik-sync.work", "stepik_sync.on_course_connected", on_course_connected{structure});
     if (slices::is_enabled("rewards"))
@@ -67,13 +67,13 @@ try {
 
     daemon.run_periodically(
         std::chrono::seconds(10), "unlinked-tokens", [&tokens] { return tokens.delete_unlinked(); });
-    graceful_shutdown brake{budget, sweeps};
+    graceful_shutdown shutdown{budget, sweeps};
     submission_reader submissions{stepik, database, keys};
     poller schedule{sweeps, reader, submissions, database};
-    const timer_targets ticks{schedule, sweeps, watch, people, students, emails};
-    start_timers(daemon, ticks, cfg.sweep_every);
+    const timer_targets timers{schedule, sweeps, monitor, lookup_runner, students, emails};
+    start_timers(daemon, timers, cfg.sweep_every);
 
-    return daemon.run({budget}, {brake});
+    return daemon.run({budget}, {shutdown});
 }
 catch (const std::exception& e) {
     return coursegate::runtime::report_fatal(e);

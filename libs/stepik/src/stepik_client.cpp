@@ -123,9 +123,9 @@ async::task<void> stepik_client::pause(caller who, std::chrono::milliseconds dur
     return gate_ != nullptr ? gate_->pause(who, duration) : budget_.pause(duration);
 }
 
-async::task<base::result<budget::permit>> stepik_client::acquire_permit(caller who, call_priority l)
+async::task<base::result<budget::permit>> stepik_client::acquire_permit(caller who, call_priority priority)
 {
-    auto pending = gate_ != nullptr ? gate_->acquire(who, l) : budget_.acquire(l);
+    auto pending = gate_ != nullptr ? gate_->acquire(who, priority) : budget_.acquire(priority);
     auto permit = co_await std::move(pending);
     if (permit.has_value())
         co_return permit;
@@ -136,7 +136,8 @@ async::task<base::result<budget::permit>> stepik_client::acquire_permit(caller w
     co_return base::fail(code, why.detail);
 }
 
-async::task<base::result<base::secret>> stepik_client::token_for(const application& app, call_priority l)
+async::task<base::result<base::secret>> stepik_client::token_for(
+    const application& app, call_priority priority)
 {
     const auto arrived = clock::now();
     auto& slot = tokens_[app.course_id];
@@ -169,7 +170,7 @@ async::task<base::result<base::secret>> stepik_client::token_for(const applicati
     const auto requested_at = clock::now();
     const application keys = entry->keys;
     const base::secret form{"grant_type=client_credentials"};
-    auto reply = co_await fetch_token(keys, form, l);
+    auto reply = co_await fetch_token(keys, form, priority);
     if (!reply.has_value()) {
         entry->refusal = reply.error();
         entry->refused_at = clock::now();
@@ -188,10 +189,10 @@ async::task<base::result<base::secret>> stepik_client::token_for(const applicati
 }
 
 async::task<base::result<issued_tokens>> stepik_client::fetch_token(
-    const application& app, base::secret form, call_priority l)
+    const application& app, base::secret form, call_priority priority)
 {
     const caller who{app.course_id};
-    auto permit = co_await acquire_permit(who, l);
+    auto permit = co_await acquire_permit(who, priority);
     if (!permit.has_value())
         co_return permit.error();
     http::client_request request;
@@ -298,12 +299,12 @@ async::task<base::result<stepik_client::raw_response>> stepik_client::send(
     co_return error_with_response_detail(stepik_errc::refused, text, *reply);
 }
 
-async::task<base::result<stepik_client::raw_response>> stepik_client::attempt_call(
-    const application& app, const std::string& path, const char* name, call_priority l, attempt_state& state)
+async::task<base::result<stepik_client::raw_response>> stepik_client::attempt_call(const application& app,
+    const std::string& path, const char* name, call_priority priority, attempt_state& state)
 {
     if (state.student != nullptr) {
         const caller who{state.student->course_id, state.student->stepik_user_id};
-        auto permit = co_await acquire_permit(who, l);
+        auto permit = co_await acquire_permit(who, priority);
         state.was_sent = permit.has_value();
         if (!permit.has_value())
             co_return permit.error();
@@ -312,11 +313,11 @@ async::task<base::result<stepik_client::raw_response>> stepik_client::attempt_ca
     const caller who{app.course_id};
     for (;;) {
         state.was_sent = false;
-        const auto given = co_await token_for(app, l);
+        const auto given = co_await token_for(app, priority);
         if (!given.has_value())
             co_return given.error();
 
-        auto permit = co_await acquire_permit(who, l);
+        auto permit = co_await acquire_permit(who, priority);
         if (!permit.has_value())
             co_return permit.error();
         // While this call waited for its permit, Stepik may have refused the token in another call, or
@@ -341,8 +342,8 @@ async::task<base::result<stepik_client::raw_response>> stepik_client::attempt_ca
 
 template <class T>
 async::task<base::result<T>> stepik_client::call_with_retries(const application& app, std::string path,
-    const char* name, call_priority l, std::function<base::result<T>(raw_response&)> parse, int attempt_count,
-    const student_access* student)
+    const char* name, call_priority priority, std::function<base::result<T>(raw_response&)> parse,
+    int attempt_count, const student_access* student)
 {
     attempt_state state;
     state.student = student;
@@ -354,7 +355,7 @@ async::task<base::result<T>> stepik_client::call_with_retries(const application&
     for (int n = 1;; ++n) {
         std::optional<base::error> failure;
         {
-            auto reply = co_await attempt_call(app, path, name, l, state);
+            auto reply = co_await attempt_call(app, path, name, priority, state);
             if (reply.has_value()) {
                 auto parsed = parse(*reply);
                 count_call(name, parsed.has_value() ? "ok" : "bad_answer");
@@ -409,13 +410,13 @@ async::task<base::result<grades_response>> stepik_client::fetch_first_grade_row(
 }
 
 async::task<base::result<grades_response>> stepik_client::fetch_student_grades(
-    const application& app, std::int64_t user, call_priority l)
+    const application& app, std::int64_t user, call_priority priority)
 {
     const std::function<base::result<grades_response>(raw_response&)> parse = read_grades;
     std::string path =
         "/api/course-grades?course=" + std::to_string(app.course_id) + "&user=" + std::to_string(user);
     co_return co_await call_with_retries<grades_response>(
-        app, std::move(path), "course-grades-of-user", l, parse, settings_.max_attempts);
+        app, std::move(path), "course-grades-of-user", priority, parse, settings_.max_attempts);
 }
 
 async::task<base::result<std::vector<std::int64_t>>> stepik_client::find_students_by_email(
@@ -603,7 +604,7 @@ async::task<base::result<objects<step_source_response>>> stepik_client::fetch_st
 }
 
 async::task<base::result<std::optional<base::time_point>>> stepik_client::fetch_joining_date(
-    const application& app, std::int64_t learners_group, std::int64_t user, call_priority l)
+    const application& app, std::int64_t learners_group, std::int64_t user, call_priority priority)
 {
     using members = list_response<group_member>;
     const std::function<base::result<members>(raw_response&)> parse = [](raw_response& raw) {
@@ -613,7 +614,7 @@ async::task<base::result<std::optional<base::time_point>>> stepik_client::fetch_
         std::string path = "/api/members?group=" + std::to_string(learners_group) +
                            "&user=" + std::to_string(user) + "&page=" + std::to_string(page);
         const auto response = co_await call_with_retries<members>(
-            app, std::move(path), "members", l, parse, settings_.max_attempts);
+            app, std::move(path), "members", priority, parse, settings_.max_attempts);
         if (!response.has_value())
             co_return response.error();
         for (const auto& member : response->items)
@@ -645,7 +646,7 @@ async::task<base::result<list_response<submission_attempt>>> stepik_client::fetc
 }
 
 async::task<base::result<course_response>> stepik_client::course_of_student(
-    const student_access& student, call_priority l)
+    const student_access& student, call_priority priority)
 {
     const std::function<base::result<course_response>(raw_response&)> parse = [&student](raw_response& raw) {
         return parse_course(raw.body, student.course_id);
@@ -653,11 +654,11 @@ async::task<base::result<course_response>> stepik_client::course_of_student(
     const application none;
     std::string path = "/api/courses/" + std::to_string(student.course_id);
     co_return co_await call_with_retries<course_response>(
-        none, std::move(path), "course-of-student", l, parse, settings_.max_attempts, &student);
+        none, std::move(path), "course-of-student", priority, parse, settings_.max_attempts, &student);
 }
 
 async::task<base::result<list_response<step_progress>>> stepik_client::fetch_progresses(
-    const student_access& student, std::vector<std::int64_t> step_ids, call_priority l)
+    const student_access& student, std::vector<std::int64_t> step_ids, call_priority priority)
 {
     using list = list_response<step_progress>;
     const std::function<base::result<list>(raw_response&)> parse = [](raw_response& raw) {
@@ -669,7 +670,7 @@ async::task<base::result<list_response<step_progress>>> stepik_client::fetch_pro
     for (std::size_t page = 1; page <= step_ids.size(); ++page) {
         std::string path = page == 1 ? first_page : first_page + "&page=" + std::to_string(page);
         const auto response = co_await call_with_retries<list>(
-            none, std::move(path), "progresses", l, parse, settings_.max_attempts, &student);
+            none, std::move(path), "progresses", priority, parse, settings_.max_attempts, &student);
         if (!response.has_value())
             co_return response.error();
         all.items.insert(all.items.end(), response->items.begin(), response->items.end());
@@ -681,7 +682,7 @@ async::task<base::result<list_response<step_progress>>> stepik_client::fetch_pro
 }
 
 async::task<base::result<bool>> stepik_client::is_token_of(
-    const student_access& student, std::int64_t user, call_priority l)
+    const student_access& student, std::int64_t user, call_priority priority)
 {
     const std::function<base::result<bool>(raw_response&)> parse =
         [user](raw_response& raw) -> base::result<bool> {
@@ -692,15 +693,15 @@ async::task<base::result<bool>> stepik_client::is_token_of(
     };
     const application none;
     co_return co_await call_with_retries<bool>(
-        none, "/api/stepics/1", "stepics", l, parse, settings_.max_attempts, &student);
+        none, "/api/stepics/1", "stepics", priority, parse, settings_.max_attempts, &student);
 }
 
 async::task<base::result<issued_tokens>> stepik_client::refresh_tokens(
-    const application& sign_in, base::secret refresh_token, call_priority l)
+    const application& sign_in, base::secret refresh_token, call_priority priority)
 {
     const base::secret form{
         "grant_type=refresh_token&refresh_token=" + base::percent_encode(refresh_token.expose())};
-    co_return co_await fetch_token(sign_in, form, l);
+    co_return co_await fetch_token(sign_in, form, priority);
 }
 
 } // namespace coursegate::stepik

@@ -5,12 +5,12 @@
 namespace coursegate::stepik_sync {
 
 async::task<base::result<progress_snapshot>> gradebook_source::read(
-    const student_context& context, call_priority l)
+    const student_context& context, call_priority priority)
 {
     const auto app = decrypt_credentials(keys_, context.course);
     if (!app.has_value())
         co_return app.error();
-    const auto response = co_await stepik_.fetch_student_grades(*app, context.stepik_user_id, l);
+    const auto response = co_await stepik_.fetch_student_grades(*app, context.stepik_user_id, priority);
     if (!response.has_value())
         co_return response.error();
 

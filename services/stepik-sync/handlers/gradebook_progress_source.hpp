@@ -13,7 +13,7 @@ public:
     gradebook_source(stepik_client& stepik, const base::keyring& keys) : stepik_(stepik), keys_(keys) {}
 
     async::task<base::result<progress_snapshot>> read(
-        const student_context& context, call_priority l) override;
+        const student_context& context, call_priority priority) override;
 
 private:
     stepik_client& stepik_;

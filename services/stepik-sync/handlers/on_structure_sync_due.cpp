@@ -7,8 +7,8 @@
 namespace coursegate::stepik_sync {
 
 on_structure_sync_due::on_structure_sync_due(
-    stepik_client& stepik, structure_store& structure, connection_monitor& watch, const base::keyring& keys)
-    : stepik_(&stepik), structure_(&structure), watch_(&watch), keys_(&keys)
+    stepik_client& stepik, structure_store& structure, connection_monitor& monitor, const base::keyring& keys)
+    : stepik_(&stepik), structure_(&structure), monitor_(&monitor), keys_(&keys)
 {}
 
 async::task<events::verdict> on_structure_sync_due::operator()(
@@ -23,7 +23,7 @@ async::task<events::verdict> on_structure_sync_due::operator()(
     }
     const auto change = co_await fetch_and_save_structure(*claim, context);
     if (!change.has_value()) {
-        co_await watch_->record_failure(claim->course, change.error());
+        co_await monitor_->record_failure(claim->course, change.error());
         co_await structure_->record_sync_failure(*claim);
         co_return events::verdict::ack();
     }
@@ -33,7 +33,7 @@ async::task<events::verdict> on_structure_sync_due::operator()(
                 {"added", change->added.size()}, {"moved", change->moved.size()},
                 {"is_removed", change->is_removed.size()},
                 {"without_tasks", change->lessons_without_tasks.size()}});
-    co_await watch_->evaluate_health(e.course_id);
+    co_await monitor_->evaluate_health(e.course_id);
     co_return events::verdict::ack();
 }
 
@@ -46,7 +46,7 @@ async::task<base::result<structure_change>> on_structure_sync_due::fetch_and_sav
     const auto course = co_await stepik_->fetch_course(*app);
     if (!course.has_value())
         co_return course.error();
-    co_await watch_->record_course_info(app->course_id, *course);
+    co_await monitor_->record_course_info(app->course_id, *course);
     auto facts = co_await fetch_course_structure(*stepik_, *app, *course);
     if (!facts.has_value())
         co_return facts.error();

@@ -17,7 +17,7 @@ namespace coursegate::stepik_sync {
 class on_structure_sync_due
 {
 public:
-    on_structure_sync_due(stepik_client& stepik, structure_store& structure, connection_monitor& watch,
+    on_structure_sync_due(stepik_client& stepik, structure_store& structure, connection_monitor& monitor,
         const base::keyring& keys);
 
     async::task<events::verdict> operator()(
@@ -30,7 +30,7 @@ private:
 
     stepik_client* stepik_;
     structure_store* structure_;
-    connection_monitor* watch_;
+    connection_monitor* monitor_;
     const base::keyring* keys_;
 };
 

@@ -6,8 +6,8 @@
 namespace coursegate::stepik_sync {
 
 on_sweep_page_due::on_sweep_page_due(stepik_client& stepik, sweep_store& sweeps, structure_store& structure,
-    connection_monitor& watch, const base::keyring& keys)
-    : stepik_(&stepik), sweeps_(&sweeps), structure_(&structure), watch_(&watch), keys_(&keys)
+    connection_monitor& monitor, const base::keyring& keys)
+    : stepik_(&stepik), sweeps_(&sweeps), structure_(&structure), monitor_(&monitor), keys_(&keys)
 {}
 
 async::task<events::verdict> on_sweep_page_due::operator()(
@@ -22,7 +22,7 @@ async::task<events::verdict> on_sweep_page_due::operator()(
     }
     const auto app = decrypt_credentials(*keys_, claim->course);
     if (!app.has_value()) {
-        co_await watch_->record_failure(claim->course, app.error());
+        co_await monitor_->record_failure(claim->course, app.error());
         co_await sweeps_->fail_sweep_page(*claim, true);
         record_page_metric("failed");
         co_return events::verdict::ack();
@@ -60,7 +60,7 @@ async::task<bool> on_sweep_page_due::read_page(
             co_return false;
         }
         if (!response.has_value()) {
-            co_await watch_->record_failure(claim.course, response.error());
+            co_await monitor_->record_failure(claim.course, response.error());
             co_await sweeps_->fail_sweep_page(claim, !is_transient_error(response.error()));
             record_page_metric("failed");
             co_return false;
@@ -95,9 +95,9 @@ async::task<bool> on_sweep_page_due::read_page(
     if (saved.sweep_ended)
         record_sweep_metric("good", saved.sweep_took);
     if (claim.was_unhealthy)
-        co_await watch_->record_success(course_id);
+        co_await monitor_->record_success(course_id);
     else if (saved.sweep_ended && claim.page > 1) // after the first page, fetch_course_info() does it
-        co_await watch_->evaluate_health(course_id);
+        co_await monitor_->evaluate_health(course_id);
     co_return true;
 }
 
@@ -133,9 +133,9 @@ async::task<void> on_sweep_page_due::record_denial(
     const bool uses_tokens =
         co_await sweeps_->handle_gradebook_denied(claim, course.needed_plan, course.is_admin);
     if (uses_tokens)
-        co_await watch_->evaluate_health(course.id);
+        co_await monitor_->evaluate_health(course.id);
     else
-        co_await watch_->record_failure(claim.course, refusal);
+        co_await monitor_->record_failure(claim.course, refusal);
 }
 
 async::task<std::optional<course_response>> on_sweep_page_due::fetch_course_info(
@@ -143,10 +143,10 @@ async::task<std::optional<course_response>> on_sweep_page_due::fetch_course_info
 {
     const auto course = co_await stepik_->fetch_course(app);
     if (!course.has_value()) {
-        co_await watch_->record_failure(known, course.error());
+        co_await monitor_->record_failure(known, course.error());
         co_return std::nullopt;
     }
-    co_await watch_->record_course_info(app.course_id, *course);
+    co_await monitor_->record_course_info(app.course_id, *course);
     co_await structure_->save_course_info(
         app.course_id, course->learners_count, course->learners_group, course->version_tag);
     co_return *course;

@@ -26,7 +26,7 @@ class on_sweep_page_due
 {
 public:
     on_sweep_page_due(stepik_client& stepik, sweep_store& sweeps, structure_store& structure,
-        connection_monitor& watch, const base::keyring& keys);
+        connection_monitor& monitor, const base::keyring& keys);
 
     async::task<events::verdict> operator()(
         const events::sweep_page_due& e, events::message_context& context) const;
@@ -49,7 +49,7 @@ private:
     stepik_client* stepik_;
     sweep_store* sweeps_;
     structure_store* structure_;
-    connection_monitor* watch_;
+    connection_monitor* monitor_;
     const base::keyring* keys_;
 };
 

@@ -24,8 +24,8 @@ std::string user_message_for(const base::error& e)
 } // namespace
 
 on_sync_requested::on_sync_requested(
-    student_reader& reader, request_store& requests, request_shares& shares, connection_monitor& watch)
-    : reader_(&reader), requests_(&requests), shares_(&shares), watch_(&watch)
+    student_reader& reader, request_store& requests, request_shares& shares, connection_monitor& monitor)
+    : reader_(&reader), requests_(&requests), shares_(&shares), monitor_(&monitor)
 {}
 
 async::task<events::verdict> on_sync_requested::operator()(
@@ -50,7 +50,7 @@ async::task<events::verdict> on_sync_requested::operator()(
     const auto result = co_await reader_->read(claim.course, e.stepik_user_id, call_priority::urgent);
     if (!result.has_value()) {
         if (!is_object_specific_error(result.error()))
-            co_await watch_->record_failure(claim.course, result.error());
+            co_await monitor_->record_failure(claim.course, result.error());
         const std::string detail = user_message_for(result.error());
         co_await requests_->fail_request(e, detail, because);
         co_return events::verdict::ack();

@@ -19,7 +19,7 @@ class on_sync_requested
 {
 public:
     on_sync_requested(
-        student_reader& reader, request_store& requests, request_shares& shares, connection_monitor& watch);
+        student_reader& reader, request_store& requests, request_shares& shares, connection_monitor& monitor);
 
     async::task<events::verdict> operator()(
         const events::sync_requested& e, events::message_context& context) const;
@@ -28,7 +28,7 @@ private:
     student_reader* reader_;
     request_store* requests_;
     request_shares* shares_;
-    connection_monitor* watch_;
+    connection_monitor* monitor_;
 };
 
 } // namespace coursegate::stepik_sync

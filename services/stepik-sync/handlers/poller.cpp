@@ -23,7 +23,7 @@ void record_tick_metrics(const schedule_report& report)
             {{"term", report.term}});
     leads.set(report.is_leader ? 1 : 0);
     again.increment(report.pages_retried);
-    readings.increment(static_cast<double>(report.readings.size()));
+    readings.increment(static_cast<double>(report.student_polls.size()));
     if (report.sweeps_begun + report.structures_due + report.requests_expired > 0)
         log::debug("scheduled", {{"sweeps", report.sweeps_begun}, {"structures", report.structures_due},
                                     {"requests_given_up", report.requests_expired}});
@@ -42,7 +42,7 @@ async::task<schedule_report> poller::tick(async::task_group& background)
 {
     auto report = co_await sweeps_.run_schedule_tick(being_read_);
     record_tick_metrics(report);
-    for (const auto& planned : report.readings) {
+    for (const auto& planned : report.student_polls) {
         being_read_.insert({planned.course.course_id, planned.stepik_user_id});
         background.spawn("stepik-sync.poll", [this, planned] { return poll_student(planned); });
     }

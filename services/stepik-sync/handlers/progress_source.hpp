@@ -14,7 +14,7 @@ public:
 
     // Stores no progress, so a crash only costs the calls. Errors: stepik_errc.
     virtual async::task<base::result<progress_snapshot>> read(
-        const student_context& context, call_priority l) = 0;
+        const student_context& context, call_priority priority) = 0;
 };
 
 } // namespace coursegate::stepik_sync

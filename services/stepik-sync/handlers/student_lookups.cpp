@@ -55,9 +55,9 @@ async::task<base::result<email_search>> search_by_email(
 } // namespace
 
 lookups::lookups(stepik_client& stepik, student_reader& reader, lookup_store& students, email_store& emails,
-    structure_store& structure, connection_monitor& watch, const base::keyring& keys)
+    structure_store& structure, connection_monitor& monitor, const base::keyring& keys)
     : stepik_(stepik), reader_(reader), students_(students), emails_(emails), structure_(structure),
-      watch_(watch), keys_(keys)
+      monitor_(monitor), keys_(keys)
 {}
 
 void lookups::start(async::task_group& background, bool is_budget_used_up)
@@ -155,7 +155,7 @@ async::task<bool> lookups::handle_failure(const lookup_claim& claim, base::error
         co_return true;
     }
     if (!is_rate_limit_error(why) && !is_object_specific_error(why)) // sweeps check that the course exists
-        co_await watch_.record_failure(claim.course, why);
+        co_await monitor_.record_failure(claim.course, why);
     co_await students_.postpone_course(claim, is_rate_limit_error(why)        ? 2s
                                               : is_object_specific_error(why) ? doubt_backoff
                                                                               : course_backoff);
@@ -179,7 +179,7 @@ async::task<absence> lookups::resolve_absence(const lookup_claim& claim, const p
         // The stored number of students may predate the students' leaving, so read it again.
         const auto course = co_await stepik_.fetch_course(app);
         if (course.has_value()) {
-            co_await watch_.record_course_info(app.course_id, *course);
+            co_await monitor_.record_course_info(app.course_id, *course);
             co_await structure_.save_course_info(
                 app.course_id, course->learners_count, course->learners_group, course->version_tag);
             out = co_await students_.record_absent(claim, requested_at);
@@ -190,7 +190,7 @@ async::task<absence> lookups::resolve_absence(const lookup_claim& claim, const p
     else if (doubts >= max_doubts) {
         doubts_.erase(app.course_id);
         co_await students_.flag_suspicious_absence(claim, doubt_backoff);
-        co_await watch_.evaluate_health(app.course_id);
+        co_await monitor_.evaluate_health(app.course_id);
     }
     co_return out;
 }
@@ -218,7 +218,7 @@ async::task<bool> lookups::look_up_next_email()
         // problem.
         const bool is_refused = why.code == stepik_errc::forbidden || is_object_specific_error(why);
         if (!is_rate_limit_error(why) && !is_refused)
-            co_await watch_.record_failure(claim->course, why);
+            co_await monitor_.record_failure(claim->course, why);
         co_await emails_.postpone_course(*claim, is_rate_limit_error(why) ? 2s
                                                  : is_refused             ? doubt_backoff
                                                                           : course_backoff);

@@ -24,7 +24,7 @@ class lookups
 {
 public:
     lookups(stepik_client& stepik, student_reader& reader, lookup_store& students, email_store& emails,
-        structure_store& structure, connection_monitor& watch, const base::keyring& keys);
+        structure_store& structure, connection_monitor& monitor, const base::keyring& keys);
 
     // Call on each timer tick. Starts a round in the background, because a timer must not wait for Stepik,
     // unless the last round is still running. After a round that found nothing, only every tenth tick starts
@@ -49,7 +49,7 @@ private:
     lookup_store& students_;
     email_store& emails_;
     structure_store& structure_;
-    connection_monitor& watch_;
+    connection_monitor& monitor_;
     const base::keyring& keys_;
     bool is_busy_ = false;
     bool is_budget_used_up_ = false;

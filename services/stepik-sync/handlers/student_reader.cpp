@@ -19,11 +19,11 @@ progress_source& student_reader::source_of(const student_context& context)
 }
 
 async::task<base::result<progress_snapshot>> student_reader::read(
-    const course_row& course, std::int64_t stepik_user_id, call_priority l)
+    const course_row& course, std::int64_t stepik_user_id, call_priority priority)
 {
     const auto load = [&](db::transaction& tx) { return load_student_context(tx, course, stepik_user_id); };
     const auto context = co_await pool_.transact(load);
-    auto result = co_await source_of(context).read(context, l);
+    auto result = co_await source_of(context).read(context, priority);
     if (result.has_value() || !context.uses_token)
         co_return result;
     co_return co_await report_token_failure(course.course_id, result.error());
@@ -52,9 +52,9 @@ async::task<rows_saved> student_reader::save(const progress_snapshot& result)
 }
 
 async::task<base::result<rows_saved>> student_reader::read_and_save(
-    const course_row& course, std::int64_t stepik_user_id, call_priority l)
+    const course_row& course, std::int64_t stepik_user_id, call_priority priority)
 {
-    const auto result = co_await read(course, stepik_user_id, l);
+    const auto result = co_await read(course, stepik_user_id, priority);
     if (!result.has_value())
         co_return result.error();
     auto saved = co_await save(*result);

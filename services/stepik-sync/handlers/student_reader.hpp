@@ -21,14 +21,14 @@ public:
     // Errors: stepik_errc. Whatever Stepik refuses to a student's token is `refused` or `not_connected`, so that the
     // other codes always describe the author's application or Stepik itself.
     async::task<base::result<progress_snapshot>> read(
-        const course_row& course, std::int64_t stepik_user_id, call_priority l);
+        const course_row& course, std::int64_t stepik_user_id, call_priority priority);
 
     // Saves progress and its events in one transaction. After a crash before it, the next sync finds the same.
     async::task<rows_saved> save(const progress_snapshot& result);
 
     // read() and save().
     async::task<base::result<rows_saved>> read_and_save(
-        const course_row& course, std::int64_t stepik_user_id, call_priority l);
+        const course_row& course, std::int64_t stepik_user_id, call_priority priority);
 
 private:
     progress_source& source_of(const student_context& context);

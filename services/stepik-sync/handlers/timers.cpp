@@ -40,7 +40,7 @@ void start_timers(runtime::slice_daemon& daemon, const timer_targets& t, std::ch
         co_return;
     });
     daemon.run_periodically(30s, "discovery", [&sweeps = t.sweeps] { return sweeps.choose_discovery(); });
-    daemon.run_periodically(10s, "course-health", [&watch = t.watch] { return watch.evaluate_all(); });
+    daemon.run_periodically(10s, "course-health", [&monitor = t.monitor] { return monitor.evaluate_all(); });
     daemon.run_periodically(
         5 * beat, "new-accounts", [&emails = t.emails] { return emails.enqueue_new_accounts(); });
     daemon.run_periodically(1h, "purge", [&sweeps = t.sweeps] { return sweeps.purge_old_records(); });

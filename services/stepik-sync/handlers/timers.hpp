@@ -14,7 +14,7 @@ struct timer_targets
 {
     poller& schedule;
     sweep_store& sweeps;
-    connection_monitor& watch;
+    connection_monitor& monitor;
     lookups& people;
     lookup_store& students;
     email_store& emails;

@@ -17,17 +17,18 @@ public:
     {}
 
     async::task<base::result<progress_snapshot>> read(
-        const student_context& context, call_priority l) override;
+        const student_context& context, call_priority priority) override;
 
 private:
     // Each of these fills in a part of `out`, and returns the error that prevented it.
     using failure = std::optional<base::error>;
     async::task<failure> read_with_token(
-        const student_access& student, progress_snapshot& out, call_priority l);
+        const student_access& student, progress_snapshot& out, call_priority priority);
     async::task<failure> read_enrollment(
-        const student_access& student, progress_snapshot& out, call_priority l);
-    async::task<failure> read_joining_date(progress_snapshot& out, call_priority l);
-    async::task<failure> read_tasks(const student_access& student, progress_snapshot& out, call_priority l);
+        const student_access& student, progress_snapshot& out, call_priority priority);
+    async::task<failure> read_joining_date(progress_snapshot& out, call_priority priority);
+    async::task<failure> read_tasks(
+        const student_access& student, progress_snapshot& out, call_priority priority);
 
     stepik_client& stepik_;
     token_refresh tokens_;

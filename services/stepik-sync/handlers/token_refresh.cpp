@@ -17,7 +17,7 @@ constexpr std::chrono::seconds refusal_backoff{10}; // Stepik throttles failed t
 } // namespace
 
 async::task<base::result<base::secret>> token_refresh::access_token(
-    std::int64_t stepik_user_id, base::secret rejected, call_priority l)
+    std::int64_t stepik_user_id, base::secret rejected, call_priority priority)
 {
     for (int attempt = 0; attempt < max_claim_attempts; ++attempt) {
         const auto tokens = co_await store_.find(stepik_user_id);
@@ -30,7 +30,7 @@ async::task<base::result<base::secret>> token_refresh::access_token(
             co_return tokens->access;
         const bool is_claimed = co_await store_.claim_refresh(*tokens);
         if (is_claimed)
-            co_return co_await refresh_uncancelled(*tokens, l);
+            co_return co_await refresh_uncancelled(*tokens, priority);
         co_await async::sleep_for(claim_interval);
     }
     co_return base::fail(stepik_errc::busy, "the student's token is being refreshed");
@@ -38,20 +38,21 @@ async::task<base::result<base::secret>> token_refresh::access_token(
 
 // A stopping daemon cancels its syncs. That must not drop tokens that Stepik has just issued.
 async::task<base::result<base::secret>> token_refresh::refresh_uncancelled(
-    const stored_tokens& tokens, call_priority l)
+    const stored_tokens& tokens, call_priority priority)
 {
     namespace asio = boost::asio;
     std::optional<base::result<base::secret>> out;
-    const auto body = [&]() -> async::task<void> { out = co_await refresh_tokens(tokens, l); };
+    const auto body = [&]() -> async::task<void> { out = co_await refresh_tokens(tokens, priority); };
     const auto executor = co_await asio::this_coro::executor;
     co_await asio::co_spawn(
         executor, body(), asio::bind_cancellation_slot(asio::cancellation_slot(), asio::use_awaitable));
     co_return *out;
 }
 
-async::task<base::result<base::secret>> token_refresh::refresh_tokens(stored_tokens tokens, call_priority l)
+async::task<base::result<base::secret>> token_refresh::refresh_tokens(
+    stored_tokens tokens, call_priority priority)
 {
-    const auto issued = co_await request_new_tokens(tokens, l);
+    const auto issued = co_await request_new_tokens(tokens, priority);
     if (issued.has_value()) {
         tokens.access = issued->access;
         if (!issued->refresh.empty()) // RFC 6749, section 6: otherwise the old one stays valid
@@ -68,13 +69,13 @@ async::task<base::result<base::secret>> token_refresh::refresh_tokens(stored_tok
 }
 
 async::task<base::result<issued_tokens>> token_refresh::request_new_tokens(
-    const stored_tokens& tokens, call_priority l)
+    const stored_tokens& tokens, call_priority priority)
 {
     if (tokens.refresh.empty())
         co_return base::fail(stepik_errc::not_connected, "the student has no refresh token");
     if (sign_in_.client_id.empty())
         co_return base::fail(stepik_errc::wrong_secret, "STEPIK_LOGIN_CLIENT_ID is not set for stepik-sync");
-    auto issued = co_await stepik_.refresh_tokens(sign_in_, tokens.refresh, l);
+    auto issued = co_await stepik_.refresh_tokens(sign_in_, tokens.refresh, priority);
     if (!issued.has_value() && issued.error().code == stepik_errc::wrong_secret)
         co_return base::fail(stepik_errc::wrong_secret, "Stepik rejected STEPIK_LOGIN_CLIENT_SECRET");
     co_return issued;

@@ -24,12 +24,14 @@ public:
     // `rejected`: a token that has just got a 401, or empty. Errors: not_connected, unreadable_key, busy (another
     // instance is refreshing), and those of stepik_client::refresh_tokens.
     async::task<base::result<base::secret>> access_token(
-        std::int64_t stepik_user_id, base::secret rejected, call_priority l);
+        std::int64_t stepik_user_id, base::secret rejected, call_priority priority);
 
 private:
-    async::task<base::result<base::secret>> refresh_uncancelled(const stored_tokens& tokens, call_priority l);
-    async::task<base::result<base::secret>> refresh_tokens(stored_tokens tokens, call_priority l);
-    async::task<base::result<issued_tokens>> request_new_tokens(const stored_tokens& tokens, call_priority l);
+    async::task<base::result<base::secret>> refresh_uncancelled(
+        const stored_tokens& tokens, call_priority priority);
+    async::task<base::result<base::secret>> refresh_tokens(stored_tokens tokens, call_priority priority);
+    async::task<base::result<issued_tokens>> request_new_tokens(
+        const stored_tokens& tokens, call_priority priority);
     async::task<void> save_tokens(const stored_tokens& tokens, std::chrono::seconds lifetime);
 
     stepik_client& stepik_;

@@ -376,7 +376,7 @@ struct schedule_run
         std::map<std::int64_t, int> pages;
         for (const auto& call : plan.calls) {
             if (call.stepik_user_id)
-                out.readings.push_back(demand.students.at(call));
+                out.student_polls.push_back(demand.students.at(call));
             else if (call.lesson_id)
                 out.lesson_polls.push_back(demand.lessons.at(call));
             else

@@ -57,7 +57,7 @@ struct schedule_report
     int pages_retried = 0;
     int structures_due = 0;
     int requests_expired = 0;
-    std::vector<planned_poll> readings{};            // for the caller to make
+    std::vector<planned_poll> student_polls{};       // for the caller to make
     std::vector<planned_lesson_poll> lesson_polls{}; // the same
     bool is_budget_used_up = false;
     double idle_seconds = 0; // until another tick is needed, unless a commit names schedule_topic

@@ -36,7 +36,7 @@ struct polling_fixture : world
     {
         student_ids out;
         for (const auto& r :
-            run_on_loop([&]() { return one->sweeps.run_schedule_tick(being_read); }).readings)
+            run_on_loop([&]() { return one->sweeps.run_schedule_tick(being_read); }).student_polls)
             out.push_back(r.stepik_user_id);
         return out;
     }

@@ -161,7 +161,7 @@ TEST_CASE_METHOD(
         "values (900000101, gen_random_uuid(), now())");
     CHECK(planned_students().empty());
     backdate_students("100 hours");
-    const auto readings = run_on_loop([&]() { return one->sweeps.run_schedule_tick(); }).readings;
+    const auto readings = run_on_loop([&]() { return one->sweeps.run_schedule_tick(); }).student_polls;
     REQUIRE(readings.size() == 1);
     database.owner().transact([&](db::transaction& tx) { record_poll(tx, readings[0], false); });
     backdate_students("14 minutes"); // ten intervals of 90 s are 15 minutes
@@ -196,7 +196,7 @@ TEST_CASE_METHOD(
     sweep_store sweeps{one->pool, settings};
     const auto tick = [&] {
         sql("update sweep_pages set done_at = now() where sent_at is not null");
-        return run_on_loop([&] { return sweeps.run_schedule_tick(); }).readings.size();
+        return run_on_loop([&] { return sweeps.run_schedule_tick(); }).student_polls.size();
     };
     for (int n = 0; n < 10; ++n)
         CHECK(tick() == 2);

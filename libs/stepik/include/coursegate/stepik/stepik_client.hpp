@@ -102,7 +102,7 @@ public:
     async::task<base::result<grades_response>> fetch_first_grade_row(const application& app);
     // The row of one student; no row is an empty page.
     async::task<base::result<grades_response>> fetch_student_grades(
-        const application& app, std::int64_t user, call_priority l = call_priority::urgent);
+        const application& app, std::int64_t user, call_priority priority = call_priority::urgent);
     // Ids of the students whom Stepik finds by an email, ascending. Uses sweep priority.
     async::task<base::result<std::vector<std::int64_t>>> find_students_by_email(
         const application& app, std::int64_t learners_group, std::string email);
@@ -144,23 +144,23 @@ public:
 
     // When `user` joined the course, from /api/members. nullopt: the first pages do not list the user.
     async::task<base::result<std::optional<base::time_point>>> fetch_joining_date(
-        const application& app, std::int64_t learners_group, std::int64_t user, call_priority l);
+        const application& app, std::int64_t learners_group, std::int64_t user, call_priority priority);
 
     // These two fail with token_refused if the student's token has expired or was revoked.
     async::task<base::result<course_response>> course_of_student(
-        const student_access& student, call_priority l);
+        const student_access& student, call_priority priority);
     // At most ids_per_call steps. Stepik omits those that it does not show to the student.
     async::task<base::result<list_response<step_progress>>> fetch_progresses(
-        const student_access& student, std::vector<std::int64_t> step_ids, call_priority l);
+        const student_access& student, std::vector<std::int64_t> step_ids, call_priority priority);
 
     // Stepik may answer a dead token as it answers a guest, who has another ID.
     async::task<base::result<bool>> is_token_of(
-        const student_access& student, std::int64_t user, call_priority l);
+        const student_access& student, std::int64_t user, call_priority priority);
 
     // Tried once, because Stepik may accept a refresh token only once. `sign_in` is the application that the
     // student has authorised. Errors: not_connected (the refresh token is invalid), wrong_secret.
     async::task<base::result<issued_tokens>> refresh_tokens(
-        const application& sign_in, base::secret refresh_token, call_priority l);
+        const application& sign_in, base::secret refresh_token, call_priority priority);
 
 private:
     struct token_entry;
@@ -168,20 +168,20 @@ private:
     struct attempt_state;
 
     static base::result<grades_response> read_grades(raw_response& raw);
-    async::task<base::result<budget::permit>> acquire_permit(caller who, call_priority l);
+    async::task<base::result<budget::permit>> acquire_permit(caller who, call_priority priority);
     async::task<void> pause(caller who, std::chrono::milliseconds duration);
     std::string upstream_of(caller who) const;
-    async::task<base::result<base::secret>> token_for(const application& app, call_priority l);
+    async::task<base::result<base::secret>> token_for(const application& app, call_priority priority);
     async::task<base::result<issued_tokens>> fetch_token(
-        const application& app, base::secret form, call_priority l);
+        const application& app, base::secret form, call_priority priority);
     async::task<base::result<raw_response>> send(caller who, const std::string& path, const char* name,
         const base::secret& token, budget::permit permit);
     async::task<base::result<raw_response>> attempt_call(const application& app, const std::string& path,
-        const char* name, call_priority l, attempt_state& state);
+        const char* name, call_priority priority, attempt_state& state);
 
     template <class T>
     async::task<base::result<T>> call_with_retries(const application& app, std::string path, const char* name,
-        call_priority l, std::function<base::result<T>(raw_response&)> parse, int attempt_count,
+        call_priority priority, std::function<base::result<T>(raw_response&)> parse, int attempt_count,
         const student_access* student = nullptr);
 
     template <class T>
