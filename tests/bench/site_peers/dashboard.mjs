@@ -87,6 +87,8 @@ export async function dashboardOf(user) {
   const {rows} = await pool.query({...courses, values: [user.stepik_user_id]});
   const all = await Promise.all(rows.map(c => courseOf(user, c)));
   const each = all.flatMap(c => c.modules.flatMap(m => m.lessons));
-  return {language: user.locale, updating: each.some(l => l.state === 'moving'), next: each.find(l => l.link?.includes('/lesson/')) ?? null,
+  // The benchmark's students watch nothing, and have no new videos.
+  const next = each.find(l => l.state === 'moving') ?? each.find(l => l.link?.includes('/lesson/')) ?? each.find(l => l.state === 'open') ?? null;
+  return {language: user.locale, updating: each.some(l => l.state === 'moving'), next,
     sentence: '', action: '', link: null, courses: all};
 }

@@ -8,8 +8,8 @@ import {text} from './texts.mjs';
 const person = {name: 'person', text: 'SELECT id, stepik_user_id, locale FROM accounts.users WHERE telegram_id = $1'};
 const escaped = text => text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
 const press = (label, data) => ({text: label, callback_data: data});
-const [allModules, checkMe, comesNext, finished, notWatched] =
-  ['All modules', 'Refresh progress', 'Next:', 'Course completed!', 'You have not watched this video yet'].map(key => text(key)());
+const [allModules, checkMe, comesNext, finished, watch] =
+  ['All modules', 'Refresh progress', 'Next:', 'Course completed!', 'Watch'].map(key => text(key)());
 const atStep = text('step {step} on Stepik');
 const tab = (title, mark = '') => press(mark + text(title)(), title.toLowerCase());
 const catalog = {text: text('Catalog')(), web_app: {url: `${process.env.APP_URL}/app/shop`}};
@@ -19,10 +19,11 @@ function menu({courses: [course], next}) {
   const id = course.course_id;
   const rows = [[press(`📂 ${allModules}`, `back_${id}_1`)], [press(`🔄 ${checkMe}`, `check_${id}`)], ...tabs];
   let html = `📚 <b>${escaped(course.title)}</b>\n${course.progress}`;
-  if (course.passed === course.passable) {
-    const first = course.modules.flatMap(m => m.lessons).find(l => l.state === 'open'); // the benchmark's students watch nothing
-    html += `\n\n🎉 <b>${finished}</b>\n${notWatched}: <b>${escaped(first.title)}</b>`;
-    rows.unshift([press(`▶️ ${first.title}`, `lesson_${id}_${first.lesson_id}`)]);
+  if (course.passed === course.passable)
+    html += `\n\n🎉 <b>${finished}</b>`;
+  if (next && next.state !== 'locked') {
+    html += `\n\n👉 ${comesNext} <b>${escaped(next.title)}</b>`;
+    rows.unshift([{text: `▶️ ${watch}`, web_app: {url: `${process.env.APP_URL}/app/watch/${next.lesson_id}/1`}}]);
   } else if (next) {
     const step = next.link?.split('/step/')[1];
     html += `\n\n👉 ${comesNext} <b>${escaped(next.title)}</b>${step ? `, ${atStep({step})}` : `\n${escaped(next.action)}`}`;
