@@ -125,7 +125,12 @@ INJECTIONS = {  # kind: (SQL that causes it, SQL that fixes it). A course has on
     "lesson_disabled": video_sql(
         15, "ready", "insert into learning.stepik_steps values (5, 1, 15, 1, 'choice', true, now(), null, false)"
     ),
-    "lesson_without_video": (lesson_sql(16) + lesson_sql(17, "2021-01-01"), "delete from learning.stepik_lessons"),
+    "lesson_without_video": (
+        "insert into learning.stepik_modules values (5, 1, 1, 'Модуль');"
+        + lesson_sql(16)
+        + lesson_sql(17, "2021-01-01"),
+        "delete from learning.stepik_lessons; delete from learning.stepik_modules",
+    ),
     "gradebook_incomplete": (
         "update learning.courses set skipped_pages = 1 where course_id = 5",
         "update learning.courses set skipped_pages = 0",

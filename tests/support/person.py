@@ -27,7 +27,7 @@ METHOD_BUTTONS = {
     "email_in_chat": ("Get a code by email", "I already have an account"),
     "phone": ("Share my phone number", "I already have an account"),
 }
-WAYS_ON = ("Connect Stepik", "Sign in and accept", "Sign in to accept", "Buy for", "Watch", "All videos")
+WAYS_ON = ("Connect Stepik", "Sign in and accept", "Sign in to accept", "Buy for", "Watch", "All my videos")
 
 
 @dataclasses.dataclass
@@ -138,7 +138,7 @@ class Person:
         self.world.control("POST", f"/telegram/{action}", {"user": self.phone.id, **details})
 
         def replies():  # notifications arrive at any time
-            return [m for m in self.phone.messages() if m not in before and not m["text"].startswith(("🔔", "🎉", "🔓"))]
+            return [m for m in self.phone.messages() if m not in before and not m["text"].startswith(("🔔", "🎉", "🎬"))]
 
         self.message = eventually(30, f"the bot answers after {self.trail}", replies)[-1]
         buttons = [Control(label, value, kind=kind) for label, kind, value in Phone.buttons(self.message)]

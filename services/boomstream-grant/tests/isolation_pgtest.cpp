@@ -127,7 +127,7 @@ TEST_CASE_METHOD(cohort_world, "a failing course does not delay a student of ano
     stub.overrides["failing-key"] = [&]() -> async::task<http::response> {
         ++failed_calls;
         while (fault.hangs && !is_over)
-            co_await async::sleep_for(20ms);
+            co_await async::sleep_for(20ms); // takes time: the call hangs
         auto response =
             http::response::json(fault.status, {{"Status", "Failed"}, {"Message", fault.message}});
         response.headers.set("Retry-After", "60");
@@ -137,7 +137,7 @@ TEST_CASE_METHOD(cohort_world, "a failing course does not delay a student of ano
     run_scenario([&]() -> async::task<void> {
         co_await until("a failed call", [&] { return failed_calls > 0; });
         co_await request_audit(true, 0);   // calls outside the queues count too
-        co_await async::sleep_for(2500ms); // long enough for more failures than open the circuit
+        co_await async::sleep_for(2500ms); // takes time: enough failures to open the circuit
         const auto anna = add_user(201);
         write_pass(201, 71);
         sql("with e as (update learning.enrollments set course_id = 7 where stepik_user_id = 201)"
