@@ -1,7 +1,7 @@
 // The shop in the bot: offers for a new user, and payment support.
 #include "student_fixture.hpp"
 
-#include "handlers/notifications/account_linked.hpp"
+#include "handlers/students/account_linked.hpp"
 #include "integrations/billing/handlers/screens.hpp"
 
 using namespace coursegate;

@@ -4,8 +4,8 @@
 #include "handlers/conversation/formatting.hpp"
 #include "handlers/conversation/input_prompts.hpp"
 #include "handlers/conversation/play_button.hpp"
-#include "handlers/notifications/account_linked.hpp"
 #include "handlers/notifications/channel_membership.hpp"
+#include "handlers/students/account_linked.hpp"
 #include "handlers/students/screens.hpp"
 
 #include "coursegate/input/email.hpp"

@@ -10,7 +10,7 @@
 #include "storage/catalog/courses.hpp"
 #include "storage/catalog/media.hpp"
 #include "storage/catalog/rule_impact.hpp"
-#include "storage/people/lesson_access_batches.hpp"
+#include "storage/lesson_access_batches.hpp"
 
 #include "coursegate/courses/syllabus.hpp"
 #include "coursegate/site/contact_links.hpp"

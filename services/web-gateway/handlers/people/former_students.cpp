@@ -6,8 +6,8 @@
 #include "handlers/middleware/staff_auth.hpp"
 #include "handlers/people/undo_lesson_access.hpp"
 #include "storage/catalog/courses.hpp"
+#include "storage/lesson_access_batches.hpp"
 #include "storage/people/former_students.hpp"
-#include "storage/people/lesson_access_batches.hpp"
 
 #include "coursegate/site/audience.hpp"
 #include "coursegate/site/page_form.hpp"

@@ -3,7 +3,7 @@
 #include "domain/errors.hpp"
 #include "storage/accounts/profile.hpp"
 #include "storage/catalog/courses.hpp"
-#include "storage/people/lesson_access_batches.hpp"
+#include "storage/lesson_access_batches.hpp"
 #include "storage/people/student_search_and_timeline.hpp"
 #include "storage/stepik_progress.hpp"
 

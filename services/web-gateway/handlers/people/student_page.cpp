@@ -17,8 +17,8 @@
 #include "storage/accounts/roles.hpp"
 #include "storage/accounts/users.hpp"
 #include "storage/catalog/courses.hpp"
+#include "storage/lesson_access_batches.hpp"
 #include "storage/people/contact_activity.hpp"
-#include "storage/people/lesson_access_batches.hpp"
 #include "storage/people/student_search_and_timeline.hpp"
 #include "storage/stepik_progress.hpp"
 

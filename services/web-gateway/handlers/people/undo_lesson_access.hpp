@@ -2,7 +2,7 @@
 #pragma once
 
 #include "handlers/middleware/page_auth.hpp"
-#include "storage/people/lesson_access_batches.hpp"
+#include "storage/lesson_access_batches.hpp"
 
 #include "coursegate/site/page_translator.hpp"
 

@@ -7,7 +7,7 @@
 #include "handlers/people/student_account_permissions.hpp"
 #include "storage/accounts/profile.hpp"
 #include "storage/accounts/users.hpp"
-#include "storage/people/lesson_access_batches.hpp"
+#include "storage/lesson_access_batches.hpp"
 #include "storage/people/student_search_and_timeline.hpp"
 
 #include "coursegate/courses/access_explanation.hpp"

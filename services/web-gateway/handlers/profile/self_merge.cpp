@@ -5,6 +5,7 @@
 #include "domain/sign_in/step_up_policy.hpp"
 #include "handlers/middleware/step_up_auth.hpp"
 #include "handlers/people/merge_accounts.hpp"
+#include "handlers/sign_in/merge_offer.hpp"
 #include "handlers/sign_in/return_path.hpp"
 #include "handlers/sign_in/session_start.hpp"
 #include "storage/accounts/merges.hpp"
@@ -12,7 +13,6 @@
 #include "storage/accounts/self_merges.hpp"
 #include "storage/accounts/stepik_account_lookup.hpp"
 
-#include "coursegate/base/encoding.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/page_translator.hpp"
 
@@ -21,7 +21,6 @@
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr std::string_view merge_cookie = "__Host-join";
 constexpr auto staff_session_text =
     say("You cannot merge accounts after signing in with a code or link from course staff. Use "
         "your own sign-in method, or ask the author to merge the accounts.");
@@ -29,53 +28,12 @@ constexpr auto both_have_roles = say("Both accounts have a staff role. Ask an ad
 constexpr auto both_have_stepik =
     say("These accounts are linked to different Stepik accounts. Ask an admin to merge them.");
 
-// The account that the person has proved besides the one that they are signed in to.
-struct other_account
-{
-    base::uuid user_id{};
-    std::int64_t at = 0; // of the proof: microseconds since 1970, by the database's clock
-    bool is_by_telegram = false;
-    bool is_offered = false;  // we have proposed the merge, on the person's way to somewhere else
-    std::string session_id{}; // in which it was proved; empty if it was the browser's previous sign-in
-};
-
 // A stranger's link to the bot may have put a Telegram account into an account. So in a merge that we offer, the account
 // that was entered by Telegram leaves, and its other sign-in methods end, as in the bot.
 merge_authority self_merge_authority(const visitor& who, const other_account& other)
 {
     const bool involves_telegram = other.is_by_telegram || is_telegram_sign_in(who.auth.signed_in_by);
     return other.is_offered && involves_telegram ? merge_authority::telegram : merge_authority::full;
-}
-
-std::int64_t to_microseconds(base::time_point t)
-{
-    return std::chrono::duration_cast<std::chrono::microseconds>(t.time_since_epoch()).count();
-}
-
-// The sign-in to another account in this browser, if it is fresh.
-std::optional<other_account> read_other_account(
-    const gateway& g, const http::request& request, const visitor& who)
-{
-    const auto header = request.headers.get("Cookie");
-    const auto box = base::from_base64(find_cookie(header.value_or(""), merge_cookie).value_or(""));
-    if (!box.has_value())
-        return std::nullopt;
-    const auto kept = g.keys.decrypt({"cookie", merge_cookie, "other"}, *box);
-    if (!kept.has_value())
-        return std::nullopt;
-    const auto fields = nlohmann::json::parse(kept->expose());
-    const other_account out{*base::parse_uuid(fields.at(0).get<std::string>()), fields.at(1), fields.at(2),
-        fields.at(3), fields.at(4)};
-    const bool is_fresh = out.at > to_microseconds(who.auth.now - fresh_sign_in_window);
-    const bool is_own = out.session_id.empty() ? out.at < to_microseconds(who.auth.signed_in_at)
-                                               : out.session_id == base::to_string(who.session_id);
-    return is_fresh && is_own && out.user_id != who.user_id ? std::optional(out) : std::nullopt;
-}
-
-bool is_owners_session(db::transaction& tx, const visitor& who)
-{
-    return who.auth.signed_in_by != "code" && who.auth.signed_in_by != "staff_link" &&
-           !find_session_issuer(tx, who.session_id);
 }
 
 // Nothing unless both sign-ins count. Throws `request_error` if both accounts have a role or a verified Stepik ID.
@@ -102,50 +60,7 @@ std::optional<merge_plan> plan_self_merge(
     return plan;
 }
 
-void remember_other_account(const gateway& g, const other_account& other, http::response& out)
-{
-    const base::secret fields(nlohmann::json::array(
-        {base::to_string(other.user_id), other.at, other.is_by_telegram, other.is_offered, other.session_id})
-            .dump());
-    const auto box = base::to_base64(g.keys.encrypt({"cookie", merge_cookie, "other"}, fields));
-    out.headers.add("Set-Cookie", format_set_cookie(merge_cookie, box, fresh_sign_in_window));
-}
-
 } // namespace
-
-bool can_offer_merge(db::transaction& tx, const visitor& who)
-{
-    return is_owners_session(tx, who) && !may_be_forwarded(tx, who.session_id);
-}
-
-// The session stays, so a person who declines is where they were. A crash loses only the proof.
-async::task<std::optional<http::response>> offer_merge(gateway& g, const http::request& request,
-    const visitor& who, const identity& proved, const std::string& next)
-{
-    auto body = [&](db::transaction& tx) -> std::optional<base::uuid> {
-        const auto owner = find_identity_owner(tx, proved);
-        if (!owner || needs_fresh_sign_in(who) || !can_offer_merge(tx, who) ||
-            !can_merge_while_linking(tx, who.user_id, *owner))
-            return std::nullopt;
-        link_identity(
-            tx, who.as_actor(request), *owner, proved); // as at a sign-in, authors lose their access
-        request_enrollment_syncs(tx, who.as_actor(request), proved, *owner);
-        return owner;
-    };
-    const auto owner = co_await g.db.transact(body);
-    if (!owner)
-        co_return std::nullopt;
-    auto out = http::response::redirect(with_next_param(std::string(self_merge_path), next));
-    out.headers.set("Cache-Control", "no-store");
-    remember_other_account(g,
-        {.user_id = *owner,
-            .at = to_microseconds(who.auth.now),
-            .is_by_telegram = proved.provider == identity_provider::telegram,
-            .is_offered = true,
-            .session_id = base::to_string(who.session_id)},
-        out);
-    co_return out;
-}
 
 async::task<http::response> self_merge_page(gateway& g, http::request& request, const visitor& who)
 {

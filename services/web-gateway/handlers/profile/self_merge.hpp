@@ -4,7 +4,6 @@
 #pragma once
 
 #include "handlers/middleware/page_auth.hpp"
-#include "storage/accounts/identities.hpp"
 
 namespace coursegate::web_gateway {
 
@@ -14,13 +13,5 @@ async::task<http::response> self_merge_page(gateway& g, http::request& request, 
 async::task<http::response> begin_self_merge_form(gateway& g, http::request& request, const visitor& who);
 // POST: merges the accounts. The person is signed in to the one that stays.
 async::task<http::response> self_merge_form(gateway& g, http::request& request, const visitor& who);
-
-// For a signed-in person who has just proved an identity of another account: counts that as a sign-in to it, and leads
-// to the question, and from there to `next`. Nullopt if these accounts cannot be merged this way.
-async::task<std::optional<http::response>> offer_merge(gateway& g, const http::request& request,
-    const visitor& who, const identity& proved, const std::string& next);
-
-// False if the session began with a code or a link from staff, or with a link that anybody could have sent.
-bool can_offer_merge(db::transaction& tx, const visitor& who);
 
 } // namespace coursegate::web_gateway

@@ -2,7 +2,7 @@
 
 #include "domain/sign_in/step_up_policy.hpp"
 #include "handlers/middleware/step_up_auth.hpp"
-#include "handlers/profile/self_merge.hpp"
+#include "handlers/sign_in/merge_offer.hpp"
 #include "handlers/sign_in/oauth_sign_in.hpp"
 #include "handlers/sign_in/session_start.hpp"
 #include "storage/accounts/telegram_links.hpp"

@@ -11,7 +11,6 @@
 #include "handlers/sign_in/oauth_sign_in.hpp"
 #include "handlers/sign_in/password_hashing.hpp"
 #include "handlers/sign_in/session_start.hpp"
-#include "handlers/student/progress_refresh.hpp"
 #include "storage/accounts/account_emails.hpp"
 #include "storage/accounts/email_account_lookup.hpp"
 #include "storage/accounts/identities.hpp"
@@ -24,6 +23,7 @@
 #include "storage/accounts/users.hpp"
 #include "storage/audit_log.hpp"
 #include "storage/sign_in/sign_in_failures.hpp"
+#include "storage/student/limited_refreshes.hpp"
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/base/text.hpp"

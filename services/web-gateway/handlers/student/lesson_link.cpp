@@ -4,9 +4,9 @@
 #include "handlers/middleware/staff_auth.hpp"
 #include "handlers/sign_in/return_path.hpp"
 #include "handlers/student/lesson_lookup.hpp"
-#include "handlers/student/progress_refresh.hpp"
 #include "storage/catalog/free_lessons.hpp"
 #include "storage/stepik_progress.hpp"
+#include "storage/student/limited_refreshes.hpp"
 #include "storage/work_requests.hpp"
 
 #include "coursegate/courses/entitlements.hpp"

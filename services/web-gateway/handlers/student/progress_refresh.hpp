@@ -23,15 +23,7 @@ struct refresh_request
 std::optional<refresh_request> refresh_progress(
     db::transaction& tx, const actor& by, const visitor& who, std::optional<std::int64_t> course_id);
 
-// For any course, and within a limit for each student. Returns the request, if it was made.
-std::optional<base::uuid> request_limited_refresh(
-    db::transaction& tx, const actor& by, const courses::trail_student& student, std::int64_t course_id);
-
 // POST /v1/me/checks
 async::task<http::response> refresh_progress_route(gateway& g, http::request& request, const visitor& who);
-
-// Asks Stepik about the courses that the student may have joined. Returns the requests by course.
-std::map<std::int64_t, base::uuid> look_for_new_courses(
-    db::transaction& tx, const actor& by, const courses::student_snapshot& view);
 
 } // namespace coursegate::web_gateway

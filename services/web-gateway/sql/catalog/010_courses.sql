@@ -94,21 +94,6 @@ create or replace view lesson_problems as
           and (scope, scope_id) in (('lesson', l.lesson_id), ('module', l.module_id), ('course', l.course_id))
           order by array_position('{lesson,module,course}', scope) limit 1);
 
--- The students behind the problems of the main job. A student may have several rows.
-create or replace view problem_students as
-    select kind, course_id, user_id from lesson_problems join access.v_grants g using (course_id, lesson_id)
-    where kind like 'video%' and g.state <> 'revoked'
-    union all
-    select kind, course_id, user_id from lesson_problems join access.v_students_without_video using (course_id, lesson_id)
-    union all
-    select 'students_not_connected', course_id, id from learning.v_unconnected_students join accounts.users using (stepik_user_id)
-    union all
-    select kind, course_id, id from learning.v_enrollments join accounts.users using (stepik_user_id),
-        unnest('{stepik, stepik_unavailable, sweeps_late}'::text[]) kind
-    where left_at is null and not is_teacher and coalesce(course_id = any (stepik_id_scope_course_ids), true)
-    union all
-    select kind, course_id, user_id from access.v_delayed_students;
-
 -- Students' Stepik tokens are kept only while there is such a course. A new course may turn out to have no gradebook.
 create or replace view courses_needing_tokens as
     select course_id from learning.v_token_courses

@@ -75,3 +75,17 @@ returns table (passed integer, lessons integer, next_lesson text) language sql s
         where s.course_id = course and not s.is_removed and case when enrolled_as is null
             then s.lesson_id = any (array(select lesson_id from catalog.lesson_media where course_id = course))
             else s.gradable_steps > 0 end offset 0) counted $$;
+
+-- The students behind the problems of the main job. A student may have several rows.
+create or replace view problem_students as
+    select kind, course_id, user_id from lesson_problems join access.v_grants g using (course_id, lesson_id)
+    where kind like 'video%' and g.state <> 'revoked'
+    union all
+    select kind, course_id, user_id from lesson_problems join access.v_students_without_video using (course_id, lesson_id)
+    union all
+    select 'students_not_connected', course_id, id from learning.v_unconnected_students join accounts.users using (stepik_user_id)
+    union all
+    select kind, course_id, user_id from accounts.v_user_enrollments, unnest('{stepik, stepik_unavailable, sweeps_late}'::text[]) kind
+    where left_at is null and not is_teacher
+    union all
+    select kind, course_id, user_id from access.v_delayed_students;

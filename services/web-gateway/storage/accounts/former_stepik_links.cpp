@@ -1,6 +1,6 @@
 #include "storage/accounts/former_stepik_links.hpp"
 
-#include "storage/people/lesson_access_batches.hpp"
+#include "storage/lesson_access_batches.hpp"
 #include "storage/work_requests.hpp"
 
 #include "coursegate/db/rows.hpp"

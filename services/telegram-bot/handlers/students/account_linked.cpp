@@ -1,4 +1,4 @@
-#include "handlers/notifications/account_linked.hpp"
+#include "handlers/students/account_linked.hpp"
 
 #include "handlers/conversation/formatting.hpp"
 #include "handlers/notifications/channel_membership.hpp"

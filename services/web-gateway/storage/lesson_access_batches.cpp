@@ -1,4 +1,4 @@
-#include "storage/people/lesson_access_batches.hpp"
+#include "storage/lesson_access_batches.hpp"
 
 #include "domain/errors.hpp"
 #include "storage/audit_log.hpp"
