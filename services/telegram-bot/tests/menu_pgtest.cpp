@@ -75,7 +75,7 @@ TEST_CASE("Home begins with what is next, and Library lists what the person has"
       null::timestamptz as until, null::text as time_zone, false as is_at_venue from accounts.users)");
     const std::string exam = "Final <1>](https://site.example/app/exams/7)\n";
     CHECK_THAT(render_as_text(s.press_button("home")),
-        Contains("Final &lt;1&gt;\n\n📚") && Contains(exam + "[▶️ Watch]"));
+        Contains("Final &lt;1&gt;\n\n📚") && Contains("/watch/502/1)\n[Take exam · " + exam)); // not urgent
     CHECK_THAT(render_as_text(s.press_button("library")),
         Contains("[📚 C++ from the start](back_5_1)\n[🎬 My videos](my)") &&
             Contains("Exam: Final &lt;1&gt;") && Contains("[Home](home)[• Library]"));
