@@ -12,7 +12,7 @@ constexpr db::statement select_people{"telegram.people", R"(
     select (p.first_name, p.last_name, p.username, p.language_code)
       is distinct from (i.first_name, i.last_name, i.username, i.language_code) as is_new,
       coalesce(p.language, '') as language, c.chat_id is null or c.unreachable_at is not null as is_away,
-      s.user_id, s.stepik_user_id is not null as has_stepik, s.locale, s.time_zone, r.*,
+      s.user_id, s.locale, s.time_zone, r.*,
       d.telegram_id as asked, d.step, d.data
     from unnest($1::text[], $2::bigint[], $3::bigint[], $4::text[], $5::text[], $6::text[], $7::text[])
     with ordinality as i (bot, chat_id, telegram_id, first_name, last_name, username, language_code, place)
@@ -116,7 +116,6 @@ std::optional<student> student_from_row(const pqxx::row& r, std::int64_t telegra
     student out;
     out.user_id = *user_id;
     out.telegram_id = telegram_id;
-    out.has_stepik = db::get<bool>(r, "has_stepik");
     out.locale = {db::get<std::string>(r, "locale"), db::get<std::string>(r, "time_zone")};
     if (const auto roles = db::get_optional<std::vector<std::string>>(r, "roles"))
         out.roles.insert(roles->begin(), roles->end());

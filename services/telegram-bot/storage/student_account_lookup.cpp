@@ -4,18 +4,18 @@
 
 namespace coursegate::telegram_bot {
 
-BOOST_DESCRIBE_STRUCT(student, (), (user_id, telegram_id, has_stepik, is_locked))
+BOOST_DESCRIBE_STRUCT(student, (), (user_id, telegram_id, is_locked))
 
 namespace {
 
 // The dispatcher asks it with each update: one statement for account, language and permissions.
 constexpr db::statement select_by_telegram{"students.by_telegram", R"(
-    select s.user_id, s.telegram_id, s.stepik_user_id is not null as has_stepik, s.locale, s.time_zone, r.*
+    select s.user_id, s.telegram_id, s.locale, s.time_zone, r.*
     from accounts.v_students s, telegram.rights_with_teams(s.user_id) r
     where s.telegram_id = $1 and not telegram.is_blank(s.user_id))"};
 
 constexpr db::statement select_by_id{"students.by_id", R"(
-    select s.user_id, coalesce(s.telegram_id, 0) as telegram_id, s.stepik_user_id is not null as has_stepik,
+    select s.user_id, coalesce(s.telegram_id, 0) as telegram_id,
       s.locale, s.time_zone, r.*
     from accounts.v_students s, telegram.rights_with_teams(s.user_id) r where s.user_id = $1)"};
 

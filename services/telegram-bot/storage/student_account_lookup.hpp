@@ -18,7 +18,6 @@ struct student
 {
     base::uuid user_id{};
     std::int64_t telegram_id = 0;
-    bool has_stepik = false;
     texts::user_locale locale;         // language and time zone
     std::set<std::string> roles;       // author, support, ops, admin; most have none
     std::set<std::int64_t> authors_of; // courses
