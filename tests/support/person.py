@@ -35,6 +35,7 @@ class Control:
     label: str
     target: str
     fields: dict = None  # of a form
+    view: str = None  # the page that the Mini App shows before it sends the form
     kind: str = "url"  # or Telegram's callback_data and web_app
 
 
@@ -50,7 +51,7 @@ class Page(html.parser.HTMLParser):
     def handle_starttag(self, tag, attributes):
         a = dict(attributes)
         if tag == "form":
-            self._form = (a.get("action"), {})
+            self._form = (a.get("action"), {}, a.get("data-view"))
         elif tag == "input" and self._form and "name" in a and (a.get("type") != "checkbox" or "checked" in a):
             self._form[1][a["name"]] = a.get("value") or ""
         elif tag == "a" or (tag == "button" and self._form):
@@ -164,6 +165,8 @@ class Person:
         elif self.place == "app" and target.path == "/connect/stepik":  # as app.js does
             lesson = re.match(r"/lessons/(\d+)", self.path)
             self.open(self.app["connect_stepik"] + (quote(f"&lesson={lesson[1]}") if lesson else ""))
+        elif self.place == "app" and control.view:
+            self._show_view(control.view)
         elif self.place == "app" and control.fields is not None:
             self._show_view(self._request_in_app(control.target, control.fields)[0] or self.url)
         elif self.place == "app" and target.path.startswith("/lessons/"):
