@@ -21,9 +21,11 @@ endif()
 list(FILTER daemon_assets EXCLUDE REGEX "/services/web-gateway/pages/assets/[^/]*$")
 get_property(built_assets GLOBAL PROPERTY built_assets) # of daemons whose folders sort before this one
 
+include(styles.cmake)
+
 coursegate_service(web-gateway
   LIBS coursegate_runtime coursegate_http coursegate_db coursegate_outbox coursegate_events coursegate_amqp
     coursegate_site coursegate_slices coursegate_faults coursegate_courses coursegate_images coursegate_stepik coursegate_texts coursegate_input coursegate_mail
     coursegate_boomstream coursegate_probe coursegate_log coursegate_metrics nlohmann_json::nlohmann_json OpenSSL::Crypto PkgConfig::sodium
     coursegate_jose ${oath}
-  ASSETS ${openapi} ${daemon_assets} ${built_assets})
+  ASSETS ${openapi} ${style_files} ${daemon_assets} ${built_assets})

@@ -12,26 +12,27 @@ namespace {
 
 using lines = std::vector<std::string_view>;
 
-// Mail programs drop style sheets, and Outlook needs tables.
+// Mail programs drop style sheets, and Outlook needs tables. The colors and sizes are those of the site's base.css.
 constexpr auto page_html = R"(<!doctype html>
 <html lang="{language}"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1">
 <title>{subject}</title></head>
-<body style="margin:0;padding:12px;background:#f3f5f8">
+<body style="margin:0;padding:12px;background:#f6f7f9">
 <table role="presentation" align="center" width="560" cellspacing="0" style="width:100%;max-width:560px;table-layout:fixed;
-font:16px/1.5 'Segoe UI',Roboto,Helvetica,Arial,sans-serif;color:#1a2230;word-wrap:break-word">
-<tr><td style="padding:16px 24px;font-size:18px;font-weight:bold">{school}</td></tr>
-<tr><td style="padding:24px 24px 8px;background:#fff;border-top:4px solid {accent};border-radius:8px">
-<h1 style="margin:0 0 16px;font-size:22px;line-height:1.3">{subject}</h1>
+font:15px/1.5 Inter,'Segoe UI',Roboto,Helvetica,Arial,sans-serif;color:#141a26;word-wrap:break-word">
+<tr><td style="padding:16px 24px;font-size:17px;font-weight:600">{school}</td></tr>
+<tr><td style="padding:24px 24px 8px;background:#fff;border:1px solid #e3e6ec;border-top:4px solid {accent};
+border-radius:12px">
+<h1 style="margin:0 0 16px;font-size:24px;line-height:1.25;letter-spacing:-.025em">{subject}</h1>
 {body}</td></tr>
-<tr><td style="padding:4px 24px;font-size:13px;color:#4f5b6e">{footer}</td></tr>
+<tr><td style="padding:4px 24px;font-size:13px;color:#586377">{footer}</td></tr>
 </table></body></html>
 )";
 constexpr auto button_html = R"(<table role="presentation" cellspacing="0" style="margin:24px 0"><tr>
 <td bgcolor="{}" style="border-radius:8px;mso-padding-alt:12px 24px"><a style="display:block;padding:12px 24px;color:{};
-font-weight:bold;text-decoration:none" href="{}">{}</a></td></tr></table>
+font-weight:600;text-decoration:none" href="{}">{}</a></td></tr></table>
 )";
 constexpr auto image_html =
-    R"(<p style="padding:16px 8px;border:1px solid #d5dae3;border-radius:8px;text-align:center">
+    R"(<p style="padding:16px 8px;border:1px solid #e3e6ec;border-radius:12px;text-align:center">
 <img src="cid:{}" alt="" width="260" style="max-width:100%"><br>{}</p>
 )";
 // Messages may quote program code, whose indentation matters.

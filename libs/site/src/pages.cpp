@@ -29,6 +29,8 @@ std::string_view type_of_asset(std::string_view name)
         return "text/javascript; charset=utf-8";
     if (name.ends_with(".svg"))
         return "image/svg+xml";
+    if (name.ends_with(".woff2"))
+        return "font/woff2";
     if (name.ends_with(".wasm"))
         return "application/wasm";
     if (name.ends_with(".yaml"))

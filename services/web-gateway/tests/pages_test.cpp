@@ -147,6 +147,20 @@ TEST_CASE("an asset's name changes with its content, and it may be kept forever"
     CHECK(pages(other).asset_path("site.css") != path);
 }
 
+TEST_CASE("every font that the stylesheet names is served")
+{
+    const std::string css(built_in_files().at("site.css"));
+    constexpr std::string_view opening = "font-display: swap; src: url(/assets/";
+    int fonts = 0;
+    for (auto at = css.find(opening); at != css.npos; at = css.find(opening, at), ++fonts) {
+        at += opening.size();
+        const auto font = test_pages().find_asset(css.substr(at, css.find(')', at) - at));
+        REQUIRE(font);
+        CHECK(font->headers.get("Content-Type") == "font/woff2");
+    }
+    CHECK(fonts == 3);
+}
+
 TEST_CASE("an anonymous visitor's language is their choice, else their browser's, else Russian")
 {
     CHECK(reader_of(request_with_header("Accept-Language", "uk-UA,uk;q=0.9,en;q=0.8")).language == "uk");

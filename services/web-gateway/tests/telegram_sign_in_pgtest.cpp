@@ -124,10 +124,10 @@ TEST_CASE("the widget has a page of its own, and what it brings belongs to the b
     CHECK(page.contains("data-telegram-login=\"course_bot\""));
     CHECK_FALSE(page.contains("csrf"));
     CHECK(page.header("Cross-Origin-Opener-Policy") == "same-origin-allow-popups");
-    CHECK(
-        page.header("Content-Security-Policy") ==
-        "default-src 'none'; object-src 'none'; base-uri 'none'; frame-ancestors 'none'; style-src 'self'; "
-        "img-src 'self'; form-action 'self'; script-src https://telegram.org; frame-src https://oauth.telegram.org");
+    CHECK(page.header("Content-Security-Policy") ==
+          "default-src 'none'; object-src 'none'; base-uri 'none'; frame-ancestors 'none'; style-src 'self'; "
+          "font-src 'self'; img-src 'self'; form-action 'self'; script-src https://telegram.org; "
+          "frame-src https://oauth.telegram.org");
     CHECK(b.get("/login").header("Content-Security-Policy").find("telegram") == std::string::npos);
     auto other = w.new_browser();
     CHECK(other.get(back + signed_widget_query(424242)).status == 403); // another browser

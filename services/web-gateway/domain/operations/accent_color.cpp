@@ -72,7 +72,7 @@ double contrast_ratio(const color& one, const color& other)
 
 color card_background(const theme_colors& theme, const color& accent)
 {
-    return mix_colors(theme.background, accent, 0.06);
+    return mix_colors(theme.background, accent, 0.09);
 }
 
 color readable_accent(const theme_colors& theme, const color& preferred)

@@ -33,10 +33,10 @@ struct theme_colors
     color on_accent;
     color foreground; // an unreadable color is moved towards this one
 };
-inline constexpr theme_colors light_theme{{255, 255, 255}, {244, 246, 249}, {255, 255, 255}, {0, 0, 0}};
+inline constexpr theme_colors light_theme{{255, 255, 255}, {246, 247, 249}, {255, 255, 255}, {0, 0, 0}};
 inline constexpr theme_colors dark_theme{{18, 22, 29}, {27, 33, 43}, {18, 22, 29}, {255, 255, 255}};
 
-// The background of a course's card (site.css): the page background with a little of the accent.
+// The token --tint of site.css: the page background with a little of the accent.
 color card_background(const theme_colors& theme, const color& accent);
 
 // `preferred`, or the nearest color between it and the theme's foreground that is readable on both backgrounds, on a

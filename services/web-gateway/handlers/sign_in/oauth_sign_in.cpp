@@ -535,7 +535,7 @@ async::task<http::response> telegram_widget_page(gateway& g, http::request& requ
     out.headers.set("Cache-Control", "no-store");
     out.headers.set("Cross-Origin-Opener-Policy", "same-origin-allow-popups");
     http::set_csp_directive(out, "default-src", "'none'");
-    for (const auto* name : {"style-src", "img-src", "form-action"})
+    for (const auto* name : {"style-src", "font-src", "img-src", "form-action"})
         http::set_csp_directive(out, name, "'self'");
     http::set_csp_directive(out, "script-src", origin_of(g.providers.telegram_widget_url));
     http::set_csp_directive(out, "frame-src", g.providers.telegram_frame);

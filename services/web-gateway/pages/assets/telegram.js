@@ -141,25 +141,34 @@ function applyTheme(theme) {
   const extreme = scheme === 'dark' ? '#ffffff' : '#000000';
   const secondary = themeColour('secondary_bg_color') ?? mixColours(paper, extreme, 0.05);
   const raised = contrast(extreme, secondary) >= 7 ? secondary : mixColours(paper, extreme, 0.05);
-  const backgrounds = [paper, raised];
-  const ink = ensureContrast(themeColour('text_color') ?? extreme, backgrounds, extreme);
   const own = getComputedStyle(root).getPropertyValue('--school').trim() || null;
-  const accent = ensureContrast(own ?? themeColour('accent_text_color') ?? themeColour('link_color') ?? themeColour('button_color') ?? ink, backgrounds, ink);
+  const preferredAccent = own ?? themeColour('accent_text_color') ?? themeColour('link_color') ?? themeColour('button_color') ?? extreme;
   const setColour = (name, colour) => root.style.setProperty(`--${name}`, colour);
 
   root.dataset.scheme = scheme;
   root.style.colorScheme = scheme;
+  const tones = ['open', 'moving', 'bad'].map((name) => {
+    root.style.removeProperty(`--${name}`);
+    const colour = getComputedStyle(root).getPropertyValue(`--${name}`).trim();
+    return { name, colour, background: mixColours(paper, colour, 0.1) };
+  });
+  const tint = mixColours(paper, preferredAccent, 0.09);
+  const backgrounds = [paper, raised, tint, ...tones.map((tone) => tone.background)];
+  const ink = ensureContrast(themeColour('text_color') ?? extreme, backgrounds, extreme);
+  const accent = ensureContrast(preferredAccent, backgrounds, ink);
   setColour('paper', paper);
   setColour('raised', raised);
-  setColour('line', mixColours(paper, ink, 0.18));
+  setColour('tint', tint);
+  setColour('line', mixColours(paper, ink, 0.12));
+  setColour('edge', mixColours(paper, ink, 0.5));
   setColour('ink', ink);
   setColour('soft', ensureContrast(themeColour('subtitle_text_color') ?? themeColour('hint_color') ?? mixColours(ink, paper, 0.3), backgrounds, ink));
   setColour('accent', accent);
   const onAccent = [themeColour('button_text_color'), '#ffffff', '#000000', paper].find((c) => c && isReadable(c, [accent])) ?? paper;
   setColour('on-accent', onAccent);
-  for (const name of ['open', 'moving', 'locked']) {
-    root.style.removeProperty(`--${name}`);
-    setColour(name, ensureContrast(getComputedStyle(root).getPropertyValue(`--${name}`).trim(), backgrounds, ink));
+  for (const { name, colour, background } of tones) {
+    setColour(name, ensureContrast(colour, backgrounds, ink));
+    setColour(`${name}-paper`, background);
   }
   buttonColours = own ? { color: accent, text_color: onAccent }
     : { color: themeColour('button_color') ?? accent, text_color: themeColour('button_text_color') ?? '#ffffff' };
