@@ -12,6 +12,8 @@ config read_config(runtime::environment& env)
         env.integer("SANDBOX_STUDENTS", "students enrolled in the sample course at start", 0, 100'000, 0));
     out.telegram_log =
         env.text("SANDBOX_TELEGRAM_LOG", "file to which each Bot API request is appended; empty: none", "");
+    out.school_file = env.text("SANDBOX_SCHOOL",
+        "JSON file with courses and people that replace the sample course; empty: none", "");
     return out;
 }
 

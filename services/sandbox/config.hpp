@@ -11,6 +11,7 @@ struct config
     int port = 0;             // PORT
     int students = 0;         // SANDBOX_STUDENTS
     std::string telegram_log; // SANDBOX_TELEGRAM_LOG
+    std::string school_file;
 };
 
 config read_config(runtime::environment& env);

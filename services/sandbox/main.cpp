@@ -1,6 +1,7 @@
 #include "config.hpp"
 #include "coursegate/runtime/daemon.hpp"
 #include "embedded.hpp"
+#include "handlers/control/school_file.hpp"
 #include "handlers/routes.hpp"
 
 using namespace coursegate;
@@ -18,9 +19,10 @@ try {
     runtime::daemon daemon{cfg.runtime};
 
     sandbox::world world{base::system_clock(),
-        {sandbox::embedded_file("course/247644.tsv"), sandbox::embedded_file("course/recorded-row.tsv")}};
+        {sandbox::embedded_file("course/247644.tsv"), sandbox::embedded_file("course/recorded-row.tsv")},
+        cfg.school_file.empty() ? sandbox::school{} : sandbox::read_school(cfg.school_file)};
     for (int i = 0; i < cfg.students; ++i)
-        world.add_student(*world.find_course(sandbox::world::sample_course), {});
+        world.add_student(*world.classrooms().front(), {});
 
     sandbox::fault_injector stage{world};
     sandbox::stepik_api stepik{world};

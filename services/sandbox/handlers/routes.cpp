@@ -60,8 +60,11 @@ async::task<http::response> redirect_to(std::string address)
     co_return http::response::redirect(std::move(address));
 }
 
-http::response jpeg_response(std::uint64_t seed, int width, int height)
+http::response image_response(const world& w, std::int64_t id, int width, int height)
 {
+    if (const auto own = w.school.images.find(id); own != w.school.images.end())
+        return http::response::text(200, own->second, "image/png");
+    const auto seed = static_cast<std::uint64_t>(id);
     return http::response::text(200, generate_placeholder_image(seed, width, height), "image/jpeg");
 }
 
@@ -72,7 +75,7 @@ http::response poster_of_video(const world& w, const http::request& r)
     const auto* const video = of == nullptr ? nullptr : of->find_media(code);
     if (video == nullptr)
         return http::response::error(404, "not_found", "no such video");
-    return jpeg_response(static_cast<std::uint64_t>(video->lesson), 320, 180);
+    return image_response(w, video->lesson, 320, 180);
 }
 
 http::response cover_of_course(const world& w, const http::request& r)
@@ -80,7 +83,7 @@ http::response cover_of_course(const world& w, const http::request& r)
     const auto id = to_integer(r.path_parameters.at("course"));
     if (!id || w.find_course(*id) == nullptr)
         return http::response::error(404, "not_found", "no such course");
-    return jpeg_response(static_cast<std::uint64_t>(*id), 320, 320);
+    return image_response(w, *id, 320, 320);
 }
 
 } // namespace

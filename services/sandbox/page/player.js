@@ -6,6 +6,7 @@ const duration = Number(document.body.dataset.seconds);
 
 if (state === 'plays') {
   const button = document.getElementById('play');
+  const playLabel = button.textContent;
   const place = document.getElementById('place');
   const shown = document.getElementById('time');
   const clock = (seconds) => `${Math.floor(seconds / 60)}:${String(Math.floor(seconds % 60)).padStart(2, '0')}`;
@@ -17,7 +18,7 @@ if (state === 'plays') {
   function show() {
     place.value = time;
     shown.textContent = `${clock(time)} / ${clock(duration)}`;
-    button.textContent = timer ? '❚❚ Пауза' : '▶ Смотреть';
+    button.textContent = timer ? button.dataset.pause : playLabel;
   }
 
   function pause(method = 'pause') {

@@ -38,11 +38,13 @@ constexpr std::string_view sample_key = "sandbox-key";
 constexpr std::int64_t recorded_user = 900'000'101;
 
 // The codes and names of a project's two single subscriptions with all videos: for students and for visitors.
-std::vector<std::pair<std::string, std::string>> course_wide_subscriptions(int series)
+std::vector<std::pair<std::string, std::string>> course_wide_subscriptions(const school& of, int series)
 {
     const auto number = (series < 10 ? "0" : "") + std::to_string(series);
-    return {{series == 0 ? "SBXVIDEO" : "SBXVID" + number, "Видео курса"},
-        {series == 0 ? "SBXVISIT" : "SBXVIS" + number, "Бесплатные уроки"}};
+    return {{series == 0 ? "SBXVIDEO" : "SBXVID" + number,
+                of.localized("Course videos", "Видео курса", "Відео курсу")},
+        {series == 0 ? "SBXVISIT" : "SBXVIS" + number,
+            of.localized("Free lessons", "Бесплатные уроки", "Безкоштовні уроки")}};
 }
 
 } // namespace
@@ -58,10 +60,14 @@ std::error_code make_error_code(world_errc e) noexcept
     return {static_cast<int>(e), world_category()};
 }
 
-world::world(const base::clock& clock, sample data)
-    : messenger(clock, settings), yookassa(clock, settings), crypto_pay(clock), stripe(clock, settings),
-      clock_(clock), data_(data)
+world::world(const base::clock& clock, sample data, sandbox::school content)
+    : school(std::move(content)), messenger(clock, settings), yookassa(clock, settings), crypto_pay(clock),
+      stripe(clock, settings), clock_(clock), data_(data)
 {
+    if (school.first_names.empty())
+        school.first_names.assign(first_names.begin(), first_names.end());
+    if (school.last_names.empty())
+        school.last_names.assign(last_names.begin(), last_names.end());
     reset();
 }
 
@@ -87,15 +93,28 @@ void world::reset()
     webhook_log.clear();
     model = {};
 
-    auto entry = std::make_unique<classroom>(course::parse(data_.course));
-    entry->project_key = sample_key;
-    applications_["sandbox-client"] = {"sandbox-client", "sandbox-secret", entry->course.owner};
-    add_person(entry->course.owner, "Автор", "Песочницы", "author@example.org");
-    const auto& recorded = add_person(recorded_user, "Анна", "Примерова", "anna.primerova@example.org");
-    entry->grades.enrol_from_recorded_row(recorded, data_.recorded_row);
-    add_project(std::string(sample_key), "Sandbox");
-    ensure_lesson_videos(*entry);
-    classrooms_.push_back(std::move(entry));
+    for (const auto& who : school.people)
+        add_person(who.id, who.first_name, who.last_name, who.email);
+    for (const auto& listed : school.courses)
+        add_classroom(listed.course, listed.project_key);
+    if (classrooms_.empty()) {
+        auto& entry = add_classroom(course::parse(data_.course), std::string(sample_key));
+        add_person(entry.course.owner, "Автор", "Песочницы", "author@example.org");
+        const auto& recorded = add_person(recorded_user, "Анна", "Примерова", "anna.primerova@example.org");
+        entry.grades.enrol_from_recorded_row(recorded, data_.recorded_row);
+    }
+    applications_["sandbox-client"] = {"sandbox-client", "sandbox-secret", classrooms_.front()->course.owner};
+}
+
+classroom& world::add_classroom(course c, const std::string& project_key)
+{
+    auto& entry = *classrooms_.emplace_back(std::make_unique<classroom>(std::move(c)));
+    entry.project_key = project_key;
+    if (find_project(project_key) == nullptr)
+        add_project(
+            project_key, projects_.empty() ? "Sandbox" : "Sandbox " + std::to_string(projects_.size() + 1));
+    ensure_lesson_videos(entry);
+    return entry;
 }
 
 classroom* world::find_course(std::int64_t id) const
@@ -112,20 +131,21 @@ base::result<classroom*> world::add_course(const course_request& r)
         return base::fail(world_errc::taken, "client_id " + r.client_id);
     const auto ordinal = static_cast<std::int64_t>(classrooms_.size());
     const auto& original = classrooms_.front()->course;
-    auto entry = std::make_unique<classroom>(
-        original.clone(r.id, ordinal * 10'000'000, original.learners_group + ordinal, r.same_lessons));
+    const auto source = std::ranges::find(classrooms_, r.copy_of, [](const auto& c) { return c->course.id; });
+    if (source != classrooms_.end()) {
+        auto cohort = (*source)->course.clone(r.id, (classrooms_.end() - source) * 10'000'000,
+            original.learners_group + ordinal, r.same_lessons);
+        if (!r.title.empty())
+            cohort.title = r.title;
+        return &add_classroom(std::move(cohort), (*source)->project_key);
+    }
+    auto copy = original.clone(r.id, ordinal * 10'000'000, original.learners_group + ordinal, r.same_lessons);
     if (!r.title.empty())
-        entry->course.title = r.title;
-    entry->course.owner = original.owner + ordinal * 10; // each course has its own author
-    add_person(
-        entry->course.owner, "Автор", "Песочницы", "author" + std::to_string(ordinal) + "@example.org");
-    applications_[r.client_id] = {r.client_id, r.client_secret, entry->course.owner};
-    entry->project_key = r.project_key.empty() ? std::string(sample_key) : r.project_key;
-    if (find_project(entry->project_key) == nullptr)
-        add_project(entry->project_key, "Sandbox " + std::to_string(projects_.size() + 1));
-    ensure_lesson_videos(*entry);
-    classrooms_.push_back(std::move(entry));
-    return classrooms_.back().get();
+        copy.title = r.title;
+    copy.owner = original.owner + ordinal * 10; // each course has its own author
+    add_person(copy.owner, "Автор", "Песочницы", "author" + std::to_string(ordinal) + "@example.org");
+    applications_[r.client_id] = {r.client_id, r.client_secret, copy.owner};
+    return &add_classroom(std::move(copy), r.project_key.empty() ? std::string(sample_key) : r.project_key);
 }
 
 const person* world::find_person(std::int64_t id) const
@@ -155,16 +175,16 @@ const enrollment& world::add_student(classroom& c, const student_request& r)
     const auto* who = find_person(id);
     if (who == nullptr) {
         const auto n = static_cast<std::size_t>(id);
-        who = &add_person(id, r.first_name.empty() ? first_names[n % first_names.size()] : r.first_name,
-            r.last_name.empty() ? last_names[n % last_names.size()] : r.last_name,
+        who = &add_person(id,
+            r.first_name.empty() ? school.first_names[n % school.first_names.size()] : r.first_name,
+            r.last_name.empty() ? school.last_names[n % school.last_names.size()] : r.last_name,
             r.email.empty() ? "student." + std::to_string(id) + "@example.org" : r.email);
     }
     gradebook::enrol_options o;
     o.is_teacher = r.is_teacher;
     o.klass = r.klass;
     o.joined_at = r.joined_at.value_or(now());
-    if (r.viewed)
-        o.viewed_at = now();
+    o.viewed_at = r.viewed ? std::optional(now()) : r.viewed_at;
     o.passed_lessons = r.passed_lessons;
     return c.grades.enrol(*who, o);
 }
@@ -281,7 +301,7 @@ const telegram::account* world::find_telegram_account(std::int64_t id)
     a.first_name = who->first_name;
     a.last_name = who->last_name;
     a.username = "student_" + std::to_string(who->id);
-    a.language = "ru";
+    a.language = school.language;
     a.phone = std::to_string(any_phone + who->id % 100'000'000);
     return &messenger.add_account(std::move(a));
 }
@@ -325,7 +345,7 @@ std::string world::group_subscription_code(const project& p) const
 
 std::string world::student_subscription_code(const project& p) const
 {
-    return course_wide_subscriptions(code_series_of(p)).front().first;
+    return course_wide_subscriptions(school, code_series_of(p)).front().first;
 }
 
 project& world::add_project(std::string key, std::string name)
@@ -334,11 +354,11 @@ project& world::add_project(std::string key, std::string name)
     auto& p = *projects_.back();
     subscription group;
     group.code = group_subscription_code(p);
-    group.name = "Все уроки";
+    group.name = school.localized("All lessons", "Все уроки", "Усі уроки");
     group.kind = subscription_kind::group;
     group.created_at = now();
     p.add_subscription(std::move(group));
-    for (const auto& [code, title] : course_wide_subscriptions(code_series_of(p))) {
+    for (const auto& [code, title] : course_wide_subscriptions(school, code_series_of(p))) {
         subscription single;
         single.code = code;
         single.name = title;
@@ -372,7 +392,7 @@ void world::ensure_lesson_videos(const classroom& c)
             p->add_media(std::move(m));
             p->add_subscription(std::move(single));
             static_cast<void>(p->attach_media(group_subscription_code(*p), code));
-            for (const auto& [wide, title] : course_wide_subscriptions(code_series_of(*p)))
+            for (const auto& [wide, title] : course_wide_subscriptions(school, code_series_of(*p)))
                 static_cast<void>(p->attach_media(wide, code));
         }
     }

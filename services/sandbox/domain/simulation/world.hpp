@@ -9,6 +9,7 @@
 #include "domain/model/scripted_responses.hpp"
 #include "domain/simulation/call_log.hpp"
 #include "domain/simulation/fault_rules.hpp"
+#include "domain/simulation/school.hpp"
 #include "domain/simulation/webhook_delivery.hpp"
 #include "domain/simulation_settings.hpp"
 #include "domain/stepik/course.hpp"
@@ -67,15 +68,16 @@ public:
     static constexpr std::int64_t sample_course = 247644;
     static constexpr std::int64_t first_student = 900'001'001;
 
-    world(const base::clock& clock, sample data);
+    world(const base::clock& clock, sample data, sandbox::school content = {});
 
     // Restores the initial state: the sample course with its one recorded (staff) row, client "sandbox-client" /
     // "sandbox-secret", project key "sandbox-key" with the group SBXGROUP, the single subscriptions SBXVIDEO and
-    // SBXVISIT, and one single subscription per lesson.
+    // SBXVISIT, and one single subscription per lesson. The courses of `school`, if it has any, replace the sample course.
     void reset();
 
     base::time_point now() const { return clock_.now(); }
 
+    sandbox::school school;
     sandbox::settings settings;
     fault_plan faults;
     call_log calls;
@@ -92,6 +94,8 @@ public:
         std::string client_id, client_secret;
         std::string project_key; // empty: the sample's project; a new key makes a new project
         bool same_lessons = false;
+        std::int64_t copy_of =
+            0; // the course whose lessons, owner and project it gets; 0: the sample, with a new owner
     };
     base::result<classroom*> add_course(const course_request& r); // taken (course or client id)
 
@@ -108,7 +112,7 @@ public:
         std::int64_t klass = 0;
         int passed_lessons = 0;
         bool viewed = false; // opened the course at least once
-        std::optional<base::time_point> joined_at;
+        std::optional<base::time_point> joined_at, viewed_at;
     };
     const enrollment& add_student(classroom& c, const student_request& r);
 
@@ -118,6 +122,7 @@ public:
     base::result<gradebook::pass_result> pass_step(
         classroom& c, std::int64_t user, std::int64_t step, int tries);
 
+    void put_application(const application& a) { applications_[a.client_id] = a; }
     const application* find_application(std::string_view client_id) const;
     const std::map<std::string, application, std::less<>>& applications() const { return applications_; }
     std::string issue_token(std::int64_t account); // random; good for settings.token_seconds
@@ -191,6 +196,7 @@ private:
         base::time_point expires_at{};
     };
     int code_series_of(const project& p) const;
+    classroom& add_classroom(course c, const std::string& project_key);
     project& add_project(std::string key, std::string name);
 
     const base::clock& clock_;

@@ -41,12 +41,13 @@ std::string media_code_in_request(const http::request& r)
     return at == r.path_parameters.end() ? r.query.get("code").value_or("") : at->second;
 }
 
-http::response player_page(int status, const std::string& title, const std::string& content,
+http::response player_page(const school& of, int status, const std::string& title, const std::string& content,
     std::string_view state, const std::string& code, int seconds = 0, const std::string& seek = {})
 {
     auto out = http::response::html(
-        status, "<!doctype html>\n<html lang=\"ru\"><head><meta charset=\"utf-8\">"
-                "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\"><title>" +
+        status, "<!doctype html>\n<html lang=\"" + of.language +
+                    "\"><head><meta charset=\"utf-8\">"
+                    "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\"><title>" +
                     html_escaped(title) +
                     "</title><link rel=\"icon\" href=\"/page/icon.svg\"><link rel=\"stylesheet\" "
                     "href=\"/page/player.css\">"
@@ -66,21 +67,25 @@ http::response show_player(world& w, const http::request& r, response_info& info
 {
     const auto code = media_code_in_request(r);
     const auto s = check_video_access(w, code, r, true);
+    const auto& of = w.school;
     if (s.video == nullptr)
-        return player_page(404, "Видео не найдено", "<p>Такого видео нет.</p>", "unknown", code);
+        return player_page(of, 404, of.localized("Video not found", "Видео не найдено", "Відео не знайдено"),
+            "", "unknown", code);
     info.detail = code + " " + std::string(to_string(s.state));
     if (s.state == playback_result::plays)
-        return player_page(200, s.video->title,
-            "<button id=\"play\" type=\"button\">▶ Смотреть</button><p><input id=\"place\" type=\"range\" min=\"0\" "
-            "value=\"0\" max=\"" +
-                std::to_string(s.video->seconds) +
-                "\" aria-label=\"Место в видео\"></p><p id=\"time\" role=\"status\"></p>",
+        return player_page(of, 200, s.video->title,
+            "<button id=\"play\" type=\"button\" data-pause=\"❚❚ " + of.localized("Pause", "Пауза", "Пауза") +
+                "\">▶ " + of.localized("Play", "Смотреть", "Дивитися") +
+                "</button><p><input id=\"place\" type=\"range\" min=\"0\" value=\"0\" max=\"" +
+                std::to_string(s.video->seconds) + "\" aria-label=\"" +
+                of.localized("Position", "Место в видео", "Місце у відео") +
+                "\"></p><p id=\"time\" role=\"status\"></p>",
             "plays", code, s.video->seconds, w.settings.seek);
-    return player_page(200, "Доступ ограничен",
-        "<p>Введите код доступа, чтобы смотреть «" + html_escaped(s.video->title) +
-            "».</p><form><label>Код <input name=\"id_recovery\" inputmode=\"numeric\" "
-            "autocomplete=\"off\"></label> "
-            "<button>Открыть</button></form>",
+    return player_page(of, 200, of.localized("Access is restricted", "Доступ ограничен", "Доступ обмежено"),
+        "<p>" + html_escaped(s.video->title) + "</p><form><label>" +
+            of.localized("Access code", "Код доступа", "Код доступу") +
+            " <input name=\"id_recovery\" inputmode=\"numeric\" autocomplete=\"off\"></label> <button>" +
+            of.localized("Unlock", "Открыть", "Відкрити") + "</button></form>",
         to_string(s.state), code);
 }
 

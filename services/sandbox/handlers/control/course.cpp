@@ -39,8 +39,11 @@ http::response add_course(world& w, const http::request& r)
     fields f(r.body);
     world::course_request asked;
     asked.id = f.required_integer("course", 1, any_id);
-    asked.client_id = f.required_text("client_id");
-    asked.client_secret = f.required_text("client_secret");
+    asked.copy_of = f.integer("copy_of", 1, any_id).value_or(0);
+    if (w.find_course(asked.copy_of) == nullptr) {
+        asked.client_id = f.required_text("client_id");
+        asked.client_secret = f.required_text("client_secret");
+    }
     asked.project_key = f.text("boomstream_api_key").value_or("");
     asked.title = f.text("title").value_or("");
     asked.same_lessons = f.flag("same_lessons").value_or(false);
@@ -171,6 +174,16 @@ http::response remove_lesson(world& w, const http::request& r)
     return control_response(json{{"removed", lesson_id}});
 }
 
+http::response put_application(world& w, const http::request& r)
+{
+    fields f(r.body);
+    const application a{
+        f.required_text("client_id"), f.required_text("client_secret"), require_classroom(w, f).course.owner};
+    f.reject_unknown();
+    w.put_application(a);
+    return control_response(json{{"client_id", a.client_id}});
+}
+
 http::response set_plan(world& w, const http::request& r)
 {
     fields f(r.body);
@@ -217,6 +230,7 @@ std::vector<http::route> course_routes(world& w)
         {"GET", "courses", list_courses},
         {"POST", "courses", add_course},
         {"GET", "courses/{course}", show_course},
+        {"POST", "course/application", put_application},
         {"POST", "course/insert-step", insert_step},
         {"POST", "course/add-lesson", add_lesson},
         {"POST", "course/move-lesson", move_lesson},

@@ -93,9 +93,11 @@ http::response show_chat(world& w, const http::request& r)
     for (auto i = from; may_read && i < c.messages.size(); ++i)
         messages.push_back(renderer.message_json(c.messages[i], peer_bot));
     const auto* const p = w.messenger.last_press(who.id, peer_bot.id);
+    auto bot = renderer.user_json(peer_bot.id);
+    if (const auto name = peer_bot.about.find({"name", ""}); name != peer_bot.about.end())
+        bot["first_name"] = name->second;
     const auto description = peer_bot.about.find({"description", ""});
-    auto out = control_response(json{{"changes", changes}, {"chat", renderer.chat_json(c.id)},
-        {"bot", renderer.user_json(peer_bot.id)},
+    auto out = control_response(json{{"changes", changes}, {"chat", renderer.chat_json(c.id)}, {"bot", bot},
         {"description", description == peer_bot.about.end() ? "" : description->second},
         {"standing", w.messenger.member_of(c, peer_bot.id).status},
         {"chats", visible_chats_json(w, who, peer_bot)}, {"messages", messages},

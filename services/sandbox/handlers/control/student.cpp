@@ -23,6 +23,17 @@ int count_passable_lessons(const course& c)
     return out;
 }
 
+std::optional<base::time_point> read_timestamp(fields& f, const std::string& name)
+{
+    const auto text = f.text(name);
+    if (!text)
+        return std::nullopt;
+    const auto parsed = base::parse_iso8601(*text);
+    if (!parsed)
+        throw bad_field(name, "must be a timestamp such as 2026-01-02T03:04:05Z");
+    return *parsed;
+}
+
 world::student_request parse_student_request(fields& f, const course& of)
 {
     world::student_request out;
@@ -34,12 +45,8 @@ world::student_request parse_student_request(fields& f, const course& of)
         out.passed_lessons = static_cast<int>(*lessons);
     if (const auto share = f.number("passed_share", 0, 1))
         out.passed_lessons = static_cast<int>(std::lround(*share * all));
-    if (const auto joined = f.text("date_joined")) {
-        const auto t = base::parse_iso8601(*joined);
-        if (!t)
-            throw bad_field("date_joined", "must be a timestamp such as 2026-01-02T03:04:05Z");
-        out.joined_at = *t;
-    }
+    out.joined_at = read_timestamp(f, "date_joined");
+    out.viewed_at = read_timestamp(f, "last_viewed");
     return out;
 }
 

@@ -9,7 +9,7 @@ namespace coursegate::sandbox {
 
 namespace {
 
-constexpr std::size_t max_listed_users = 60;
+constexpr std::size_t max_listed_users = 100;
 
 std::string user_button_html(const person& p, const std::string& what)
 {

@@ -1,0 +1,34 @@
+// Courses, people and pictures that replace the recorded sample course. See "Another school" in the README.
+#pragma once
+
+#include "domain/stepik/course.hpp"
+#include "domain/stepik/enrollment.hpp"
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+namespace coursegate::sandbox {
+
+struct school
+{
+    struct listed_course
+    {
+        sandbox::course course;
+        std::string project_key;
+    };
+
+    std::string language = "ru";
+    std::vector<std::string> first_names, last_names; // for students without a name; empty: Russian ones
+    std::vector<person> people;
+    std::vector<listed_course> courses;         // empty: the recorded one
+    std::map<std::int64_t, std::string> images; // PNG files, by the id of a course or a lesson
+
+    std::string localized(const char* english, const char* russian, const char* ukrainian) const
+    {
+        return language == "ru" ? russian : language == "uk" ? ukrainian : english;
+    }
+};
+
+} // namespace coursegate::sandbox

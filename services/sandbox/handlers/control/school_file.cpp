@@ -1,0 +1,52 @@
+#include "handlers/control/school_file.hpp"
+
+#include "handlers/control/request_helpers.hpp"
+
+#include <algorithm>
+#include <fstream>
+#include <sstream>
+
+namespace coursegate::sandbox {
+
+namespace {
+
+std::string read_whole_file(const std::string& path)
+{
+    const std::ifstream file(path, std::ios::binary);
+    if (!file)
+        throw std::runtime_error("cannot read " + path);
+    std::ostringstream content;
+    content << file.rdbuf();
+    return content.str();
+}
+
+} // namespace
+
+school read_school(const std::string& path)
+{
+    fields f(read_whole_file(path));
+    school out;
+    out.language = f.required_text("language");
+    out.first_names = f.texts("first_names");
+    out.last_names = f.texts("last_names");
+    for (auto& item : f.objects("people")) {
+        auto& who = out.people.emplace_back();
+        who.id = item.required_integer("user", 1, any_id);
+        who.first_name = item.required_text("first_name");
+        who.last_name = item.required_text("last_name");
+        who.email = item.required_text("email");
+    }
+    for (auto& item : f.objects("courses")) {
+        auto parsed = course::parse(item.required_text("outline"));
+        if (std::ranges::count(out.people, parsed.owner, &person::id) == 0)
+            throw bad_field("people", "the owner of a course is not among the people");
+        parsed.is_free = item.flag("free").value_or(false);
+        out.courses.push_back({std::move(parsed), item.required_text("boomstream_api_key")});
+    }
+    for (auto& item : f.objects("images"))
+        out.images[item.required_integer("id", 1, any_id)] = read_whole_file(item.required_text("path"));
+    f.reject_unknown();
+    return out;
+}
+
+} // namespace coursegate::sandbox
