@@ -1,12 +1,9 @@
 """Sets up a sample shop with the sandbox's payment providers, through the same forms that an author uses."""
-import base64
-import contextlib
 import re
 import struct
-import time
 import zlib
 
-from visitor import Refused
+from languages import RUSSIAN
 
 SHOP = {
     "shop_id": "100500",
@@ -17,24 +14,40 @@ SHOP = {
 }
 APP = {"secret": "42:sandbox-crypto-pay-token-known-to-all", "receipts": "nobody"}
 STRIPE = {"secret": "sk_live_sandbox", "receipts": "nobody"}
-TERMS = {
-    "kind": "sole_proprietor",
-    "legal_name": "ИП Иванова Вера Павловна",
-    "tax_number": "500100732259",
-    "days-1": "14",
-    "percent-1": "100",
-    "days-2": "30",
-    "percent-2": "50",
-    "offer": "Это учебный магазин: деньги здесь ненастоящие.\n\n1. Продавец открывает покупателю доступ к видео курса.\n2. Доступ личный.",
-    "privacy": "Мы храним имя, почту и заказы, чтобы открывать видео и присылать чеки. Удалить аккаунт можно в профиле.",
-}
 
 
-def set_up_shop(author, control, course, title, prices, description="", for_buyers=False):
+def terms_of_sale(say):
+    return {
+        "kind": "sole_proprietor",
+        "legal_name": say("Vera Ivanova", "ИП Иванова Вера Павловна", "ФОП Іванова Віра Павлівна"),
+        "tax_number": "500100732259",
+        "days-1": "14",
+        "percent-1": "100",
+        "days-2": "30",
+        "percent-2": "50",
+        "offer": say(
+            "This is a sample shop, and its money is not real.\n\n1. The buyer gets access to the course's videos.\n2. Access is personal.",
+            "Это учебный магазин: деньги здесь ненастоящие.\n\n1. Продавец открывает покупателю доступ к видео курса.\n2. Доступ личный.",
+            "Це навчальна крамниця: гроші тут несправжні.\n\n1. Продавець відкриває покупцеві доступ до відео курсу.\n2. Доступ особистий.",
+        ),
+        "privacy": say(
+            "We keep your name, email and orders to unlock videos and send receipts. You can delete your account in your profile.",
+            "Мы храним имя, почту и заказы, чтобы открывать видео и присылать чеки. Удалить аккаунт можно в профиле.",
+            "Ми зберігаємо ім’я, пошту й замовлення, щоб відкривати відео та надсилати чеки. Видалити акаунт можна в профілі.",
+        ),
+    }
+
+
+TERMS = terms_of_sale(RUSSIAN)
+
+
+def set_up_shop(
+    author, control, course, title, prices, description="", for_buyers=False, name="Coursegate School", say=RUSSIAN
+):
     """`author` is a Visitor who may change the course, `control(method, path, body)` the sandbox's control API, `prices` are {"RUB": "1500"}.
     Returns the path of the product's page."""
-    author.send("/admin/sales", "/admin/sales", name="Coursegate School", contact="school@example.org")
-    author.send("/admin/sales/terms", "/admin/sales/terms", **TERMS)
+    author.send("/admin/sales", "/admin/sales", name=name, contact="school@example.org")
+    author.send("/admin/sales/terms", "/admin/sales/terms", **terms_of_sale(say))
     for provider, settings in (("yookassa", SHOP), ("stripe", STRIPE), ("crypto_pay", APP)):
         path = f"/admin/sales/payment-methods/{provider}"
         url = re.search(r'id="notifications"[^>]* value="([^"]+)"', author.send(path, path, **settings))[1]
@@ -100,56 +113,40 @@ def _portrait_pixel(x, y):
     return (214, 220, 250) if is_inside else (110, 90 + y // 4, 210)
 
 
-def fill_product_page(author, product):
+def fill_product_page(author, product, say=RUSSIAN, teacher="Вера Иванова", cover=None):
     """Fills in the page of a product, whose path is `product`: images, teacher and FAQ."""
     page = f"/admin/sales/products/{product.split('/')[-1]}/page"
     author.send(
         page,
         page,
-        cover=_png(800, 450, _code_editor_pixel),
+        cover=cover or _png(800, 450, _code_editor_pixel),
         face=_png(176, 176, _portrait_pixel),
-        teacher="Вера Иванова",
-        teacher_bio="Десять лет пишет на Python и шесть лет учит тех, кто начинает с нуля.",
+        teacher=teacher,
+        teacher_bio=say(
+            "She has written Python for ten years, and has taught beginners for six.",
+            "Десять лет пишет на Python и шесть лет учит тех, кто начинает с нуля.",
+            "Десять років пише на Python і шість років навчає тих, хто починає з нуля.",
+        ),
     )
     for question, answer in (
-        ("Я никогда не программировал. Получится?", "Да: курс начинается с первой строки кода."),
-        ("Можно смотреть с телефона?", "Да, на сайте и в Telegram."),
+        (
+            say(
+                "I have never programmed. Can I do it?",
+                "Я никогда не программировал. Получится?",
+                "Я ніколи не програмував. Чи вийде?",
+            ),
+            say(
+                "Yes, the course begins with your first line of code.",
+                "Да: курс начинается с первой строки кода.",
+                "Так: курс починається з першого рядка коду.",
+            ),
+        ),
+        (
+            say("Can I watch on my phone?", "Можно смотреть с телефона?", "Чи можна дивитися з телефона?"),
+            say("Yes, on the site and in Telegram.", "Да, на сайте и в Telegram.", "Так, на сайті й у Telegram."),
+        ),
     ):
         author.send("/admin/faq", "/admin/faq", entry=None, question=question, answer=answer)
-
-
-def sell_show(api, control, buyer):
-    """Gives the next show a poster, a price and five places, of which `buyer` buys two. `api(method, path, body)` is the site's API.
-    Returns the path of the show's page."""
-    show = api("GET", "/v1/shows", None)["shows"][0]
-    kept = {
-        name: show[name]
-        for name in ("course_id", "title", "description", "starts_at", "ends_at", "time_zone", "venue", "state")
-    }
-    kind = show["ticket_types"][0]["ticket_type_id"]
-    api(
-        "PUT",
-        f"/v1/shows/{show['show_id']}",
-        {
-            **kept,
-            "capacity": 5,
-            "poster": base64.b64encode(_png(800, 450, _code_editor_pixel)).decode(),
-            "ticket_types": [{"ticket_type_id": kind, "title": "Вход", "currency": "RUB", "amount": "700"}],
-        },
-    )
-    deadline = time.monotonic() + 120
-    while time.monotonic() < deadline:  # billing follows the show a moment later
-        show = api("GET", f"/v1/shows/{show['show_id']}", None)
-        if show["sold"]:
-            return show["path"]
-        if not show["held"]:
-            with contextlib.suppress(Refused):
-                buyer.send(show["path"] + "?quantity=2", f"/shop/{kind}/order")
-        for payment in control("GET", "payments", None)["payments"]:
-            if payment["status"] == "pending":
-                control("POST", f"payments/{payment['payment']}/pay", {})
-        time.sleep(0.2)
-    raise Refused(f"{show['path']} has sold nothing")
 
 
 def sell_review_package(author, course, title, prices, description="", a_day=3):
@@ -174,12 +171,24 @@ def sell_review_package(author, course, title, prices, description="", a_day=3):
     )
 
 
-def add_sample_submissions(author, buyer, email, product):
+def add_sample_submissions(author, buyer, email, product, say=RUSSIAN):
     """Gives the buyer the product and sends two submissions, one of which the author reviews."""
     author.send("/admin/sales/orders", "/admin/sales/orders", email=email, product=product)
     for url, text in (
-        ("https://github.com/ann/setup-checklist", "Правильно ли я использую цикл?"),
-        ("https://github.com/ann/tables", "Посмотрите, пожалуйста, второе задание."),
+        (
+            "https://github.com/ann/loops",
+            say(
+                "Am I using the loop correctly?", "Правильно ли я использую цикл?", "Чи правильно я використовую цикл?"
+            ),
+        ),
+        (
+            "https://github.com/ann/tables",
+            say(
+                "Please look at the second task.",
+                "Посмотрите, пожалуйста, второе задание.",
+                "Подивіться, будь ласка, друге завдання.",
+            ),
+        ),
     ):
         buyer.send("/homework", "/homework/", address=url, comment=text)
     task = re.search(r"/admin/homework/tasks/[0-9a-f-]{36}", author.send("/admin/homework", "/admin/homework/next"))[0]
@@ -187,5 +196,10 @@ def add_sample_submissions(author, buyer, email, product):
         task,
         f"{task}/result",
         word="done",
-        result="Цикл верный. Попробуйте ещё вариант с enumerate:\nhttps://docs.python.org/3/library/functions.html#enumerate",
+        result=say(
+            "The loop is correct. Now try it with enumerate:",
+            "Цикл верный. Попробуйте ещё вариант с enumerate:",
+            "Цикл правильний. Спробуйте ще варіант з enumerate:",
+        )
+        + "\nhttps://docs.python.org/3/library/functions.html#enumerate",
     )

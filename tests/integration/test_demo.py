@@ -14,8 +14,10 @@ import signal
 import subprocess
 import tempfile
 import urllib.parse
+import zoneinfo
 
 import pytest
+from languages import language_of
 from support import monitoring
 from support.programs import all_programs
 from support.world import COURSE, ROOT, Failed, Visitor, call, eventually, services
@@ -55,7 +57,7 @@ class Demo:
         started = subprocess.run(
             ["bash", "-c", 'deploy/demo >"$0" 2>&1 & echo $!', self.output],
             cwd=folder,
-            env={**os.environ, "COURSEGATE_BIN": str(all_programs()), **settings},
+            env={**os.environ, "COURSEGATE_BIN": str(all_programs()), "LC_ALL": "C.UTF-8", **settings},
             timeout=60,
             check=True,
             stdout=subprocess.PIPE,
@@ -129,7 +131,7 @@ def demos(request):
             started = [start("one", signal.SIGINT, secrets_without(NEW_DAEMON))]
             started += [start(f"other{number}", signal.SIGKILL) for number in range(1, request.param)]
             for demo in started:
-                demo.wait_for_output("From now on each grant is printed")
+                demo.wait_for_output("The demo is running")
             sites = [site_of(demo) for demo in started]
             assert len(set(sites)) == len(sites), "several demos show the same site"
             yield started
@@ -157,12 +159,32 @@ def test_wrong_modules_end_the_demo_before_it_builds(tmp_path, modules, reason):
     assert not (tmp_path / ".local/demo/log").exists()
 
 
+@pytest.mark.parametrize(
+    "environment, code",
+    [
+        ({}, "en"),
+        ({"LANG": "de_DE.UTF-8"}, "en"),
+        ({"LANG": "ru_UA.UTF-8", "LC_ALL": ""}, "ru"),
+        ({"LANG": "ru_RU", "LC_MESSAGES": "uk_UA"}, "uk"),
+        ({"LC_MESSAGES": "uk_UA", "LC_ALL": "C"}, "en"),
+    ],
+)
+def test_the_locale_selects_the_language(environment, code):
+    assert language_of(environment).code == code
+
+
 @pytest.mark.long("operations")
-@pytest.mark.parametrize("modules", [[], ["billing", "rewards"]], ids=["core", "two_modules"])
-def test_the_demo_follows_modules(modules):
+@pytest.mark.parametrize(
+    "modules, locale, title",
+    [([], "uk_UA", "Python з нуля"), (["billing", "box-office", "publisher"], "ru_RU", "Python с нуля")],
+    ids=["core", "without_rewards"],
+)
+def test_the_demo_follows_modules_and_locale(modules, locale, title):
     with tempfile.TemporaryDirectory(prefix="coursegate-demo-") as parent, contextlib.ExitStack() as stack:
         os.chmod(parent, 0o711)
-        demo = Demo(pathlib.Path(parent) / "modules", MODULES=",".join(modules))
+        demo = Demo(
+            pathlib.Path(parent) / "modules", MODULES=",".join(modules), LC_ALL="", LC_MESSAGES=f"{locale}.UTF-8"
+        )
         stack.callback(demo.save_logs)
         stack.callback(demo.stop, signal.SIGINT)
         pids = {
@@ -172,6 +194,7 @@ def test_the_demo_follows_modules(modules):
         assert set(pids) == {*services.core(), *modules, "sandbox"}
         assert ("/shop" in demo.output.read_text()) == ("billing" in modules)
         assert "/live" not in demo.output.read_text()
+        assert title in sign_in_by_demo_link(demo, site_of(demo), "student").first_page
         os.kill(pids["sandbox"], signal.SIGKILL)
         demo.wait_for_output(r"lost its state; restored [^~]*lost: nothing", 120)
         assert ctl(demo, "status").returncode == 0
@@ -215,7 +238,34 @@ def test_the_audit_log_names_the_writing_daemon(demo, site):
 
 def test_videos_open_before_the_other_daemons_start(demo):
     output = demo.output.read_text()
-    assert output.index("10 videos unlocked") < output.index("started billing")
+    assert output.index("10 videos unlocked") < output.index("month of history") < output.index("started billing")
+
+
+def test_the_school_has_a_month_of_history_in_english(demo, site):
+    author = sign_in_by_demo_link(demo, site, "author")
+    for path, min_days in (("/admin", 25), ("/admin/sales", 6)):
+        table = re.search(r'(?s)<figure class="chart".*?</table>', author.get(path))[0]
+        assert len(re.findall(r'</th><td class="number">(?:<a [^>]*>)?\$?[1-9]', table)) >= min_days, table
+    eventually(60, "Health is green", lambda: "All systems operational" in author.get("/admin/problems"))
+    for path in (
+        "/admin",
+        "/admin/students",
+        f"/admin/courses/{COURSE}",
+        "/admin/sales/orders",
+        "/admin/posts",
+        "/shop",
+    ):
+        content = re.search(r"(?s)<main.*</main>", author.get(path))[0]
+        assert set(re.findall("[\u0400-\u04ff]+", content)) <= {"Русский", "Українська"}, path
+
+
+def test_a_video_from_the_history_plays(demo, site):
+    ann = sign_in_by_demo_link(demo, site, "student")
+    lesson = re.findall(r'(?s)href="(/lessons/\d+)(?:(?!</a>).)*Your first query', ann.get("/dashboard?course=251870"))[
+        0
+    ]
+    frame = re.search(r'<iframe class="player" src="([^"]+)"', ann.send(lesson, f"{lesson}/watch"))[1]
+    assert 'data-state="plays"' in ann.get(html.unescape(frame))
 
 
 def wait_for_email(demo, address, subject):
@@ -231,14 +281,14 @@ def test_the_mailbox_shows_sign_in_codes(demo, site):
 
 def test_the_mailbox_shows_notifications(demo):
     """telegram-bot sends these. Ann has never written to the bot, so she gets hers by email."""
-    wait_for_email(demo, "ann@example.org", "Проверка домашних заданий")
+    wait_for_email(demo, "ann@example.org", "Homework review")
 
 
 def test_a_visitor_watches_the_free_lesson(site):
     """A visitor goes from the front page to the course's product, whose poster leads to a player that admits the
     visitor."""
     stranger = Visitor(site)
-    product = re.search(r'href="(/shop/[0-9a-f-]{36})">Основы', stranger.get("/"))[1]
+    product = re.search(r'href="(/shop/[0-9a-f-]{36})">Python from', stranger.get("/"))[1]
     free = eventually(
         60,
         "the product's page has a free lesson",
@@ -264,7 +314,7 @@ def test_the_live_lesson_plays(demo, site):
     """The student's link leads to a page with chat and offer, whose token gets a playlist from the edge."""
     ann = sign_in_by_demo_link(demo, site, "student/live")
     assert (
-        "Видно и слышно?" in ann.first_page and "Основы Python: все уроки сразу" in ann.first_page
+        "Can you see and hear me?" in ann.first_page and "Python from Scratch: all videos at once" in ann.first_page
     ), f"the live lesson lacks its chat or its offer:\n{ann.first_page}"
     show, csrf = (re.search(pattern, ann.first_page)[1] for pattern in ('data-live="([^"]+)"', 'data-csrf="([^"]+)"'))
     base = json.loads(ann.get(f"/live/{show}/token", {"csrf": csrf}))["base"]
@@ -289,24 +339,24 @@ def test_the_graduate_has_her_rewards(demo, site):
         "the graduate is asked to the exam",
         lambda: re.search(r'href="(/exams/[0-9a-f-]{36})"', maria.get("/certificates")),
     )[1]
-    assert "Number of questions <strong>5<" in maria.get(exam), f"the exam lacks questions:\n{maria.get(exam)}"
+    assert "Number of questions</dt><dd><strong>5<" in maria.get(exam), f"the exam lacks questions:\n{maria.get(exam)}"
     eventually(
         60,
         "the graduate has points",
-        lambda: re.search(r"[1-9][0-9,]+</strong> total points", maria.get("/leaderboard")),
+        lambda: re.search(r"total points</dt><dd><strong>[1-9][0-9,]+<", maria.get("/leaderboard")),
     )
     eventually(120, "a gift waits for the author", lambda: "/admin/gifts?" in author.get("/admin"))
 
 
 def test_the_show_has_seats_on_sale(demo, site):
-    """A visitor can buy one of the three seats of a show that begins on the day of the demo's start."""
+    """A visitor can buy one of the three seats of a show that begins on the next evening."""
     page = Visitor(site).get(demo.wait_for_output(r"at an event +http://[^/]+(/events/\S+)")[1])
     start = datetime.datetime.fromisoformat(re.search(r'itemprop="startDate" datetime="([^"]+)"', page)[1])
-    in_moscow = start + datetime.timedelta(hours=3)
+    local = start.astimezone(zoneinfo.ZoneInfo("Europe/London"))
     hours_ahead = (start - datetime.datetime.now(datetime.timezone.utc)) / datetime.timedelta(hours=1)
     assert (
-        "Осталось 3 места" in page and ">Купить за " in page and in_moscow.hour >= 19 and -1 < hours_ahead <= 19.25
-    ), f"the demo's show is not this evening, or has not three places on sale:\n{page}"
+        "Осталось 3 места" in page and ">Купить за " in page and local.hour == 19 and 0 < hours_ahead <= 26
+    ), f"the demo's show is not on the next evening, or has not three places on sale:\n{page}"
 
 
 def list_channels(sandbox):
@@ -330,7 +380,7 @@ def list_channels(sandbox):
 def wait_for_channels(sandbox):
     def poll():
         now = list_channels(sandbox)
-        return now["Новости школы"]["posts"] and now["Клуб питонистов"]["links"] and now
+        return now["School News"]["posts"] and now["Python Club"]["links"] and now
 
     return eventually(120, "the post is out, and the closed channel has a link", poll)
 
@@ -338,13 +388,13 @@ def wait_for_channels(sandbox):
 def test_the_closed_channel_is_on_sale(demo, site):
     page = sign_in_by_demo_link(demo, site, "student/club").first_page
     assert "/order" in page
-    assert "Клуб питонистов" in page
+    assert "Python Club" in page
 
 
 def test_the_public_channel_has_a_post_with_a_poster(demo, site):
     sandbox, name = demo.wait_for_output(r"in Telegram +(http://[^/]+)/(\w+)").groups()
     assert "phone.js" in Visitor(sandbox).get(f"/{name}")
-    Visitor(site).get(wait_for_channels(sandbox)["Новости школы"]["posts"][0][1])
+    Visitor(site).get(wait_for_channels(sandbox)["School News"]["posts"][0][1])
 
 
 def test_killed_daemons_come_back_and_nothing_is_lost(demos):
@@ -357,12 +407,13 @@ def test_killed_daemons_come_back_and_nothing_is_lost(demos):
 
     def are_channels_restored():
         now = list_channels(sandbox)
-        return len(now) == 2 and now["Клуб питонистов"]["links"] and post_ids(now) == post_ids(before)
+        return len(now) == 2 and now["Python Club"]["links"] and post_ids(now) == post_ids(before)
 
     for name in ("boomstream-grant", "sandbox"):
         os.kill(int(demo.wait_for_output(rf"(\d+) {name}")[1]), signal.SIGKILL)
         demo.wait_for_output(
-            rf"{name} was killed \(SIGKILL\); restarting[^~]*\n" r"lost: nothing. Passed on Stepik: [56][0-9] lessons"
+            rf"{name} was killed \(SIGKILL\); restarting[^~]*\n"
+            r"lost: nothing. Passed on Stepik: [23][0-9][0-9] lessons"
         )
     eventually(60, "the sandbox has its channels again", are_channels_restored)
     for other in others:

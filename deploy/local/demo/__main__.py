@@ -5,7 +5,6 @@ the servers (start_cleanup_guard).
 """
 import contextlib
 import fcntl
-import functools
 import json
 import os
 import pathlib
@@ -15,63 +14,48 @@ import signal
 import subprocess
 import sys
 import time
-import uuid
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1]))
 from build import PROGRAMS, Build, check_disk_space  # noqa: E402
 from supervisor import Supervisor  # noqa: E402
-from channels import NEWS, create_channels, post_about_show, sell_channel  # noqa: E402
+from channels import NEWS  # noqa: E402
+from courses import say  # noqa: E402
 from sign_in_links import serve_sign_in_links  # noqa: E402
 from fault_drill import FaultDrill  # noqa: E402
-from exams import add_exam  # noqa: E402
-from live_stream import Lesson  # noqa: E402
-import recovery  # noqa: E402
-from processes import DemoError, call, print_line, step, reserve_port  # noqa: E402
+from history import add_history  # noqa: E402
+from module_samples import seed_modules  # noqa: E402
+from people import ANN, AUTHOR, MARIA  # noqa: E402
+from processes import DemoError, print_line, step, reserve_port  # noqa: E402
+from school import set_up_school  # noqa: E402
 from system import System  # noqa: E402
-from visits import add_visits  # noqa: E402
 import services  # noqa: E402
-from shop import set_up_shop, sell_show, sell_review_package, add_sample_submissions, fill_product_page  # noqa: E402
-from visitor import Refused, Visitor  # noqa: E402
+from visitor import Refused  # noqa: E402
 
 FOLDER = services.ROOT / ".local" / os.environ.get("DEMO_FOLDER", "demo")
 LOGS = FOLDER / "log"
 CTL = FOLDER / "ctl.json"  # settings for `deploy/demo ctl`; exists while the demo runs
-PEOPLE = {
-    "author": "author@example.org",
-    "student": "ann@example.org",
-    "graduate": "maria@example.org",
-}  # as coursegate-ctl demo makes them
-GRADUATE_IN_TELEGRAM = 6_900_000_299
-CHAT = (
-    ("author", "Добрый день! Сегодня пишем часы в две строки. Видно и слышно?"),
-    ("graduate", "Да! А на сколько отстаёт картинка?"),
-    ("author", "Сравните с часами у себя: секунды на три."),
-)
+PEOPLE = {"author": AUTHOR, "student": ANN, "graduate": MARIA}
 
 CORE_PROGRAMS = ["sandbox", "web-gateway", "stepik-sync", "boomstream-grant"]
 
 FIRST_LINKS = """
-The core is running. The bot and the enabled modules start next. Meanwhile, open in a browser:
-  as the author      {entrance}/author
-  as a student       {entrance}/student
-  simulator          {sandbox}/          pass a lesson by clicking, and see its grant here
+The core is running. The bot and the enabled modules start next. Meanwhile, open {entrance}/author
 """
 
 # A line that ends with [module] is printed only if that module is enabled.
 ALL_LINKS = """
-The demo is running. Open in a browser:
-  as the author      {entrance}/author     then follow docs/development/demo.md
-  as a student       {entrance}/student    Ann; in a private window you are both at once
+More to see, as described in docs/development/demo.md:
+  as a student       {entrance}/student    Ann takes both courses; open her link in a private window
   as a graduate      {entrance}/graduate   Maria has finished the course: her certificate, an exam, her rank [rewards]
                      {site}/admin/gifts   the author can thank her with a gift in Telegram [rewards]
-  as a buyer         {site}/shop          Ann buys the course at "YooKassa": its videos unlock immediately [billing]
+  as a buyer         {site}/shop          Ann buys a course, and its videos unlock immediately [billing]
                      {site}/homework          homework reviews; the author does them in {site}/admin/homework [fulfilment]
                      {entrance}/student/club    a private channel on sale: Ann buys it, and the bot lets her in [billing]
   at an event        {site}{show} [box-office]
-                     this evening, three seats left. Maria has two tickets; the author sets up check-in in {site}/admin/events [box-office]
+                     three seats left. Maria has two tickets; the author sets up check-in in {site}/admin/events [box-office]
   at a webinar       {entrance}/student/live    live now, with a chat and the course's offer [stage]
                      {entrance}/author/studio   its studio; "Stream from this device" replaces the clock with your camera [stage]
-  in Telegram        {sandbox}/{news}   a public channel with a post about this evening [publisher]
+  in Telegram        {sandbox}/{news}   a public channel with a post about the event [publisher]
                      {entrance}/author/posts    the calendar of posts [publisher]
   email              {mailbox}
   simulator          {sandbox}/          pass a step or a lesson by clicking
@@ -85,6 +69,10 @@ Try out:
   metrics, readiness          http://127.0.0.1:PORT/metrics, /ready: {metrics}
   logs                        {logs}
 From now on each grant is printed here. Ctrl-C or `kill {pid}` stops everything.
+
+The demo is running. Begin here, as author@example.org:
+
+  {entrance}/author
 """
 
 
@@ -128,177 +116,18 @@ def start_cleanup_guard(lock, system):
         )
 
 
-def seed_shop(system, author, student):
-    """`author` and `student` are sign-in links."""
-    site = system.resolve_placeholder("url", "web-gateway")
-    try:
-        seller = Visitor(site, author)
-        course = set_up_shop(
-            seller,
-            system.control,
-            recovery.COURSE,
-            "Основы Python: все уроки сразу",
-            {"RUB": "1500", "USD": "19", "USDT": "18", "XTR": "900"},
-            "# Чему вы научитесь\n- Писать **свои программы** с первого урока\n- Работать со строками, списками и файлами\n"
-            "- Читать чужой код и [документацию](https://docs.python.org/3/)",
-        )
-        fill_product_page(seller, course)
-        add_visits(site, [f"/shop/{course}"] * 9)
-        free = system.control("GET", "subscriptions")["lessons"][0]["lesson"]
-        call(
-            "PUT",
-            f"{site}/v1/courses/{recovery.COURSE}/free-lessons",
-            {"lessons": [{"lesson_id": free}], "subscription_code": "SBXVISIT"},
-            system.secret("ADMIN_API_TOKEN"),
-        )
-        if "fulfilment" not in system.modules:
-            return
-        reviews = sell_review_package(
-            seller,
-            recovery.COURSE,
-            "Проверка домашних заданий",
-            {"RUB": "2000", "USDT": "24"},
-            "Пришлите ссылку на решение: автор прочитает код и ответит, что исправить.",
-        )
-        add_sample_submissions(seller, Visitor(site, student), PEOPLE["student"], reviews)
-    except (Refused, OSError) as why:
-        raise DemoError(f"could not set up the shop: {why}") from None
-
-
-def call_site_api(system, method, path, body):
-    status, response = call(
-        method, system.resolve_placeholder("url", "web-gateway") + path, body, system.secret("ADMIN_API_TOKEN")
-    )
-    if status not in (200, 201):
-        raise DemoError(f"could not set up the sample school: {method} {path} returned {status} {response}")
-    return response
-
-
-def add_tickets(system, buyer):
-    """`buyer` is a sign-in link. Returns the path of the show that `coursegate-ctl demo` has published."""
-    try:
-        return sell_show(
-            functools.partial(call_site_api, system),
-            system.control,
-            Visitor(system.resolve_placeholder("url", "web-gateway"), buyer),
-        )
-    except (Refused, OSError) as why:
-        raise DemoError(f"no tickets were sold: {why}") from None
-
-
-def add_channels(system, author):
-    """`author` is a sign-in link. Returns the path of the private channel's product, or None without billing."""
-    try:
-        api = functools.partial(call_site_api, system)
-        club, news = create_channels(system, api)
-        if "publisher" in system.modules:
-            post_about_show(api, news)
-        if "billing" in system.modules:
-            return sell_channel(Visitor(system.resolve_placeholder("url", "web-gateway"), author), club)
-        return None
-    except (Refused, OSError) as why:
-        raise DemoError(f"could not set up the channels: {why}") from None
-
-
-def add_rewards(system):
-    """Adds a second certificate for Maria that requires an exam, a leaderboard, and a gift that awaits the author's
-    approval. `coursegate-ctl demo` issued her first certificate."""
-    api = functools.partial(call_site_api, system)
-    exam, _ = add_exam(api, recovery.COURSE)
-    api(
-        "PUT",
-        f"/v1/certificate-templates/{uuid.uuid4()}",
-        {
-            "courses": [recovery.COURSE],
-            "exam_id": exam,
-            "language": "en",
-            "title": "Python Basics, with the exam",
-            "signer": "Vera Ivanova",
-            "signer_role": "Course author",
-            "is_enabled": True,
-        },
-    )
-    api("PUT", f"/v1/leaderboards/{recovery.COURSE}/settings", {"is_enabled": True})
-    system.control("PUT", "telegram/balance", {"stars": 210})
-    system.control(
-        "POST", "telegram/send", {"user": GRADUATE_IN_TELEGRAM, "text": "/start"}
-    )  # a bot can send gifts only to users who have started it
-
-
-def start_live_lesson(system, make_link):
-    site = system.resolve_placeholder("url", "web-gateway")
-
-    def chat(show_id):
-        with contextlib.suppress(Refused, OSError):  # skipped if a daemon is down when the lesson starts
-            for who, text in CHAT:
-                Visitor(site, make_link(PEOPLE[who])).send(f"/live/{show_id}/chat", f"/live/{show_id}/chat", text=text)
-
-    return Lesson(
-        {
-            **os.environ,
-            "GATEWAY_URL": site,
-            "GATEWAY_TOKEN": system.secret("ADMIN_API_TOKEN"),
-            "COURSE_ID": str(recovery.COURSE),
-        },
-        LOGS / "demo-stream.log",
-        chat,
-    )
-
-
-def sign_in_link(system, email):
-    url = system.resolve_placeholder("url", "web-gateway") + "/v1/sign-in-links"
-    return (call("POST", url, {"user": email}, system.secret("ADMIN_API_TOKEN"))[1] or {}).get("url")
-
-
 def serve_links(system, pages):
-    """Returns the base URL of the sample users' sign-in links."""
-
-    def stepik_id(email):
-        return call_site_api(system, "GET", f"/v1/users?email={email}", None)["users"][0]["stepik_user_id"]
-
+    """Returns the base URL of the sample users' sign-in links. No module runs yet, so every start checks that the people
+    whom the modules' samples use exist without any module."""
+    accounts = {name: system.find_user(person["email"]) for name, person in PEOPLE.items()}
     port = reserve_port(8070)
-    serve_sign_in_links(port, PEOPLE, stepik_id, functools.partial(sign_in_link, system), pages)
+    serve_sign_in_links(port, accounts, system.sign_in_link, pages)
     return f"http://127.0.0.1:{port}"
 
 
 def enable_ctl(system):
     with open(os.open(CTL, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600), "w", encoding="ascii") as file:
         json.dump({"pid": os.getpid(), "program": str(system.ctl_program), "environment": system.ctl_settings()}, file)
-
-
-def seed_modules(system, started):
-    """Adds the sample data of the enabled modules. Returns {name: a function that gives the path} of their pages."""
-    make_link = functools.partial(sign_in_link, system)
-    pages = {}
-    if {"rewards", "box-office"}.intersection(system.modules):
-        with step("adding the modules' sample data"):
-            if system.ctl("demo", "--only-modules"):
-                raise DemoError(f"the certificate or the event is missing; logs are in {LOGS}")
-    if "billing" in system.modules:
-        with step("creating the sample shop"):
-            seed_shop(system, make_link(PEOPLE["author"]), make_link(PEOPLE["student"]))
-    if "rewards" in system.modules:
-        with step("adding an exam, a leaderboard and Stars for gifts"):
-            add_rewards(system)
-    if "box-office" in system.modules:
-        with step("selling two tickets for this evening"):
-            show = add_tickets(system, make_link(PEOPLE["graduate"]))
-        sources = ["telegram"] * 7 + ["vk"] * 3 + [""] * 2
-        add_visits(system.resolve_placeholder("url", "web-gateway"), [f"{show}?from={tag}" for tag in sources])
-        pages["show"] = lambda: show
-    with step("creating two Telegram channels"):
-        if club := add_channels(system, make_link(PEOPLE["author"])):
-            pages["club"] = lambda: club
-    if "publisher" in system.modules:
-        pages["posts"] = lambda: "/admin/posts"
-    if "stage" in system.modules:
-        with step("starting a webinar"):
-            lesson = start_live_lesson(system, make_link)
-            started.callback(lesson.stop)
-            if not lesson.has_begun.wait(120):
-                raise DemoError(f"the webinar was not published; see {LOGS / 'demo-stream.log'}")
-        pages.update(live=lambda: f"/live/{lesson.show_id}", studio=lambda: f"/admin/events/{lesson.show_id}/live")
-    return pages
 
 
 def print_links(system, entrance, pages):
@@ -382,15 +211,18 @@ def run(once, counts, started):
         system.configure_daemons()
         system.start_daemons(CORE_PROGRAMS)
     with step("connecting the sample course, whose students pass their first lessons"):
-        if system.ctl("demo", "--no-modules"):
+        if system.ctl("demo", "--no-modules", "--language", say.code):
             raise DemoError(f"the first grants were not confirmed; logs are in {LOGS}")
     if once:
         return
 
+    with step("adding a second course and a month of history"):
+        set_up_school(system)
+        history = add_history(system)
     pages = {}
     entrance = serve_links(system, pages)
     enable_ctl(system)
-    print_line(FIRST_LINKS.format(entrance=entrance, sandbox=system.resolve_placeholder("url", "sandbox")))
+    print_line(FIRST_LINKS.format(entrance=entrance))
     supervisor = Supervisor(system)
     supervisor.poll()
     with step(f"building the other daemons; log: {build.log}", build.progress):
@@ -398,8 +230,11 @@ def run(once, counts, started):
             install("media")
         start_when_built(system, supervisor, build)
     print_line(f"everything is up after {time.monotonic() - started_at:.0f} s")
-    supervisor.mute()  # the graduate is about to pass every lesson
-    pages.update(seed_modules(system, started))
+    supervisor.mute()  # the past orders are about to unlock their videos
+    try:
+        pages.update(seed_modules(system, history, started))
+    except (Refused, OSError) as why:
+        raise DemoError(f"could not add the sample content: {why}") from None
     print_links(system, entrance, pages)
     FaultDrill(system, supervisor)
     supervisor.run_forever()

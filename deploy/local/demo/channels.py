@@ -1,16 +1,18 @@
 """The sample school's Telegram channels: a private one on sale, and a public one with a post. The sandbox gets them
 back after a restart."""
 import re
-import time
 
+from courses import say
+from people import AUTHOR
 from recovery import COURSE, query_rows
-from processes import DemoError, call
+from processes import call, wait_for
+from sales import price
+from school import BOT, BOT_TOKEN
 from shop import put_on_sale
 
-BOT, BOT_TOKEN = 8_090_000_001, "8090000001:sandbox-bot-token-known-to-everyone"
 TELEGRAM_OFFSET = 6_000_000_000  # in the sandbox, Telegram ID = Stepik ID + this offset
-NEWS = "coursegate_sandbox_news"
-CLUB = "Клуб питонистов"
+NEWS = "northlight_news"
+CLUB = say("Python Club", "Клуб питонистов", "Клуб пітоністів")
 RIGHTS = {"can_post": "post_messages", "can_invite": "invite_users", "can_restrict": "restrict_members"}
 
 CHANNELS_QUERY = """select c.*, d.invite_link,
@@ -21,13 +23,14 @@ CHANNELS_QUERY = """select c.*, d.invite_link,
            where c.admin_since is not null and c.added_by is not null and c.bot = 'main'"""
 
 
-def wait_for(what, probe):
-    deadline = time.monotonic() + 120
-    while not (found := probe()):
-        if time.monotonic() > deadline:
-            raise DemoError(f"{what} timed out after two minutes")
-        time.sleep(0.1)
-    return found
+def link_telegram(system, person):
+    """Links the account as the bot does, by a phone number, and starts the bot, which may then write to them."""
+    telegram_id, phone = person["user"] + TELEGRAM_OFFSET, f"+38050{person['user'] % 10**7:07}"
+    path = f"/v1/users/{system.find_user(person['email'])['id']}"
+    system.api("PATCH", path, {"phone": phone})
+    system.api("POST", "/v1/telegram-links", {"telegram_id": telegram_id, "phone": phone})
+    system.api("PATCH", path, {"phone": None})
+    system.control("POST", "telegram/send", {"user": telegram_id, "text": "/start"})
 
 
 def add_chat(system, permissions, **chat):
@@ -37,21 +40,31 @@ def add_chat(system, permissions, **chat):
     return path
 
 
-def create_channels(system, api):
-    """`api(method, path, body)` is the site's API. Returns the ids of the private and the public channel."""
-    owner = system.control("GET", f"courses/{COURSE}")["author"]["user"] + TELEGRAM_OFFSET
+def create_channels(system):
+    """Returns the ids of the private and the public channel."""
+    owner = AUTHOR["user"] + TELEGRAM_OFFSET
     system.control(
         "POST", "telegram/send", {"user": owner, "text": "/start"}
     )  # the bot notifies the author of each new channel
     path = add_chat(system, list(RIGHTS.values()), user=owner, title=CLUB)
-    system.control("POST", f"{path}/posts", {"text": "Добро пожаловать! По четвергам разбираем здесь ваши задачи."})
-    add_chat(system, ["post_messages"], user=owner, title="Новости школы", username=NEWS)
+    welcome = say(
+        "Welcome! We go through your solutions here on Thursdays.",
+        "Добро пожаловать! По четвергам разбираем здесь ваши задачи.",
+        "Ласкаво просимо! Щочетверга розбираємо тут ваші задачі.",
+    )
+    system.control("POST", f"{path}/posts", {"text": welcome})
+    add_chat(
+        system, ["post_messages"], user=owner, title=say("School News", "Новости школы", "Новини школи"), username=NEWS
+    )
 
-    def connected():
-        found = {c["username"]: c["channel_id"] for c in api("GET", "/v1/channels", None)["channels"] if c["course_id"]}
-        return len(found) == 2 and found
+    def noticed():
+        rows = query_rows(system, "select username, channel_id from telegram.channels")
+        return len(rows) == 2 and {row["username"]: row["channel_id"] for row in rows}
 
-    ids = wait_for("connecting the sample channels", connected)
+    ids = wait_for("adding the bot to the sample channels", noticed, 0.3)
+    author = system.sign_in(AUTHOR)
+    for path in (f"/admin/channels/{channel}" for channel in ids.values()):
+        author.send(path, path, course_id=COURSE)
     return ids[None], ids[NEWS]
 
 
@@ -59,7 +72,7 @@ def post_about_show(api, channel):
     template = next(
         t
         for t in api("GET", "/v1/post-templates", None)["templates"]
-        if (t["subject_kind"], t["locale"]) == ("show", "ru")
+        if (t["subject_kind"], t["locale"]) == ("show", say.code)
     )
     show = next(s for s in api("GET", "/v1/shows", None)["shows"] if not s["is_online"])
     api(
@@ -69,7 +82,7 @@ def post_about_show(api, channel):
             "course_id": COURSE,
             "subject_kind": "show",
             "subject_id": show["show_id"],
-            "locale": "ru",
+            "locale": say.code,
             "texts": [template["text"]],
             "channel_ids": [channel],
             "approve": True,
@@ -82,10 +95,14 @@ def sell_channel(author, channel):
     box = re.search(rf'name="(content-[^"]*{channel})"', author.get(f"/admin/sales/new-product?item={channel}"))[1]
     return "/shop/" + put_on_sale(
         author,
-        {"RUB": "300", "XTR": "150"},
+        {**price(3), "XTR": "150"},
         title=CLUB,
         term="month",
-        description="Закрытый канал в Telegram: разборы задач и ответы на вопросы.",
+        description=say(
+            "A private Telegram channel with worked solutions and answers to your questions.",
+            "Закрытый канал в Telegram: разборы задач и ответы на вопросы.",
+            "Закритий канал у Telegram: розбори задач і відповіді на запитання.",
+        ),
         **{f"content-{COURSE}.0.0": None, box: "on"},
     )
 

@@ -41,6 +41,15 @@ def step(what, progress=lambda: ""):
         ended.set()
 
 
+def wait_for(what, probe, interval=0.1):
+    deadline = time.monotonic() + 120
+    while not (found := probe()):
+        if time.monotonic() > deadline:
+            raise DemoError(f"{what} timed out after two minutes")
+        time.sleep(interval)
+    return found
+
+
 def spawn_process(words, **how):
     """Starts a child in its own session, so that only we handle Ctrl-C. It gets SIGTERM when we die for any reason."""
     return subprocess.Popen(

@@ -2,19 +2,18 @@
 import http.server
 import threading
 
-FIRST_PAGES = {"author": "/admin/grants"}  # the live feed of video unlocks shows the main job at once
+FIRST_PAGES = {"author": "/admin"}
 
 
-def serve_sign_in_links(port, people, stepik_id, make_link, pages):
-    """http://127.0.0.1:port/NAME redirects to make_link(people[NAME]). After the sign-in, /NAME/PAGE redirects to
-    the path pages[PAGE](). The sandbox's pages then simulate the same person, whose Stepik ID is
-    stepik_id(people[NAME])."""
+def serve_sign_in_links(port, people, make_link, pages):
+    """`people` is {NAME: account}. http://127.0.0.1:port/NAME redirects to make_link(its email). After the sign-in,
+    /NAME/PAGE redirects to the path pages[PAGE](). The sandbox's pages then simulate the same person."""
 
     class Door(http.server.BaseHTTPRequestHandler):
         def do_GET(self):
             name, _, page = self.path.strip("/").partition("/")
             who = people.get(name)
-            link = make_link(who) if who else None
+            link = make_link(who["email"]) if who else None
             if link and page in pages:
                 link += f"&next={pages[page]()}"
             elif link and name in FIRST_PAGES:
@@ -23,7 +22,7 @@ def serve_sign_in_links(port, people, stepik_id, make_link, pages):
             if link:
                 self.send_header("Location", link)
                 self.send_header(
-                    "Set-Cookie", f"student={stepik_id(who)}; Path=/; SameSite=Lax"
+                    "Set-Cookie", f"student={who['stepik_user_id']}; Path=/; SameSite=Lax"
                 )  # cookies are not scoped by port
             self.send_header("Cache-Control", "no-store")
             self.end_headers()

@@ -12,6 +12,8 @@ import services
 from inbox import start_mailbox
 from live_stream import Media
 from processes import Daemon, DemoError, call, run_process, print_line, reserve_port
+from school import write_sandbox_school
+from visitor import Visitor
 
 
 def write_load_balancer(several, folder):
@@ -72,6 +74,7 @@ class System:
             program: reserve_port(int(wanted))
             for program, wanted in services.setting_by_program("INTERNAL_PORT").items()
         }
+        self.site = self.resolve_placeholder("url", "web-gateway")
         self.media = Media(folder, self.secret("MEDIA_TOKEN"))
         self.daemons = []
         self.instances = {}  # {program: [(environment, log) of each instance]}
@@ -101,6 +104,26 @@ class System:
         if status not in (200, 201, 202):
             raise DemoError(f"the sandbox rejected {method} {path}: {status} {response}")
         return response
+
+    def api(self, method, path, body=None):
+        """The site's API, as its administrator."""
+        status, response = call(method, self.site + path, body, self.secret("ADMIN_API_TOKEN"))
+        if not 200 <= status < 300:
+            raise DemoError(f"the site rejected {method} {path}: {status} {response}")
+        return response
+
+    def find_user(self, email):
+        if users := self.api("GET", f"/v1/users?email={email}")["users"]:
+            return users[0]
+        raise DemoError(f"{email} has no account")
+
+    def sign_in_link(self, email):
+        """None while the site is down."""
+        response = call("POST", f"{self.site}/v1/sign-in-links", {"user": email}, self.secret("ADMIN_API_TOKEN"))[1]
+        return (response or {}).get("url")
+
+    def sign_in(self, person):
+        return Visitor(self.site, self.sign_in_link(person["email"]))
 
     def ctl_settings(self):
         bot = services.environment("telegram-bot", self.resolve_placeholder)
@@ -168,6 +191,12 @@ class System:
             self.mailbox = (
                 f"http://127.0.0.1:{page}/          all email arrives here, so you can sign in with any address"
             )
+        write_sandbox_school(self.folder / "school.json")
+        for_program = {
+            **self.media.for_program,
+            "sandbox": {"SANDBOX_SCHOOL": str(self.folder / "school.json")},
+            "boomstream-grant": {"BOOMSTREAM_REQUESTS_PER_SECOND": "0"},  # a month of grants is made at the start
+        }
         several = {}  # {a port that others know: [(port, admin port) of each instance]}
         for port, program in enumerate(services.programs_with(self.modules), 9080):
             count = self.counts.get(program, 1)
@@ -179,7 +208,7 @@ class System:
                 }
                 if "SMTP_URL" in services.settings(program):
                     own.update(mail)
-                own.update(self.media.for_program.get(program, {}))
+                own.update(for_program.get(program, {}))
                 if number > 1:
                     own.pop("MEDIA_DIR", None)  # one instance runs ffmpeg
                 own.update(HOST="127.0.0.1", ADMIN_PORT=str(reserve_port(port)), MODULES=",".join(self.modules))

@@ -156,7 +156,7 @@ std::vector<command> operation_commands()
             "list, show, redrive or drop dead letters; dry run without --yes", run_dead_letters},
         {"watch", "watch [--course ID] [--count N] [--seconds N]", "follow new grants live, with timings",
             run_watch},
-        {"demo", "demo [--students N] [--passes N] [--no-modules | --only-modules]",
+        {"demo", "demo [--students N] [--passes N] [--language en|ru|uk] [--no-modules]",
             "seed a new installation with the sample course and simulate students passing lessons", run_demo},
     };
 }

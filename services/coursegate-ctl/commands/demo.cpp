@@ -32,7 +32,7 @@ constexpr const char* sample_template = "01900000-0000-7000-8000-000000247644";
 constexpr std::int64_t first_guest = 900'000'201;
 constexpr std::int64_t telegram_offset = 6'000'000'000; // the sandbox's
 constexpr auto demo_timeout = std::chrono::seconds(60);
-constexpr auto pass_interval = std::chrono::milliseconds(400);
+constexpr auto pass_interval = std::chrono::milliseconds(100);
 
 struct student
 {
@@ -95,7 +95,7 @@ void attach_videos(json_api& sandbox, json_api& gateway)
 // Finds or creates the account of a user of the sandbox's Stepik, and links it to Telegram as the bot does:
 // by a phone number, which is set only for that moment.
 std::string find_or_create_account(
-    json_api& gateway, const nlohmann::json& person, const char* language = "ru")
+    json_api& gateway, const nlohmann::json& person, const std::string& language)
 {
     const auto email = person["email"].get<std::string>();
     const auto known = gateway.get("/v1/users?email=" + base::percent_encode(email));
@@ -113,8 +113,8 @@ std::string find_or_create_account(
     return id;
 }
 
-std::vector<student> enrol_demo_students(
-    json_api& sandbox, json_api& gateway, std::int64_t count, display_names& known)
+std::vector<student> enrol_demo_students(json_api& sandbox, json_api& gateway, std::int64_t count,
+    const std::string& language, display_names& known)
 {
     std::vector<student> out;
     auto wanted = nlohmann::json::array();
@@ -122,7 +122,7 @@ std::vector<student> enrol_demo_students(
         wanted.push_back({{"user", id}}); // names and emails follow from the id
     const auto made = sandbox.post("/control/students", {{"course", sample_course}, {"list", wanted}});
     for (const auto& s : made["students"]) {
-        out.push_back({s["user"].get<std::int64_t>(), find_or_create_account(gateway, s)});
+        out.push_back({s["user"].get<std::int64_t>(), find_or_create_account(gateway, s, language)});
         known.students[out.back().user_id] =
             s["first_name"].get<std::string>() + " " + s["last_name"].get<std::string>();
     }
@@ -130,12 +130,11 @@ std::vector<student> enrol_demo_students(
 }
 
 // Creates people for visitors of the demo: the author of the course; Ann, who has passed some lessons; and a second,
-// unconnected and free course with its own students. All have the same ids and emails in each run. The author and Ann
-// use English, like the README.
-void create_demo_users(json_api& sandbox, json_api& gateway)
+// unconnected and free course with its own students. All have the same ids and emails in each run.
+void create_demo_users(json_api& sandbox, json_api& gateway, const std::string& language)
 {
     const auto author = find_or_create_account(
-        gateway, sandbox.get(fmt::format("/control/courses/{}", sample_course))["author"], "en");
+        gateway, sandbox.get(fmt::format("/control/courses/{}", sample_course))["author"], language);
     for (const auto course : {sample_course, authors_first_course})
         gateway.put("/v1/users/" + author + "/roles", {{"role", "author"}, {"course_id", course}});
 
@@ -149,7 +148,7 @@ void create_demo_users(json_api& sandbox, json_api& gateway)
     const auto enrolled = sandbox.post(
         "/control/students", {{"course", sample_course}, {"list", nlohmann::json::array({ann, canary})}});
     for (const auto& person : enrolled["students"])
-        find_or_create_account(gateway, person, "en");
+        find_or_create_account(gateway, person, language);
 
     const auto courses = sandbox.get("/control/courses")["courses"];
     const bool is_there = std::any_of(courses.begin(), courses.end(),
@@ -236,7 +235,7 @@ std::vector<std::int64_t> new_student_ids(base::time_point now, std::int64_t cou
 
 int run_demo(runtime::environment& env, const std::vector<std::string>& argv)
 {
-    const arguments args{argv, {"--students", "--passes"}, {"--no-modules", "--only-modules"}};
+    const arguments args{argv, {"--students", "--passes", "--language"}, {"--no-modules"}};
     const auto gateway_url = env.url("GATEWAY_URL", "URL of the gateway API");
     const auto token = env.secret("GATEWAY_TOKEN", "token for the gateway API");
     const auto sandbox_url = env.url("SANDBOX_URL", "URL of the sandbox");
@@ -244,21 +243,19 @@ int run_demo(runtime::environment& env, const std::vector<std::string>& argv)
     env.throw_if_errors();
     const auto student_count = args.number("--students", 5, 1);
     const auto passes = args.number("--passes", 10, 1);
+    const auto language = args.value("--language", "en");
     json_api gateway{gateway_url, token};
     json_api sandbox{sandbox_url, {}};
 
     display_names known;
     const auto lessons = wait_for_structure(gateway, known);
-    if (args.has("--only-modules")) {
-        seed_modules(sandbox, gateway, lessons.size());
-        return 0;
-    }
     fmt::print("course {}: {} lessons, {} of them with tasks\n", sample_course, known.lessons.size(),
         lessons.size());
-    gateway.put(fmt::format("/v1/courses/{}", sample_course), {{"title", "Основы Python"}});
+    gateway.put(fmt::format("/v1/courses/{}", sample_course),
+        {{"title", sandbox.get(fmt::format("/control/courses/{}", sample_course))["title"]}});
     attach_videos(sandbox, gateway);
-    create_demo_users(sandbox, gateway);
-    const auto students = enrol_demo_students(sandbox, gateway, student_count, known);
+    create_demo_users(sandbox, gateway, language);
+    const auto students = enrol_demo_students(sandbox, gateway, student_count, language, known);
     fmt::print("{} students enrolled; simulating {} passed lessons\n\n", students.size(), passes);
     std::fflush(stdout);
 
