@@ -13,6 +13,7 @@ from support.subscriptions import (
     end_grace_periods,
     expire_claims,
     former_buyers,
+    has_finished_trial,
     live_buyers,
     pass_lessons,
     plays,
@@ -159,3 +160,50 @@ def test_visitors_watch_a_free_lesson_with_a_daily_code(world, lessons):
     assert [plays(world, lessons[0], c) for c in codes] == [False, True, True], "a code lives for two days"
     world.set_free_lessons()
     eventually(60, "a lesson that is no longer free has no visitors", lambda: not live_buyers(world, "SBXVISIT"))
+
+
+def test_an_author_previews_a_video_with_a_buyer_that_nothing_counts(world, lessons):
+    """In a subscription of each type. The second time, the daemon dies after each call, without its response."""
+    world.control("PUT", "/settings", {"buyers_begin_without_devices": True})
+    world.attach_videos(lessons[:1])
+    world.attach_videos(lessons[1:2], single=False)
+    eventually(60, "the address trial is over", lambda: has_finished_trial(world, "SBXVIDEO"))
+    user = world.gateway("POST", "/v1/users", {"email": "author@example.org", "locale": "en"})["id"]
+    world.gateway("PUT", f"/v1/users/{user}/roles", {"role": "author", "course_id": COURSE})
+    author, course = sign_in(world, user), f"/admin/courses/{COURSE}"
+    single, group = (f"{course}/lessons/{lesson}/preview" for lesson in lessons[:2])
+    title = next(v["title"] for v in world.control("GET", "/subscriptions")["lessons"] if v["lesson"] == lessons[0])
+    eventually(60, "the row has the video's title", lambda: f"<small>{title}" in author.get(course))
+
+    def play(page):
+        frame = eventually(60, "the player", lambda: re.search(r'<iframe[^>]* src="([^"]+)', author.get(page)))
+        assert 'data-state="plays"' in author.get(frame[1])
+        return frame[1][-9:]
+
+    def kill_after(method, act, buyers_left):
+        fault = {"target": "boomstream", "kind": "timeout_after", "path": f"/api/ppv/{method}", "count": 1}
+        world.control("POST", "/faults", {**fault, "millis": DELAY_SECONDS * 1000})
+        act()
+        eventually(60, f"{method} has taken effect", lambda: sum(b["live"] for b in world.buyers()) == buyers_left)
+        world.stop("boomstream-grant", signal.SIGKILL)
+        world.sql("update access.preview_buyers set next_attempt_at = now()")  # the claim expires
+        world.start("boomstream-grant")
+
+    author.send(single, single)
+    codes = [play(single)]
+    assert [lesson for lesson in lessons if plays(world, lesson, codes[0])] == lessons[:1]
+    kill_after("addbuyer", lambda: author.send(group, group), 2)
+    codes.append(play(group))
+    assert [len(live_buyers(world, code)) for code in ("SBXVIDEO", "SBXGROUP")] == [1, 1]
+
+    world.gateway("POST", f"/v1/courses/{COURSE}/audits", {"dry_run": True}, expect=(202,))
+    audit = "select missing, extra, wrong_expiry_count from access.audits where state = 'done'"
+    assert eventually(120, "the audit ends", lambda: world.sql(audit))[0] == (0, 0, 0)
+    for counted in ("grants", "buyers", "external_buyers", "v_video_statuses where earned_count > 0"):
+        assert not world.sql(f"select 1 from access.{counted}"), counted
+    assert not world.sql("select type from accounts.event_log where type ~ '^(grant|notification)'")
+
+    kill_after("deletebuyer", lambda: world.sql("update catalog.video_previews set ends_at = now()"), 1)
+    eventually(60, "both buyers are forgotten", lambda: not world.sql("select 1 from access.preview_buyers"))
+    assert not any(b["live"] for b in world.buyers())
+    assert not any(plays(world, lesson, code) for lesson, code in zip(lessons, codes))

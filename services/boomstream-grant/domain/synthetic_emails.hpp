@@ -1,4 +1,4 @@
-// Synthetic email addresses for probe and visitor buyers. No email is sent to them.
+// Synthetic email addresses for probe, visitor and preview buyers. No email is sent to them.
 #pragma once
 
 #include <cstdint>
@@ -19,10 +19,15 @@ inline std::string visitor_buyer_email(
     return "visitors-" + day + "-" + std::to_string(course_id) + "-" + video + "@coursegate.invalid";
 }
 
+inline std::string preview_buyer_email(const std::string& preview_id)
+{
+    return "preview-" + preview_id + "@coursegate.invalid";
+}
+
 inline bool is_synthetic_email(std::string_view email)
 {
     return email.ends_with("@coursegate.invalid") &&
-           (email.starts_with("trial-") || email.starts_with("visitors-"));
+           (email.starts_with("trial-") || email.starts_with("visitors-") || email.starts_with("preview-"));
 }
 
 } // namespace coursegate::boomstream_grant

@@ -4,17 +4,6 @@
 
 namespace coursegate::boomstream_grant {
 
-async::task<std::optional<call_error>> catch_call_failure(async::task<void> steps)
-{
-    try {
-        co_await std::move(steps);
-    }
-    catch (const failed_call& failed) {
-        co_return failed.why;
-    }
-    co_return std::nullopt;
-}
-
 call_sequence::call_sequence(const job_context& job, base::secret api_key, std::string subscription,
     std::function<bool(db::transaction&)> renew)
     : job_(job), api_key_(std::move(api_key)), subscription_(std::move(subscription)),
@@ -38,11 +27,11 @@ async::task<T> call_sequence::send(async::task<call_result<T>> request)
         co_return std::move(*response);
 }
 
-async::task<void> call_sequence::add_buyer(access buyer)
+async::task<boomstream::granted> call_sequence::add_buyer(access buyer)
 {
     buyer.api_key = api_key_;
     buyer.subscription = subscription_;
-    co_await send(job_.provider.grant(std::move(buyer)));
+    co_return co_await send(job_.provider.grant(std::move(buyer)));
 }
 
 async::task<void> call_sequence::update_buyer(access buyer)

@@ -25,7 +25,17 @@ struct failed_call
 };
 
 // Runs `steps`, and returns the failure that ended them, if any.
-async::task<std::optional<call_error>> catch_call_failure(async::task<void> steps);
+template <class T>
+async::task<std::optional<call_error>> catch_call_failure(async::task<T> steps)
+{
+    try {
+        co_await std::move(steps);
+    }
+    catch (const failed_call& failed) {
+        co_return failed.why;
+    }
+    co_return std::nullopt;
+}
 
 // Each call waits for the budget and renews the claim first. All throw failed_call and base::dependency_down.
 class call_sequence
@@ -36,7 +46,7 @@ public:
         std::function<bool(db::transaction&)> renew);
 
     // These two fill in the key and the subscription.
-    async::task<void> add_buyer(access buyer);
+    async::task<boomstream::granted> add_buyer(access buyer);
     async::task<void> update_buyer(access buyer);
     async::task<void> delete_buyer(base::secret hash);
     async::task<std::vector<listed_buyer>> list_buyers();

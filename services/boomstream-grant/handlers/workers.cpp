@@ -9,6 +9,7 @@
 #include "storage/free_videos.hpp"
 #include "storage/grant_requests.hpp"
 #include "storage/group_subscription_migration.hpp"
+#include "storage/preview_buyers.hpp"
 #include "storage/provider_call_queue.hpp"
 #include "storage/shared_code_migration.hpp"
 #include "storage/unconfirmed_calls.hpp"
@@ -75,6 +76,9 @@ workers::workers(async::executor ex, db::pool& db, const base::keyring& keys, vi
     auto& free_videos = loops_.add("free videos", [this] { return sync_next_free_video(); });
     free_videos.set_stall_timeout(long_round_timeout);
     db.on_commit(free_videos_topic, free_videos.waker());
+    auto& previews = loops_.add("preview buyers", [this] { return sync_next_preview_buyer(); });
+    previews.set_stall_timeout(long_round_timeout);
+    db.wake_when(preview_buyer_is_due, previews.waker());
 }
 
 workers::~workers() = default;

@@ -137,6 +137,9 @@ private:
     async::task<std::chrono::microseconds> finish_job(
         std::int64_t course_id, std::optional<call_error> failure);
 
+    // sync_preview_buyers.cpp
+    async::task<std::chrono::microseconds> sync_next_preview_buyer();
+
     // sync_video_metadata.cpp
     async::task<void> fetch_video_metadata(videos_due due);
     async::task<void> check_videos(videos_due& due, const std::vector<video_info>& known);

@@ -39,6 +39,7 @@ constexpr db::statement claim_due{"access.claim_due", R"(
 // Until a changed poster is stored, the video is due again in ten minutes.
 constexpr db::statement record_video_check{"access.record_video_check", R"(
     update media m set seconds = coalesce($4::int, m.seconds), status = coalesce($5, m.status),
+      title = coalesce(nullif(left($7, 200), ''), m.title),
       status_since = case when $5 <> m.status then now() else m.status_since end,
       checked_at = case when $5 is null then m.checked_at else now() end,
       was_ready = m.was_ready or ($5 = 'ready') is true, is_rejected = m.is_rejected and ($5 = 'ready') is not true,
@@ -140,7 +141,7 @@ void save_video_metadata(db::transaction& tx, const videos_due& asked, const std
         const auto status =
             video.status ? std::optional<std::string>(to_string(*video.status)) : std::nullopt;
         for (const auto& row : tx.exec(record_video_check, asked.course_id, video.boom_media,
-                 video.subscription_code, details.seconds, status, details.poster_url))
+                 video.subscription_code, details.seconds, status, details.poster_url, details.title))
         {
             has_changed |= db::get<bool>(row, "has_changed");
             completes_replacement |= db::get<bool>(row, "completes_replacement");

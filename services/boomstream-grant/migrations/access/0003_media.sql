@@ -1,4 +1,4 @@
--- Video metadata for pages, and the buyers through which visitors watch free lessons.
+-- Video metadata for pages, and the buyers through which visitors watch free lessons and staff preview videos.
 
 -- The status, duration and poster of each attached video (storage/video_metadata.hpp).
 create table media (
@@ -19,6 +19,7 @@ create table media (
     earned_count int not null default 0, -- students who have earned the video
     waiting_count int not null default 0, -- those of them whose buyer Boomstream has not confirmed
     next_count_at timestamptz not null default now(),
+    title text not null default '', -- at Boomstream; only staff see it
     primary key (course_id, boom_media)
 );
 create index media_due on media (next_fetch_at);
@@ -60,4 +61,18 @@ create table visitor_buyers (
     hash text not null,
     is_live boolean not null default false, -- false: written before the call, and not yet verified in the list
     primary key (free_video_id, day)
+);
+
+-- The buyer of a staff preview (storage/preview_buyers.hpp). The row exists for as long as Boomstream may have the buyer.
+create table preview_buyers (
+    preview_id uuid primary key,
+    course_id bigint not null,
+    boom_media text not null,
+    subscription_code text not null,
+    ends_at timestamptz not null,
+    hash_ciphertext bytea not null, -- bound to (access.preview_buyers, hash_ciphertext, preview_id)
+    is_live boolean not null default false,
+    next_attempt_at timestamptz not null default now(), -- during a call, the end of its claim
+    claim_count int not null default 0,
+    error text not null default '' -- why Boomstream rejected the last call
 );

@@ -1,6 +1,6 @@
 -- Views and functions over the tables of migrations/access/0003_media.sql.
 
-create or replace view v_media as select course_id, boom_media, seconds, poster_id from media;
+create or replace view v_media as select course_id, boom_media, seconds, poster_id, title from media;
 
 -- The counts are of students, and at most a minute or two old.
 create or replace view v_video_statuses as
@@ -26,6 +26,8 @@ create or replace view v_free_lessons as
     select course_id, lesson_id from free_videos v where is_wanted group by course_id, lesson_id
     having bool_and(exists (select from visitor_buyers b where b.free_video_id = v.free_video_id and b.is_live
         and b.day >= (now() at time zone 'UTC')::date - 1));
+
+create or replace view v_preview_buyers as select preview_id, is_live, hash_ciphertext, error from preview_buyers;
 
 -- Rejected calls that may be tried before their time (storage/rejected_calls.hpp). Those of a broken video wait for it.
 create or replace view backed_off_calls as

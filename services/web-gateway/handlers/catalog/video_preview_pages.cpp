@@ -1,0 +1,93 @@
+#include "handlers/catalog/video_preview_pages.hpp"
+
+#include "handlers/catalog/course_pages.hpp"
+#include "handlers/catalog/media_view.hpp"
+#include "handlers/middleware/admin_menu.hpp"
+#include "handlers/middleware/staff_auth.hpp"
+#include "storage/catalog/video_previews.hpp"
+
+#include "coursegate/base/encoding.hpp"
+#include "coursegate/site/page_form.hpp"
+#include "coursegate/site/request_reader.hpp"
+
+#include <nlohmann/json.hpp>
+
+namespace coursegate::web_gateway {
+namespace {
+
+constexpr std::chrono::minutes max_preview_wait{1};
+
+// Why the video has no code; empty if it has one or may still get one.
+std::string preview_blocker(
+    const page_translator& tr, const media_view& v, const media_part& video, const video_preview* preview)
+{
+    if (!v.api_key)
+        return tr.text(say("This course has no Boomstream API key yet."));
+    if (!subscription_of(v.media, video))
+        return tr.text(say("This video has no subscription. Enter one in the course settings."));
+    if (preview == nullptr || !preview->code.empty())
+        return {};
+    if (!preview->error.empty())
+        return tr.text(say("Boomstream rejected the request: {answer}"), {{"answer", preview->error}});
+    if (base::now() > preview->requested_at + max_preview_wait)
+        return tr.text(say("The access code has not arrived. Check “Health”, and try again."));
+    return {};
+}
+
+} // namespace
+
+async::task<http::response> video_preview_page(gateway& g, http::request& request, const visitor& who)
+{
+    const auto id = path_id(request, "course_id");
+    require_can_view(who, id);
+    const bool may_watch = rights_of(who).can_edit(id); // support opens the page, but gets no code
+    std::map<std::string, video_preview> previews;
+    auto body = [&](db::transaction& tx) {
+        if (may_watch)
+            previews = load_video_previews(tx, g.keys, id);
+        return read_media_view(tx, g, id);
+    };
+    const auto v = co_await g.db.snapshot(body);
+    const auto& l = require_course_lesson(v, path_id(request, "lesson_id"));
+    const page_translator tr(g.pages, who);
+    auto data = lesson_header_json(g, v.course, l, who);
+    bool is_waiting = false;
+    for (const auto& video : v.media.existing) {
+        if (video.lesson_id != l.id)
+            continue;
+        const auto found = previews.find(video.boom_media);
+        const auto* preview = found == previews.end() ? nullptr : &found->second;
+        const auto blocker = preview_blocker(tr, v, video, preview);
+        nlohmann::json part{{"caption", video_caption(v, video)}, {"blocker", blocker}};
+        if (preview == nullptr || !blocker.empty())
+            data["may_start"] = may_watch;
+        else if (preview->code.empty())
+            part["is_waiting"] = is_waiting = true;
+        else
+            part["frame"] = g.urls.player + "/" + base::percent_encode(video.boom_media) +
+                            "?id_recovery=" + base::percent_encode(preview->code.expose());
+        data["parts"].push_back(std::move(part));
+    }
+    auto out = render_admin_page(g, who, courses_path, "course_lesson_preview", std::move(data));
+    g.urls.allow_player(out);
+    if (is_waiting)
+        out.headers.set("Refresh", "1"); // shows the player without a script
+    co_return out;
+}
+
+async::task<http::response> video_preview_form(gateway& g, http::request& request, const visitor& who)
+{
+    const auto id = path_id(request, "course_id");
+    require_can_edit(who, id);
+    const auto lesson_id = path_id(request, "lesson_id");
+    submitted_form(request).reject_unread_fields();
+    const auto by = who.as_actor(request);
+    auto body = [&](db::transaction& tx) {
+        if (require_course(tx, id, "course").has_boomstream_key)
+            request_video_previews(tx, by, id, lesson_id);
+    };
+    co_await g.db.transact(body);
+    co_return http::response::redirect(request.path);
+}
+
+} // namespace coursegate::web_gateway
