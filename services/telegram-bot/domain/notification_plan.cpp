@@ -76,21 +76,4 @@ notification_plan plan_notifications(const std::vector<lesson_unlock>& waiting,
     return out;
 }
 
-std::optional<std::chrono::seconds> unlock_latency(const courses::access_trail& t)
-{
-    constexpr std::chrono::hours max_reported{1};
-    if (!t.progress || !t.progress->earliest_passed_at || t.progress->backfill)
-        return std::nullopt;
-    std::optional<base::time_point> opened;
-    for (const auto& g : t.grants)
-        if (g.confirmed_at)
-            opened = opened ? std::max(*opened, *g.confirmed_at) : *g.confirmed_at;
-    if (!opened)
-        return std::nullopt;
-    const auto took = std::chrono::ceil<std::chrono::seconds>(*opened - *t.progress->earliest_passed_at);
-    if (took.count() < 1 || took > max_reported)
-        return std::nullopt;
-    return took;
-}
-
 } // namespace coursegate::telegram_bot

@@ -2,7 +2,6 @@
 #pragma once
 
 #include "coursegate/base/clock.hpp"
-#include "coursegate/courses/access_trail.hpp"
 
 #include <chrono>
 #include <cstdint>
@@ -63,10 +62,5 @@ struct notification_plan
 // `notified_at`: the student's last notification.
 notification_plan plan_notifications(const std::vector<lesson_unlock>& waiting,
     std::optional<base::time_point> notified_at, base::time_point now);
-
-// An upper bound on the time from passing the lesson to its unlocked video. Returns nullopt if that time would not
-// measure our speed: the time of the pass is unknown, or Stepik was not read for long. (The pages use the same rule:
-// libs/courses.)
-std::optional<std::chrono::seconds> unlock_latency(const courses::access_trail& t);
 
 } // namespace coursegate::telegram_bot

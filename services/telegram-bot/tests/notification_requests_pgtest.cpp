@@ -280,10 +280,10 @@ TEST_CASE("a count selects the plural form", "[with-all]")
     request_fixture d;
     d.sql("update accounts.users set locale = 'ru'");
     auto n = d.make_event();
-    n.heading = "Unlocked in {n} second";
+    n.heading = "{n} second ago";
     n.values["n"] = "3";
     d.request_notification(n);
-    CHECK_THAT(d.last_message(), Catch::StartsWith("🔔 <b>Открылось за 3 секунды</b>"));
+    CHECK_THAT(d.last_message(), Catch::StartsWith("🔔 <b>3 секунды назад</b>"));
     n.values["n"] = "many";
     CHECK(d.deliver_event(n) == "values.n: must be an integer");
 }

@@ -26,16 +26,13 @@ TEST_CASE("an unlocked video is announced once, however often its grants and eve
         steps_total, missing_steps, earliest_passed_at, latest_passed_at, seen_at, backfill)
     values (5, 900, 501, true, 2, 2, '{}', now() - interval '8.5 s', now(), now(), false))");
     s.unlock_lesson(501);
-    s.sql("update access.grants set confirmed_at = (select earliest_passed_at + interval '8.5 s' from"
-          " learning.lesson_progress)");
     s.deliver_grant_event(s.anna, 501);
     s.notify_due_students();
     CHECK(s.count_rows("telegram.messages") == 0); // waits to batch other unlocks
     s.advance_time(3s);
     s.notify_due_students();
     REQUIRE(s.count_rows("telegram.messages where bot = 'main' and chat_id = 900 and priority = 1") == 1);
-    CHECK(s.last_message() == "🎬 <b>The video for “Lesson &lt;501&gt;” is unlocked</b>\n\n"
-                              "Unlocked in 9 seconds.");
+    CHECK(s.last_message() == "🎬 <b>The video for “Lesson &lt;501&gt;” is unlocked</b>");
     CHECK(s.query_value("select body from telegram.messages").find("https://example.org/app/watch/501/1") !=
           std::string::npos);
     CHECK(s.count_rows("telegram.v_notifications") == 0);

@@ -15,7 +15,6 @@ using texts::say;
 
 constexpr std::size_t max_titles_in_chat = 3;
 constexpr std::size_t max_titles = 15; // in an email
-constexpr std::chrono::seconds max_reported_latency{10};
 
 // Titles are user input: removes line breaks, limits the length, and breaks anything that looks like a link,
 // because mail programs make links too.
@@ -41,17 +40,6 @@ std::vector<std::string> unlock_headlines(const texts::localizer& tr, const unlo
             say("{n} videos in “{course}” are unlocked for you"), c.videos,
             {{"course", sanitize_title(c.title, 100)}}));
     return out;
-}
-
-// With several videos, the slowest counts.
-std::string format_unlock_latency(const texts::localizer& tr, const std::vector<unlocked_video>& videos)
-{
-    std::chrono::seconds took{0};
-    for (const auto& v : videos)
-        took = std::max(took, v.latency.value_or(std::chrono::seconds::max()));
-    if (took.count() == 0 || took > max_reported_latency)
-        return {};
-    return tr.plural(say("Unlocked in {n} second"), say("Unlocked in {n} seconds"), took.count()) + ".";
 }
 
 std::string more_lessons_text(const texts::localizer& tr, std::size_t n)
@@ -116,8 +104,6 @@ message unlock_message(const bot_context& ctx, const texts::localizer& tr, const
         if (what.videos.size() > max_titles_in_chat)
             out.html += "\n" + escape_html(more_lessons_text(tr, what.videos.size() - max_titles_in_chat));
     }
-    if (const auto fast = format_unlock_latency(tr, what.videos); !fast.empty())
-        out.html += "\n\n" + escape_html(fast);
 
     if (!what.videos.empty()) {
         const auto& v = what.videos.front();
@@ -148,8 +134,6 @@ email_text unlock_email(const bot_context& ctx, const texts::localizer& tr, cons
                 sanitize_title(what.videos[i].title, 100), ctx.site + what.videos[i].path);
     if (what.videos.size() > max_titles)
         out.text += more_lessons_text(tr, what.videos.size() - max_titles) + "\n";
-    if (const auto fast = format_unlock_latency(tr, what.videos); !fast.empty())
-        out.text += "\n" + fast + "\n";
     out.text += mail::link_paragraph(
         tr.text(say("Watch")), ctx.site + (what.videos.empty() ? "/dashboard" : what.videos.front().path));
     out.text += email_footer(ctx, tr);

@@ -19,9 +19,8 @@ struct unlocked_video
 {
     std::int64_t course_id = 0;
     std::int64_t lesson_id = 0;
-    std::string title;                             // as Stepik has it
-    std::string path;                              // of its page: "/lessons/501"
-    std::optional<std::chrono::seconds> latency{}; // see unlock_latency
+    std::string title; // as Stepik has it
+    std::string path;  // of its page: "/lessons/501"
     std::string course_title{};
 };
 

@@ -81,8 +81,7 @@ course_snapshots snapshot_courses(const courses::student_snapshot& v)
             now.at = lesson_status_of(l);
             now.is_pending = l.seen == courses::display_state::moving;
             now.position = course.lessons.size();
-            now.video = {c.course.id, id, l.t.lesson.name(), "/lessons/" + std::to_string(id),
-                unlock_latency(l.t), course.title};
+            now.video = {c.course.id, id, l.t.lesson.name(), "/lessons/" + std::to_string(id), course.title};
             if (in_courses > 1) // the link must name the course
                 now.video.path += "?course=" + std::to_string(c.course.id);
             course.lessons.emplace(id, std::move(now));
