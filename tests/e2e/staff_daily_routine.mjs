@@ -21,8 +21,8 @@ async function signInAs(name, options) {
 
 const textsOf = async (locator) => (await locator.allInnerTexts()).map((text) => text.trim());
 const menuOf = (page) => textsOf(page.locator('.bar a:not(.group-page)'));
-const linesOf = (page) => textsOf(page.locator('.needs li p:first-child'));
-const kindsOf = (page) => page.locator('.needs li').evaluateAll((all) => [...new Set(all.map((li) => li.className.slice('line-'.length)))]);
+const linesOf = (page) => textsOf(page.locator('.needs li b'));
+const kindsOf = (page) => page.locator('.needs li').evaluateAll((all) => [...new Set(all.map((li) => li.className.split('line-')[1]))]);
 
 async function checkPage(page, name) {
   await assertAccessible(page, name);
@@ -45,10 +45,10 @@ assert.deepEqual(await textsOf(checker.locator('.more a:visible')), ['My courses
 await checkPage(owner, 'owner');
 await checkPage(curator, 'curator');
 
-const headline = await owner.getByRole('heading', { level: 1 }).innerText();
-assert.equal(headline, 'Today 155 students were active, 6 passed lessons, 22 are stuck');
+assert.equal(await owner.locator('.figures div', { hasText: 'Active students' }).locator('strong').innerText(), '155');
+const headline = 'Today 155 students were active, 6 passed lessons, 22 are stuck';
 for (const text of [headline, ...await linesOf(owner)]) assert.ok(bot.text.includes(text), `the bot lacks “${text}”:\n${bot.text}`);
-assert.deepEqual(bot.links.slice(0, -1), await owner.locator('.needs li a:first-child:not(li > div > p:first-child a)').evaluateAll((all) => all.map((a) => a.href)));
+assert.deepEqual(bot.links.slice(0, -1), await owner.locator('.needs li .button:first-child').evaluateAll((all) => all.map((a) => a.href)));
 
 // Every task begins at Today. `before`: the clicks with the menu of twelve entries; null: the site could not do it.
 const counted = [];
@@ -116,7 +116,7 @@ await task('refund an order', owner, 5, 4, async ({ page, click, link, press }) 
 });
 await task('invite a curator', owner, null, 5, async ({ page, click, link, press, sees }) => {
   await link('Courses');
-  await link('Sample');
+  await link(/Sample/);
   await link('Team');
   await click(page.getByText('Invite team member'));
   await press('Create link');

@@ -158,6 +158,10 @@ INJECTIONS = {  # kind: (SQL that causes it, SQL that fixes it). A course has on
         "delete from access.grants; delete from access.buyers",
     ),
     "subscription_gone": finding_sql("subscription_gone"),
+    "former_author_keys": (
+        "update catalog.courses set former_author_id = gen_random_uuid() where course_id = 5",
+        "update catalog.courses set former_author_id = null",
+    ),
     "subscription_type": (
         "insert into catalog.subscriptions (course_id, subscription_code, set_at, check_at)"
         " values (5, 's', now() - interval '1 hour', 'infinity');"

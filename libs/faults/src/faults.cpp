@@ -73,6 +73,12 @@ texts::phrase plural_phrase(const std::vector<std::string>& forms, std::int64_t 
 
 } // namespace
 
+bool fault::is_critical() const
+{
+    // A missing video that nobody has earned yet can wait. A fault that blocks a whole course cannot.
+    return kind->is_critical && (kind->extent.empty() || people + n > 0 || is_visible_to(*kind, "operator"));
+}
+
 texts::phrase fault::sentence() const
 {
     return plural_phrase(kind->says, n);
@@ -119,8 +125,9 @@ const std::vector<slices::fault_kind>& kinds()
         for (const auto& s : slices::all())
             out.insert(out.end(), s.problem_kinds.begin(), s.problem_kinds.end());
         // Faults that block a whole course come before those that affect some of its students.
-        std::stable_partition(
+        const auto others = std::stable_partition(
             out.begin(), out.end(), [](const auto& k) { return is_visible_to(k, "operator"); });
+        std::stable_partition(others, out.end(), [](const auto& k) { return k.is_critical; });
         return out;
     }();
     return all;

@@ -71,11 +71,10 @@ std::int64_t centre_of(std::size_t point, const chart& c)
     return (left_of(point) + point_width / 2) * 1000 / left_of(c.points.size());
 }
 
-std::string rectangle(std::int64_t x, std::int64_t width, std::int64_t from, std::int64_t to)
+std::string band_path(std::size_t point)
 {
-    return "M" + std::to_string(x) + " " + std::to_string(plot_height - from) + "V" +
-           std::to_string(plot_height - to) + "h" + std::to_string(width) + "V" +
-           std::to_string(plot_height - from) + "z";
+    return "M" + std::to_string(left_of(point)) + " 0v" + std::to_string(plot_height) + "h" +
+           std::to_string(point_width) + "V0z";
 }
 
 std::string series_path(const chart& c, const chart_series& s, const value_axis& axis)
@@ -93,9 +92,40 @@ std::string series_path(const chart& c, const chart_series& s, const value_axis&
                    std::to_string(plot_height - height) + (continues ? "" : "h0");
         }
         else if (*value > 0)
-            out += s.style == chart_style::band
-                       ? rectangle(left_of(i), point_width, 0, plot_height)
-                       : rectangle(left_of(i) + 1, point_width - 2, 0, std::max(height, min_bar_height));
+            out += band_path(i);
+    }
+    return out;
+}
+
+// Bars lie outside the stretched box, which would distort their round corners.
+nlohmann::json bar_json(const chart& c, std::size_t point, std::int64_t from, std::int64_t to)
+{
+    const auto share = [&](double points) {
+        const auto percent = std::to_string(points * 100 / static_cast<double>(c.points.size()));
+        return percent.substr(0, percent.find('.') + 3) + "%";
+    };
+    const double width = std::min(0.64, 0.06 * static_cast<double>(c.points.size())); // a few bars stay slim
+    return {{"x", share(static_cast<double>(point) + (1 - width) / 2)}, {"width", share(width)},
+        {"y", svg_percent(std::max<std::int64_t>(plot_height - to, 0))}, {"height", svg_percent(to - from)},
+        {"current", false}};
+}
+
+nlohmann::json shape_json(const chart& c, const chart_series& s, const value_axis& axis)
+{
+    nlohmann::json out{{"style", style_names.at(static_cast<std::size_t>(s.style))}, {"d", ""},
+        {"bars", nlohmann::json::array()}};
+    if (s.style != chart_style::bars) {
+        out["d"] = series_path(c, s, axis);
+        return out;
+    }
+    for (std::size_t i = 0; i < c.points.size(); ++i) {
+        const auto value = value_at(s, i).value_or(0);
+        if (value == 0)
+            continue;
+        auto bar = bar_json(c, i, 0, std::max(axis.length(value, plot_height), min_bar_height));
+        if (c.highlights_last && i + 1 == c.points.size())
+            bar["current"] = {{"centre", svg_percent(centre_of(i, c))}, {"value", c.scale.format(value)}};
+        out["bars"].push_back(std::move(bar));
     }
     return out;
 }
@@ -104,12 +134,12 @@ void add_marks(nlohmann::json& out, const chart& c, const value_axis& axis)
 {
     constexpr std::int64_t badge_width = 90,
                            badge_height = 130; // in a plot on a phone, in tenths of a per cent
-    std::string path;
+    auto bars = nlohmann::json::array();
     std::vector<std::pair<std::int64_t, std::int64_t>> badges;
     for (const auto& mark : c.marks) {
         const auto from = axis.length(value_at(c.series.front(), mark.point).value_or(0), plot_height);
         const auto to = std::max(axis.length(mark.up_to, plot_height), from + min_bar_height);
-        path += rectangle(left_of(mark.point) + 1, point_width - 2, from, to);
+        bars.push_back(bar_json(c, mark.point, from, to));
         const auto x = centre_of(mark.point, c);
         auto y = std::max<std::int64_t>(plot_height - to, 0);
         const auto covers = [&](const auto& other) {
@@ -122,7 +152,7 @@ void add_marks(nlohmann::json& out, const chart& c, const value_axis& axis)
     }
     if (c.marks.empty())
         return;
-    out["shapes"].push_back({{"style", "mark"}, {"d", path}});
+    out["shapes"].push_back({{"style", "mark"}, {"d", ""}, {"bars", bars}});
     out["legend"].push_back({{"style", "mark"}, {"name", c.marks_name}});
 }
 
@@ -132,9 +162,11 @@ void add_points(nlohmann::json& out, const chart& c, const std::vector<const cha
     const auto stride = (c.points.size() + max_axis_labels - 1) / max_axis_labels;
     for (std::size_t i = 0; i < c.points.size(); ++i) {
         const auto& point = c.points[i];
-        if (i % stride == 0)
+        const auto position = c.highlights_last ? c.points.size() - 1 - i : i;
+        if (position % stride == 0)
             out["labels"].push_back({{"x", svg_percent(centre_of(i, c))}, {"label", point.label},
-                {"is_minor", i / stride % 2 == 1}});
+                {"is_minor", position / stride % 2 == 1},
+                {"is_current", c.highlights_last && position == 0}});
         auto tooltip = point.title;
         auto cells = nlohmann::json::array();
         bool is_notable = std::ranges::count(c.marks, i, &chart_mark::point) > 0;
@@ -246,23 +278,24 @@ nlohmann::json chart_json(const chart& c)
     const value_axis axis(c.scale, largest);
 
     // Every name is set, because a template would find a missing one in the page around the chart.
-    nlohmann::json plot{{"id", c.id}, {"axis", c.axis}, {"width", left_of(c.points.size())}};
+    nlohmann::json plot{{"id", c.id}, {"axis", c.axis}, {"width", left_of(c.points.size())},
+        {"names_axis", !c.highlights_last}};
     for (const auto* list : {"legend", "columns", "shapes", "marks", "labels", "tooltips", "table"})
         plot[list] = nlohmann::json::array();
     for (auto value = axis.top; value >= 0; value -= axis.step)
-        plot["gridlines"].push_back(
-            {{"y", plot_height - axis.length(value, plot_height)}, {"label", c.scale.format(value)}});
+        plot["gridlines"].push_back({{"y", svg_percent(plot_height - axis.length(value, plot_height))},
+            {"label", c.scale.format(value)}});
     for (const auto* s : shown) {
         const auto style = style_names.at(static_cast<std::size_t>(s->style));
         plot["legend"].push_back({{"style", style}, {"name", s->name}});
         plot["columns"].push_back({{"name", s->name}});
         auto& shapes = plot["shapes"];
-        shapes.insert(s->style == chart_style::band ? shapes.begin() : shapes.end(),
-            nlohmann::json{{"style", style}, {"d", series_path(c, *s, axis)}});
+        shapes.insert(s->style == chart_style::band ? shapes.begin() : shapes.end(), shape_json(c, *s, axis));
     }
     add_marks(plot, c, axis);
     add_points(plot, c, shown);
-    nlohmann::json out{{"chart_title", c.title}, {"has_legend", true}, {"row_list", false}};
+    const bool repeats_title = plot["legend"].size() == 1 && c.title.starts_with(c.series.front().name);
+    nlohmann::json out{{"chart_title", c.title}, {"has_legend", !repeats_title}, {"row_list", false}};
     out["legend"] = std::move(plot["legend"]);
     out["plot"] = std::move(plot);
     return out;

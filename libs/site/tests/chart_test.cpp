@@ -57,6 +57,22 @@ TEST_CASE("a chart's legend names exactly what is drawn, and its table has the v
     CHECK(members_of(table[0]["cells"], "path") == std::vector<std::string>{"/two", ""});
 }
 
+TEST_CASE("a chart that ends at the present labels its last point, and shows that value")
+{
+    auto c = sample_chart();
+    c.points.resize(30);
+    c.points.back().label = "Today";
+    c.series.front().values.resize(30, 20);
+    c.highlights_last = true;
+    const auto plot = chart_json(c)["plot"];
+    CHECK(plot["labels"].back()["label"] == "Today");
+    const auto& bars = plot["shapes"][0]["bars"];
+    REQUIRE(bars.size() == 29); // a zero has none
+    CHECK(bars.front()["current"] == false);
+    CHECK(bars.back()["current"]["value"] == "20%");
+    CHECK(bars.back()["height"] == "50.0%");
+}
+
 TEST_CASE("a share is 0% only of nothing, and 100% only of everything")
 {
     CHECK(format_share(1, 1000) == "1%");

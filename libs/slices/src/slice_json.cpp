@@ -218,6 +218,9 @@ void read_navigation(const object_reader& m, slice& out)
     navigation_entry one{m.text("path", path_form), m.text("title", title_form), read_audience(m)};
     if (m.has("location"))
         one.place = *menu_locations.find(m.text("location", location_form));
+    if (one.place == menu_location::course &&
+        std::ranges::count(out.navigation, one.place, &navigation_entry::place) > 0)
+        m.throw_invalid("location", "must not be 'course' again: a module may add only one tab to a course");
     if (m.has("only_with")) {
         one.only_with = m.text("only_with", name_form);
         if (one.place != menu_location::health)
@@ -244,12 +247,13 @@ api_scope read_scope(const object_reader& m)
 
 fault_kind read_fault_kind(const object_reader& m)
 {
-    m.reject_unknown(
-        {"kind", "for", "says", "says_of_student", "extent", "advice", "page", "link", "runbook", "command"});
+    m.reject_unknown({"kind", "for", "says", "says_of_student", "extent", "advice", "page", "link", "runbook",
+        "command", "critical"});
     const auto optional = [&m](const char* name) { return m.has(name) ? m.text(name, title_form) : ""; };
     fault_kind out{m.text("kind", name_form), m.texts("for", reader_form), m.texts("says", title_form),
         optional("says_of_student"), m.texts("extent", title_form), m.text("advice", title_form),
-        m.text("page", page_form), m.text("link", title_form), optional("runbook"), optional("command")};
+        m.text("page", page_form), m.text("link", title_form), optional("runbook"), optional("command"),
+        m.flag("critical")};
     if (out.readers.empty())
         m.throw_invalid("for", "must list at least one role");
     if (out.says.empty() || out.says.size() > 2)
@@ -261,7 +265,7 @@ fault_kind read_fault_kind(const object_reader& m)
 
 today_line read_today_line(const object_reader& m)
 {
-    m.reject_unknown({"kind", "says", "link", "for", "needs", "news"});
+    m.reject_unknown({"kind", "says", "link", "for", "needs", "news", "critical"});
     today_line out{
         m.text("kind", name_form), m.texts("says", title_form), m.text("link", title_form), read_audience(m)};
     if (out.says.size() != 2)
@@ -271,6 +275,7 @@ today_line read_today_line(const object_reader& m)
     if (m.has("needs"))
         out.needs = *parse_right(m.text("needs", needs_form));
     out.is_news = m.flag("news");
+    out.is_critical = m.flag("critical");
     return out;
 }
 

@@ -141,6 +141,10 @@ TEST_CASE("a wrong slice.json is rejected with the name of the file and the memb
         {"/navigation/0/for", "tools", "navigation[0].for must not be 'tools' or 'providers'"},
         {"/navigation/0/location", "top",
             "navigation[0].location 'top' must have the same format as 'sales'"},
+        {"/navigation",
+            json::array_t(
+                2, json{{"path", "/shop"}, {"title", "Shop"}, {"for", "authors"}, {"location", "course"}}),
+            "navigation[1].location must not be 'course' again: a module may add only one tab to a course"},
         {"/navigation/0/only_with", "sold",
             "navigation[0].only_with is allowed only on entries whose location is 'health'"},
         {"/today_lines/0/says", {"Sales"}, "today_lines[0].says must be a singular and a plural form"},

@@ -28,26 +28,29 @@ constexpr db::statement delete_frequency{"billing.delete_frequency",
 
 // Here and below: a person is notified only while they work in the shop.
 constexpr db::statement select_order_recipients{"billing.select_order_recipients", R"(
-    select n.user_id, s.locale, o.number, o.title, o.quantity, o.total, o.currency, o.full_price = 0 as is_free, o.is_test
+    select n.user_id, s.locale, o.number, o.title, o.quantity, o.total, o.currency, o.is_test
     from billing.orders o join billing.sale_notification_settings n using (seller_id)
     join accounts.v_notification_settings s on s.user_id = n.user_id
-    where o.order_id = $1 and n.frequency = 'each'
+    where o.order_id = $1 and n.frequency = 'each' and o.total > 0
       and billing.can_manage_shop(n.user_id, n.seller_id, '{sales}'))"};
 
-// A day begins at seven in the evening. What was earned in each currency is a row.
+// A day begins at seven in the evening. What was earned in each currency is a row, and the free orders are
+// another, without a currency. Those who hear of each payment get only that one.
 constexpr db::statement claim_due_digests{"billing.claim_due_digests", R"(
     with before as (
-        select n.seller_id, n.user_id, s.locale, n.notified_until
+        select n.seller_id, n.user_id, s.locale, n.notified_until, n.frequency
         from billing.sale_notification_settings n join accounts.v_notification_settings s using (user_id)
-        where n.frequency = 'daily' and date_trunc('day', (now() at time zone s.time_zone) - interval '19 hours')
+        where date_trunc('day', (now() at time zone s.time_zone) - interval '19 hours')
             > date_trunc('day', (n.notified_until at time zone s.time_zone) - interval '19 hours')
           and billing.can_manage_shop(n.user_id, n.seller_id, '{sales}')
         for update of n skip locked),
       due as (update billing.sale_notification_settings n set notified_until = now() from before
         where n.seller_id = before.seller_id and n.user_id = before.user_id returning before.*)
-    select d.user_id, d.locale, d.seller_id, now() as at, o.currency, count(*)::int as orders, sum(o.total)::bigint as total
+    select d.user_id, d.locale, d.seller_id, now() as at, case when o.total > 0 then o.currency else '' end as currency,
+      count(*)::int as orders, sum(o.total)::bigint as total
     from due d join billing.orders o using (seller_id)
     where o.granted_free_by is null and o.paid_at > d.notified_until and o.paid_at <= now()
+      and (d.frequency = 'daily' or o.total = 0)
     group by 1, 2, 3, 5 order by 1, 3, 5)"};
 
 constexpr db::statement delete_former_subscribers{"billing.delete_former_subscribers", R"(
@@ -86,9 +89,7 @@ void notify_staff_of_order(db::transaction& tx, const base::uuid& order_id, cons
     for (const auto& r : tx.exec(select_order_recipients, order_id)) {
         events::notification_requested n(events::sender::school(), db::get<base::uuid>(r, "user_id"),
             "sale/" + base::to_string(order_id),
-            db::get<bool>(r, "is_free")   ? say("New free order")
-            : db::get<bool>(r, "is_test") ? say("Test order paid: {total}")
-                                          : say("Order paid: {total}"),
+            db::get<bool>(r, "is_test") ? say("Test order paid: {total}") : say("Order paid: {total}"),
             say("“{title}”, order {number}"),
             {{"total", format_total(r)},
                 {"title", title_with_quantity(db::get<std::string>(r, "title"), db::get<int>(r, "quantity"))},
@@ -103,12 +104,15 @@ void send_daily_sales_digests(db::transaction& tx)
     tx.exec(delete_former_subscribers);
     for (const auto& r : tx.exec(claim_due_digests)) {
         const auto seller = base::to_string(db::get<base::uuid>(r, "seller_id"));
+        const bool is_free = db::get<std::int64_t>(r, "total") == 0;
         const auto deduplication_key = "sales/" + seller + "/" + db::get<std::string>(r, "currency") + "/" +
                                        base::to_iso8601(db::get<base::time_point>(r, "at"));
         events::notification_requested n(events::sender::school(), db::get<base::uuid>(r, "user_id"),
-            deduplication_key, say("Sales today: {total}"),
-            say("Orders paid since yesterday evening: {orders}"),
-            {{"total", format_total(r)}, {"orders", std::to_string(db::get<int>(r, "orders"))}});
+            deduplication_key, is_free ? say("Free orders today: {orders}") : say("Sales today: {total}"),
+            is_free ? say("Registrations and other free orders since yesterday evening.")
+                    : say("Orders paid since yesterday evening: {orders}"),
+            {{"total", is_free ? "" : format_total(r)},
+                {"orders", std::to_string(db::get<int>(r, "orders"))}});
         n.set_link("/admin/sales?seller=" + seller, say("View sales"));
         outbox::add(tx, "billing", n);
     }

@@ -1,5 +1,6 @@
 #include "handlers/status_pages.hpp"
 
+#include "coursegate/site/alert.hpp"
 #include "coursegate/site/local_dates.hpp"
 #include "coursegate/site/page_translator.hpp"
 #include "storage/canary_runs.hpp"
@@ -126,9 +127,21 @@ nlohmann::json queue_json(const site::page_translator& tr, const queue_status& q
         std::max<std::int64_t>(0, q.count.received - q.count.dropped - q.count.dead_lettered - waits);
     return {{"name", q.name}, {"came", tr.number(q.count.received)},
         {"done", q.is_counted ? tr.number(done) : std::string("–")},
-        {"waits", tr.number(q.ready + q.retrying)}, {"dead-letters", tr.number(q.dead)},
+        {"waits", tr.number(q.ready + q.retrying)}, {"dead", tr.number(q.dead)},
         {"dropped", q.is_counted ? tr.number(q.count.dropped) : std::string("–")},
         {"lost", q.is_counted ? tr.number(q.lost) : std::string("–")}, {"is_lost", q.lost > 0}};
+}
+
+std::vector<site::alert> outage_alerts(const status_history& h, const site::page_translator& tr)
+{
+    std::vector<site::alert> out;
+    for (const auto& o : h.outages)
+        for (const auto& w : component_labels)
+            if (o.part == w.part && !o.ended_at)
+                out.push_back({"outage-" + o.part, true, tr.text(w.name) + ": " + tr.text(say("outage")),
+                    {tr.text(say("since {since}"), {{"since", tr.format_time(o.started_at)}})}, {}, {},
+                    {tr.text(say("Students read: “{text}”"), {{"text", tr.text(w.impact)}})}});
+    return out;
 }
 
 // A section of web-gateway's Health page. Authors see only what is broken.
@@ -145,7 +158,7 @@ async::task<http::response> health_page(const context& ctx, http::request&, cons
     const auto pace = co_await ctx.db.snapshot(body);
     const site::page_translator tr(ctx.pages, who);
     const auto seconds = [&](double s) { return format_seconds(s, ctx, tr); };
-    auto data = components_json(h, tr);
+    nlohmann::json data;
     data["courses"] = data["queues"] = nlohmann::json::array();
     data["target"] = seconds(static_cast<double>(ctx.target.count()));
     data["sees_all"] = may.sees_all;
@@ -159,9 +172,15 @@ async::task<http::response> health_page(const context& ctx, http::request&, cons
         for (const auto& q : ctx.queues.last_statuses()) {
             data["queues"].push_back(queue_json(tr, q));
             if (q.lost > 0)
-                data["is_broken"] = data["has_lost"] = true;
+                data["has_lost"] = true;
         }
     }
+    auto alerts = outage_alerts(h, tr);
+    if (data.contains("has_lost"))
+        alerts.push_back(
+            {"lost", true, tr.text(say("Messages were lost")), {}, {tr.text(say("Queues")), "#queues"}});
+    data["is_broken"] = !alerts.empty();
+    data["alerts"] = site::alerts_json(std::move(alerts));
     auto part = ctx.pages.render_content("health", data, tr.seen_by);
     part.is_wide = true;
     co_return to_response(part);

@@ -220,6 +220,8 @@ TEST_CASE("staff see unlock latency; the public sees component status and outage
     CHECK(
         s.gateway.get(s.anonymous, "/status").text.find("New videos will unlock later") != std::string::npos);
     CHECK(s.gateway.get(s.anonymous, "/status/indicator").status == 503);
+    CHECK_THAT(s.gateway.get(s.admin, "/admin/health").text,
+        Catch::Contains("data-broken") && Catch::Contains(R"(class="alert bad" id="outage-boomstream")"));
     s.in_transaction([](db::transaction& tx) { record_outages(tx, {}); });
     CHECK(s.gateway.get(s.anonymous, "/status").text.find("Incidents in the last 30 days") !=
           std::string::npos);

@@ -62,8 +62,8 @@ TEST_CASE("failed grants are grouped by cause, with the affected students")
     where not exists (select 1 from fixture.v_course_health);
     update fixture.v_provider_health set ok = false, problem = 'The key is refused.')");
     const auto bad = c.b.get("/admin/problems");
-    CHECK(bad.contains("Stepik: The token is refused."));
-    CHECK(bad.contains("Boomstream: The key is refused."));
+    CHECK(bad.contains("<p>The token is refused."));
+    CHECK(bad.contains("<p>The key is refused."));
     CHECK(bad.contains("Progress cannot be synced from Stepik"));
 }
 
@@ -276,7 +276,8 @@ TEST_CASE("an author sees and fixes problems only in their own courses", "[with-
     const auto page = c.b.get("/admin/problems");
     CHECK(page.contains("No action is needed."));
     CHECK_FALSE(page.contains("user &lt;not&gt; found"));
-    CHECK(page.contains("Failed messages")); // those about this course; there is no broker here
+    CHECK(
+        page.contains("The message broker is unavailable.")); // it is asked for this course's failed messages
     CHECK(page.contains("id=\"course-6\""));
     CHECK_FALSE(page.contains("id=\"course-5\""));
     CHECK(c.b.get(failed_grants_fixture::failures_page_url("5", "person")).status == 404);

@@ -55,14 +55,27 @@ struct today_fixture : classroom
     }
 };
 
+std::string figure(const std::string& page, const std::string& label)
+{
+    const auto at = page.find(label + "</dt>");
+    if (at == page.npos)
+        return "none";
+    const auto from = page.find("<strong>", at) + std::string_view("<strong>").size();
+    return page.substr(from, page.find('<', from) - from);
+}
+
 } // namespace
 
-TEST_CASE("Today shows daily activity, students who need help and recently passed lessons")
+TEST_CASE("Today shows the key figures, alerts and unlocks of the reader's courses")
 {
     today_fixture s;
     testkit::avoid_midnight();
-    CHECK(s.boris.get("/admin").contains("Today no students have been active yet"));
+    CHECK(figure(s.boris.get("/admin").text, "Active students") == "0");
     s.g.sql("update fixture.v_enrollments set last_viewed = now()");
+    s.set_grant(501, "confirmed", "now()");
+    s.g.sql(
+        "update fixture.v_grants set earliest_passed_at = confirmed_at - interval '12 seconds' where lesson_id = 501");
+    CHECK(s.boris.get("/admin").contains("<b>Anna</b> <small>Hello</small>"));
     s.set_grant(504, "failed");
     s.g.sql("update fixture.v_grants set updated_at = now(), next_attempt_at = null where state = 'failed'");
     s.g.run([&]() -> async::task<void> {
@@ -75,19 +88,116 @@ TEST_CASE("Today shows daily activity, students who need help and recently passe
     const auto page = s.boris.get("/admin");
     INFO(page.text);
     CHECK(page.status == 200);
-    CHECK(page.contains("Today 2 students passed at least one lesson</h1>"));
+    CHECK(figure(page.text, "Active students") == "2");
+    CHECK(figure(page.text, "Lessons passed") == "3");
+    CHECK(figure(page.text, "Time to unlock") == "12");
+    CHECK(page.contains("of 1 enrolled"));
+    CHECK(s.g.call("GET", "/v1/today").at("/headline") == "Today 2 students passed at least one lesson");
     CHECK(page.contains("1 video could not be unlocked and will not be retried automatically."));
-    CHECK(page.contains(
-        "href=\"/admin/students/" + s.anna + "\">Anna</a></p><p>2 lessons, most recent: Tasks</p>"));
-    CHECK(page.contains("video failed to unlock"));
-    CHECK(page.contains("href=\"https://stepik.org/users/77\">Stepik student 77</a></p><p>Hello</p>"));
-    CHECK_FALSE(page.contains("Stepik student 78"));
+    CHECK(page.contains("href=\"/admin/students/" + s.anna + "\">"));
+    CHECK(page.contains("<b>Anna</b> <small>Tasks</small>"));
+    CHECK_FALSE(page.contains("<small>Hello</small>")); // one row for each student
+    CHECK(page.contains("Cannot watch"));
     CHECK(page.contains("Lessons passed: 3</title>")); // today's point in the 30-day chart
 
     const auto other = s.clara.get("/admin");
-    CHECK(other.contains("Today no students have been active yet"));
+    CHECK(figure(other.text, "Lessons passed") == "0");
+    CHECK(figure(other.text, "Time to unlock") == "—");
     CHECK_FALSE(other.contains("Anna"));
     CHECK_FALSE(other.contains("could not be unlocked"));
+
+    s.g.sql(
+        "delete from accounts.user_roles where course_id = 6; insert into accounts.team_members (course_id, user_id, permissions)"
+        " select 5, id, '{course}' from accounts.users where email = 'clara@example.net'");
+    const auto without_students = s.clara.get("/admin");
+    CHECK(figure(without_students.text, "Earned videos that are ready") == "0");
+    CHECK(figure(without_students.text, "Active students") == "none");
+    CHECK_FALSE(without_students.contains("Anna"));
+}
+
+TEST_CASE("an alert names its lesson, is critical once the video is earned, and collapses its advice")
+{
+    today_fixture s;
+    const auto* path = GENERATE("/admin", "/admin/problems");
+    const auto load = [&] {
+        s.g.run([&] { return refresh_menu_state(s.g.wiring()); });
+        return s.boris.get(path);
+    };
+    s.g.sql("insert into access.media (course_id, boom_media, status)"
+            " select 5, boom_media, 'missing' from catalog.lesson_media where lesson_id = 501");
+    const auto warning = load();
+    CHECK(warning.contains("<b>The video of “Hello” is missing</b>"));
+    CHECK(warning.contains("Health <span class=\"badge moving\">1</span>"));
+    CHECK_FALSE(warning.contains("alert bad\" id=\"video_missing"));
+
+    s.g.sql("update access.media set earned_count = 7");
+    const auto page = load();
+    CHECK(page.contains("Health <span class=\"badge bad\">1</span>"));
+    const auto alert = page.text.substr(page.text.find("alert bad\" id=\"video_missing"));
+    const auto visible = alert.substr(0, alert.find("<details"));
+    CHECK(has(visible, "<b>Critical</b> · 7 students cannot watch it"));
+    CHECK(has(visible, "href=\"/admin/courses/5?lesson=501#lesson-501\">Replace</a>"));
+    CHECK_FALSE(has(visible, "Upload the video again"));
+    CHECK(has(alert, "Upload the video again"));
+
+    s.set_grant(501, "confirmed", "now()");
+    s.g.sql("insert into accounts.team_members (course_id, user_id, permissions)"
+            " select 5, id, '{students}' from accounts.users where email = 'clara@example.net'");
+    const auto curator = s.clara.get("/admin");
+    CHECK(curator.contains("7 not ready"));
+    CHECK(curator.contains("Cannot watch"));
+    CHECK(s.clara.get("/admin/grants").contains("Cannot watch"));
+    CHECK_FALSE(curator.contains(">Replace</a>"));
+}
+
+TEST_CASE("Today of a school without courses has one action and no figures")
+{
+    running_gateway g;
+    browser admin{g};
+    const auto made = g.call(
+        "POST", "/v1/users", R"({"email": "a@example.net", "boom_code": "222222222", "locale": "en"})");
+    g.call("PUT", "/v1/users/" + made.at("/id") + "/roles", R"({"role": "admin"})");
+    admin.sign_in("a@example.net", "222222222");
+    const auto page = admin.get("/admin");
+    CHECK(page.contains("No courses connected yet."));
+    CHECK(figure(page.text, "Earned videos that are ready") == "none");
+}
+
+TEST_CASE("no advice sends the reader to Health, which shows it")
+{
+    for (const auto& slice : slices::all())
+        for (const auto& kind : slice.problem_kinds)
+            CHECK_THAT(kind.advice, !Catch::Contains("Health"));
+}
+
+TEST_CASE("Today shows the owner who waits to join the team")
+{
+    today_fixture s;
+    const std::string line = "1 person is waiting to join the team";
+    s.g.sql(
+        "insert into accounts.team_invitations (invitation_id, course_id, token_hash, permissions, expires_at)"
+        " values (gen_random_uuid(), 5, 'x', '{students}', now() + interval '7 days')");
+    CHECK_FALSE(s.boris.get("/admin").contains(line));
+    s.g.sql("update accounts.team_invitations set accepted_by = '" + s.anna + "'");
+    CHECK(s.boris.get("/admin").contains(line));
+    CHECK_FALSE(s.clara.get("/admin").contains(line));
+    s.g.sql("update accounts.team_invitations set is_approved_by_owner = true");
+    CHECK_FALSE(s.boris.get("/admin").contains(line));
+}
+
+TEST_CASE("the canary student is not listed or messaged as a contact", "[with-monitor]")
+{
+    today_fixture s;
+    const auto audiences = [&] {
+        return s.g.count_rows("unnest('{contacts, students, enrolled}'::text[]) kind,"
+                              " accounts.audience_members(kind, null, null, '{5}', false, '')");
+    };
+    CHECK(s.boris.get("/admin/students").contains(s.anna));
+    CHECK(audiences() == 3);
+    s.g.sql("insert into monitor.canary_runs (run_id, user_id, course_id) values (gen_random_uuid(), '" +
+            s.anna + "', 5)");
+    CHECK_FALSE(s.boris.get("/admin/students").contains(s.anna));
+    CHECK(audiences() == 0);
 }
 
 TEST_CASE("Today lists a student who has been stuck for a week, with the lesson and a way to help")
@@ -100,17 +210,18 @@ TEST_CASE("Today lists a student who has been stuck for a week, with the lesson 
     load();
     const auto page = s.boris.get("/admin");
     INFO(page.text);
-    CHECK(page.contains("Today no students have been active yet, 1 is stuck</h1>"));
+    CHECK(
+        s.g.call("GET", "/v1/today").at("/headline") == "Today no students have been active yet, 1 is stuck");
     CHECK(page.contains(s.anna + "\">Anna</a> has been stuck on “Tasks” for a week: 1 of 2 solved"));
     const auto help = "/admin/students/" + s.anna + "?course=5&lesson=504";
     CHECK(
         page.contains("/admin/students/" + s.anna + "?course=5&amp;lesson=504#module-51\">Help student</a>"));
     CHECK(page.contains("/admin/new-message?student=" + s.anna + "\">Send a message</a>"));
     CHECK(s.boris.get(help).contains("Unlock lesson"));
-    CHECK_FALSE(s.clara.get("/admin").contains("is stuck"));
+    CHECK_FALSE(s.clara.get("/admin").contains("has been stuck"));
     s.g.sql("update fixture.v_lesson_state set latest_passed_at = now() where lesson_id = 501");
     load();
-    CHECK_FALSE(s.boris.get("/admin").contains("is stuck"));
+    CHECK_FALSE(s.boris.get("/admin").contains("has been stuck"));
 }
 
 TEST_CASE("a slice's row without a time stops neither Today nor the menu")
@@ -200,6 +311,8 @@ TEST_CASE("the setup checklist is shown until it is completed or dismissed")
     INFO(course.text);
     CHECK(course.contains("Videos: added to 3 of 4 lessons"));
     CHECK(course.contains("Students: 1 of 1 can sign in"));
+    s.g.wiring().urls.has_stepik_sign_in = true; // so nobody has to be imported
+    CHECK_FALSE(s.boris.get("/admin").contains("can sign in"));
     const auto today = s.boris.get("/admin");
     CHECK(today.contains("Videos: added to 3 of 4 lessons"));
     CHECK_FALSE(s.clara.get("/admin").contains("Videos: added to 3 of 4 lessons"));
@@ -211,6 +324,10 @@ TEST_CASE("the setup checklist is shown until it is completed or dismissed")
     CHECK(s.boris.get("/admin/courses/5").contains("Run test"));
     s.g.sql(
         R"(insert into catalog.probes (course_id, finished_at, verdicts) values (5, now(), '{"B8": "holds"}'))");
+    s.boris.get("/go/5/501"); // says nothing about the lessons on Stepik
+    CHECK(s.boris.get("/admin").contains("Put the links into your lessons"));
+    s.sign_in();
+    s.b.get("/go/5/501");
     CHECK_FALSE(s.boris.get("/admin/courses/5").contains("to go</h2>"));
     s.g.sql("delete from catalog.lesson_media where lesson_id = 503");
     CHECK(s.boris.get("/admin/courses/5").contains("1 step to go</h2>"));

@@ -22,5 +22,5 @@ create or replace view v_today as
            null::text as currency, null::bigint as amount, null::text as title, null::text as time_zone, false as is_at_venue
     from outages where ended_at is null;
 
--- The canary student gets no certificate and is on no leaderboard.
+-- The canary student gets no certificate, and is on no leaderboard or list of contacts.
 create or replace view v_canary as select user_id from canary_runs order by started_at desc limit 1;

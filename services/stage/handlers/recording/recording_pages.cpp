@@ -64,7 +64,7 @@ void add_lesson_options(db::transaction& tx, const stream& s, const recording& r
     const auto lessons = list_lesson_options(tx, s.course_id);
     const auto step = r.upload.value_or("none");
     data.update({{"chooses", true}, {"lessons", site::json_of(lessons)}, {"has_lessons", !lessons.empty()},
-        {"media_path", "/admin/courses/" + std::to_string(s.course_id) + "/media"}, {"lesson", ""},
+        {"course_path", "/admin/courses/" + std::to_string(s.course_id)}, {"lesson", ""},
         {"may_upload", step == "none" || step.starts_with("not_")}, {"lesson_id", r.lesson_id.value_or(0)},
         {"boom_media", r.boom_media.value_or("")}});
     data["step"][step] = true;

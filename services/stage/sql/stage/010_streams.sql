@@ -149,7 +149,8 @@ create or replace view studio_problems as
     where greatest(answered_at, updated_at) < now() - interval '1 minute' group by course_id;
 
 create or replace view studio_today as
-    select case when c.state in ('live', 'interrupted') then 'stream_running' else 'stream_soon' end as kind,
+    select case c.state when 'live' then 'stream_running' when 'interrupted' then 'stream_interrupted'
+            else 'stream_soon' end as kind,
         array[c.course_id] as courses, c.starts_at as since, '/admin/events/' || show_id || '/live' as path,
         null::text as currency, null::bigint as amount, s.title, s.time_zone, not s.is_online as is_at_venue
     from current_streams() c join tickets.v_shows s using (show_id);

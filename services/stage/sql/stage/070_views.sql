@@ -13,7 +13,13 @@ create or replace view v_problems as
     union all select * from studio_problems;
 
 create or replace view v_today as
-    select * from studio_today;
+    select * from studio_today
+    union all
+    select 'recording_expiring', array[s.course_id], r.delete_at, '/admin/events/' || show_id || '/live/recording', null, null,
+        s.title, s.time_zone, false
+    from recordings r join tickets.v_shows s using (show_id)
+    where r.deletion_warned_at is not null and r.delete_at <= now() + interval '7 days' and r.state in ('ready', 'failed')
+        and r.problem is distinct from 'nothing';
 
 -- Tickets for a stream are sold before this schema has any row about it, so these shows keep the module enabled.
 create or replace view announced_live_shows as select show_id from tickets.v_shows where is_live and state = 'announced';

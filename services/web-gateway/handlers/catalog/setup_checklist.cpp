@@ -24,6 +24,7 @@ struct checklist_step
     bool is_begun = false;    // a begun step is less urgent than a step not yet begun
     bool is_critical = false; // shown in red
     std::string consent{};    // if set, the button posts to `path`, and this says what that does
+    std::string hint{};
 };
 
 checklist_step credentials_checklist_step(
@@ -68,7 +69,7 @@ checklist_step subscription_checklist_step(
     const page_translator& tr, const std::string& path, const subscription_status& status)
 {
     checklist_step out;
-    out.path = path + "/subscription";
+    out.path = path + "/settings#subscription";
     out.sentence = subscription_summary(tr, status);
     out.is_critical = status.needs_attention();
     out.is_done = !out.is_critical;
@@ -94,6 +95,18 @@ checklist_step connection_test_step(
     return out;
 }
 
+// We do not read the lessons' texts, so the step is done when a student comes by a link.
+checklist_step links_checklist_step(
+    const page_translator& tr, const std::string& path, const setup_checklist& s)
+{
+    checklist_step out{tr.text(say("Put the links into your lessons")), path + "#lessons", say("Show links"),
+        s.has_used_link};
+    out.hint = tr.text(say(
+        "With a link in the Stepik lesson, a video unlocks in seconds. This step is done when a student opens one."));
+    return out;
+}
+
+// Without sign-in with Stepik, the author has to create the students' accounts.
 checklist_step students_checklist_step(const page_translator& tr, const setup_checklist& s)
 {
     const auto counted = [&](int n) {
@@ -143,8 +156,9 @@ nlohmann::json setup_checklist_json(const page_translator& tr, const gateway& g,
             "/admin/school", say("Set school name")});
     if (reading && reading->grade_book_plan)
         all.push_back(connected_students_step(tr, path, steps.students, g.urls.has_stepik_sign_in));
-    else
+    else if (!g.urls.has_stepik_sign_in)
         all.push_back(students_checklist_step(tr, steps));
+    all.push_back(links_checklist_step(tr, path, steps));
     if (!g.urls.telegram_bot.empty())
         all.push_back({tr.text(say("The bot notifies you when someone needs help")), "/profile/identities",
             say("Link Telegram"), steps.has_telegram});
@@ -161,6 +175,7 @@ nlohmann::json setup_checklist_json(const page_translator& tr, const gateway& g,
 
     nlohmann::json out;
     out["steps_of"] = c.name();
+    out["has_critical_step"] = std::ranges::any_of(all, &checklist_step::is_critical);
     out["course_path"] = path;
     out["steps_left"] = tr.plural(say("{n} step to go"), say("{n} steps to go"), left);
     out["steps"] = nlohmann::json::array();
@@ -171,7 +186,8 @@ nlohmann::json setup_checklist_json(const page_translator& tr, const gateway& g,
         one["is_done"] = s->is_done;
         one["is_grave"] = s->is_critical;
         if (waits(*s))
-            one["action"] = {{"words", tr.text(s->action)}, {"is_next", s == next}, {"consent", s->consent}};
+            one["action"] = {{"words", tr.text(s->action)}, {"is_next", s == next}, {"consent", s->consent},
+                {"hint", s->hint}};
         out["steps"].push_back(std::move(one));
     }
     return out;

@@ -1,9 +1,11 @@
 #include "handlers/middleware/admin_menu.hpp"
 
+#include "domain/initials.hpp"
 #include "handlers/middleware/health_metrics.hpp"
 #include "storage/operations/agenda_items.hpp"
 
 #include "coursegate/faults/faults.hpp"
+#include "coursegate/site/display_name.hpp"
 #include "coursegate/site/pages.hpp"
 #include "coursegate/site/role.hpp"
 
@@ -18,7 +20,7 @@ namespace coursegate::web_gateway {
 struct menu_state
 {
     std::vector<faults::fault> problems; // of all readers
-    std::vector<agenda_item> rows;       // of the kinds that entries name as `only_with`
+    std::vector<agenda_item> rows;       // questions, and the kinds that entries name as `only_with`
     std::chrono::steady_clock::time_point read_at = std::chrono::steady_clock::now();
     mutable bool was_shown = false;
 };
@@ -32,17 +34,15 @@ using slices::navigation_entry;
 struct menu_group
 {
     menu_location place;
-    const char* icon; // the `d` of an SVG path in a 24×24 square
+    const char* icon; // a symbol of icons.svg
 };
 
 constexpr std::array<menu_group, 5> menu_groups{{
-    {menu_location::today,
-        "M8 12a4 4 0 1 0 8 0 4 4 0 1 0-8 0M12 3v2m0 14v2M3 12h2m14 0h2M5.6 5.6 7 7m10 10 1.4 1.4M5.6 18.4 7 17M17 7l1.4-1.4"},
-    {menu_location::contacts,
-        "M5 8a4 4 0 1 0 8 0 4 4 0 1 0-8 0M2 20c1-4 3-5 7-5s6 1 7 5M16 4a4 4 0 0 1 0 8M18 15c2 .5 3.5 2 4 5"},
-    {menu_location::courses, "M4 5h16v14H4zM10 9v6l5-3z"},
-    {menu_location::sales, "M3 6h18v12H3zM3 10h18M7 14.5h3"},
-    {menu_location::analytics, "M5 20v-7m7 7V4m7 16v-10"},
+    {menu_location::today, "sun"},
+    {menu_location::contacts, "people"},
+    {menu_location::courses, "video"},
+    {menu_location::sales, "channel"},
+    {menu_location::analytics, "chart"},
 }};
 
 navigation_entry builtin_entry(std::string_view path, std::string_view title, site::right needs,
@@ -51,24 +51,45 @@ navigation_entry builtin_entry(std::string_view path, std::string_view title, si
     return {std::string(path), std::string(title), open_to, needs, place};
 }
 
-bool entry_has_content(const gateway& g, const site::visitor& who, const navigation_entry& e)
+constexpr std::string_view questions_entry_path = "/admin/questions";
+constexpr std::string_view questions_kind = "questions"; // in accounts.v_today
+
+std::int64_t count_agenda_items(
+    const menu_state& state, std::string_view kind, const site::staff_rights& may, bool to_change)
 {
-    const auto permissions = rights_of(who, e.needs);
-    return g.menu && std::ranges::any_of(g.menu->rows, [&](const agenda_item& r) {
-        return r.kind == e.only_with && r.is_visible_to(permissions, e.open_to != audience::staff);
-    });
+    std::int64_t n = 0;
+    for (const auto& row : state.rows)
+        if (row.kind == kind && row.is_visible_to(may, to_change))
+            n += row.n;
+    return n;
 }
 
-bool has_visible_problems(const gateway& g, const site::visitor& who)
+struct menu_badge
 {
-    const auto readers = faults::readers_for_rights(rights_of(who, site::right::students));
-    const auto is_read = [&](const faults::fault& f) { return faults::is_visible_to(f, readers); };
-    const auto matches = [&](const navigation_entry& e) {
-        return e.place == menu_location::health && may_open_menu_entry(who, e) &&
-               entry_has_content(g, who, e);
-    };
-    return g.menu &&
-           (std::ranges::any_of(g.menu->problems, is_read) || std::ranges::any_of(g.navigation, matches));
+    std::int64_t count = 0;
+    bool is_critical = false;
+};
+
+menu_badge badge_of(const gateway& g, const site::visitor& who, std::string_view path)
+{
+    if (!g.menu || (path != questions_entry_path && path != health_path))
+        return {};
+    const auto may = rights_of(who, site::right::students);
+    if (path == questions_entry_path)
+        return {count_agenda_items(*g.menu, questions_kind, may, true)};
+    menu_badge out;
+    for (const auto& e : g.navigation)
+        if (e.place == menu_location::health && may_open_menu_entry(who, e))
+            out.count += count_agenda_items(
+                *g.menu, e.only_with, rights_of(who, e.needs), e.open_to != audience::staff);
+    out.is_critical = out.count > 0;
+    const auto readers = faults::readers_for_rights(may);
+    for (const auto& problem : g.menu->problems)
+        if (faults::is_visible_to(problem, readers)) {
+            out.count += problem.rows;
+            out.is_critical = out.is_critical || problem.is_critical();
+        }
+    return out;
 }
 
 bool is_active_entry(std::string_view here, std::string_view path)
@@ -91,7 +112,7 @@ std::vector<navigation_entry> all_menu_entries(const gateway& g)
     std::vector<navigation_entry> out{builtin_entry("/admin", say("Today"), right::member, today),
         builtin_entry("/admin/grants", say("Video unlocks"), right::students, today),
         builtin_entry("/admin/students", say("Contacts"), right::students, contacts),
-        builtin_entry("/admin/questions", say("Questions"), right::students, contacts),
+        builtin_entry(questions_entry_path, say("Questions"), right::students, contacts),
         builtin_entry("/admin/courses", say("Courses"), right::member, courses),
         builtin_entry("/admin/analytics", say("Analytics"), right::students, analytics),
         builtin_entry("/admin/school", say("School"), right::owner, settings, audience::authors),
@@ -127,19 +148,26 @@ nlohmann::json admin_layout_data(const gateway& g, const site::visitor& who, std
     for (const auto& e : all_menu_entries(g)) {
         if (!may_open_menu_entry(who, e))
             continue;
-        const bool is_alarm = e.path == health_path && has_visible_problems(g, who);
+        const auto badge = badge_of(g, who, e.path);
+        const bool is_alarm = e.path == health_path && badge.count > 0;
         const auto place = is_alarm ? menu_location::today : e.place;
         const bool is_here =
             place != menu_location::create && place != menu_location::course && is_active_entry(here, e.path);
         if (is_here)
             current_place = place;
-        links[place].push_back({{"path", e.path}, {"name", g.pages.text(who.language, e.title)},
-            {"chosen", is_here}, {"is_alarm", is_alarm}});
+        links[place].push_back(
+            {{"path", e.path}, {"name", g.pages.text(who.language, e.title)}, {"chosen", is_here},
+                {"is_alarm", is_alarm}, {"count", badge.count > 0 ? std::to_string(badge.count) : ""},
+                {"tone", badge.is_critical ? "bad"
+                         : is_alarm        ? "moving"
+                                           : ""}});
     }
     nlohmann::json out{{"wide", true}, {"in_settings", current_place == menu_location::settings},
         {"settings_entries", links[menu_location::settings]},
         {"create_entries", links[menu_location::create]},
         {"can_create", !links[menu_location::create].empty()}};
+    out["initials"] = initials_of(who.first_name.empty() ? site::name_or_email(who.last_name, who.email)
+                                                         : who.first_name + " " + who.last_name);
     for (const auto& [place, icon] : menu_groups) {
         const auto& pages = links[place];
         if (pages.empty())
@@ -172,7 +200,7 @@ nlohmann::json course_tabs(const gateway& g, const site::visitor& who, std::int6
 
 async::task<void> refresh_menu_state(gateway& g)
 {
-    std::vector<std::string> kinds;
+    std::vector<std::string> kinds{std::string(questions_kind)};
     for (const auto& e : g.navigation)
         if (!e.only_with.empty())
             kinds.push_back(e.only_with);

@@ -6,8 +6,8 @@
 #include "handlers/middleware/staff_auth.hpp"
 #include "handlers/operations/boomstream_write_pause.hpp"
 #include "handlers/operations/dead_letters.hpp"
+#include "handlers/operations/problem_alert.hpp"
 #include "handlers/operations/problem_messages.hpp"
-#include "handlers/operations/problem_students.hpp"
 #include "handlers/operations/unlock_latency.hpp"
 #include "handlers/proxy/reverse_proxy.hpp"
 #include "storage/access_grants.hpp"
@@ -136,44 +136,6 @@ nlohmann::json failure_group_json(const page_translator& tr, const failure_group
     return one;
 }
 
-// A team member sees every problem of the course, but fixing some requires other permissions.
-bool may_open_problem_page(const visitor& who, const staff_problem& f)
-{
-    const auto page = f.help_page_path();
-    const auto needed = page.starts_with("/admin/problems/external-buyers") ? right::owner
-                        : page.starts_with("/admin/problems/students")      ? right::students
-                        : page.starts_with("/admin/courses/") && std::ranges::count(page, '/') > 3
-                            ? right::course
-                            : right::member;
-    return !f.course_id || rights_of(who, needed).can_view(*f.course_id);
-}
-
-nlohmann::json problem_json(
-    const page_translator& tr, const staff_problem& f, const visitor& who, const site::contact_links& links)
-{
-    const auto may = rights_of(who);
-    nlohmann::json one;
-    one["sentence"] = problem_summary(tr, f);
-    one["course_title"] = f.course_id ? f.course_title : "Coursegate";
-    one["advice"] = tr.text(f.kind->advice);
-    one["detail"] = translate(tr, f.explanation());
-    one["people"] = f.user_id ? std::string() : translate(tr, f.impact());
-    one["since"] =
-        f.since ? tr.text(say("Since {when}."), {{"when", tr.format_time(*f.since)}}) : std::string();
-    one["path"] = problem_page_path(f);
-    if (f.user_id)
-        links.add_to(one, f.user_id, name_or_email("", f.email));
-    else if (may_open_problem_page(who, f))
-        one["action_label"] = tr.text(f.kind->link);
-    if (const auto list = problem_students_path(f);
-        !list.empty() && list != f.help_page_path() && rights_of(who, right::students).can_view(*f.course_id))
-        one["students_path"] = list;
-    one["message_path"] = problem_message_path(f, who);
-    if (f.kind->name == "devices" && may.can_repair(*f.course_id))
-        one["gives_devices"] = {{"user_id", base::to_string(*f.user_id)}, {"course_id", *f.course_id}};
-    return one;
-}
-
 // What the Health page shows, as one snapshot saw it.
 struct health_view
 {
@@ -182,6 +144,9 @@ struct health_view
     std::vector<failure_group> failures;
     std::map<std::int64_t, std::vector<audit_state>> audits;
     std::vector<faults::course_readiness> readiness;
+    std::vector<std::string> offline_daemons{};
+    std::vector<std::string> silent_daemons{}; // their sections are missing
+    bool lacks_mail = false;
 };
 
 nlohmann::json course_health_json(
@@ -190,15 +155,10 @@ nlohmann::json course_health_json(
     nlohmann::json one;
     one["course_id"] = c.id;
     one["course_title"] = c.name();
-    one["problems"] = nlohmann::json::array();
-    for (const auto& f : v.problems) {
-        if (f.course_id != c.id ||
-            !faults::is_visible_to(*f.kind, "operator")) // only those stop a whole course
-            continue;
-        const auto why = translate(tr, f.explanation());
-        const std::string side = f.kind->name == "boomstream" ? "Boomstream: " : "Stepik: ";
-        one["problems"].push_back(why.empty() ? translate(tr, f.sentence()) : side + why);
-    }
+    const auto readiness = std::ranges::find(v.readiness, c.id, &faults::course_readiness::course_id);
+    if (readiness != v.readiness.end())
+        one["readiness"] = {{"sentence", translate(tr, readiness->sentences())}, {"ready", readiness->ready},
+            {"earned", std::max<std::int64_t>(readiness->earned, 1)}};
     one["audits"] = nlohmann::json::array();
     const auto audits = v.audits.find(c.id);
     if (audits != v.audits.end())
@@ -212,9 +172,9 @@ nlohmann::json course_health_json(
     return one;
 }
 
-// Adds the dead letters to `data`. Returns whether the reader has to look at them or at the broker.
+// Adds an alert about dead letters. Returns whether the reader has to look at them or at the broker.
 async::task<bool> add_dead_letters(
-    gateway& g, const page_translator& tr, const staff_rights& may, nlohmann::json& data)
+    gateway& g, const page_translator& tr, const staff_rights& may, std::vector<site::alert>& alerts)
 {
     std::vector<std::pair<std::string, std::size_t>> queues;
     bool is_away = false;
@@ -227,15 +187,21 @@ async::task<bool> add_dead_letters(
     catch (const async::busy&) {
         is_away = true;
     }
-    data["is_broker_down"] = is_away;
-    data["some_dead_letters"] = !queues.empty();
-    data["shows_dead_letters"] = is_away || !queues.empty();
-    if (!may.repairs)
-        co_return false; // the queues hold messages of all courses
-    for (const auto& [queue, count] : queues)
-        data["dead_letter_count"].push_back({{"queue", queue},
-            {"count", tr.plural(say("{n} message"), say("{n} messages"), static_cast<std::int64_t>(count))}});
-    co_return is_away || !queues.empty();
+    site::alert alert{"dead-letters", false,
+        tr.text(is_away ? say("The message broker is unavailable. Reload the page in a moment.")
+                        : say("Failed messages"))};
+    if (!is_away)
+        alert.button = {tr.text(say("View messages")), "/admin/problems/dead-letters"};
+    if (may.repairs) // the queues hold messages of all courses
+        for (const auto& [queue, count] : queues)
+            alert.links.push_back(
+                {queue + ": " +
+                        tr.plural(say("{n} message"), say("{n} messages"), static_cast<std::int64_t>(count)),
+                    "/admin/problems/dead-letters?queue=" + queue});
+    if (!is_away && queues.empty())
+        co_return false;
+    alerts.push_back(std::move(alert));
+    co_return may.repairs;
 }
 
 // A module with a section here watches the daemons more closely than the core can.
@@ -247,18 +213,57 @@ bool has_health_module()
     });
 }
 
-// Adds the daemons' sections to `data`. Returns whether any of them is missing or says that something is broken.
-bool add_health_sections(const std::vector<health_section>& all, nlohmann::json& data)
+// Only those who see the whole installation read the daemons' names.
+void add_daemon_alert(std::vector<site::alert>& alerts, site::alert alert,
+    const std::vector<std::string>& daemons, const staff_rights& may)
 {
-    bool is_broken = false;
+    if (daemons.empty())
+        return;
+    if (may.sees_all)
+        alert.facts = daemons;
+    alerts.push_back(std::move(alert));
+}
+
+// Returns whether any of the daemons' sections says that something is broken.
+bool add_health_sections(const std::vector<health_section>& all, health_view& view, nlohmann::json& data)
+{
+    bool has_broken = false;
     for (const auto& s : all) {
-        if (s.html)
-            data["daemon_sections"].push_back({{"html", *s.html}});
-        else
-            data["silent_daemons"].push_back({{"daemon", s.daemon}});
-        is_broken = is_broken || !s.html || s.html->find(" data-broken") != std::string::npos;
+        if (!s.html) {
+            view.silent_daemons.push_back(s.daemon);
+            continue;
+        }
+        const bool is_broken = s.html->find(" data-broken") != std::string::npos;
+        data[is_broken ? "broken_sections" : "daemon_sections"].push_back({{"html", *s.html}});
+        has_broken = has_broken || is_broken;
     }
-    return is_broken;
+    return has_broken;
+}
+
+std::vector<site::alert> health_alerts(
+    const page_translator& tr, const health_view& view, const visitor& who, const site::contact_links& links)
+{
+    std::vector<site::alert> out;
+    add_daemon_alert(out,
+        {"offline", true,
+            tr.text(say(
+                "A service is not running, or cannot reach the database. Ask the server administrator to check it."))},
+        view.offline_daemons, rights_of(who));
+    add_daemon_alert(out,
+        {"silent", false, tr.text(say("A service is not responding, so its checks are missing here."))},
+        view.silent_daemons, rights_of(who));
+    for (const auto& problem : view.problems)
+        if (out.emplace_back(problem_alert(tr, problem, who, links)).button.path == health_path)
+            out.back().button = {};
+    return out;
+}
+
+site::alert missing_mail_alert(const page_translator& tr)
+{
+    site::alert out{"mail", false, tr.text(say("No mail server is set up"))};
+    out.details = {tr.text(say(
+        "Tickets, order confirmations and messages reach only people who use the Telegram bot. The server administrator can set a mail server with SMTP_URL."))};
+    return out;
 }
 
 } // namespace
@@ -280,19 +285,13 @@ async::task<http::response> health_page(gateway& g, http::request& request, cons
             faults::load_readiness(tx, may.viewable_courses())};
         links = {tx, who, found.problems, &staff_problem::user_id};
         data["writes"] = write_pause_json(tx, tr, may);
-        data["lacks_mail"] = is_mail_server_missing(tx);
-        data["absent_daemons"] = nlohmann::json::array();
+        found.lacks_mail = is_mail_server_missing(tx);
         if (!has_health_module())
-            for (const auto& name : list_offline_daemons(tx))
-                data["absent_daemons"].push_back({{"daemon", name}});
+            found.offline_daemons = list_offline_daemons(tx);
         return load_unlock_latency(tx, own, hours);
     };
     const auto times = co_await g.db.snapshot(body);
     data["speed"] = todays_unlock_latency_json(g.pages, tr, times);
-    data["needs"] = nlohmann::json::array();
-    for (const auto& f : found.problems)
-        data["needs"].push_back(problem_json(tr, f, who, links));
-    data["some_needed"] = !found.problems.empty();
     data["failures"] = nlohmann::json::array();
     for (const auto& f : found.failures)
         if (!f.cause.needs_action)
@@ -304,20 +303,23 @@ async::task<http::response> health_page(gateway& g, http::request& request, cons
     if (const auto done = request.query.get("done"))
         data["done"] = tr.text(confirmation_message(*done));
 
-    bool has_parked = false;
-    if (may.repairs || !rights_of(who, right::owner).own.empty())
-        has_parked = co_await add_dead_letters(g, tr, may, data);
     const auto sections = co_await fetch_health_sections(g, request, who);
-    const bool needs_attention = add_health_sections(sections, data) || has_parked ||
-                                 !found.problems.empty() || !data["absent_daemons"].empty();
+    const bool has_outage = add_health_sections(sections, found, data);
+    auto alerts = health_alerts(tr, found, who, links);
+    bool needs_attention = has_outage || !alerts.empty();
+    if (may.repairs || !rights_of(who, right::owner).own.empty())
+        needs_attention |= co_await add_dead_letters(g, tr, may, alerts);
+    if (found.lacks_mail)
+        alerts.push_back(missing_mail_alert(tr));
     const bool is_paused = data["writes"].contains("paused");
-    data["of_an_author"] = may.viewable_courses().has_value();
-    data["has_absent_daemons"] = !data["absent_daemons"].empty();
-    data["has_silent_daemons"] = data.contains("silent_daemons");
+    if (is_paused)
+        alerts.insert(alerts.begin(),
+            {"paused", true, tr.text(say("Boomstream updates are paused")),
+                {data["writes"]["paused"].value("waits", "")}, {}, {},
+                {data["writes"]["paused"].value("sentence", ""),
+                    tr.text(say("Nothing is lost. Pending updates will be applied in order."))}});
+    data["alerts"] = site::alerts_json(std::move(alerts));
     data["nothing_needed"] = !needs_attention && !is_paused;
-    for (const auto& course : found.readiness)
-        data["readiness"].push_back(
-            {{"course_title", course.course_title}, {"sentence", translate(tr, course.sentences())}});
     data["is_checked"] = std::ranges::all_of(found.readiness, &faults::course_readiness::is_checked);
     data["all_works"] = !needs_attention && !is_paused && data["failures"].empty();
     co_return render_admin_page(g, who, health_path, "health", std::move(data));

@@ -6,6 +6,7 @@
 #include "handlers/middleware/admin_menu.hpp"
 
 #include "domain/errors.hpp"
+#include "domain/initials.hpp"
 #include "domain/user.hpp"
 #include "handlers/event_log/feed_stream.hpp"
 #include "handlers/middleware/staff_auth.hpp"
@@ -50,7 +51,7 @@ constexpr auto grant_state_labels = std::to_array<labeled_value>({
     {"pending", say("pending"), "moving"},
     {"requested", say("requested"), "moving"},
     {"confirmed", say("unlocked"), "open"},
-    {"failed", say("failed"), "failed"},
+    {"failed", say("failed"), "bad"},
     {"revoked", say("locked"), "locked"},
 });
 
@@ -166,6 +167,7 @@ private:
         const auto name =
             links.path(g.user_id).empty() ? std::string() : g.name; // a gift that is not accepted
         links.add_to(out, g.user_id, name_or_email(name, g.email));
+        out["initials"] = initials_of(name_or_email(name, g.email));
         out["email"] = name.empty() ? std::string() : display_email(g.email);
         out["lesson"] = g.lesson_title.empty() ? std::to_string(g.lesson_id) : g.lesson_title;
         out["course"] = g.course_title.empty() ? std::to_string(g.course_id) : g.course_title;
@@ -175,6 +177,8 @@ private:
         out["note"] = g.state == "failed"    ? g.provider_reason.value_or("")
                       : g.state == "revoked" ? g.revoke_reason.value_or("")
                                              : std::string();
+        if (g.state == "confirmed" && g.is_video_broken)
+            out.update({{"state", "bad"}, {"state_label", text(say("Cannot watch"))}});
         const auto* cause = find_label(grant_cause_labels, g.cause);
         out["cause"] = cause != nullptr ? text(cause->text) : g.cause;
         out["caught_up"] = g.priority == "backfill" && g.cause != "backfill"
@@ -388,7 +392,7 @@ async::task<http::response> live_grants_page(gateway& g, http::request& request,
             builder.text(say("Connection lost. Reconnecting automatically; no updates will be missed."));
         data["say_over"] = builder.text(say("Live updates have stopped. Reload the page."));
     }
-    co_return render_admin_page(g, who, health_path, "grants", std::move(data));
+    co_return render_admin_page(g, who, grants_path, "grants", std::move(data));
 }
 
 async::task<http::response> live_grants_stream(gateway& g, http::request& request, const visitor& who)

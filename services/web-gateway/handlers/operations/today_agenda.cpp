@@ -4,6 +4,7 @@
 #include "domain/user.hpp"
 #include "handlers/middleware/admin_menu.hpp"
 #include "handlers/middleware/staff_auth.hpp"
+#include "handlers/operations/problem_alert.hpp"
 #include "handlers/operations/problem_messages.hpp"
 #include "handlers/operations/problem_students.hpp"
 #include "storage/operations/agenda_items.hpp"
@@ -26,6 +27,7 @@ namespace {
 
 constexpr int max_stuck_listed = 3;
 constexpr int max_problems_listed = 3;
+constexpr int max_problems_read = 50; // the critical ones among them are listed first
 constexpr std::chrono::hours expiry_window{7 * 24};
 constexpr int max_expiries = 1000; // entries of the calendar
 
@@ -68,8 +70,11 @@ struct agenda_writer
     const page_translator& tr;
     std::vector<agenda_line>& lines;
 
-    void add_problems(const std::vector<staff_problem>& all) const
+    void add_problems(db::transaction& tx) const
     {
+        auto all = list_staff_problems(tx, rights_of(who, right::students), max_problems_read);
+        std::ranges::stable_partition(all, &staff_problem::is_critical);
+        const site::contact_links contacts(tx, who, all, &staff_problem::user_id);
         for (int shown = 0; const auto& f : all) {
             if (++shown > max_problems_listed) {
                 lines.push_back({"problem", tr.text(say("There are more problems")), "",
@@ -86,6 +91,7 @@ struct agenda_writer
                 lines.back().actions.push_back({tr.text(say("Message these students")), path});
             lines.back().cause = translate(tr, f.explanation());
             lines.back().advice = tr.text(f.kind->advice);
+            lines.back().alert = problem_alert(tr, f, who, contacts);
         }
     }
 
@@ -112,6 +118,9 @@ struct agenda_writer
         const auto facts = line.is_news ? std::string() : describe_earliest(tr, *oldest, n);
         lines.push_back({line.kind, tr.plural(line.says.front(), line.says.back(), n, {{"total", total}}),
             facts, {{tr.text(line.link), oldest->path}}, line.is_news});
+        if (line.is_critical)
+            lines.back().alert = {
+                line.kind, true, lines.back().sentence, {facts}, {tr.text(line.link), oldest->path}};
     }
 
     void add_module_agenda_lines(db::transaction& tx, base::time_point midnight) const
@@ -208,7 +217,7 @@ agenda read_agenda(db::transaction& tx, const visitor& who, const page_translato
     const auto stuck = find_stuck_students(tx, out.courses, max_stuck_listed);
     out.headline = out.courses.empty() ? tr.text(say("Today")) : headline_of(tr, out.today, stuck.people);
 
-    writer.add_problems(list_staff_problems(tx, may, max_problems_listed + 1));
+    writer.add_problems(tx);
     writer.add_module_agenda_lines(tx, days.at(days.size() - 2));
     writer.add_stuck_students(stuck);
     writer.add_inactive_students(count_student_segments(tx, out.courses).away);

@@ -5,6 +5,7 @@
 #include "handlers/middleware/api_auth.hpp"
 #include "storage/operations/daily_activity.hpp"
 
+#include "coursegate/site/alert.hpp"
 #include "coursegate/site/page_translator.hpp"
 
 #include <nlohmann/json_fwd.hpp>
@@ -25,10 +26,11 @@ struct agenda_line
     std::string sentence;
     std::string facts; // may be empty
     std::vector<action> actions;
-    bool is_news = false; // something has happened, and nothing waits
-    std::string cause{};  // of a problem, often in the provider's words; may be empty
-    std::string advice{}; // the remedy of a problem
-    action contact{};     // a name in `sentence`, and that contact's page; may be empty
+    bool is_news = false;               // something has happened, and nothing waits
+    std::string cause{};                // of a problem, often in the provider's words; may be empty
+    std::string advice{};               // the remedy of a problem
+    action contact{};                   // a name in `sentence`, and that contact's page; may be empty
+    std::optional<site::alert> alert{}; // how the site shows a problem or a critical line
 };
 
 struct agenda

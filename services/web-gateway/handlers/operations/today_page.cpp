@@ -1,5 +1,6 @@
 #include "handlers/operations/today_page.hpp"
 
+#include "domain/initials.hpp"
 #include "domain/user.hpp"
 #include "handlers/catalog/setup_checklist.hpp"
 #include "handlers/event_log/feed_stream.hpp"
@@ -8,11 +9,14 @@
 #include "storage/accounts/sessions.hpp"
 #include "storage/event_log/feed.hpp"
 #include "storage/operations/daily_activity.hpp"
+#include "storage/operations/live_grants.hpp"
 #include "storage/stepik_progress.hpp"
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/faults/readiness.hpp"
 #include "coursegate/http/sse.hpp"
+#include "coursegate/site/contact_links.hpp"
+#include "coursegate/site/local_dates.hpp"
 #include "coursegate/site/page_translator.hpp"
 #include "coursegate/site/report_period.hpp"
 #include "coursegate/site/request_reader.hpp"
@@ -20,23 +24,30 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <cmath>
+#include <numeric>
 
 namespace coursegate::web_gateway {
 namespace {
 
 constexpr int days_shown = 30;
-constexpr int passes_shown = 8;
-// A pass this recent is highlighted.
+constexpr int unlocks_shown = 8;
+constexpr std::int64_t max_unlocks_measured = 4000; // few, because the page refreshes itself
+// An unlock this recent is highlighted.
 constexpr std::chrono::seconds highlight_period{8};
 
 struct today_view
 {
     std::vector<course> courses; // those that the reader sees
     std::map<std::int64_t, course_health> sync_health;
-    web_gateway::agenda agenda;
-    std::vector<latest_pass> passes;
     std::vector<setup_checklist> steps;
     std::vector<faults::course_readiness> readiness;
+    web_gateway::agenda agenda;
+    // The rest covers only the courses whose students the reader sees.
+    enrollment_count enrolled;
+    std::vector<latency_percentiles> latency;
+    std::vector<recent_unlock> unlocks;
+    site::contact_links contacts;
 };
 
 today_view load_today_view(db::transaction& tx, const visitor& who, const page_translator& tr,
@@ -44,30 +55,70 @@ today_view load_today_view(db::transaction& tx, const visitor& who, const page_t
 {
     today_view out;
     out.courses = list_visible_courses(tx, rights_of(who, right::member));
-    out.sync_health = health_of_courses(tx);
-    out.agenda = read_agenda(tx, who, tr, days);
-    out.passes = latest_passes(tx, out.agenda.courses, passes_shown);
     std::vector<std::int64_t> courses;
     for (const auto& c : out.courses)
         courses.push_back(c.id);
     out.steps = load_setup_checklists(tx, courses, who.user_id);
+    if (!out.steps.empty())
+        out.sync_health = health_of_courses(tx);
     out.readiness = faults::load_readiness(tx, courses);
+    out.agenda = read_agenda(tx, who, tr, days);
+    out.enrolled = count_enrolled(tx, out.agenda.courses);
+    out.latency =
+        load_unlock_latency(tx, {out.agenda.courses}, {days.end() - 2, days.end()}, max_unlocks_measured);
+    out.unlocks = list_recent_unlocks(tx, out.agenda.courses, unlocks_shown);
+    out.contacts = {tx, who, out.unlocks, &recent_unlock::user_id};
     return out;
 }
 
-std::string_view video_state_label(const std::string& state)
+nlohmann::json readiness_json(const page_translator& tr, const std::vector<faults::course_readiness>& courses)
 {
-    if (state == "confirmed")
-        return say("video unlocked");
-    if (state == "failed")
-        return say("video failed to unlock");
-    return state == "pending" || state == "requested" ? say("unlocking video") : std::string_view();
+    std::int64_t earned = 0, ready = 0;
+    for (const auto& course : courses) {
+        earned += course.earned;
+        ready += course.ready;
+    }
+    return {{"ready", tr.number(ready)}, {"total", tr.number(earned)}, {"value", ready}, {"max", earned},
+        {"has_earned", earned > 0}, {"shortfall", ready < earned ? tr.number(earned - ready) : ""},
+        {"is_checked", std::ranges::all_of(courses, &faults::course_readiness::is_checked)}};
+}
+
+nlohmann::json activity_json(const pages& p, const page_translator& tr, const today_view& m)
+{
+    const auto& today = m.agenda.today;
+    // Stepik may report a pass before the visit.
+    nlohmann::json out{{"active", tr.number(std::max(today.studied, today.passed))},
+        {"enrolled", (m.enrolled.is_exact ? "" : "≈") + tr.number(m.enrolled.people)},
+        {"passed", tr.number(today.passes.back())}, {"yesterday", tr.number(today.passes.at(days_shown - 2))},
+        {"in_month", tr.number(std::reduce(today.passes.begin(), today.passes.end()))}};
+    if (!m.latency.empty()) {
+        const auto text = format_duration(
+            std::chrono::milliseconds(std::llround(m.latency.front().p50 * 1000)), p, tr.seen_by);
+        const auto unit = text.find_last_of("0123456789") + 1;
+        out["median"] = {{"number", text.substr(0, unit)}, {"unit", text.substr(unit)},
+            {"is_sample", m.latency.front().is_sample}};
+    }
+    return out;
+}
+
+std::string_view icon_of(const agenda_line& line)
+{
+    if (line.is_news)
+        return "check";
+    if (line.kind == "problem")
+        return "warning";
+    if (line.kind == "questions")
+        return "chat";
+    return line.kind.starts_with("stuck") || line.kind == "away" || line.kind == "team_applicants" ? "people"
+                                                                                                   : "clock";
 }
 
 // Splits the sentence around the name that it links.
 nlohmann::json linked_line_json(const agenda_line& line)
 {
     auto out = agenda_line_json(line);
+    out["icon"] = icon_of(line);
+    out["actions"][0]["is_first"] = true;
     const auto& [name, path] = line.contact;
     if (const auto at = line.sentence.find(name); !name.empty() && at != std::string::npos)
         out.update({{"sentence", line.sentence.substr(0, at)}, {"contact_name", name}, {"contact_path", path},
@@ -75,28 +126,35 @@ nlohmann::json linked_line_json(const agenda_line& line)
     return out;
 }
 
-nlohmann::json recent_passes_json(const page_translator& tr, const today_view& m)
+// Critical problems are alerts above the cards. Warnings open the list of what needs attention.
+void add_agenda(nlohmann::json& data, const std::vector<agenda_line>& lines)
+{
+    std::vector<site::alert> critical, warnings;
+    for (const auto& line : lines) {
+        if (line.alert)
+            (line.alert->is_critical ? critical : warnings).push_back(*line.alert);
+        else
+            data[line.is_news ? "news" : "needs"].push_back(linked_line_json(line));
+    }
+    data["has_news"] = data.contains("news");
+    data["has_alerts"] = !critical.empty();
+    data["nothing_needed"] = !data.contains("needs") && warnings.empty();
+    data["alerts"] = site::alerts_json(std::move(critical));
+    data["warnings"] = site::alerts_json(std::move(warnings));
+}
+
+nlohmann::json recent_unlocks_json(const page_translator& tr, const today_view& m)
 {
     auto out = nlohmann::json::array();
-    for (const auto& p : m.passes) {
-        nlohmann::json one;
-        one["event_id"] = base::to_string(p.event_id);
-        one["student"] =
-            p.user_id ? name_or_email(p.name, p.email)
-                      : tr.text(say("Stepik student {id}"), {{"id", std::to_string(p.stepik_user_id)}});
-        one["path"] = p.user_id ? student_page_path(*p.user_id)
-                                : "https://stepik.org/users/" + std::to_string(p.stepik_user_id);
-        one["lesson"] = p.lessons == 1 ? p.lesson_title
-                                       : tr.plural(say("{n} lesson, most recent: {lesson}"),
-                                             say("{n} lessons, most recent: {lesson}"), p.lessons,
-                                             {{"lesson", p.lesson_title}});
-        one["when"] = tr.time_ago(p.at);
-        one["when_exactly"] = base::to_iso8601(p.at);
-        one["is_fresh"] = tr.now() - p.at < highlight_period;
-        one["look"] = p.video == "confirmed" ? "open" : p.video == "failed" ? "failed" : "moving";
-        if (const auto word = video_state_label(p.video); !word.empty())
-            one["video"] = tr.text(word);
-        out.push_back(std::move(one));
+    for (const auto& unlock : m.unlocks) {
+        const auto path = m.contacts.path(unlock.user_id);
+        const auto name =
+            name_or_email(path.empty() ? "" : unlock.name, unlock.email); // a gift that is not accepted
+        out.push_back({{"grant_id", base::to_string(unlock.grant_id)}, {"student", name},
+            {"initials", initials_of(name)}, {"path", path}, {"lesson", unlock.lesson_title},
+            {"when", tr.time_ago(unlock.at)}, {"when_exactly", base::to_iso8601(unlock.at)},
+            {"is_fresh", tr.now() - unlock.at < highlight_period},
+            {"is_unlocked", unlock.state == "confirmed"}, {"has_failed", unlock.state == "failed"}});
     }
     return out;
 }
@@ -108,9 +166,11 @@ nlohmann::json daily_passes_chart_json(
     if (std::ranges::max(passes) == 0)
         return nullptr;
     auto chart = site::period_chart(
-        tr, period, "passes", tr.text(say("Lessons passed in the last 30 days")), site::count_scale(tr));
+        tr, period, "passes", tr.text(say("Lessons passed per day")), site::count_scale(tr));
     chart.series = {
         {tr.text(say("Lessons passed")), site::chart_style::bars, {passes.begin(), passes.end()}}};
+    chart.points.back().label = tr.text(say("Today"));
+    chart.highlights_last = true;
     return site::chart_json(chart);
 }
 
@@ -149,7 +209,7 @@ async::task<http::response> today_page(gateway& g, http::request& request, const
     const auto m = co_await g.db.snapshot(body);
 
     nlohmann::json data;
-    data["headline"] = m.courses.empty() ? tr.text(say("Connect a course")) : m.agenda.headline;
+    data["date"] = tr.format_day(tr.now());
     const auto may = rights_of(who, right::owner);
     auto waiting = may.own; // an author's that are not connected yet
     for (const auto& c : m.courses)
@@ -157,9 +217,7 @@ async::task<http::response> today_page(gateway& g, http::request& request, const
     data["waiting"] = nlohmann::json::array();
     for (const auto id : waiting)
         data["waiting"].push_back({{"course_id", id}});
-    for (const auto& course : m.readiness)
-        data["readiness"].push_back(
-            {{"course_title", course.course_title}, {"sentence", translate(tr, course.sentences())}});
+    data["readiness"] = readiness_json(tr, m.readiness);
     data["runs"] = !m.courses.empty();
     data["starts"] = m.courses.empty() && waiting.empty();
     for (const auto& s : m.steps) {
@@ -172,16 +230,16 @@ async::task<http::response> today_page(gateway& g, http::request& request, const
             tr, g, *c, s, reading == m.sync_health.end() ? std::nullopt : std::optional(reading->second));
         if (!data["first_steps"].is_null()) {
             data["first_steps"]["is_named"] = true;
+            // Once videos unlock, the figures matter more than the remaining steps.
+            data["first_steps"]["is_on_top"] =
+                m.unlocks.empty() || data["first_steps"]["has_critical_step"] == true;
             break; // show one course's checklist at a time
         }
     }
-    for (const auto& line : m.agenda.lines)
-        data[line.is_news ? "news" : "needs"].push_back(linked_line_json(line));
-    data["has_news"] = data.contains("news");
-    data["nothing_needed"] = !data.contains("needs");
-    data["sees_students"] = !m.agenda.courses.empty();
-    data["passes"] = recent_passes_json(tr, m);
-    data["no_passes"] = m.passes.empty();
+    add_agenda(data, m.agenda.lines);
+    if (!m.agenda.courses.empty())
+        data["activity"] = activity_json(g.pages, tr, m);
+    data["unlocks"] = recent_unlocks_json(tr, m);
     data["chart"] = daily_passes_chart_json(tr, m.agenda.today.passes, period);
     co_return render_admin_page(g, who, "/admin", "today", std::move(data));
 }

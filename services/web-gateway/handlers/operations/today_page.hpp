@@ -1,4 +1,4 @@
-// /admin, the Today dashboard for staff: daily activity, pending work (today_agenda.hpp) and recently passed lessons.
+// /admin, the Today dashboard for staff: key figures, alerts, pending work (today_agenda.hpp) and recent unlocks.
 #pragma once
 
 #include "handlers/middleware/page_auth.hpp"

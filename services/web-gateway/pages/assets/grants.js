@@ -84,6 +84,7 @@ function connectStream() {
   const stream = new EventSource(live.dataset.stream); // reconnects automatically with the last event ID
   const setStatus = (what) => {
     live.dataset.state = what;
+    state.className = `badge ${what === 'live' ? 'open' : 'bad'}`;
     state.textContent = live.dataset[what];
   };
   stream.addEventListener('open', () => setStatus('live'));

@@ -9,13 +9,13 @@
 
 namespace coursegate::web_gateway {
 
-BOOST_DESCRIBE_STRUCT(
-    setup_checklist, (), (course_id, lessons, with_video, students, with_account, has_telegram))
+BOOST_DESCRIBE_STRUCT(setup_checklist, (),
+    (course_id, lessons, with_video, students, with_account, has_telegram, has_used_link))
 
 namespace {
 
 constexpr db::statement select_steps{"catalog.first_steps", R"(
-    select c.course_id, l.lessons, l.with_video, e.students, e.with_account,
+    select c.course_id, l.lessons, l.with_video, e.students, e.with_account, c.lesson_link_used_at is not null as has_used_link,
       exists (select from accounts.users u where u.id = $2 and u.telegram_verified_at is not null) as has_telegram
     from catalog.courses c
     cross join lateral (select count(*)::int as lessons,
@@ -27,10 +27,15 @@ constexpr db::statement select_steps{"catalog.first_steps", R"(
           and not is_teacher limit $3) e
       left join accounts.users u on u.stepik_user_id = e.stepik_user_id
         and (u.stepik_id_scope_course_ids is null or e.course_id = any (u.stepik_id_scope_course_ids))) e
-    where c.checklist_dismissed_at is null and c.course_id = any ($1::bigint[]) order by c.connected_at desc)"};
+    where c.checklist_dismissed_at is null and c.archived_at is null and c.course_id = any ($1::bigint[]) order by c.connected_at desc)"};
 
 constexpr db::statement mark_checklist_dismissed{"catalog.mark_checklist_dismissed",
     "update catalog.courses set checklist_dismissed_at = now() where course_id = $1 and checklist_dismissed_at is null"};
+
+// A student does not wait for an author who is editing the course. The next one is recorded instead.
+constexpr db::statement mark_lesson_link_used{"catalog.mark_lesson_link_used", R"(
+    update catalog.courses set lesson_link_used_at = now() where course_id = (select course_id from catalog.courses
+      where course_id = $1 and lesson_link_used_at is null for no key update skip locked))"};
 
 } // namespace
 
@@ -45,6 +50,11 @@ std::vector<setup_checklist> load_setup_checklists(
         steps.last_probe = probe_status_of(tx, steps.course_id);
     }
     return out;
+}
+
+void record_lesson_link_use(db::transaction& tx, std::int64_t course_id)
+{
+    tx.exec(mark_lesson_link_used, course_id);
 }
 
 void dismiss_setup_checklist(db::transaction& tx, const actor& by, std::int64_t course_id)

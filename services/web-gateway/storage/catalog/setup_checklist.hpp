@@ -24,6 +24,7 @@ struct setup_checklist
     int students = 0;               // on Stepik
     int with_account = 0;           // students who have an account here
     bool has_telegram = false;      // the viewer has linked the bot
+    bool has_used_link = false;     // a student has come by a link in a Stepik lesson
     bool lacks_school_name = false; // and the viewer may set it
     subscription_status subscription{};
     probe_status last_probe{};
@@ -32,6 +33,9 @@ struct setup_checklist
 // Covers only those of `courses` whose checklist was not hidden.
 std::vector<setup_checklist> load_setup_checklists(
     db::transaction& tx, const std::vector<std::int64_t>& courses, const base::uuid& viewer_id);
+
+// Only the first call for a course writes.
+void record_lesson_link_use(db::transaction& tx, std::int64_t course_id);
 
 // Hides the checklist permanently. Idempotent.
 void dismiss_setup_checklist(db::transaction& tx, const actor& by, std::int64_t course_id);

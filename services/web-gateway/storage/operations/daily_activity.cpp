@@ -4,39 +4,51 @@
 
 namespace coursegate::web_gateway {
 
-BOOST_DESCRIBE_STRUCT(
-    latest_pass, (), (event_id, stepik_user_id, user_id, email, name, lesson_title, lessons))
+BOOST_DESCRIBE_STRUCT(daily_activity, (), (studied, passed))
+BOOST_DESCRIBE_STRUCT(enrollment_count, (), (people, is_exact))
+BOOST_DESCRIBE_STRUCT(recent_unlock, (), (grant_id, user_id, email, name, lesson_title, state, at))
 
 namespace {
 
-constexpr db::statement count_studied{"learning.studied_since", R"(
-    select count(distinct stepik_user_id)::int as people from learning.v_enrollments
-    where course_id = any ($1::bigint[]) and last_viewed >= $2 and left_at is null and not is_teacher)"};
+constexpr db::statement count_active{"accounts.count_active_students", R"(
+    select (select count(distinct stepik_user_id)::int from learning.v_enrollments
+        where course_id = any ($1::bigint[]) and last_viewed >= $2 and left_at is null and not is_teacher) as studied,
+      (select count(distinct stepik_user_id)::int from accounts.fresh_passes
+        where recorded_at >= $2 and course_id = any ($1)) as passed)"};
 
-constexpr db::statement count_passed{"accounts.passed_since", R"(
-    select count(distinct stepik_user_id)::int as people from accounts.fresh_passes
-    where recorded_at >= $2 and course_id = any ($1::bigint[]))"};
+constexpr db::statement select_enrollment_count{"learning.count_enrolled", R"(
+    select count(*) < 2000 as is_exact, case when count(*) < 2000 then count(distinct stepik_user_id)
+      else greatest(count(*), (select sum(students) from learning.v_course_health where course_id = any ($1::bigint[])))
+      end::bigint as people
+    from (select stepik_user_id from learning.v_enrollments
+      where course_id = any ($1::bigint[]) and left_at is null and not is_teacher limit 2000) e)",
+    db::keep_plan()};
 
 constexpr db::statement select_days{"accounts.passes_per_day", R"(
     select width_bucket(recorded_at, $2::timestamptz[]) as ordinal, count(*)::int as passes from accounts.fresh_passes
     where recorded_at >= ($2::timestamptz[])[1] and course_id = any ($1::bigint[]) group by ordinal)"};
 
-// Looks at the last 500 passes, so the cost does not grow with the log.
-constexpr db::statement select_latest{"accounts.latest_passes", R"(
-    select f.event_id, f.stepik_user_id, f.recorded_at, f.lessons, u.id as user_id, coalesce(u.email, '') as email,
+// Looks at a few hundred grants of each course, so the cost does not grow with the school.
+constexpr db::statement select_recent_unlocks{"access.select_recent_unlocks", R"(
+    select g.grant_id, g.user_id, g.at, coalesce(u.email, '') as email,
       concat_ws(' ', nullif(u.first_name, ''), nullif(u.last_name, '')) as name,
-      coalesce(nullif(s.lesson_title, ''), f.lesson_id::text) as lesson_title,
-      coalesce((select g.state from access.v_grants g where g.user_id = u.id and g.course_id = f.course_id
-        and g.lesson_id = f.lesson_id order by g.state = 'confirmed' desc limit 1), '') as video
-    from (select * from (select distinct on (stepik_user_id) *, (count(*) over (partition by stepik_user_id
-          order by recorded_at range between interval '1 hour' preceding and current row))::int as lessons
-        from (select * from accounts.fresh_passes where course_id = any ($1::bigint[]) order by recorded_at desc limit 500) p
-        order by stepik_user_id, recorded_at desc, event_id desc) last
-      order by recorded_at desc, event_id limit $2) f
-    left join accounts.users u on u.stepik_user_id = f.stepik_user_id
-      and (u.stepik_id_scope_course_ids is null or f.course_id = any (u.stepik_id_scope_course_ids))
-    left join learning.v_structure s on s.course_id = f.course_id and s.lesson_id = f.lesson_id
-    order by f.recorded_at desc, f.event_id)"};
+      coalesce((select nullif(lesson_title, '') from learning.v_structure s
+        where (s.course_id, s.lesson_id) = (g.course_id, g.lesson_id)), g.lesson_id::text) as lesson_title,
+      coalesce((select min(case status when 'processing' then 'pending' else 'failed' end)
+        from catalog.lesson_media m join access.v_video_statuses using (course_id, boom_media)
+        where (m.course_id, m.lesson_id) = (g.course_id, g.lesson_id)
+          and status in ('missing', 'not_in_subscription', 'processing')), g.state) as state
+    from (select * from (select distinct on (user_id) * from unnest($1::bigint[]) c (course_id) cross join lateral (
+          (select grant_id, user_id, lesson_id, state, confirmed_at as at from access.v_grants
+            where course_id = c.course_id and confirmed_at is not null order by confirmed_at desc limit 200)
+          union all
+          (select grant_id, user_id, lesson_id, state, coalesce(queued_at, updated_at) from access.v_grants
+            where course_id = c.course_id and state in ('pending', 'requested', 'failed') order by priority desc limit 200)) recent
+        where state <> 'revoked' and at is not null order by user_id, at desc, grant_id desc) latest
+      order by at desc, grant_id limit $2) g
+    cross join lateral (select * from accounts.users where id = g.user_id and deleted_at is null offset 0) u
+    order by g.at desc, g.grant_id)",
+    db::keep_plan({2})};
 
 db::param day_starts_param(const std::vector<base::time_point>& all)
 {
@@ -49,9 +61,7 @@ daily_activity load_daily_activity(
     db::transaction& tx, const std::vector<std::int64_t>& courses, const std::vector<base::time_point>& days)
 {
     const auto today = days.at(days.size() - 2);
-    daily_activity out;
-    out.studied = db::get<int>(tx.exec(count_studied, courses, today)[0], "people");
-    out.passed = db::get<int>(tx.exec(count_passed, courses, today)[0], "people");
+    auto out = db::read<daily_activity>(tx.exec(count_active, courses, today)[0]);
     out.passes.assign(days.size() - 1, 0);
     for (const auto& r : tx.exec(select_days, courses, day_starts_param(days))) {
         const auto ordinal = static_cast<std::size_t>(db::get<int>(r, "ordinal")); // from 1
@@ -61,17 +71,15 @@ daily_activity load_daily_activity(
     return out;
 }
 
-std::vector<latest_pass> latest_passes(
+enrollment_count count_enrolled(db::transaction& tx, const std::vector<std::int64_t>& courses)
+{
+    return db::read<enrollment_count>(tx.exec(select_enrollment_count, courses)[0]);
+}
+
+std::vector<recent_unlock> list_recent_unlocks(
     db::transaction& tx, const std::vector<std::int64_t>& courses, int limit)
 {
-    std::vector<latest_pass> out;
-    for (const auto& r : tx.exec(select_latest, courses, limit)) {
-        auto p = db::read<latest_pass>(r);
-        p.at = db::get<base::time_point>(r, "recorded_at");
-        p.video = db::get<std::string>(r, "video");
-        out.push_back(std::move(p));
-    }
-    return out;
+    return db::read_all<recent_unlock>(tx.exec(select_recent_unlocks, courses, limit));
 }
 
 } // namespace coursegate::web_gateway

@@ -1,4 +1,4 @@
-// Daily activity: who studies, who has passed what, and how many lessons were passed on each of the last days. Passes
+// Daily activity: who studies, who got which video, and how many lessons were passed on each of the last days. Passes
 // that were backfilled when a course was connected are not counted.
 #pragma once
 
@@ -24,22 +24,26 @@ struct daily_activity
 daily_activity load_daily_activity(
     db::transaction& tx, const std::vector<std::int64_t>& courses, const std::vector<base::time_point>& days);
 
-struct latest_pass
+struct enrollment_count
 {
-    base::uuid event_id{};
-    std::int64_t stepik_user_id = 0;
-    std::optional<base::uuid> user_id{}; // nothing: no account here
+    std::int64_t people = 0;
+    bool is_exact = true; // a large school adds up its courses, in several of which a person may be
+};
+enrollment_count count_enrolled(db::transaction& tx, const std::vector<std::int64_t>& courses);
+
+struct recent_unlock
+{
+    base::uuid grant_id{};
+    base::uuid user_id{};
     std::string email;
     std::string name;
     std::string lesson_title;
-    int lessons = 1; // that the student passed within the hour before, with this one
+    std::string state; // pending, requested, confirmed or failed; also by the status of the lesson's videos
     base::time_point at{};
-    std::string
-        video; // state of the lesson's grant: wanted, asked, confirmed, failed or revoked; empty: there is none
 };
 
-// The last pass of each student, newest first.
-std::vector<latest_pass> latest_passes(
+// The last grant of each student, newest first.
+std::vector<recent_unlock> list_recent_unlocks(
     db::transaction& tx, const std::vector<std::int64_t>& courses, int limit);
 
 } // namespace coursegate::web_gateway

@@ -9,7 +9,7 @@ namespace coursegate::web_gateway {
 BOOST_DESCRIBE_STRUCT(live_grant, (),
     (grant_id, user_id, email, name, course_id, course_title, lesson_id, lesson_title, state, provider_reason,
         revoke_reason, earliest_passed_at, seen_at, queued_at, requested_at, confirmed_at, notified_at,
-        updated_at))
+        updated_at, is_video_broken))
 BOOST_DESCRIBE_STRUCT(latency_percentiles, (), (bar, count, is_sample, p50, p95, p99))
 
 namespace {
@@ -21,7 +21,10 @@ constexpr db::statement select_live_grants{"access.watch_grants", R"(
     select g.*, coalesce(u.email, '') as email, concat_ws(' ', nullif(u.first_name, ''), nullif(u.last_name, '')) as name,
       coalesce(c.title, '') as course_title, coalesce(s.lesson_title, '') as lesson_title,
       (select min(notified_at) from telegram.v_notifications n where n.user_id = g.user_id
-        and n.course_id = g.course_id and n.lesson_id = g.lesson_id) as notified_at
+        and n.course_id = g.course_id and n.lesson_id = g.lesson_id) as notified_at,
+      exists (select from catalog.lesson_media m join access.v_video_statuses using (course_id, boom_media)
+        where (m.course_id, m.lesson_id) = (g.course_id, g.lesson_id)
+          and status in ('missing', 'not_in_subscription') offset 0) as is_video_broken
     from access.v_grants g left join accounts.users u on u.id = g.user_id
     left join catalog.courses c on c.course_id = g.course_id
     left join learning.v_structure s on s.course_id = g.course_id and s.lesson_id = g.lesson_id
@@ -61,8 +64,6 @@ constexpr db::statement select_unlock_times{"access.unlock_times", R"(
       percentile_disc(0.99) within group (order by seconds) as p99
     from took group by grouping sets ((), (bar)) having count(*) > 0 order by 1)",
     db::keep_plan({2, 3, 4})};
-
-constexpr std::int64_t max_unlocks_measured = 200'000;
 
 std::vector<live_grant> read_grants(const pqxx::result& rows)
 {
@@ -110,8 +111,8 @@ std::vector<live_grant> find_affected_grants(
         f.state, f.cause, f.from, f.to, std::nullopt, static_cast<int>(ids.size()), ids));
 }
 
-std::vector<latency_percentiles> load_unlock_latency(
-    db::transaction& tx, const live_filter& f, const std::vector<base::time_point>& bounds)
+std::vector<latency_percentiles> load_unlock_latency(db::transaction& tx, const live_filter& f,
+    const std::vector<base::time_point>& bounds, std::int64_t max_unlocks_measured)
 {
     return db::read_all<latency_percentiles>(
         tx.exec(select_unlock_times, db::timestamp_array({bounds.begin(), bounds.end()}), f.visible_courses,

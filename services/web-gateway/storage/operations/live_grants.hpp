@@ -35,6 +35,7 @@ struct live_grant
     std::optional<base::time_point> confirmed_at{};
     std::optional<base::time_point> notified_at{}; // when the student was notified that the video is unlocked
     std::optional<base::time_point> updated_at{};
+    bool is_video_broken = false; // missing, or not in the subscription
 };
 
 struct live_filter
@@ -90,7 +91,7 @@ struct latency_percentiles
 };
 // `bounds` are those of a site::report_period. Only the filter's `course_id` and `visible_courses` apply. Returns the
 // whole period first, then the bars that had grants; empty if there were none.
-std::vector<latency_percentiles> load_unlock_latency(
-    db::transaction& tx, const live_filter& f, const std::vector<base::time_point>& bounds);
+std::vector<latency_percentiles> load_unlock_latency(db::transaction& tx, const live_filter& f,
+    const std::vector<base::time_point>& bounds, std::int64_t max_unlocks_measured = 200'000);
 
 } // namespace coursegate::web_gateway

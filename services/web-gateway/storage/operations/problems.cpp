@@ -21,6 +21,26 @@ constexpr db::statement select_problem_students{"catalog.select_problem_students
       order by user_id limit $4) p join accounts.users u on u.id = p.user_id order by user_id)",
     db::plan_each_call};
 
+constexpr db::statement select_problem_lessons{"catalog.select_problem_lessons", R"(
+    select kind, course_id, min(lesson_id) as lesson_id from catalog.lesson_problems where course_id = any ($1::bigint[])
+    group by kind, course_id having min(lesson_id) = max(lesson_id))",
+    db::keep_plan()};
+
+void add_lesson_ids(db::transaction& tx, std::vector<staff_problem>& problems)
+{
+    std::vector<std::int64_t> courses;
+    for (const auto& problem : problems)
+        if (problem.is_about_lessons())
+            courses.push_back(problem.course_id.value_or(0));
+    if (courses.empty())
+        return;
+    for (const auto& row : tx.exec(select_problem_lessons, courses))
+        for (auto& problem : problems)
+            if (problem.course_id == db::get<std::int64_t>(row, "course_id") &&
+                problem.kind->name == db::get<std::string>(row, "kind"))
+                problem.lesson_id = db::get<std::int64_t>(row, "lesson_id");
+}
+
 } // namespace
 
 std::vector<problem_student> list_problem_students(
@@ -36,6 +56,8 @@ std::vector<problem_student> list_problem_students(
 std::vector<staff_problem> list_staff_problems(db::transaction& tx, const site::staff_rights& may, int limit)
 {
     const auto found = faults::load_faults(tx, faults::readers_for_rights(may), limit);
+    if (found.empty())
+        return {};
     std::vector<base::uuid> students;
     for (const auto& f : found)
         students.push_back(f.user_id.value_or(base::uuid()));
@@ -43,6 +65,7 @@ std::vector<staff_problem> list_staff_problems(db::transaction& tx, const site::
     for (const auto& row : tx.exec(select_students, students, may.viewable_courses()))
         out.push_back(
             {found[out.size()], db::get<std::string>(row, "email"), db::get<std::string>(row, "name")});
+    add_lesson_ids(tx, out);
     return out;
 }
 

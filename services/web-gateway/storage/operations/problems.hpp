@@ -13,6 +13,13 @@ struct staff_problem : faults::fault
 {
     std::string email; // of `user_id`; empty without a student
     std::string name;
+    std::optional<std::int64_t> lesson_id{}; // if the problem concerns one lesson, whose title is `detail`
+
+    // The kinds of the view catalog.lesson_problems.
+    bool is_about_lessons() const
+    {
+        return kind->name.starts_with("video_") || kind->name.starts_with("lesson_");
+    }
 };
 
 // At most `limit`, in the order of faults::read.

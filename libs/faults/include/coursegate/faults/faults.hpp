@@ -44,6 +44,7 @@ struct fault
     std::vector<texts::phrase> reasons;
     std::int64_t rows = 1; // how many faults of load_faults() this one stands for
 
+    bool is_critical() const;                       // otherwise it is a warning
     texts::phrase sentence() const;                 // what is broken
     texts::phrase impact() const;                   // how many are concerned; may have no text
     std::vector<texts::phrase> explanation() const; // `reasons`, then `detail`

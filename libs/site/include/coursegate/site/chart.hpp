@@ -73,6 +73,7 @@ struct chart
     std::vector<chart_series> series{};
     std::vector<chart_mark> marks{};
     std::string marks_name{};
+    bool highlights_last = false; // the last point is the present: its bar stands out, with its value
 };
 
 // A series without any value above 0 is left out, unless it is the first.

@@ -20,6 +20,7 @@ struct fault_kind
     std::string link;                // the label of the link to `page`
     std::string runbook;             // the anchor in docs/operations/runbook.md; only for operators
     std::string command;             // the command that fixes it; empty: use `page`
+    bool is_critical = false;        // people do not get what they have earned or bought
 };
 
 } // namespace coursegate::slices

@@ -17,7 +17,8 @@ struct today_line
     std::string link;              // the label of the button
     audience open_to = audience::authors;
     right needs = right::owner;
-    bool is_news = false; // counts what happened since the reader's midnight; otherwise what waits
+    bool is_news = false;     // counts what happened since the reader's midnight; otherwise what waits
+    bool is_critical = false; // shown as an alert
 };
 
 } // namespace coursegate::slices

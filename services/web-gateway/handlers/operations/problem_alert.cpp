@@ -1,0 +1,103 @@
+#include "handlers/operations/problem_alert.hpp"
+
+#include "domain/user.hpp"
+#include "handlers/catalog/media_view.hpp"
+#include "handlers/operations/problem_messages.hpp"
+#include "handlers/operations/problem_students.hpp"
+
+#include <algorithm>
+#include <array>
+
+namespace coursegate::web_gateway {
+namespace {
+
+// What an alert says if one lesson has the problem.
+struct lesson_wording
+{
+    std::string_view kind, cause, button;
+};
+constexpr auto lesson_wordings = std::to_array<lesson_wording>({
+    {"video_missing", say("The video of “{lesson}” is missing"), say("Replace")},
+    {"video_not_in_subscription", say("The video of “{lesson}” is not in the subscription"),
+        say("Add to subscription")},
+    {"video_processing", say("The video of “{lesson}” is still processing"), say("View lesson")},
+    {"video_not_checked", say("The video of “{lesson}” could not be checked"), say("View lesson")},
+    {"lesson_without_video", say("“{lesson}” has no video"), say("Add video")},
+    {"lesson_disabled", say("Nobody can pass “{lesson}”"), say("View lesson")},
+});
+
+// A team member sees every problem of the course, but fixing some requires other permissions.
+bool may_fix(const visitor& who, const staff_problem& problem)
+{
+    const auto page = problem.help_page_path();
+    const bool edits_course = problem.is_about_lessons() || problem.kind->name == "free_lessons" ||
+                              problem.kind->name == "subscription_gone" ||
+                              (page.starts_with("/admin/courses/") && std::ranges::count(page, '/') > 3);
+    const auto needed = page.starts_with("/admin/problems/external-buyers") ? right::owner
+                        : page.starts_with("/admin/channels")               ? right::sales
+                        : edits_course                                      ? right::course
+                                                                            : right::students;
+    return !problem.course_id || rights_of(who, needed).can_view(*problem.course_id);
+}
+
+std::string without_full_stop(std::string sentence)
+{
+    if (sentence.ends_with('.'))
+        sentence.pop_back();
+    return sentence;
+}
+
+void name_lesson(site::alert& alert, const texts::localizer& tr, const staff_problem& problem)
+{
+    const auto wording = std::ranges::find(lesson_wordings, problem.kind->name, &lesson_wording::kind);
+    if (!problem.lesson_id || problem.detail.empty() || wording == lesson_wordings.end())
+        return;
+    alert.details.front() = problem.course_title + ". " + alert.cause;
+    if (problem.is_critical())
+        alert.facts = {tr.plural(
+            say("{n} student cannot watch it"), say("{n} students cannot watch it"), problem.people)};
+    else if (problem.people > 0)
+        alert.facts.pop_back(); // the course
+    alert.cause = tr.text(wording->cause, {{"lesson", problem.detail}});
+    // The lesson's row says what a remedy does before it offers it.
+    alert.button = {
+        tr.text(wording->button), path_of_lesson_row(problem.course_id.value_or(0), *problem.lesson_id)};
+}
+
+} // namespace
+
+site::alert problem_alert(const texts::localizer& tr, const staff_problem& problem, const visitor& who,
+    const site::contact_links& contacts)
+{
+    const auto may = rights_of(who, right::students);
+    const auto course = std::to_string(problem.course_id.value_or(0));
+    const auto student = problem.user_id ? base::to_string(*problem.user_id) : "";
+    const auto explanation = translate(tr, problem.explanation());
+    site::alert out{
+        problem.kind->name + "-" + std::to_string(std::hash<std::string>()(course + student + explanation)),
+        problem.is_critical(), problem_summary(tr, problem)};
+    out.facts = {
+        problem.user_id ? "" : without_full_stop(translate(tr, problem.impact())), problem.course_title};
+    out.button = {tr.text(problem.kind->link), problem.help_page_path()};
+    out.details = {explanation, tr.text(problem.kind->advice),
+        problem.since ? tr.text(say("Since {when}."), {{"when", tr.format_time(*problem.since)}}) : ""};
+    name_lesson(out, tr, problem);
+
+    if (problem.kind->name == "devices" && may.can_repair(*problem.course_id)) {
+        out.button = {tr.text(say("Allow more devices")), "/admin/problems/devices"};
+        out.fields = {{"user", student}, {"course", course}};
+    }
+    else if (const auto path = problem_message_path(problem, who); !path.empty())
+        out.button = {tr.text(say("Message these students")), path};
+    else if (problem.user_id || !may_fix(who, problem))
+        out.button = {};
+
+    if (const auto path = contacts.path(problem.user_id); !path.empty())
+        out.links.push_back({name_or_email("", problem.email), path});
+    if (const auto path = problem_students_path(problem);
+        !path.empty() && path != out.button.path && may.can_view(*problem.course_id))
+        out.links.push_back({tr.text(say("View affected students")), path});
+    return out;
+}
+
+} // namespace coursegate::web_gateway
