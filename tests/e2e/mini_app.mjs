@@ -281,7 +281,7 @@ try {
 
     // What is elsewhere is opened by Telegram.
     const opened = await open(page, '/app', initData(bot, student.telegram, `lesson_${student.lesson}`)); // and a deep link
-    await opened.getByRole('link', { name: 'View lesson on Stepik' }).click();
+    await opened.getByRole('link', { name: 'On Stepik', exact: true }).click();
     const prompt = await page.waitForFunction(() => events.find(([type]) => type === 'web_app_open_link'));
     assert.match((await prompt.jsonValue())[1].url, /^http:\/\/127\.0\.0\.1:\d+\/lesson\/\d+/); // the sandbox's Stepik
 

@@ -19,11 +19,11 @@ from visitor import Refused
 TABS = ["/dashboard", "/library", "/shop", "/help", "/profile"]
 # The student who owns everything must see every other route.
 NOT_STUDENT_PAGES = re.compile(
-    r"^/(admin|entrance|team-invitations)\b|/bot$"  # for staff
+    r"^/(admin|entrance|team-invitations|course-transfers)\b|/bot$"  # for staff
     r"|^/(login|connect)\b|/(confirm|sign-in-methods)$|^/block-sender"  # need a token or a provider: test_every_page.py
     r"|^/(app|play)\b|^/dashboard/"  # parts of pages
     r"|^/(me$|go/|p/|t/)|/order$"  # redirects and aliases
-    r"|^/(assets|school|covers|healthz)\b|/(posters?|pictures|data|receipt|light)\b|\.\w+$"  # files
+    r"|^/(assets|school|covers|healthz)\b|/(posters?|pictures|data|export|receipt|light)\b|\.\w+$"  # files
     r"|^/certificates/(keys|issuer|achievements|revocations|signatures)\b"  # for validators
 )
 

@@ -211,9 +211,8 @@ def action_of(state, lesson):
 
 
 def action_on_page(page):
-    first_course = "".join(page.split('<section class="course"')[1:2])
-    card = re.search(r'class="turn (\w+)" id="turn-(\d+)"', first_course)
-    return card and action_of(*card.groups())
+    card = re.search(r'id="turn-(\d+)" data-state="(\w+)"', page)
+    return card and action_of(card[2], card[1])
 
 
 def action_in_message(message):
@@ -241,9 +240,14 @@ def test_every_screen_offers_the_same(school, name):
     keys = browser.send("/profile/api-keys", "/profile/api-keys", name="test", **{"scope-me": "on"})
     api = call(site, "GET", "/v1/me/dashboard", token=re.search(r"cgk_[\w-]{20,}", keys)[0])[1]
     phone, greeting = link_telegram(world, browser)
-    status, app_home = call(site, "GET", "/app/parts/dashboard", token=mini_app_token(Visitor(site), phone.id))
-    assert status == 200
-    pages = {"site": browser.get("/dashboard"), "Mini App": app_home}
+    app_token = mini_app_token(Visitor(site), phone.id)
+
+    def home_pages(query=""):
+        status, app_home = call(site, "GET", f"/app/parts/dashboard{query}", token=app_token)
+        assert status == 200
+        return {"site": browser.get(f"/dashboard{query}"), "Mini App": app_home}
+
+    pages = home_pages()
     messages = {"greeting": greeting, **{command: phone.ask(command) for command in ("/start", "/home", "/next")}}
 
     offered = {"API": api["next"] and action_of(api["next"]["state"], api["next"]["lesson_id"])}
@@ -256,16 +260,16 @@ def test_every_screen_offers_the_same(school, name):
     for course in api["courses"]:
         lessons = [lesson for module in course["modules"] for lesson in module["lessons"]]
         for lesson in [lesson for lesson in lessons if lesson["state"] == "locked"][:1]:
-            for page in pages.values():
+            for page in home_pages(f"?course={course['course_id']}").values():
                 assert reason_on_page(page, lesson) == as_in_outline(lesson["sentence"])
             assert reason_on_page(browser.get(lesson["path"]), lesson) == lesson["sentence"]
             assert lesson["sentence"] in phone.ask(f"/start lesson_{lesson['lesson_id']}")["text"]
 
 
-def test_the_latest_course_comes_first_and_the_other_is_folded(school):
+def test_the_latest_course_comes_first_and_has_the_only_outline(school):
     browser = STUDENTS["moved_on"].browser
     home = browser.get("/dashboard")
-    assert re.findall(r'<h2 id="course-(\d+)"', home) == [str(SECOND_COURSE), str(COURSE)]
-    assert re.findall(r'<details id="outline-(\d+)">', home) == [str(COURSE)]
+    assert re.findall(r'id="course-(\d+)"', home) == [str(SECOND_COURSE), str(COURSE)]
+    assert re.findall(r'id="outline-(\d+)"', home) == [str(SECOND_COURSE)]
     assert SECOND_TITLE in browser.get(f"/finished/{SECOND_COURSE}")
     assert SECOND_TITLE not in browser.get(f"/finished/{COURSE}")

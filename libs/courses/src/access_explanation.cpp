@@ -73,6 +73,9 @@ explanation_texts texts_for_stage(stage s, const access_trail& t)
         return {
             say("You do not have a Boomstream code yet. It is required to unlock the video."), ask_for_code};
     case stage::course_paused:
+        if (t.course.archived_at)
+            return {say("“{course}” is archived, so no new videos unlock."),
+                say("You can watch the videos that you have already unlocked.")};
         return {say("The author has paused “{course}”."),
             say("Lessons you have passed will unlock automatically when the course resumes.")};
     case stage::not_enrolled:

@@ -10,8 +10,10 @@ namespace {
 
 using texts::say;
 
-// A longer time reflects when Stepik was polled, not how fast we were.
-constexpr std::int64_t max_shown_unlock_seconds = 10;
+bool is_just_earned(const access_trail& t)
+{
+    return recently_unlocked_at(t) && t.progress && t.progress->passed && !t.is_entitlement_only();
+}
 
 int task_count_of(const access_trail& t)
 {
@@ -51,12 +53,8 @@ public:
             out.in_progress = !view_.student.unchecked_courses.empty();
             out.can_find_courses = view_.student.stepik_user_id && !can_connect();
         }
-        else {
-            auto& first = out.courses.front();
-            first.is_first = true;
-            if (first.card)
-                out.next = first.card->lesson;
-        }
+        else if (const auto& card = out.courses.front().card)
+            out.next = card->lesson;
         out.may_miss_courses =
             !out.courses.empty() && can_connect() &&
             std::ranges::none_of(view_.courses, [&](const student_course& c) { return must_connect(c); });
@@ -95,7 +93,8 @@ private:
                 if (l.lesson_id == out.next.lesson_id)
                     out.card = next_step_card{l, card_label(out.next.what, l)};
                 m.expanded |= l.lesson_id == here;
-                l.expanded = l.lesson_id == here && out.next.lesson_id != 0 && here != out.next.lesson_id;
+                l.expanded = l.lesson_id == here && out.next.lesson_id != 0 && here != out.next.lesson_id &&
+                             l.task_count.empty();
             }
     }
 
@@ -123,12 +122,14 @@ private:
         whole.in_progress = whole.in_progress || waits != view_.estimates.end();
 
         next_action_chooser chooser(c, view_.now);
+        int number = 0;
         for_each_lesson(view_, c, [&](const visible_lesson& l) {
             const auto& about = l.t.lesson;
             if (out.modules.empty() || out.modules.back().module_id != about.module_id)
                 out.modules.push_back(begin_module(c, about));
             auto& m = out.modules.back();
             m.lessons.push_back(build_lesson_view(l));
+            m.lessons.back().number = ++number;
             chooser.add(l);
             m.progress.add(l);
             out.progress.add(l);
@@ -191,7 +192,7 @@ private:
         out.is_done = t.progress && t.progress->passed;
         out.has_extra_message = l.seen == display_state::open && has_extra_message(t);
         if (l.seen == display_state::open)
-            out.action = unlock_time_text(tr_, t);
+            out.action = is_just_earned(t) ? text(say("Just unlocked")) : "";
         else if (!l.follows) {
             out.action = std::move(explanation.action);
             out.link = std::move(explanation.link).value_or("");
@@ -201,6 +202,8 @@ private:
             out.brief = text(say("Solve all tasks to unlock the video: {passed} of {total} so far."),
                 {{"passed", tr_.number(out.solved)}, {"total", tr_.number(out.tasks)}});
             out.button = solve_;
+            out.task_count = plural(say("{passed} of {n} task"), say("{passed} of {n} tasks"), out.tasks,
+                {{"passed", tr_.number(out.solved)}});
         }
         if (out.to_author && t.course.contact.empty() && l.at != stage::no_code)
             out.button = text(say("Contact the author"));
@@ -304,22 +307,6 @@ bool has_extra_message(const access_trail& t)
 std::string task_progress_text(const texts::localizer& tr, const access_trail& t)
 {
     return solved_tasks_text(tr, t.progress ? t.progress->steps_passed : 0, task_count_of(t));
-}
-
-// Stepik does not say when a lesson was passed. We know only that it was not passed at the previous read, so
-// the time shown is an upper bound.
-std::string unlock_time_text(const texts::localizer& tr, const access_trail& t)
-{
-    const auto opened = recently_unlocked_at(t);
-    const bool is_earned = t.progress && t.progress->passed && !t.is_entitlement_only();
-    if (!opened || !is_earned)
-        return {};
-    if (t.progress->earliest_passed_at && !t.progress->backfill) {
-        const auto took = std::chrono::ceil<std::chrono::seconds>(*opened - *t.progress->earliest_passed_at);
-        if (took.count() >= 1 && took.count() <= max_shown_unlock_seconds)
-            return tr.plural(say("Unlocked in {n} second"), say("Unlocked in {n} seconds"), took.count());
-    }
-    return tr.text(say("Just unlocked"));
 }
 
 dashboard_view make_dashboard_view(

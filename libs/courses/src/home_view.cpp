@@ -10,26 +10,6 @@ namespace {
 
 using texts::say;
 
-item_view lesson_row(const texts::localizer& tr, const course_view& c)
-{
-    const auto& l = c.card->lesson;
-    if (!c.next.has_video())
-        return {"tasks", c.course_id, c.title, l.title, c.card->label, l.button.empty() ? l.action : l.button,
-            l.link};
-    const auto resume =
-        tr.text(say("Resume from {position}"), {{"position", format_video_time(l.video.position)}});
-    return {"lesson", c.course_id, c.title, l.title, l.video.position > 0 ? resume : "",
-        tr.text(say("Watch")), l.path};
-}
-
-// The lesson needs no row while its course's card is the top of the page.
-void add_lesson_row(const texts::localizer& tr, dashboard_view& home)
-{
-    if (!home.now.empty() && !home.courses.empty() && home.courses.front().next.is_studying())
-        home.now.insert(
-            std::ranges::find(home.now, false, &item_view::is_urgent), lesson_row(tr, home.courses.front()));
-}
-
 course_action main_action_of(const course_view& c)
 {
     if (c.card && (c.card->lesson.state == display_state::open || !c.card->lesson.link.empty()))
@@ -54,6 +34,17 @@ void move_recordings(const texts::localizer& tr, std::vector<library_item>& item
 
 } // namespace
 
+void select_course(dashboard_view& home, std::optional<std::int64_t> course_id)
+{
+    home.requested_course_id = course_id;
+    const auto requested =
+        std::ranges::find_if(home.courses, [&](const auto& c) { return c.course_id == course_id; });
+    if (requested != home.courses.end())
+        requested->is_selected = true;
+    else if (!home.courses.empty())
+        home.courses.front().is_selected = true;
+}
+
 void arrange_home(const texts::localizer& tr, std::vector<library_item> items, dashboard_view& home)
 {
     // A person who came for a ticket or a channel may never have heard of Stepik.
@@ -66,13 +57,16 @@ void arrange_home(const texts::localizer& tr, std::vector<library_item> items, d
     for (auto& c : home.courses)
         move_recordings(tr, items, c);
     home.now = now_and_next(tr, std::move(items));
-    add_lesson_row(tr, home);
-    const auto has_action = [](course_action a) { return a != course_action::none; };
-    const auto first = std::ranges::find_if(home.courses, has_action, main_action_of);
+    const auto selected = std::ranges::find(home.courses, true, &course_view::is_selected);
+    if (selected != home.courses.end() && selected->next.is_studying()) {
+        const auto can_wait = std::ranges::find(home.now, false, &item_view::is_urgent);
+        home.later.assign(can_wait, home.now.end());
+        home.now.erase(can_wait, home.now.end());
+    }
     if (!home.now.empty())
         home.now.front().is_primary = true;
-    else if (first != home.courses.end())
-        first->primary = main_action_of(*first);
+    else if (selected != home.courses.end())
+        selected->primary = main_action_of(*selected);
 }
 
 } // namespace coursegate::courses

@@ -22,7 +22,7 @@ namespace {
 // keeps for lists, and it would plan again each time, which takes ten times as long as the rest.
 constexpr db::statement select_students{"student.courses", R"(
     with heads as materialized (
-      select c.course_id, c.title, c.state, c.default_subscription, c.contact, ends.access_until, reserved_since,
+      select c.course_id, c.title, c.state, c.default_subscription, c.contact, c.archived_at, ends.access_until, reserved_since,
         reserved_path, reserved_not, h.ok as reading_ok,
         award_path, concat_ws(' ', c.media_version, h.structure_synced_at,
           (select version from access.v_media_versions seen where seen.course_id = c.course_id)) as syllabus
@@ -34,7 +34,7 @@ constexpr db::statement select_students{"student.courses", R"(
         on awarded.course_id = c.course_id
       left join catalog.v_access_expiries ends on ends.course_id = c.course_id)
     select u.user_id, u.stepik_user_id, u.has_code,
-      array(select course_id from learning.v_token_courses where not exists (
+      array(select course_id from learning.v_token_courses join heads using (course_id) where archived_at is null and not exists (
         select from accounts.v_stepik_connections k where k.stepik_user_id = u.stepik_user_id
           and not exists (select from learning.v_lost_connections lost
             where lost.stepik_user_id = k.stepik_user_id and lost.connection_id = k.connection_id))) as to_connect,
@@ -144,6 +144,7 @@ student_course read_course(const pqxx::row& r)
     out.course.state = db::get<std::string>(r, "state");
     out.course.default_subscription = db::get_optional<std::string>(r, "default_subscription");
     out.course.contact = db::get<std::string>(r, "contact");
+    out.course.archived_at = db::get_optional<base::time_point>(r, "archived_at");
     out.course.access_until = db::get_optional<base::time_point>(r, "access_until");
     out.course.reserved = read_reservation(r);
     out.own_end = db::get_optional<base::time_point>(r, "own_end");

@@ -157,8 +157,10 @@ std::string_view state_label_of(display_state l)
 
 std::string_view icon_of(stage s)
 {
-    return s == stage::no_video || s == stage::video_unavailable ? "no_video"
-                                                                 : to_string(display_state_of(s));
+    if (s == stage::no_video || s == stage::video_unavailable)
+        return "no-video";
+    const auto state = display_state_of(s);
+    return state == display_state::open ? "play" : state == display_state::moving ? "sync" : "lock";
 }
 
 std::string_view state_label_of(stage s)

@@ -41,6 +41,15 @@ constexpr db::statement select_version{"student.syllabus_version", R"(
     from catalog.v_course_titles c left join learning.v_course_health h on h.course_id = c.course_id
     where c.course_id = $1)"};
 
+std::string first_poster_as_cover(const syllabus& course)
+{
+    for (const auto& entry : course.lessons)
+        for (const auto& part : entry.media)
+            if (!entry.lesson.is_removed && !part.poster.empty())
+                return "/covers" + part.poster.substr(part.poster.rfind('/'));
+    return {};
+}
+
 } // namespace
 
 std::vector<lesson> load_course_lessons(db::transaction& tx, std::int64_t course_id)
@@ -129,12 +138,29 @@ std::shared_ptr<const syllabus> read_syllabus(
         if (!first && db::get<bool>(r, "gradable"))
             first = {id, position};
     }
-    for (const auto& r : tx.exec(select_cover, c.id))
-        out->cover = "/covers/" + db::get<std::string>(r, "cover_id");
+    const auto cover = tx.exec(select_cover, c.id);
+    out->cover =
+        cover.empty() ? first_poster_as_cover(*out) : "/covers/" + db::get<std::string>(cover[0], "cover_id");
     const auto now = tx.exec(select_version, c.id);
     if (!now.empty() && db::get<std::string>(now[0], "version") == version)
         tx.shared_instance<syllabus_cache>().put(c.id, version, out);
     return out;
+}
+
+std::shared_ptr<const syllabus> load_syllabus(db::transaction& tx, std::int64_t course_id)
+{
+    const auto rows = tx.exec(select_version, course_id);
+    return load_syllabus(tx, course_id, rows.empty() ? "" : db::get<std::string>(rows[0], "version"));
+}
+
+std::shared_ptr<const syllabus> load_syllabus(
+    db::transaction& tx, std::int64_t course_id, const std::string& version)
+{
+    if (auto cached = tx.shared_instance<syllabus_cache>().find(course_id, version))
+        return cached;
+    course wanted;
+    wanted.id = course_id;
+    return read_syllabus(tx, wanted, version);
 }
 
 } // namespace coursegate::courses

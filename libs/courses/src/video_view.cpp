@@ -26,6 +26,8 @@ video_view make_video_view(const access_trail& t, bool is_open)
         const auto* w = watch_progress_of(t, m.part);
         if (next == nullptr && (w == nullptr || !w->to_the_end))
             next = &m;
+        if (next == nullptr)
+            out.elapsed += m.seconds.value_or(0);
     }
     if (!knows_length)
         out.seconds = 0;
@@ -37,6 +39,7 @@ video_view make_video_view(const access_trail& t, bool is_open)
     out.part = next->part;
     if (const auto* w = watch_progress_of(t, next->part); w != nullptr && !w->to_the_end)
         out.position = w->position;
+    out.elapsed += out.position;
     if (is_open)
         out.poster = next->poster;
     return out;

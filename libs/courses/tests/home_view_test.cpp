@@ -37,6 +37,7 @@ dashboard_view home_with(std::vector<course_view> all, std::vector<library_item>
     dashboard_view out;
     out.courses = std::move(all);
     out.sentence = "Link Stepik";
+    select_course(out, std::nullopt);
     arrange_home(home_reader(), std::move(items), out);
     return out;
 }
@@ -49,6 +50,8 @@ std::string outline_of(const dashboard_view& home)
         out += (row.is_primary ? "*" : "") + row.title + " ";
     for (const auto& c : home.courses)
         out += c.primary == course_action::none ? "[]" : "[*]";
+    for (const auto& row : home.later)
+        out += " " + row.title;
     return out;
 }
 
@@ -58,7 +61,7 @@ TEST_CASE("items with a deadline come first on the home page and in the library,
 {
     const std::vector items{item_in(-1, "live", "air"), item_in(72, "failed_renewal", "club"),
         item_in(2, "reserved_seat", "seat"), item_in(1, "failed_renewal", "channel")};
-    CHECK(outline_of(home_with({course_with_video("loops")}, items)) == "*channel seat club air loops []");
+    CHECK(outline_of(home_with({course_with_video("loops")}, items)) == "*channel seat club air []");
     const auto first = library_sections(home_reader(), items).front();
     REQUIRE(first.items.size() == 3);
     CHECK_THAT(first.items[0].when, Catch::StartsWith("Payment is due by") && Catch::Contains("17:00"));
@@ -71,18 +74,18 @@ TEST_CASE("the home page has one primary action: what is urgent, then the lesson
     const auto exam = item_in(0, "exam", "exam");
     CHECK(outline_of(home_with({loops, loops}, {})) == "[*][]");
     CHECK(outline_of(home_with({loops}, {exam, item_in(7, "ticket", "gig"), item_in(-1, "live", "air")})) ==
-          "*air gig loops exam []");
-    CHECK(outline_of(home_with({loops}, {item_in(12, "ticket", "gig")})) == "*gig loops []");
-    CHECK(outline_of(home_with({loops}, {item_in(13, "ticket", "gig")})) == "*loops gig []");
+          "*air gig [] exam");
+    CHECK(outline_of(home_with({loops}, {item_in(12, "ticket", "gig")})) == "*gig []");
+    CHECK(outline_of(home_with({loops}, {item_in(13, "ticket", "gig")})) == "[*] gig");
     CHECK(outline_of(home_with({loops}, {item_in(2, "event", "later"), item_in(1, "event", "soon"),
-                                            item_in(3, "event", "third")})) == "*soon loops later []");
+                                            item_in(3, "event", "third")})) == "*soon [] later");
 
     auto to_buy = loops;
     to_buy.next.what = next_action::kind::buy;
     to_buy.card->lesson.state = display_state::locked;
     to_buy.card->lesson.link = "/buy";
     CHECK(outline_of(home_with({to_buy}, {exam})) == "*exam []");
-    CHECK(outline_of(home_with({course_view(), to_buy}, {})) == "[][*]");
+    CHECK(outline_of(home_with({to_buy, course_view()}, {})) == "[*][]");
 }
 
 TEST_CASE("courses are ordered by deadline, then by the latest activity")

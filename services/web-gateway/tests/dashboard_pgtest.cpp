@@ -57,13 +57,13 @@ TEST_CASE("the dashboard shows each lesson's state, the reason and the next step
     const auto page = c.dashboard();
     CHECK(page.header("Cache-Control") == "no-store");
     CHECK(page.contains("<html lang=\"en\">"));
-    CHECK(page.contains("<h2 id=\"course-5\">Course 5</h2>"));
+    CHECK(page.contains("aria-current=\"true\">Course 5</a>"));
     CHECK(
         page.contains("aria-label=\"Passed 2 of 3 lessons · 1 video unlocked\"")); // "Theory" can't be passed
-    CHECK(page.contains("stroke-dasharray=\"2 3\""));
+    CHECK(page.contains("<progress value=\"2\" max=\"3\""));
     CHECK(page.contains("Progress synced 3 minutes ago."));
-    CHECK(page.contains("<span class=\"facts whole\">2 of 2</span>")); // of module "Basics"
-    CHECK(page.contains("<span class=\"facts\">0 of 1</span>"));       // the modules add up to the ring
+    CHECK(page.contains("<small>2 of 2</small>")); // of module "Basics"
+    CHECK(page.contains("<small>0 of 1</small>")); // the modules add up to the course
 
     const auto hello = lesson_html(page, 501);
     CHECK(has(hello, "data-state=\"open\""));
@@ -79,7 +79,7 @@ TEST_CASE("the dashboard shows each lesson's state, the reason and the next step
     const auto tasks = lesson_html(page, 504);
     CHECK(has(tasks, "data-state=\"locked\""));
     CHECK(has(tasks, "Solve all tasks to unlock the video: 1 of 2 so far."));
-    CHECK(has(tasks, "<a href=\"https://stepik.org/lesson/504/step/4\">Solve on Stepik</a>"));
+    CHECK(has(tasks, "href=\"https://stepik.org/lesson/504/step/4\">Solve on Stepik</a>"));
     CHECK(page.contains("data-updating=\"true\""));
 }
 
@@ -90,16 +90,17 @@ TEST_CASE("the next action is on top, and only the current module is expanded")
     const auto busy = c.dashboard(); // "Loops" is in progress
     CHECK(has(course_card_html(busy), "Loops"));
     CHECK(has(course_card_html(busy), "Unlocking video…"));
-    CHECK(busy.contains("<details class=\"module\" id=\"module-5-50\">"));
-    CHECK(busy.contains("<details class=\"module\" id=\"module-5-51\" open>")); // what to do next is in it
-    CHECK(busy.contains("<details id=\"why-5-504\" open>"));                    // and says why
+    CHECK(busy.contains("<details class=\"fold\" id=\"module-5-50\">"));
+    CHECK(busy.contains(
+        "<details class=\"fold\" id=\"module-5-51\" data-current open>")); // what to do next is in it
+    CHECK(has(lesson_html(busy, 504), "<small>1 of 2 tasks</small>"));     // and says why
 
     c.g.sql("update fixture.v_lesson_state set steps_passed = 0 where lesson_id = 504");
     c.set_grant(501, "confirmed", "now() - interval '2 days'");
     c.set_grant(502, "confirmed", "now() - interval '1 hour'");
     const auto opened = course_card_html(c.dashboard()); // a new video waits
     CHECK(has(opened, "action=\"/lessons/502/watch\""));
-    CHECK(has(opened, "<strong>Loops</strong> <span>Just unlocked</span>"));
+    CHECK(has(opened, "<small>Just unlocked</small>"));
     c.g.sql("update fixture.v_lesson_state set steps_passed = 1 where lesson_id = 504");
     const auto later = c.dashboard(); // the student has gone on
     CHECK(has(course_card_html(later), "Solved 1 of 2 tasks"));
@@ -113,7 +114,56 @@ TEST_CASE("the next action is on top, and only the current module is expanded")
     const auto done = c.dashboard();
     CHECK(done.contains("Course completed!"));
     CHECK(has(course_card_html(done), "action=\"/lessons/501/watch\"")); // nobody has seen it yet
-    CHECK(done.contains("<details class=\"module\" id=\"module-5-51\">"));
+    CHECK(done.contains("<details class=\"fold\" id=\"module-5-51\">"));
+}
+
+TEST_CASE("the switcher selects the one course whose outline is shown, and live updates keep it")
+{
+    classroom c;
+    c.g.add_course(6);
+    c.g.add_course(7); // the student is not in it
+    c.g.sql("insert into fixture.v_enrollments values (6, 900, now(), null, now(), now(), false)");
+    c.sign_in();
+    const auto outlines = [&](const std::string& path) {
+        const auto page = c.b.get(path);
+        CHECK(page.contains("href=\"/dashboard?course=5\""));
+        CHECK(page.contains("href=\"/dashboard?course=6\""));
+        std::string out;
+        for (const std::string id : {"5", "6", "7"})
+            if (page.contains("id=\"outline-" + id))
+                out += id;
+        return out;
+    };
+    CHECK(outlines("/dashboard") == "5");
+    CHECK(outlines("/dashboard?course=6") == "6");
+    CHECK(outlines("/dashboard?course=7") == "5");
+    CHECK(outlines("/dashboard/courses?course=6") == "6");
+    CHECK(outlines("/library").empty());
+    CHECK(c.b.get("/dashboard?course=6").contains("data-from=\"/dashboard/courses?course=6\""));
+}
+
+TEST_CASE("the front page lists the courses that are not archived, and each leads to its best entrance")
+{
+    classroom c;
+    const auto leads_to = [&](const std::string& url) {
+        return c.b.get("/").contains("cover\" href=\"" + url);
+    };
+    c.g.sql("insert into fixture.v_media values (5, 'AAAAAAAA', 3600), (5, 'DDDDDDDD', 300)");
+    CHECK(c.b.get("/").contains("4 lessons · 1 h 5 min"));
+    CHECK(leads_to("https://stepik.org/course/5"));
+    c.g.sql("insert into fixture.v_reserved_courses values ('shop', 5, now(), '/shop?course=5')");
+    CHECK(leads_to("/shop?course=5"));
+    c.g.sql(
+        "update catalog.courses set free_lessons_subscription_code = 'FREEFREE';"
+        "insert into catalog.subscriptions (course_id, subscription_code, kind) values (5, 'FREEFREE', 'single');"
+        "insert into catalog.free_lessons (course_id, lesson_id) values (5, 502); insert into fixture.v_free_lessons values (5, 502)");
+    CHECK(leads_to("/free/5/502"));
+    c.sign_in();
+    CHECK(leads_to("/dashboard?course=5"));
+    c.g.sql("update catalog.courses set state = 'paused', archived_at = now()");
+    CHECK_FALSE(c.b.get("/").contains("Course 5"));
+    for (const auto* path : {"/", "/help"})
+        CHECK(c.b.get(path).contains("Why is my video locked?"));
 }
 
 TEST_CASE("without an enrollment, progress counts the lessons that were watched to the end")
@@ -133,8 +183,8 @@ TEST_CASE("without an enrollment, progress counts the lessons that were watched 
     };
     const auto page = c.dashboard();
     CHECK(page.contains("Watched 2 of 4 lessons"));
-    CHECK(page.contains("stroke-dasharray=\"2 4\""));
-    CHECK(page.contains("<span class=\"facts\">1 of 2</span>"));
+    CHECK(page.contains("<progress value=\"2\" max=\"4\""));
+    CHECK(page.contains("<small>1 of 2</small>"));
     CHECK(page.contains("With Stepik, you can also solve tasks and have them checked."));
     CHECK(page.contains(">Enroll on Stepik</a>"));
     CHECK(count_in_lists() == "2 of 4");
@@ -195,8 +245,7 @@ TEST_CASE("passed and watched have marks of their own, and a module counts the c
     };
     const auto marks = [&](int lesson) {
         const auto line = lesson_html(c.dashboard(), lesson);
-        return std::string(has(line, "#icon-passed") ? "passed" : "-") +
-               (has(line, "#icon-watched") ? " watched" : " -");
+        return std::string(has(line, "#check") ? "passed" : "-") + (has(line, "#eye") ? " watched" : " -");
     };
     c.set_grant(504, "confirmed", "now()");
     watch(504);
@@ -204,12 +253,12 @@ TEST_CASE("passed and watched have marks of their own, and a module counts the c
     CHECK(marks(502) == "passed -"); // its video is still in progress
     CHECK(marks(503) == "- -");
     CHECK(marks(504) == "- watched");
-    CHECK(c.dashboard().contains("data-moment=\"m5-50\" data-reached>"));
-    CHECK(c.dashboard().contains("data-moment=\"m5-51\"><rect width=\"0\""));
+    CHECK(c.dashboard().contains("<small>2 of 2</small>"));
+    CHECK(c.dashboard().contains("<small>0 of 1</small>"));
 
     c.g.sql("update fixture.v_lesson_state set passed = true, steps_passed = 2 where lesson_id = 504");
     CHECK(marks(503) == "- -"); // it has no tasks, so it does not count
-    CHECK(c.dashboard().contains("data-moment=\"m5-51\" data-reached><rect width=\"1\""));
+    CHECK(c.dashboard().contains("<small>1 of 1</small>"));
 }
 
 TEST_CASE("after a refund the card says when the access ended, and offers to buy again", "[with-all]")
@@ -270,7 +319,7 @@ TEST_CASE("the dashboard speaks the student's language, whatever the browser pre
         CHECK(page.contains("<html lang=\"ru\">"));
         CHECK(page.contains("<title>Главная · Coursegate</title>"));
         CHECK(page.contains("Пройдено 2 из 3 уроков · 1 видео открыто"));
-        CHECK(page.contains("<span class=\"facts\">0 из 1</span>"));
+        CHECK(page.contains("<small>0 из 1</small>"));
         CHECK(page.contains("Обновлено 3 минуты назад."));
         CHECK(has(lesson_html(page, 504), "Пока решено 1 из 2."));
         CHECK(has(lesson_html(page, 501), "aria-label=\"открыто\""));
@@ -329,7 +378,7 @@ TEST_CASE("the live fragment is served separately, and resent only when it has c
     classroom c;
     testkit::avoid_midnight();
     c.g.sql("update fixture.v_enrollments set last_read_at = '2026-01-06'");
-    c.set_grant(501, "confirmed", "'2026-01-06'"); // too old to show the unlock time
+    c.set_grant(501, "confirmed", "'2026-01-06'");
     c.sign_in();
     const auto part = c.b.get("/dashboard/courses");
     CHECK(part.status == 200);
@@ -356,7 +405,7 @@ TEST_CASE("a student refreshes progress, and sees a time estimate and the result
     const fields ask{{"csrf", csrf}, {"course", "5"}};
     const auto asked = c.b.post("/dashboard/check", ask);
     CHECK(asked.status == 303);
-    CHECK(asked.header("Location") == "/dashboard#course-5");
+    CHECK(asked.header("Location") == "/dashboard?course=5");
     REQUIRE(c.g.count_events("sync_requested") == 1);
     const auto event = c.g.last_event("sync_requested");
     CHECK(event.at("/data/stepik_user_id") == "900");
@@ -536,7 +585,7 @@ TEST_CASE("the dashboard in JSON comes again only when it has changed")
     classroom c;
     testkit::avoid_midnight();
     c.g.sql("update fixture.v_enrollments set last_read_at = '2026-01-06'");
-    c.set_grant(501, "confirmed", "'2026-01-06'"); // too old to show the unlock time
+    c.set_grant(501, "confirmed", "'2026-01-06'");
     c.sign_in();
     const auto tag = c.b.get("/v1/me/dashboard").header("ETag");
     REQUIRE(tag.size() == 34); // strong
@@ -584,7 +633,8 @@ TEST_CASE("the course cache is never stale, whichever process changed the course
     CHECK(has(lesson_html(c.dashboard(), 504), "Solve all tasks to unlock the video"));
     c.g.sql("delete from catalog.lesson_media where lesson_id = 504");
     CHECK(has(lesson_html(c.dashboard(), 504), "“Exercises” has no video yet."));
-    CHECK(c.b.get("/lessons/504").contains("aria-label=\"no video yet\"><use href=\"#icon-no_video\"/>"));
+    CHECK(std::regex_search(
+        c.b.get("/lessons/504").text, std::regex("aria-label=\"no video yet\"><use [^>]*#no-video")));
 }
 
 TEST_CASE("a lesson revoked before it was unlocked says so, with the message for the student")

@@ -374,7 +374,7 @@ TEST_CASE("the Mini App shows the student's pages, and its forms do what the sit
 
     const auto open = c.get(token, "/app/parts/lessons/501?course=5");
     CHECK(open.contains("action=\"/lessons/501/watch\""));
-    CHECK(open.contains("<a rel=\"next\" href=\"/lessons/502?course=5\""));
+    CHECK(open.contains("rel=\"next\" href=\"/lessons/502?course=5\""));
     CHECK_FALSE(open.contains("<html")); // a part
     const auto locked = c.get(token, "/app/parts/lessons/504");
     CHECK_FALSE(locked.contains("/watch\""));

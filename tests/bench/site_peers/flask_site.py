@@ -129,9 +129,13 @@ def read_course(user, course):
             "sentence": say(sentence, lesson=row["lesson_title"], passed=row["steps_passed"], total=row["steps_total"]),
             "action": action and say(action),
             "link": None,
+            "number": out["lessons"] + 1,
+            "task_count": "",
             "steps_passed": row["steps_passed"],
             "steps_total": row["steps_total"],
         }
+        if row["grant_state"] is None and row["boom_media"]:
+            lesson["task_count"] = say("{passed} of {n} task", passed=row["steps_passed"], n=row["steps_total"])
         if row["grant_state"] is None and row["next_step"]:
             lesson["link"] = f"{STEPIK_URL}/lesson/{row['lesson_id']}/step/{row['next_step']}"
             if "next" not in out:

@@ -38,7 +38,7 @@ nlohmann::json requirement_checklist(const pending_certificate& p, const site::p
             tr.text(say("Passed: {passed} of {total}"),
                 {{"passed", tr.number(c.passed)}, {"total", tr.number(c.passable)}}),
             !lacks(requirement::lessons) || (c.passable > 0 && c.passed == c.passable),
-            "/dashboard#course-" + std::to_string(c.course_id), say("Go to lessons"));
+            "/dashboard?course=" + std::to_string(c.course_id), say("Go to lessons"));
     if (p.for_template.exam_id)
         add(tr.text(say("Pass the exam")), "", !lacks(requirement::exam),
             "/exams/" + base::to_string(*p.for_template.exam_id), say("Go to exam"));

@@ -132,6 +132,7 @@ async::task<http::response> help_page(gateway& g, http::request& request, const 
     const page_translator tr(g.pages, help_reader(request, who));
     for (const auto& q : own)
         data["own"].push_back(conversation_data(tr, q));
+    data["has_stepik_sign_in"] = g.urls.has_stepik_sign_in;
     data["has_own"] = !own.empty();
     data["query"] = named ? "?course=" + std::to_string(*named) : "";
     data["here"] = "/help";

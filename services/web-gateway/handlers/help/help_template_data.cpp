@@ -3,7 +3,6 @@
 #include "storage/help/faq.hpp"
 
 #include "coursegate/input/text_cleanup.hpp"
-#include "coursegate/log/log.hpp"
 #include "coursegate/site/json_of.hpp"
 #include "coursegate/site/markdown.hpp"
 #include "coursegate/site/plain_text.hpp"
@@ -21,21 +20,7 @@ nlohmann::json faq_data(db::transaction& tx, const std::vector<question_course>&
     for (const auto& e : load_public_faq(tx, ids, limit))
         out["faq"].push_back(
             {{"question", e.question}, {"answer", site::markdown_to_html(e.answer, 3)}, {"about", e.course}});
-    const bool has_faq = out.contains("faq");
-    out["has_faq"] = has_faq;
     return out;
-}
-
-async::task<nlohmann::json> home_faq_data(gateway& g)
-{
-    auto body = [](db::transaction& tx) { return faq_data(tx, list_question_courses(tx, {}), 10); };
-    try {
-        co_return co_await g.db.snapshot(body);
-    }
-    catch (const base::dependency_down&) {
-        log::warning("could not load the FAQ for the home page");
-    }
-    co_return nlohmann::json::object();
 }
 
 nlohmann::json conversation_data(const page_translator& tr, const question_thread& q)

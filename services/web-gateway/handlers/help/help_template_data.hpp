@@ -11,11 +11,8 @@
 
 namespace coursegate::web_gateway {
 
-// `faq` with at most `limit` entries for these courses, and `has_faq`.
+// `faq` with at most `limit` entries for these courses.
 nlohmann::json faq_data(db::transaction& tx, const std::vector<question_course>& courses, int limit);
-
-// The same for the school's front page, which goes without entries while the database is down.
-async::task<nlohmann::json> home_faq_data(gateway& g);
 
 // The members of `q`, with its `messages`, their number as `seen`, and `beginning`: its first words.
 nlohmann::json conversation_data(const page_translator& tr, const question_thread& q);

@@ -41,7 +41,7 @@ nlohmann::json next_step_links(
                 tr.plural(say("{n} video left to watch"), say("{n} videos left to watch"), unwatched)}});
     for (const auto& c : all.courses)
         if (!c.progress.is_complete())
-            out.push_back({{"path", "/dashboard#course-" + std::to_string(c.course_id)}, {"label", c.title},
+            out.push_back({{"path", "/dashboard?course=" + std::to_string(c.course_id)}, {"label", c.title},
                 {"about", c.progress.label}});
     if (site::current_school().sells_anything)
         out.push_back({{"path", slices::find_page_by_role(slices::page_role::shop).path},

@@ -1,11 +1,11 @@
 // The student dashboard: each lesson as unlocked, unlocking or locked, with the reason and the next step.
 #include "handlers/student/dashboard.hpp"
 
-#include "handlers/help/help_template_data.hpp"
 #include "handlers/middleware/public_routes.hpp"
 #include "handlers/middleware/student_services.hpp"
 #include "handlers/sign_in/oauth_sign_in.hpp"
 #include "handlers/student/dashboard_html.hpp"
+#include "handlers/student/lesson_lookup.hpp"
 #include "handlers/student/progress_refresh.hpp"
 
 #include "coursegate/courses/home_view.hpp"
@@ -111,16 +111,14 @@ std::string dashboard_json(const dashboard_view& all, const std::string& languag
 }
 
 // Staff may have no Stepik account and no course to learn in, so point them to the admin area.
-async::task<dashboard_view> load_own_dashboard(
-    gateway& g, const visitor& who, const reader& seen_by, decltype(&load_home) load = load_home)
+dashboard_view with_staff_hint(const gateway& g, const visitor& who, dashboard_view out)
 {
-    auto out = co_await load(g, who.user_id, seen_by);
     if (out.courses.empty() && rights_of(who, right::member).is_staff()) {
-        out.sentence = g.pages.text(seen_by.language, say("You are not enrolled in any courses yet."));
-        out.action = g.pages.text(seen_by.language, say("Manage"));
+        out.sentence = g.pages.text(who.language, say("You are not enrolled in any courses yet."));
+        out.action = g.pages.text(who.language, say("Manage"));
         out.link = g.urls.site + "/admin";
     }
-    co_return out;
+    return out;
 }
 
 } // namespace
@@ -132,20 +130,15 @@ async::task<dashboard_view> load_dashboard(gateway& g, const base::uuid& user_id
         localizer(g.pages.translations(), seen_by, view.now), view, g.urls.link_stepik_url());
 }
 
-async::task<dashboard_view> load_home(gateway& g, const base::uuid& user_id, const reader& seen_by)
+async::task<dashboard_view> load_home(gateway& g, const http::request& request, const visitor& who)
 {
-    auto view = co_await g.students.home_reads.load(user_id);
+    auto view = co_await g.students.home_reads.load(who.user_id);
+    const auto seen_by = reader_of(who);
     const localizer tr(g.pages.translations(), seen_by, view.now);
     auto out = make_dashboard_view(tr, view, g.urls.link_stepik_url());
+    select_course(out, course_id_of(request));
     arrange_home(tr, std::move(view.home_items), out);
     co_return out;
-}
-
-async::task<http::response> home_page(gateway& g, http::request& request)
-{
-    const auto who = co_await find_visitor(g, request);
-    const auto data = co_await home_faq_data(g);
-    co_return g.pages.render("home", data, who ? reader_of(*who) : reader_of(request));
 }
 
 async::task<http::response> me_page(gateway&, http::request&, const visitor&)
@@ -156,14 +149,14 @@ async::task<http::response> me_page(gateway&, http::request&, const visitor&)
 async::task<http::response> dashboard_page(gateway& g, http::request& request, const visitor& who)
 {
     const auto seen_by = reader_of(who);
-    const auto dashboard = co_await load_own_dashboard(g, who, seen_by);
+    const auto dashboard = with_staff_hint(g, who, co_await load_home(g, request, who));
     co_return gzip_if_accepted(request, render_courses(g.pages, dashboard, seen_by));
 }
 
 async::task<http::response> courses_fragment(gateway& g, http::request& request, const visitor& who)
 {
     const auto seen_by = reader_of(who);
-    const auto dashboard = co_await load_own_dashboard(g, who, seen_by);
+    const auto dashboard = with_staff_hint(g, who, co_await load_home(g, request, who));
     auto part = http::response::html(200, courses_html(g.pages, "courses", dashboard, seen_by));
     co_return gzip_if_accepted(request, with_etag(request, std::move(part)));
 }
@@ -172,7 +165,7 @@ async::task<http::response> own_dashboard_route(gateway& g, http::request& reque
 {
     query_reader(request).reject_unread_fields();
     const auto seen_by = reader_of(who);
-    const auto dashboard = co_await load_own_dashboard(g, who, seen_by, load_dashboard);
+    const auto dashboard = with_staff_hint(g, who, co_await load_dashboard(g, who.user_id, seen_by));
     auto text = dashboard_json(dashboard, seen_by.language);
     co_return http::response::text(200, std::move(text), "application/json; charset=utf-8");
 }
@@ -192,7 +185,7 @@ async::task<http::response> refresh_progress_form(gateway& g, http::request& req
     };
     co_await g.db.transact(body);
     co_return http::response::redirect(
-        course_id ? "/dashboard#course-" + std::to_string(*course_id) : "/dashboard");
+        course_id ? "/dashboard?course=" + std::to_string(*course_id) : "/dashboard");
 }
 
 } // namespace coursegate::web_gateway

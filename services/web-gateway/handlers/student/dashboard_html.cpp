@@ -1,5 +1,6 @@
 #include "handlers/student/dashboard_html.hpp"
 
+#include <algorithm>
 #include <optional>
 #include <vector>
 
@@ -78,7 +79,7 @@ public:
         if (name == "state")
             return to_string(l_.state);
         if (name == "icon")
-            return l_.icon;
+            return is_watched() ? std::string_view("eye") : l_.icon;
         if (name == "state_label")
             return std::string_view(l_.state_label);
         if (name == "sentence")
@@ -104,11 +105,11 @@ public:
         if (name == "position")
             return std::string_view(position_);
         if (name == "is_watched")
-            return l_.video.is_watched;
+            return is_watched();
         if (name == "is_done")
             return l_.is_done;
-        if (name == "is_begun")
-            return l_.solved > 0 && l_.solved < l_.tasks;
+        if (name == "task_count")
+            return std::string_view(l_.task_count);
         if (name == "passed")
             return std::int64_t{l_.solved};
         if (name == "total")
@@ -117,6 +118,8 @@ public:
     }
 
 private:
+    bool is_watched() const { return l_.state == courses::display_state::open && l_.video.is_watched; }
+
     const lesson_view& l_;
     std::string length_;
     std::string position_;
@@ -131,6 +134,17 @@ public:
     {
         if (name == "words")
             return std::string_view(c_.label);
+        const auto& video = c_.lesson.video;
+        if (name == "part_title")
+            return std::string_view(c_.lesson.title);
+        if (name == "number")
+            return std::int64_t{c_.lesson.number};
+        if (name == "elapsed")
+            return std::int64_t{video.elapsed};
+        if (name == "seconds" && video.seconds > 0)
+            return std::int64_t{video.seconds};
+        if (name == "minutes")
+            return std::int64_t{std::max(1, (video.seconds - video.elapsed + 30) / 60)};
         return lesson_.find(name);
     }
 
@@ -154,8 +168,6 @@ public:
             return m_.progress.passed;
         if (name == "total")
             return m_.progress.passable;
-        if (name == "is_whole")
-            return m_.progress.is_complete();
         if (name == "is_counted")
             return m_.progress.passable > 0;
         if (name == "unfolded")
@@ -183,7 +195,7 @@ public:
     {
         if (name == "course_id")
             return c_.course_id;
-        if (name == "title")
+        if (name == "course_title")
             return std::string_view(c_.title);
         if (name == "end")
             return std::string_view(c_.end);
@@ -193,18 +205,20 @@ public:
             return c_.progress.passed;
         if (name == "total")
             return c_.progress.passable;
-        if (name == "is_begun")
-            return c_.progress.passed > 0;
-        if (name == "is_first")
-            return c_.is_first;
+        if (name == "is_counted")
+            return c_.progress.passable > 0;
+        if (name == "counts_videos")
+            return c_.progress.counts_videos;
+        if (name == "is_selected")
+            return c_.is_selected;
         if (name == "is_finished")
             return c_.progress.is_complete();
         if (name == "cover")
             return std::string_view(c_.cover);
         if (name == "card" && card_)
             return &*card_;
-        if (name == "lapse" && c_.lapse)
-            return std::string_view(c_.lapse->sentence);
+        if (name == "lapse") // never missing, or the switcher would repeat the selected course's
+            return c_.lapse ? std::string_view(c_.lapse->sentence) : std::string_view();
         if (name == "lapse_action" && c_.lapse)
             return std::string_view(c_.lapse->action);
         if (name == "lapse_link" && c_.lapse)
@@ -277,8 +291,11 @@ class page_fields final : public mustache::fields
 {
 public:
     explicit page_fields(const dashboard_view& all, const viewed_student* student = nullptr)
-        : all_(all), courses_(all.courses), now_(all.now)
+        : all_(all), courses_(all.courses), now_(all.now), later_(all.later)
     {
+        for (const auto& course : all.courses)
+            if (course.is_selected)
+                selected_.emplace(course);
         if (student != nullptr)
             viewed_student_.emplace(*student);
     }
@@ -297,6 +314,14 @@ public:
             return !all_.now.empty();
         if (name == "now")
             return &now_;
+        if (name == "has_later")
+            return !all_.later.empty();
+        if (name == "later")
+            return &later_;
+        if (name == "selected" && selected_)
+            return &*selected_;
+        if (name == "requested_course_id" && all_.requested_course_id)
+            return *all_.requested_course_id;
         if (name == "sentence")
             return std::string_view(all_.sentence);
         if (name == "action")
@@ -314,6 +339,8 @@ private:
     const dashboard_view& all_;
     list_of<course_view, course_fields> courses_;
     list_of<item_view, item_fields> now_;
+    list_of<item_view, item_fields> later_;
+    std::optional<course_fields> selected_;
     std::optional<viewed_student_fields> viewed_student_;
 };
 

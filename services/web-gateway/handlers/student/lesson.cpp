@@ -95,7 +95,6 @@ public:
         out["course_id"] = p.t.course.id;
         out["lesson_title"] = l.name();
         out["course_title"] = p.t.course.name();
-        out["module_title"] = l.module_title;
         out["on_stepik"] = stepik_step_url(l.id, {});
         out["state"] = to_string(p.seen);
         out["icon"] = icon_of(p.at);
@@ -103,9 +102,12 @@ public:
         out["from"] = path_of_lesson(l.id, p.t.course.id);
         out["updating"] = p.seen == display_state::moving ? "true" : "false";
         out["before"] = p.before ? adjacent_lesson_json(*p.before, p.t.course.id) : nlohmann::json();
-        out["after"] = p.after ? next_lesson_json(*p.after, p.seen == display_state::open) : nlohmann::json();
+        out["after"] = p.after ? next_lesson_json(*p.after) : nlohmann::json();
         out["sentence"] = status_message(p).sentence; // for screen readers
         out["parts"] = parts_json(p, waiting, codes);
+        out["has_codes"] =
+            std::ranges::any_of(out["parts"], [](const auto& part) { return part.contains("typed_code"); });
+        out["is_passed"] = p.t.progress && p.t.progress->passed;
         if (p.seen == display_state::open) {
             out["about_video"] = video_caption(p.t);
             if (has_extra_message(p.t))
@@ -124,25 +126,23 @@ public:
     }
 
 private:
-    // "12:40 · Opened in 2 seconds · Videos open until 5 January 2027"
+    // "12:40 · Videos open until 5 January 2027"
     std::string video_caption(const access_trail& t) const
     {
         const auto seconds = courses::make_video_view(t, true).seconds;
         auto out = seconds > 0 ? courses::format_video_time(seconds) : std::string();
-        for (const auto& more :
-            {unlock_time_text(make_localizer(), t), access_expiry_text(make_localizer(), t.course)})
-            if (!more.empty())
-                out += (out.empty() ? "" : " · ") + more;
+        if (const auto expiry = access_expiry_text(make_localizer(), t.course); !expiry.empty())
+            out += (out.empty() ? "" : " · ") + expiry;
         return out;
     }
 
-    // Where the student was last in a part, "12:40"; empty: at its beginning or end.
-    static std::string resume_position(const access_trail& t, int part)
+    // Where the student was last in a part, in seconds; 0: at its beginning or end.
+    static int resume_position(const access_trail& t, int part)
     {
         for (const auto& w : t.watching)
             if (w.part == part && !w.to_the_end && w.position > 0)
-                return courses::format_video_time(w.position);
-        return {};
+                return w.position;
+        return 0;
     }
 
     nlohmann::json adjacent_lesson_json(const lesson& l, std::int64_t course_id) const
@@ -154,17 +154,17 @@ private:
         return out;
     }
 
-    // The button names its action, and a ring shows the student's progress.
+    // The button names its action, and a bar shows the student's progress.
     void add_step_progress(const access_trail& t, nlohmann::json& why) const
     {
         why["action"] = text(say("Solve on Stepik"));
         if (t.lesson.gradable_steps > 0)
             why["facts"].erase(0); // the sentence already says this
         if (t.progress && t.progress->steps_passed > 0)
-            why["ring"] = {{"passed", t.progress->steps_passed}, {"total", t.progress->steps_total}};
+            why["solved"] = {{"passed", t.progress->steps_passed}, {"total", t.progress->steps_total}};
     }
 
-    nlohmann::json next_lesson_json(const following_lesson& l, bool is_up_next) const
+    nlohmann::json next_lesson_json(const following_lesson& l) const
     {
         auto out = adjacent_lesson_json(l.t.lesson, l.t.course.id);
         out["state"] = to_string(l.seen);
@@ -172,10 +172,13 @@ private:
         out["state_label"] = text(state_label_of(l.at));
         const bool is_to_solve = l.at == stage::steps_missing;
         out["how_far"] = is_to_solve ? task_progress_text(make_localizer(), l.t) : std::string();
-        if (l.seen == display_state::open && !l.t.media.empty())
-            out["to_play"] = {
-                {"next_id", l.t.lesson.id}, {"next_part", courses::make_video_view(l.t, true).part}};
-        if (is_to_solve && is_up_next)
+        if (is_to_solve && l.t.progress)
+            out["solved"] = {{"passed", l.t.progress->steps_passed}, {"total", l.t.progress->steps_total}};
+        const auto video = courses::make_video_view(l.t, l.seen == display_state::open);
+        out["poster"] = video.poster;
+        if (l.seen == display_state::open && !l.t.media.empty() && student_ == nullptr)
+            out["to_play"] = {{"next_id", l.t.lesson.id}, {"next_part", video.part}};
+        if (is_to_solve)
             out["to_solve"] = explain_access(make_localizer(), l.t, l.at).link.value_or("");
         return out;
     }
@@ -190,14 +193,18 @@ private:
                 continue;
             nlohmann::json one;
             one["part"] = m.part;
-            one["is_last"] = &m == &p.t.media.back();
             one["several"] = p.t.media.size() > 1;
             one["part_title"] = !m.title.empty() ? m.title
                                 : p.t.media.size() > 1
                                     ? text(say("Part {number}"), {{"number", std::to_string(m.part)}})
                                     : p.t.lesson.name();
             one["poster"] = m.poster;
-            one["position"] = resume_position(p.t, m.part);
+            if (const auto position = resume_position(p.t, m.part); position > 0) {
+                one["position"] = courses::format_video_time(position);
+                one["elapsed"] = position;
+                if (m.seconds > 0)
+                    one["seconds"] = *m.seconds;
+            }
             one["frame"] = waiting && waiting->part == m.part
                                ? "/play/" + derive_play_secret(g_, waiting->link_id)
                                : std::string();
@@ -376,6 +383,8 @@ std::optional<nlohmann::json> staff_fallback_json(
         nlohmann::json out;
         out["course_title"] = require_course(tx, id, "course").name();
         out["course_path"] = path_of_course(id);
+        out["lesson_id"] = lesson_id;
+        out["may_preview"] = rights_of(who, right::course).can_edit(id);
         out["is_author"] = who.authors_of.contains(id);
         out["sees_students"] = rights_of(who, right::students).can_view(id);
         for (const auto& l : load_course_lessons(tx, id))

@@ -5,6 +5,8 @@
 #include "handlers/sign_in/return_path.hpp"
 #include "handlers/student/lesson_lookup.hpp"
 #include "storage/catalog/free_lessons.hpp"
+#include "storage/catalog/setup_checklist.hpp"
+#include "storage/lifecycle/course_copies.hpp"
 #include "storage/stepik_progress.hpp"
 #include "storage/student/limited_refreshes.hpp"
 #include "storage/work_requests.hpp"
@@ -37,6 +39,25 @@ std::optional<found_lesson> linked_lesson(
         throw request_error(error_kind::not_found, slug::lesson_not_found,
             "You do not have access to this lesson.", "lesson_id");
     return std::nullopt;
+}
+
+// A copy on Stepik keeps the links of the original. Returns the copy of the lesson that suits the student better than
+// `own`: one that is unlocked, or else one in a course where it still can be.
+std::optional<lesson_copy> better_copy(const student_snapshot& view, const std::optional<found_lesson>& own,
+    const std::vector<lesson_copy>& copies)
+{
+    std::optional<lesson_copy> out;
+    for (const auto& copy : copies)
+        for (const auto& c : view.courses) {
+            const auto found =
+                c.course.id == copy.course_id ? find_lesson(view, c, copy.lesson_id) : std::nullopt;
+            if (found && found->seen == display_state::open)
+                return copy;
+            if (found && !out &&
+                (!own || (copy.is_running && (own->t.course.archived_at || own->at == stage::access_ended))))
+                out = copy;
+        }
+    return out;
 }
 
 // Has no titles, because the course may be private.
@@ -72,17 +93,37 @@ std::string with_return_to_lesson(const std::string& page, std::int64_t course_i
 // request is in the outbox. A second reading finds no new pass.
 async::task<http::response> lesson_link_page(gateway& g, http::request& request, const visitor& who)
 {
-    const auto course_id = path_id(request, "course_id");
-    const auto lesson_id = path_id(request, "lesson_id");
+    const lesson_copy linked{path_id(request, "course_id"), path_id(request, "lesson_id")};
     const bool is_click = request.method == "GET" && !request.query.get("update");
-    const bool is_staff = rights_of(who, right::member).can_view(course_id);
+    const bool is_staff = rights_of(who, right::member).can_view(linked.course_id);
     const auto by = who.as_actor(request);
     auto body = [&](db::transaction& tx) -> link_target {
         const auto view = read_student_snapshot(tx, who.user_id);
-        const auto own = linked_lesson(tx, view, course_id, lesson_id);
+        auto course_id = linked.course_id;
+        auto lesson_id = linked.lesson_id;
+        auto own = linked_lesson(tx, view, course_id, lesson_id);
+        if (!is_staff && (!own || own->seen != display_state::open)) {
+            const auto copies = list_lesson_copies(tx, course_id, lesson_id);
+            const auto newest = std::ranges::find(copies, true, &lesson_copy::is_running);
+            auto copy = better_copy(view, own, copies);
+            if (!copy && newest != copies.end()) {
+                if (!own && newest->replaces_archived)
+                    copy = *newest;
+                else if (is_click && !view.student.must_connect_for(newest->course_id))
+                    request_limited_refresh(
+                        tx, by, view.student, newest->course_id); // they may have just joined it
+            }
+            if (copy) {
+                course_id = copy->course_id;
+                lesson_id = copy->lesson_id;
+                own = linked_lesson(tx, view, course_id, lesson_id);
+            }
+        }
         const bool must_connect = view.student.must_connect_for(course_id);
         if (is_click && !must_connect && (!own || own->seen != display_state::open))
             request_limited_refresh(tx, by, view.student, course_id);
+        if (is_click && own && !is_staff)
+            record_lesson_link_use(tx, course_id);
         if (own || is_staff)
             return {path_of_lesson(lesson_id, course_id)};
         if (must_connect)

@@ -33,9 +33,10 @@ nlohmann::json lesson_list_item(
     return {{"id", l.lesson_id}, {"title", l.title},
         {"path", student != nullptr ? lesson_path(*student, l.course_id, l.lesson_id)
                                     : path_of_lesson(l.lesson_id, l.course_id)},
-        {"state", to_string(l.state)}, {"icon", is_watched ? std::string_view("watched") : l.icon},
+        {"state", to_string(l.state)}, {"icon", is_watched ? std::string_view("eye") : l.icon},
         {"state_label", is_watched ? tr.text(say("watched")) : l.state_label}, {"is_open", is_open},
         {"is_watched", is_watched}, {"is_done", l.is_done}, {"is_here", is_here},
+        {"task_count", l.task_count},
         {"length",
             is_open && l.video.seconds > 0 ? courses::format_video_time(l.video.seconds) : std::string()}};
 }
@@ -53,10 +54,14 @@ nlohmann::json lesson_list_json(const texts::localizer& tr, const student_snapsh
     out["modules"] = nlohmann::json::array();
     for (const auto& m : view.modules) {
         nlohmann::json one{{"module_id", m.module_id}, {"title", m.title}, {"passed", m.progress.passed},
-            {"total", m.progress.passable}, {"is_whole", m.progress.is_complete()},
-            {"is_counted", m.progress.passable > 0}, {"unfolded", m.module_id == here.lesson.module_id}};
-        for (const auto& l : m.lessons)
+            {"total", m.progress.passable}, {"is_counted", m.progress.passable > 0},
+            {"unfolded", m.module_id == here.lesson.module_id}};
+        for (const auto& l : m.lessons) {
             one["lessons"].push_back(lesson_list_item(tr, l, l.lesson_id == here.lesson.id, student));
+            out["lesson_count"] = l.number;
+            if (l.lesson_id == here.lesson.id)
+                out["lesson_number"] = l.number;
+        }
         out["modules"].push_back(std::move(one));
     }
     return out;

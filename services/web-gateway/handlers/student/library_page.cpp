@@ -25,12 +25,12 @@ nlohmann::json library_data(
     nlohmann::json out{{"here", "/library"}, {"shelves", nlohmann::json::array()},
         {"catalog_path", slices::find_page_by_role(slices::page_role::shop).path}};
     out["is_checking"] = dashboard.courses.empty() && dashboard.in_progress;
-    library_section own{"courses", tr.text(say("Courses")), {}};
+    out["has_courses"] = !dashboard.courses.empty();
     for (const auto& c : dashboard.courses)
-        own.items.push_back({"course", c.course_id, c.progress.label, c.title,
-            c.lapse ? c.lapse->sentence : c.end, "", "/dashboard#course-" + std::to_string(c.course_id)});
-    if (!own.items.empty())
-        out["shelves"].push_back(library_section_data(own));
+        out["courses"].push_back({{"course_id", c.course_id}, {"course_title", c.title}, {"cover", c.cover},
+            {"progress", c.progress.label}, {"passed", c.progress.passed}, {"total", c.progress.passable},
+            {"is_counted", c.progress.passable > 0}, {"counts_videos", c.progress.counts_videos},
+            {"end", c.end}, {"lapse", c.lapse ? c.lapse->sentence : ""}});
     for (const auto& section : library_sections(tr, std::move(items))) {
         const bool has_own_place = section.id == "more" || section.id == "deadlines";
         out[std::string(has_own_place ? section.id : "shelves")].push_back(library_section_data(section));

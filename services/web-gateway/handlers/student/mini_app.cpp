@@ -392,7 +392,7 @@ async::task<http::response> app_session_route(gateway& g, http::request& request
 async::task<http::response> app_courses_fragment(gateway& g, http::request& request, const visitor& who)
 {
     const auto seen_by = reader_of(who);
-    const auto dashboard = co_await load_home(g, who.user_id, seen_by);
+    const auto dashboard = co_await load_home(g, request, who);
     auto html = sign_poster_urls(g, who.user_id, courses_html(g.pages, "app_courses", dashboard, seen_by));
     co_return gzip_if_accepted(request, with_etag(request, http::response::html(200, std::move(html))));
 }

@@ -102,7 +102,7 @@ async::task<http::response> cover_route(gateway& g, http::request& request)
     if (!id)
         co_return image_not_found();
     auto body = [&](db::transaction& tx) { return find_cover(tx, *id); };
-    auto found = co_await g.db.read_once(body);
+    auto found = co_await g.db.snapshot(body);
     co_return found ? jpeg_response(std::move(found->jpeg), "public") : image_not_found();
 }
 

@@ -8,6 +8,7 @@ const main = document.querySelector('#main');
 const existingAccountHint = document.querySelector('#existing-account-hint');
 const tabBar = document.querySelector('nav.bar');
 const home = '/dashboard';
+const isHome = (path) => path?.split('?')[0] === home; // with any course selected
 
 let token = '';
 let language = '';
@@ -128,7 +129,7 @@ function handleError(error, again) {
 
 // ---- Views ----
 
-const appUrlOf = (path) => `/app${path === home ? '' : path}`;
+const appUrlOf = (path) => `/app${isHome(path) ? path.slice(home.length) : path}`;
 // A free lesson is the same for everybody, so the app shows the middle of the site's own page.
 const isFree = (path) => /^\/free\/\d+\/\d+$/.test(path.split(/[?#]/)[0]);
 const fragmentUrlOf = (path) => (isFree(path) ? path : `/app/parts${path}`);
@@ -218,9 +219,9 @@ function playBought() {
     if (playPart()) return true;
     const link = isOrderPage(currentPath)
       ? !main.querySelector('[data-waits]') && main.querySelector('a[href^="/lessons/"], a.main[href^="/dashboard"]')
-      : currentPath === home && main.querySelector(`[data-lesson^="${course}-"][data-state=open] a[href^="/lessons/"]`);
+      : isHome(currentPath) && main.querySelector(`[data-lesson^="${course}-"][data-state=open] a[href^="/lessons/"]`);
     if (!link) return false;
-    course = link.hash.replace('#course-', '');
+    course = new URLSearchParams(link.search).get('course');
     navigate(link.pathname + link.search);
     return false;
   };
@@ -239,7 +240,7 @@ telegram.on('invoice_closed', ({ status }) => {
 
 // Telegram's main button does what the first button of the view does.
 function updateMainButton(isBusy = false) {
-  const first = main.querySelector('.now .button, form.poster button, .check button');
+  const first = main.querySelector('.now .button:not(.plain), form.poster button, .check button');
   telegram.mainButton(first ? { text: first.textContent.trim(), does: () => first.click() } : null, isBusy);
 }
 
@@ -358,7 +359,8 @@ function startTarget(start) {
   const path = window.location.pathname.replace(/^\/app/, '');
   const watch = /^\/watch\/(\d+)\/(\d+)$/.exec(path);
   if (watch) return { path: `/lessons/${watch[1]}`, part: watch[2] };
-  if (path === '' || path === '/') return { path: start || home };
+  const course = new URLSearchParams(window.location.search).get('course');
+  if (path === '' || path === '/') return { path: start || (course ? `${home}?${new URLSearchParams({ course })}` : home) };
   const isModulePage = modulePages.some((one) => one.test(path)); // whose queries we don't know; Telegram adds its own
   const query = new URLSearchParams([...new URLSearchParams(window.location.search)]
     .filter(([name]) => (isModulePage ? !name.startsWith('tgWebApp') : ['course', 'lesson', 'homework', 'q'].includes(name)))).toString();

@@ -108,7 +108,7 @@ const lessons = () => [...page.part.querySelectorAll('[data-lesson]')];
 
 const mayAnimate = () => window.matchMedia('(prefers-reduced-motion: no-preference)').matches;
 
-// ---- Animations: a lock opens, a module's progress bar fills ----
+// ---- The animation of a lock that opens ----
 
 // Milestones that this browser has shown as not yet reached, so that each animation plays once, even after returning
 // from Stepik to a new page.
@@ -149,8 +149,7 @@ function playAnimations() {
   if (!mayAnimate()) return;
   const hosts = new Set();
   for (const one of due) {
-    if (one.matches('.filled')) one.firstChild.animate({ transform: ['scaleX(0)', 'none'] }, { duration: 700, easing: 'ease-out' });
-    else [...one.querySelectorAll('.line'), ...page.part.querySelectorAll(`[data-of="${nameOf(one)}"]`)].forEach((host) => hosts.add(host));
+    [...one.querySelectorAll('.line'), ...page.part.querySelectorAll(`[data-of="${nameOf(one)}"]`)].forEach((host) => hosts.add(host));
   }
   hosts.forEach(animateUnlock);
 }
@@ -166,13 +165,11 @@ const finished = () => [...page.part.querySelectorAll('.card.finished')];
 // The last lesson of a course was passed.
 function celebrateCompletion(card) {
   if (!mayAnimate()) return;
-  for (const one of card.querySelectorAll('header .ring, .finish')) {
-    one.animate([{ transform: 'none' }, { transform: 'scale(1.15)' }, { transform: 'none' }], { duration: 900, easing: 'ease-in-out' });
-  }
+  card.animate({ transform: ['none', 'scale(1.04)', 'none'] }, { duration: 900, easing: 'ease-in-out' });
 }
 
 const announcementFor = (lesson) => lesson.dataset.says
-  ?? `${lesson.querySelector('.title').textContent}: ${lesson.querySelector('.icon, .ring').getAttribute('aria-label')}.`;
+  ?? `${lesson.querySelector('.title').textContent}: ${lesson.querySelector('.icon').getAttribute('aria-label')}.`;
 
 function render(html) {
   const before = new Map(lessons().map((lesson) => [lesson.dataset.lesson, lesson.dataset.state]));

@@ -1,5 +1,6 @@
 #include "storage/student/posters.hpp"
 
+#include "coursegate/courses/syllabus.hpp"
 #include "coursegate/db/transaction.hpp"
 
 namespace coursegate::web_gateway {
@@ -26,7 +27,12 @@ std::optional<stored_image> find_poster(db::transaction& tx, const base::uuid& p
 
 std::optional<stored_image> find_cover(db::transaction& tx, const base::uuid& cover_id)
 {
-    return read_optional_image(tx.exec(select_cover, cover_id));
+    if (auto cover = read_optional_image(tx.exec(select_cover, cover_id)))
+        return cover;
+    auto poster = find_poster(tx, cover_id);
+    if (poster && !courses::load_syllabus(tx, poster->course_id)->cover.ends_with(base::to_string(cover_id)))
+        poster.reset();
+    return poster;
 }
 
 } // namespace coursegate::web_gateway

@@ -16,6 +16,7 @@ struct stored_image
     std::string jpeg;
 };
 std::optional<stored_image> find_poster(db::transaction& tx, const base::uuid& poster_id);
+// Stepik's cover, or the one poster that stands in for it.
 std::optional<stored_image> find_cover(db::transaction& tx, const base::uuid& cover_id);
 
 } // namespace coursegate::web_gateway

@@ -32,6 +32,7 @@ struct course
         contact{}; // how students reach the author: an email, "@name" at Telegram, a URL; may be empty
     std::optional<base::time_point> access_until{}; // the end of access to its videos; empty: never
     std::optional<reservation> reserved{};          // empty: the course is open to everybody
+    std::optional<base::time_point> archived_at{};  // an archived course is also paused
 
     bool has_ended(base::time_point now) const { return access_until && *access_until <= now; }
 

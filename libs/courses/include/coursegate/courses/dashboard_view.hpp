@@ -36,8 +36,10 @@ struct lesson_view
     std::string button;
     int solved = 0; // how many of `tasks` are solved
     int tasks = 0;
+    int number = 0;                 // in the course, from 1
+    std::string task_count;         // "11 of 12 tasks"; only while unsolved tasks lock the video
     bool is_done = false;           // passed on Stepik
-    bool expanded = false;          // this lesson is next, and the course's card shows another lesson
+    bool expanded = false;          // it is next, and neither the card nor `task_count` says why it is locked
     bool has_extra_message = false; // `sentence` says more than that the video is unlocked
 };
 
@@ -88,9 +90,9 @@ struct course_view
 {
     std::int64_t course_id = 0;
     std::string title;
-    std::string end;       // the text from access_expiry_text
-    std::string cover;     // URL of its image; empty: none
-    bool is_first = false; // first on the page, so its images are visible at once
+    std::string end;          // the text from access_expiry_text
+    std::string cover;        // URL of its image; empty: none
+    bool is_selected = false; // the home page shows its card and its outline
     std::optional<base::time_point> last_read_at{};
     std::string last_synced_text; // how old the results are
     bool can_refresh_progress = false;
@@ -110,13 +112,15 @@ struct course_view
 
 struct dashboard_view
 {
-    std::vector<item_view> now{};      // see home_view.hpp
-    std::vector<course_view> courses;  // in the order of comes_before()
-    std::optional<lesson_view> next{}; // the first course's card
-    bool in_progress = false;          // a lesson or a check is in progress: poll again soon
-    bool may_miss_courses = false;     // further courses may appear when the student connects Stepik
-    bool can_find_courses = false;     // there is no course, and a refresh would look for one
-    std::string sentence;              // why there is no course
+    std::vector<item_view> now{};                      // above the course's card; see home_view.hpp
+    std::vector<item_view> later{};                    // below it
+    std::optional<std::int64_t> requested_course_id{}; // as given to select_course()
+    std::vector<course_view> courses;                  // in the order of comes_before()
+    std::optional<lesson_view> next{};                 // the first course's card
+    bool in_progress = false;                          // a lesson or a check is in progress: poll again soon
+    bool may_miss_courses = false; // further courses may appear when the student connects Stepik
+    bool can_find_courses = false; // there is no course, and a refresh would look for one
+    std::string sentence;          // why there is no course
     std::string action;
     std::string link; // where to do it; may be empty
 };
@@ -125,9 +129,6 @@ struct dashboard_view
 bool has_extra_message(const access_trail& t);
 // "Solved 3 of 12 tasks"; empty for a lesson without any.
 std::string task_progress_text(const texts::localizer& tr, const access_trail& t);
-// For an unlocked lesson that the student has earned: "Unlocked in 3 seconds" or "Just unlocked", for a day; else
-// empty.
-std::string unlock_time_text(const texts::localizer& tr, const access_trail& t);
 
 // `link_stepik` as for explain_access.
 dashboard_view make_dashboard_view(

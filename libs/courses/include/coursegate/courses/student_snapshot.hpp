@@ -60,8 +60,7 @@ enum class display_state
 };
 std::string_view to_string(display_state l);      // also the name of its style
 std::string_view state_label_of(display_state l); // a translatable text
-// As to_string and state_label_of of the stage's display state, but a lesson without a video is not locked:
-// "no_video".
+// The symbol in icons.svg and the label of the stage's display state. A lesson without a video has its own.
 std::string_view icon_of(stage s);
 std::string_view state_label_of(stage s);
 

@@ -36,7 +36,7 @@ struct syllabus
         int position;       // in the lesson, from 1
     };
     std::unordered_map<std::int64_t, step> steps;
-    std::string cover{}; // URL of the course's image on our site; empty: it has none
+    std::string cover{}; // our URL of Stepik's cover, or else of the first poster; empty: neither exists
 };
 
 // A syllabus version is a string that changes with every edit: triggers count changes to videos and rules, stepik-sync
@@ -66,6 +66,12 @@ private:
 // nothing changed between the statements.
 std::shared_ptr<const syllabus> read_syllabus(
     db::transaction& tx, const course& c, const std::string& version);
+
+// The current syllabus, with one statement if it is cached.
+std::shared_ptr<const syllabus> load_syllabus(db::transaction& tx, std::int64_t course_id);
+// The same for a caller that has read the version.
+std::shared_ptr<const syllabus> load_syllabus(
+    db::transaction& tx, std::int64_t course_id, const std::string& version);
 
 // The parts of a syllabus. load_course_lessons() returns all lessons in course order, vanished ones included; it is
 // empty before the first structure sync.

@@ -15,6 +15,7 @@ struct video_view
     int part = 1;            // what to watch: the first one not watched to the end, else the first
     int position = 0;        // seconds into `part`, where the student was last; 0: from the beginning
     bool is_watched = false; // all parts, to the end
+    int elapsed = 0;         // `position` plus the length of the earlier parts
 };
 
 video_view make_video_view(const access_trail& t, bool is_open);

@@ -1,0 +1,125 @@
+#include "handlers/student/front_page.hpp"
+
+#include "handlers/help/help_template_data.hpp"
+#include "handlers/middleware/site_urls.hpp"
+#include "handlers/middleware/tracking_source.hpp"
+#include "storage/student/public_courses.hpp"
+
+#include "coursegate/courses/student_facts.hpp"
+#include "coursegate/log/log.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <set>
+
+namespace coursegate::web_gateway {
+namespace {
+
+constexpr int faq_on_front_page = 10;
+
+// "24 lessons · 4 h 30 min"
+std::string course_size_text(const texts::localizer& tr, const courses::syllabus& outline)
+{
+    std::int64_t lessons = 0, seconds = 0;
+    for (const auto& entry : outline.lessons) {
+        if (entry.lesson.is_removed)
+            continue;
+        ++lessons;
+        for (const auto& part : entry.media)
+            seconds += part.seconds.value_or(0);
+    }
+    auto out = tr.plural(say("{n} lesson"), say("{n} lessons"), lessons) + (seconds >= 60 ? " ·" : "");
+    if (const auto hours = seconds / 3600; hours > 0)
+        out += " " + tr.text(say("{n} h"), {{"n", tr.number(hours)}});
+    if (const auto minutes = seconds / 60 % 60; minutes > 0)
+        out += " " + tr.text(say("{n} min"), {{"n", tr.number(minutes)}});
+    return out;
+}
+
+// Empty if the course has no free lesson.
+std::string first_free_lesson_path(const public_course& listed)
+{
+    for (const auto& entry : listed.syllabus->lessons)
+        if (std::ranges::count(listed.free_lessons, entry.lesson.id) > 0)
+            return "/free/" + std::to_string(listed.course_id) + "/" + std::to_string(entry.lesson.id);
+    return {};
+}
+
+// A cover leads to the visitor's own lessons, else to a free lesson, else to where one buys or joins the course.
+nlohmann::json course_cover_json(
+    const texts::localizer& tr, const http::request& request, const public_course& listed, bool is_own)
+{
+    nlohmann::json out{{"course_title", listed.title}, {"cover", listed.syllabus->cover},
+        {"size", course_size_text(tr, *listed.syllabus)}};
+    if (is_own)
+        out["path"] = "/dashboard?course=" + std::to_string(listed.course_id);
+    else if (const auto path = first_free_lesson_path(listed); !path.empty())
+        out.update({{"path", with_tracking_source(path, request)}, {"has_free_lesson", true}});
+    else if (!listed.offer_path.empty())
+        out["path"] = with_tracking_source(listed.offer_path, request);
+    else
+        out.update({{"path", courses::stepik_course_link(listed.course_id)}, {"is_on_stepik", true}});
+    return out;
+}
+
+std::set<std::int64_t> own_course_ids(db::transaction& tx, const std::optional<visitor>& who)
+{
+    std::set<std::int64_t> out;
+    if (const auto facts = who ? courses::load_student_facts(tx, who->user_id, false) : std::nullopt)
+        for (const auto& own : facts->courses)
+            out.insert(own.course.id);
+    return out;
+}
+
+// While the database is down, the page goes without the courses and the school's own answers.
+async::task<nlohmann::json> front_page_data(
+    gateway& g, const http::request& request, const std::optional<visitor>& who, bool has_shelf)
+{
+    const auto seen_by = who ? reader_of(*who) : reader_of(request);
+    const texts::localizer tr(g.pages.translations(), seen_by);
+    auto body = [&](db::transaction& tx) {
+        auto out = faq_data(tx, list_question_courses(tx, {}), faq_on_front_page);
+        const auto own = own_course_ids(tx, who);
+        for (const auto& listed : list_public_courses(tx)) {
+            const bool is_on_shelf = has_shelf && !listed.offer_path.empty();
+            if (is_on_shelf || listed.syllabus->lessons.empty())
+                continue;
+            out["courses"].push_back(course_cover_json(tr, request, listed, own.contains(listed.course_id)));
+            out["has_courses"] = true;
+        }
+        return out;
+    };
+    nlohmann::json data;
+    try {
+        data = co_await g.db.snapshot(body);
+    }
+    catch (const base::dependency_down&) {
+        log::warning("could not load the courses and the FAQ for the front page");
+    }
+    data["has_stepik_sign_in"] = g.urls.has_stepik_sign_in;
+    data["has_bot"] = !g.urls.telegram_bot.empty();
+    co_return data;
+}
+
+} // namespace
+
+async::task<http::response> home_page(gateway& g, http::request& request)
+{
+    const auto who = co_await find_visitor(g, request);
+    const auto data = co_await front_page_data(g, request, who, false);
+    co_return g.pages.render("home", data, who ? reader_of(*who) : reader_of(request));
+}
+
+async::task<http::response> storefront_page(
+    gateway& g, const http::request& request, const std::string& shelf)
+{
+    const std::optional<visitor> nobody;
+    auto data = co_await front_page_data(g, request, nobody, true);
+    data.update({{"shelf", shelf}, {"player_origin", origin_of(g.urls.player)}});
+    auto out = g.pages.render("storefront", data, reader_of(request));
+    g.urls.allow_player(out);
+    co_return out;
+}
+
+} // namespace coursegate::web_gateway

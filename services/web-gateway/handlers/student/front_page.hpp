@@ -1,0 +1,16 @@
+// The school's front page: its courses, and answers to the first questions.
+#pragma once
+
+#include "handlers/middleware/page_auth.hpp"
+
+#include <string>
+
+namespace coursegate::web_gateway {
+
+// GET /
+async::task<http::response> home_page(gateway& g, http::request& request);
+// The same for an anonymous visitor, around the HTML that the shop has supplied.
+async::task<http::response> storefront_page(
+    gateway& g, const http::request& request, const std::string& shelf);
+
+} // namespace coursegate::web_gateway

@@ -1,0 +1,36 @@
+#include "storage/student/public_courses.hpp"
+
+#include "coursegate/db/rows.hpp"
+
+namespace coursegate::web_gateway {
+
+BOOST_DESCRIBE_STRUCT(public_course, (), (course_id, title, offer_path, free_lessons))
+
+namespace {
+
+constexpr db::statement select_public_courses{"catalog.public_courses", R"(
+    select c.course_id, c.title, coalesce(reserved.path, '') as offer_path,
+      array(select lesson_id from access.v_free_lessons f join catalog.v_free_lesson_requests using (course_id, lesson_id)
+        where f.course_id = c.course_id) as free_lessons,
+      concat_ws(' ', c.media_version, h.structure_synced_at,
+        (select version from access.v_media_versions seen where seen.course_id = c.course_id)) as syllabus_version
+    from catalog.courses c left join learning.v_course_health h on h.course_id = c.course_id
+    left join (select distinct on (course_id) course_id, path from access.v_reserved_courses order by course_id, since) reserved
+      on reserved.course_id = c.course_id
+    where c.state = 'connected' and c.archived_at is null and coalesce(c.access_until > now(), true) and c.title <> ''
+    order by c.title, c.course_id)"};
+
+} // namespace
+
+std::vector<public_course> list_public_courses(db::transaction& tx)
+{
+    std::vector<public_course> out;
+    for (const auto& row : tx.exec(select_public_courses)) {
+        auto& one = out.emplace_back(db::read<public_course>(row));
+        one.syllabus =
+            courses::load_syllabus(tx, one.course_id, db::get<std::string>(row, "syllabus_version"));
+    }
+    return out;
+}
+
+} // namespace coursegate::web_gateway
