@@ -2293,6 +2293,16 @@ paths:
                   nullable: true
                   description: The interval between full progress syncs; null uses the stepik-sync default.
                 state: {type: string, enum: [connected, paused], default: connected}
+                copy_from:
+                  type: integer
+                  format: int64
+                  description: >-
+                    Only when connecting: another course of the caller. Its subscription, contact, sync interval and the
+                    keys that the caller has entered fill in omitted fields. Its team is copied at once, and its videos,
+                    rules, descriptions and free lessons when the lessons are synced.
+                copy_without_paywall:
+                  type: boolean
+                  description: Must be true to copy a course that requires a purchase, because the copy requires none.
                 contact:
                   type: string
                   maxLength: 300
@@ -2419,6 +2429,222 @@ paths:
                   problems: {type: array, items: {type: string}, description: Problems that block the sync.}
               example: {state: running, finished_at: null, students: 100, pages_done: 2, pages_expected: 5, problems: []}
         '304': {$ref: '#/components/responses/NotModified'}
+        '400': {$ref: '#/components/responses/BadInput'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/CourseNotFound'}
+        '429': {$ref: '#/components/responses/TooManyRequests'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+
+  /v1/courses/{course_id}/archive:
+    parameters:
+      - $ref: '#/components/parameters/CourseId'
+    put:
+      tags: [courses]
+      operationId: archiveCourse
+      x-stability: beta
+      x-scope: courses
+      summary: Archive a course
+      description: >-
+        The course is paused, and is no longer sold or listed. Unlocked videos play until access ends.
+      parameters:
+        - $ref: '#/components/parameters/Actor'
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: false
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                reason: {$ref: '#/components/schemas/Reason'}
+                subscriptions_ending:
+                  type: integer
+                  minimum: 0
+                  description: >-
+                    Confirms that this many paid subscriptions stop renewing. If more would, nothing changes, and the
+                    error has their number. A bundle renews until its last course is archived.
+            example: {reason: The term is over}
+      responses:
+        '200':
+          description: The course.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Course'}
+              example: *course
+        '400': {$ref: '#/components/responses/BadInput'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/CourseNotFound'}
+        '429': {$ref: '#/components/responses/TooManyRequests'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+    delete:
+      tags: [courses]
+      operationId: restoreCourse
+      x-stability: beta
+      x-scope: courses
+      summary: Restore an archived course
+      description: >-
+        The course also resumes.
+      parameters:
+        - $ref: '#/components/parameters/Actor'
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: false
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                reason: {$ref: '#/components/schemas/Reason'}
+            example: {reason: One more term}
+      responses:
+        '200':
+          description: The course.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Course'}
+              example: *course
+        '400': {$ref: '#/components/responses/BadInput'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/CourseNotFound'}
+        '429': {$ref: '#/components/responses/TooManyRequests'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+
+  /v1/courses/{course_id}/transfer:
+    parameters:
+      - $ref: '#/components/parameters/CourseId'
+    get:
+      tags: [courses]
+      operationId: getCourseTransfer
+      x-stability: beta
+      x-scope: read
+      summary: Get the offer to transfer a course
+      responses:
+        '200':
+          description: The open offer, if any.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/CourseTransfer'}
+              example: &course_transfer
+                offer: {email: new@example.org, expires_at: '2026-03-04T10:00:00Z', link: 'https://school.example/course-transfers/247644'}
+        '304': {$ref: '#/components/responses/NotModified'}
+        '400': {$ref: '#/components/responses/BadInput'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/CourseNotFound'}
+        '429': {$ref: '#/components/responses/TooManyRequests'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+    put:
+      tags: [courses]
+      operationId: offerCourseTransfer
+      x-stability: beta
+      x-scope: none
+      summary: Offer a course to a new author
+      description: >-
+        The offer is valid for seven days. It is refused while the course is on sale; while it has renewing subscriptions,
+        an upcoming event or Telegram channels; while a season pass for the whole shop covers it; and if somebody would
+        gain access to the shop that it leaves.
+        Authors make it on the site, so that a leaked API key cannot give a course away.
+      parameters:
+        - $ref: '#/components/parameters/Actor'
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [email]
+              properties:
+                email: {type: string}
+                reason: {$ref: '#/components/schemas/Reason'}
+            example: {email: new@example.org}
+      responses:
+        '200':
+          description: The open offer, if any.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/CourseTransfer'}
+              example: *course_transfer
+        '400': {$ref: '#/components/responses/BadInput'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/CourseNotFound'}
+        '429': {$ref: '#/components/responses/TooManyRequests'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+    delete:
+      tags: [courses]
+      operationId: cancelCourseTransfer
+      x-stability: beta
+      x-scope: courses
+      summary: Cancel the offer
+      parameters:
+        - $ref: '#/components/parameters/Actor'
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: false
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                reason: {$ref: '#/components/schemas/Reason'}
+            example: {reason: A wrong address}
+      responses:
+        '200':
+          description: The open offer, if any.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/CourseTransfer'}
+              example: {offer: null}
+        '400': {$ref: '#/components/responses/BadInput'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/CourseNotFound'}
+        '429': {$ref: '#/components/responses/TooManyRequests'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+
+  /v1/course-transfers/{course_id}:
+    parameters:
+      - $ref: '#/components/parameters/CourseId'
+    post:
+      tags: [courses]
+      operationId: acceptCourseTransfer
+      x-stability: beta
+      x-scope: courses
+      summary: Accept a course
+      description: >-
+        Needs the API key of a recipient who is an author already; others accept on the site. The keys must manage the
+        course on Stepik and see its videos in Boomstream. The recipient becomes the only author.
+      parameters:
+        - $ref: '#/components/parameters/Actor'
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [stepik_client_id, stepik_client_secret, boomstream_api_key]
+              properties:
+                stepik_client_id: {$ref: '#/components/schemas/Key'}
+                stepik_client_secret: {$ref: '#/components/schemas/Key'}
+                boomstream_api_key: {$ref: '#/components/schemas/Key'}
+            example: {stepik_client_id: new-client, stepik_client_secret: new-secret, boomstream_api_key: sandbox-key}
+      responses:
+        '200':
+          description: The course.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Course'}
+              example: *course
         '400': {$ref: '#/components/responses/BadInput'}
         '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
@@ -5894,6 +6120,19 @@ components:
               pattern: '^[0-9]{9}$'
               description: The generated code, returned only in this response. Omitted if the caller supplied it.
 
+    CourseTransfer:
+      type: object
+      required: [offer]
+      properties:
+        offer:
+          type: object
+          nullable: true
+          required: [email, expires_at, link]
+          properties:
+            email: {type: string}
+            expires_at: {type: string, format: date-time}
+            link: {type: string, description: The page on which the recipient accepts.}
+
     Course:
       type: object
       required: [course_id, title, state, source, stepik_client_id, has_boomstream_key, default_subscription, access_until, sweep_interval_seconds, contact, connected_at, updated_at]
@@ -5904,6 +6143,7 @@ components:
         source: {type: string, enum: [environment, admin]}
         stepik_client_id: {type: string}
         has_boomstream_key: {type: boolean}
+        archived_at: {$ref: '#/components/schemas/NullableTime'}
         default_subscription: {type: string, nullable: true}
         access_until: {$ref: '#/components/schemas/NullableTime'}
         sweep_interval_seconds: {type: integer, nullable: true}

@@ -307,10 +307,16 @@ paths:
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
         '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
         '409':
-          description: This ticket has no pending request.
+          description: This ticket has no pending request, or a former author of the course has sold it.
           content:
             application/json:
-              schema: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/Error'}
+              schema:
+                type: object
+                required: [error, message]
+                properties:
+                  error: {type: string, enum: [outdated, sold_by_former_author, idempotency_key_reused]}
+                  message: {type: string}
+                  field: {type: string}
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
   /v1/ticket-keys:
@@ -904,7 +910,7 @@ components:
             type: object
             required: [error, message]
             properties:
-              error: {type: string, enum: [show_cancelled, show_announced, show_not_announced, limit_reached, idempotency_key_reused]}
+              error: {type: string, enum: [show_cancelled, show_announced, show_not_announced, sold_by_former_author, limit_reached, idempotency_key_reused]}
               message: {type: string}
               field: {type: string}
           example: {error: show_announced, message: 'A published event can be cancelled, but not deleted.'}

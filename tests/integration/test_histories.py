@@ -59,6 +59,19 @@ HISTORIES = {  # name: (the course with the single subscription, the actions)
         solve eve A1 all
         """,
     ),
+    "cohorts": (
+        "A",
+        """
+        solve ann A1 all
+        archive A
+        copy_course A
+        solve bob A1 all
+        solve bob C1 all
+        transfer A
+        restore A
+        decide bob C1 close
+        """,
+    ),
 }
 
 

@@ -9,17 +9,28 @@ namespace {
 
 constexpr db::statement select_course_titles{"site.course_titles",
     "select course_id, coalesce(nullif(title, ''), course_id::text) as title from catalog.v_course_titles"
-    " where $1::bigint[] is null or course_id = any ($1) order by title, course_id"};
+    " where ($1::bigint[] is null or course_id = any ($1)) and ($2 or archived_at is null) order by title, course_id"};
+
+std::vector<course_title> read_course_titles(const pqxx::result& rows)
+{
+    std::vector<course_title> out;
+    for (const auto& r : rows)
+        out.push_back({db::get<std::int64_t>(r, "course_id"), db::get<std::string>(r, "title")});
+    return out;
+}
 
 } // namespace
 
 std::vector<course_title> course_titles(
     db::transaction& tx, const std::optional<std::vector<std::int64_t>>& only)
 {
-    std::vector<course_title> out;
-    for (const auto& r : tx.exec(select_course_titles, only))
-        out.push_back({db::get<std::int64_t>(r, "course_id"), db::get<std::string>(r, "title")});
-    return out;
+    return read_course_titles(tx.exec(select_course_titles, only, true));
+}
+
+std::vector<course_title> active_course_titles(
+    db::transaction& tx, const std::optional<std::vector<std::int64_t>>& only)
+{
+    return read_course_titles(tx.exec(select_course_titles, only, false));
 }
 
 std::string find_course_title(const std::vector<course_title>& all, std::int64_t course_id)

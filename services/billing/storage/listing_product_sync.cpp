@@ -16,7 +16,7 @@ constexpr db::statement lock_listings{
 constexpr db::statement insert_no_seller{"billing.add_no_seller", R"(
     insert into billing.sellers (seller_id, name) select billing.placeholder_seller_id(), ''
     where exists (select from billing.v_listings l where ($1::bigint = 0 or course_id = $1)
-      and not exists (select from billing.seller_courses c where c.course_id = l.course_id))
+      and not exists (select from billing.v_seller_courses c where c.course_id = l.course_id))
     on conflict do nothing)"};
 
 // Writes only what differs, so that a sweep locks no row that buyers need. Here and below, a sweep leaves out

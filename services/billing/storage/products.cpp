@@ -84,7 +84,7 @@ constexpr db::statement insert_prices{"billing.save_prices",
 // Counts the contents that belong to the seller and exist: at Stepik or, for goods, at their daemon.
 constexpr db::statement count_contents{"billing.count_contents", R"(
     select count(*) from unnest($2::bigint[], $3::bigint[], $4::bigint[], $5::uuid[]) as x (c, m, l, i)
-    where exists (select from billing.seller_courses where course_id = c and seller_id = $1)
+    where exists (select from billing.v_seller_courses where course_id = c and seller_id = $1)
       and (i = '00000000-0000-0000-0000-000000000000'
            or (m = 0 and l = 0 and exists (select from billing.v_goods where item_id = i and course_id = c)
              and not exists (select from billing.v_listings where item_id = i)))

@@ -51,7 +51,7 @@ constexpr db::statement update_trouble{"billing.update_trouble",
     "update billing.provider_accounts set last_error = $2 where account_id = $1 and last_error <> $2"};
 
 constexpr db::statement select_course_of_seller{"billing.course_of_seller",
-    "select coalesce(min(course_id), 0) as course_id from billing.seller_courses where seller_id = $1"};
+    "select coalesce(min(course_id), 0) as course_id from billing.v_seller_courses where seller_id = $1"};
 
 // Binds the encrypted secret to values that never change. If two saves run at once, each can then decrypt
 // what the other has encrypted.

@@ -53,7 +53,7 @@ constexpr db::statement update_request{"billing.answer_refund_request",
 // Authors and members who may issue refunds, and administrators who get the shop's order notifications.
 constexpr db::statement select_request_recipients{"billing.select_request_recipients", R"(
     select user_id from (
-      select m.user_id from accounts.v_staff_permissions m join billing.seller_courses c using (course_id)
+      select m.user_id from accounts.v_staff_permissions m join billing.v_seller_courses c using (course_id)
       where c.seller_id = $1
       union select user_id from billing.sale_notification_settings where seller_id = $1) p
     where billing.can_manage_shop(user_id, $1, '{sales,refunds}'))"};

@@ -42,7 +42,9 @@ constexpr db::statement select_renewal_state{"billing.renewal_state", R"(
     select now() as now, s.renews_at, greatest(s.paid_until, o.grace_until) as access_until, o.term = 'year' as is_yearly,
       o.currency = 'XTR' as is_charged_by_provider, s.is_renewal_reminder_sent, s.state = 'past_due' as is_past_due, s.grace_days_left,
       coalesce(s.retry_at, now()) as retry_at, billing.have_goods_ended(o, n.ends_at) as have_goods_ended,
-      (select is_paused from billing.product_goods(o.product_id)) or a.is_test <> p.is_test as is_paused,
+      (select is_paused from billing.goods_status(o.product_id)) or a.is_test <> p.is_test
+        or (select bool_and(t.archived_at is not null) is true from billing.order_courses c
+          join catalog.v_course_titles t using (course_id) where c.order_id = o.order_id) as is_paused,
       not exists (select from billing.unowned_contents(o.user_id, o.contents, null, o.progress_gated_course_ids))
         or n.paid_until > s.paid_until
         or exists (select from billing.orders e join billing.subscriptions t on t.subscription_id = e.order_id

@@ -11,17 +11,17 @@ BOOST_DESCRIBE_STRUCT(recent_sales, (), (today, has_sold))
 namespace {
 
 constexpr db::statement select_order_source{"billing.order_source", R"(
-    select title, note, path, event_starts_at from billing.v_sources join billing.seller_courses using (course_id)
+    select title, note, path, event_starts_at from billing.v_sources join billing.v_seller_courses using (course_id)
     where seller_id = $1 and tracking_tag = $2)"};
 
 constexpr db::statement select_return_path{"billing.return_path", R"(
-    select return_path from billing.v_sources join billing.seller_courses using (course_id)
+    select return_path from billing.v_sources join billing.v_seller_courses using (course_id)
     where seller_id = $1 and tracking_tag = $2 and return_path is not null)"};
 
 // One pass over the orders serves all lists. The links of a post have one path, and so become one source.
 constexpr db::statement select_sales_figures{"billing.sales_figures", R"(
     with named as materialized (select tracking_tag, title, note, path, event_starts_at
-        from billing.v_sources join billing.seller_courses using (course_id) where seller_id = $1),
+        from billing.v_sources join billing.v_seller_courses using (course_id) where seller_id = $1),
     sums as (select case when grouping(ordinal) = 0 then 'bar' when grouping(product_id) = 0 then 'product'
           when grouping(source) = 0 then 'source' else 'all' end as list, ordinal, product_id, source,
         min(source_title) as source_title, min(note) as note, min(path) as path, min(event_starts_at) as event_starts_at,

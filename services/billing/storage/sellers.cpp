@@ -20,18 +20,18 @@ namespace {
 
 using texts::say;
 
-// A row for each course.
+// A row for each course, or one without a course if all have been transferred.
 constexpr db::statement select_sellers{"billing.sellers", R"(
     select s.seller_id, s.name, s.contact, c.course_id, c.purchase_required_since, c.free_lessons,
       coalesce(nullif(h.title, ''), c.course_id::text) as title
-    from billing.sellers s join billing.seller_courses c using (seller_id)
+    from billing.sellers s left join billing.v_seller_courses using (seller_id) left join billing.seller_courses c using (course_id)
     left join catalog.v_course_titles h using (course_id)
-    where $1::uuid is null or s.seller_id = $1
+    where ($1::uuid is null or s.seller_id = $1) and s.seller_id <> billing.placeholder_seller_id()
     order by s.created_at, s.seller_id, title, c.course_id)"};
 
 constexpr db::statement select_unsold_courses{"billing.courses_to_sell", R"(
     select h.course_id, coalesce(nullif(h.title, ''), h.course_id::text) as title from catalog.v_course_titles h
-    where not exists (select from billing.seller_courses c where c.course_id = h.course_id)
+    where h.archived_at is null and not exists (select from billing.v_seller_courses c where c.course_id = h.course_id)
     order by title, h.course_id)"};
 
 constexpr db::statement upsert_seller{"billing.save_seller",
@@ -41,7 +41,8 @@ constexpr db::statement upsert_seller{"billing.save_seller",
 constexpr db::statement insert_sold_courses{"billing.sell_courses", R"(
     insert into billing.seller_courses (course_id, seller_id)
     select course_id, $2 from catalog.v_course_titles where course_id = any ($1)
-    on conflict do nothing)"};
+    on conflict (course_id) do update set seller_id = excluded.seller_id, added_at = now()
+      where seller_courses.added_at < (select transferred_at from catalog.v_course_titles t where t.course_id = excluded.course_id))"};
 
 constexpr db::statement update_for_buyers{"billing.set_for_buyers", R"(
     update billing.seller_courses
@@ -52,7 +53,7 @@ constexpr db::statement update_for_buyers{"billing.set_for_buyers", R"(
     returning free_lessons)"};
 
 constexpr db::statement select_seller_of_course{
-    "billing.seller_of_course", "select seller_id from billing.seller_courses where course_id = $1"};
+    "billing.seller_of_course", "select seller_id from billing.v_seller_courses where course_id = $1"};
 
 constexpr db::statement select_school_name{
     "billing.school_name", "select name from catalog.v_school where name <> ''"};
@@ -64,6 +65,8 @@ std::vector<seller> read_sellers(const pqxx::result& rows)
         const auto id = db::get<base::uuid>(r, "seller_id");
         if (out.empty() || out.back().seller_id != id)
             out.push_back({id, db::get<std::string>(r, "name"), db::get<std::string>(r, "contact"), {}});
+        if (r["course_id"].is_null())
+            continue;
         out.back().courses.push_back({db::get<std::int64_t>(r, "course_id"), db::get<std::string>(r, "title"),
             db::get_optional<base::time_point>(r, "purchase_required_since"),
             db::get<std::vector<std::int64_t>>(r, "free_lessons")});
@@ -73,6 +76,8 @@ std::vector<seller> read_sellers(const pqxx::result& rows)
 
 bool can_view_seller(const site::staff_rights& may, const seller& s)
 {
+    if (s.courses.empty())
+        return may.sees_all;
     return std::ranges::all_of(s.courses, [&](const sold_course& c) { return may.can_view(c.course_id); });
 }
 
@@ -130,10 +135,10 @@ seller load_visible_seller(db::transaction& tx, const site::staff_rights& may, c
 seller load_managed_seller(db::transaction& tx, const site::staff_rights& may, const base::uuid& seller_id)
 {
     auto found = load_visible_seller(tx, may, seller_id);
-    for (const auto& c : found.courses)
-        if (!may.can_edit(c.course_id))
-            throw site::request_error(site::error_kind::forbidden, site::slug::forbidden,
-                "You have read-only access to this shop.", "seller");
+    const auto is_own = [&](const sold_course& c) { return may.can_edit(c.course_id); };
+    if (found.courses.empty() ? !may.changes_all : !std::ranges::all_of(found.courses, is_own))
+        throw site::request_error(site::error_kind::forbidden, site::slug::forbidden,
+            "You have read-only access to this shop.", "seller");
     return found;
 }
 

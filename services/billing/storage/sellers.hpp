@@ -1,5 +1,5 @@
 // billing.sellers: the owners of products, orders and money. Staff who may change all of a seller's courses
-// run the seller's shop.
+// run the seller's shop. Only admins run a shop whose last course has been transferred.
 #pragma once
 
 #include "coursegate/base/clock.hpp"

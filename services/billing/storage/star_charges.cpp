@@ -20,7 +20,7 @@ namespace {
 constexpr db::statement select_own_bot{"billing.find_own_bot", R"(
     select b.name from telegram.v_bots b
       cross join lateral (select bool_or(c.seller_id = $1) as is_ours, bool_or(c.seller_id <> $1) as is_others
-        from billing.seller_courses c where b.courses = '{}' or c.course_id = any (b.courses)) s
+        from billing.v_seller_courses c where b.courses = '{}' or c.course_id = any (b.courses)) s
     where s.is_ours and not s.is_others -- last those that no settings have any more
     order by b.last_configured_at < now() - interval '25 minutes', b.courses = '{}', b.name limit 1)"};
 

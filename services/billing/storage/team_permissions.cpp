@@ -120,6 +120,8 @@ bool has_shop_permission(const site::visitor& who, const seller& shop, right nee
 {
     const auto sells = site::rights_of(who, right::sales);
     const auto may = site::rights_of(who, needed);
+    if (shop.courses.empty())
+        return may.changes_all;
     return std::ranges::all_of(shop.courses,
         [&](const sold_course& c) { return sells.can_edit(c.course_id) && may.can_edit(c.course_id); });
 }

@@ -5,6 +5,7 @@
 #include "storage/order_maintenance.hpp"
 #include "storage/promo_code_attempts.hpp"
 #include "storage/refunds.hpp"
+#include "storage/renewals.hpp"
 #include "storage/unlock_modes.hpp"
 
 #include "coursegate/async/task_group.hpp"
@@ -530,4 +531,64 @@ TEST_CASE("another daemon's item can be bought repeatedly, with consecutive term
     CHECK(s.query_value(days) == "60");
     CHECK(
         s.query_value("select count(*) from billing.outbox where type like '%entitlement_changed%'") == "3");
+}
+
+namespace {
+
+struct shop_with_courses : shop_fixture
+{
+    shop_with_courses()
+    {
+        sql("insert into catalog.courses (course_id, source, stepik_client_id, stepik_client_secret_ciphertext)"
+            " values (5, 'admin', 'x', 'x'), (6, 'admin', 'x', 'x')");
+    }
+};
+
+} // namespace
+
+TEST_CASE("nothing of an archived course is sold until it is restored", "[lifecycle]")
+{
+    shop_with_courses o;
+    o.sql("update catalog.courses set state = 'paused', archived_at = now()");
+    CHECK(o.query_value("select count(*) from billing.v_storefront") == "0");
+    CHECK(o.try_place_order(o.make_order_input(o.add_buyer(), "course")).refusal.has_value());
+    o.sql("update catalog.courses set archived_at = null");
+    CHECK(o.query_value("select count(*) from billing.v_storefront") != "0");
+    o.place_order_or_throw(o.add_buyer(), "course");
+}
+
+TEST_CASE("a product that went on sale during the transfer of its course is not sold", "[lifecycle]")
+{
+    shop_with_courses o;
+    o.sql("update catalog.courses set transferred_at = now() where course_id = 5");
+    CHECK(o.try_place_order(o.make_order_input(o.add_buyer(), "course")).refusal == order_error::not_on_sale);
+    CHECK(o.query_value("select count(*) from billing.v_storefront") == "0");
+    CHECK(o.query_value("select count(*) from catalog.v_transfer_obstacles") == "0");
+}
+
+TEST_CASE("a bundle renews until its last course is archived", "[lifecycle]")
+{
+    shop_with_courses o;
+    o.sql(
+        R"(insert into billing.seller_courses (course_id, seller_id) select 6, seller_id from billing.sellers;
+    insert into billing.product_contents (product_id, course_id) select product_id, 6 from billing.products where term = 'month')");
+    const auto sold = o.place_order_or_throw(o.add_buyer(), "month");
+    o.pay_in_full(sold);
+    o.sql(
+        R"(insert into billing.subscriptions (subscription_id, payment_id, paid_until, renews_at, is_renewal_reminder_sent)
+    select order_id, payment_id, ends_at, now(), true from billing.payments join billing.orders using (order_id) limit 1;
+    insert into billing.saved_methods (payment_id, token) select payment_id, 'card' from billing.subscriptions;
+    update billing.orders set subscription_id = order_id, period = 1, grace_until = ends_at;
+    update catalog.courses set state = 'paused', archived_at = now())");
+    const auto renewals = [&] {
+        o.transact([&](db::transaction& tx) { advance_subscription(tx, sold.order_id); });
+        return o.query_number("select count(*) from billing.orders where period = 2");
+    };
+    CHECK(renewals() == 0);
+    o.sql("update catalog.courses set state = 'connected', archived_at = null where course_id = 6");
+    CHECK(
+        o.query_value(
+            "select string_agg(reason, ' ' order by course_id) from catalog.v_transfer_obstacles where reason <> 'on_sale'") ==
+        "renewing_bundle renewing");
+    CHECK(renewals() == 1);
 }

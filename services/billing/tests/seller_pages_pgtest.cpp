@@ -126,7 +126,7 @@ TEST_CASE("the Stars total shows what the seller's bot has spent on gifts", "[se
           payment + "', 250, now())");
     o.run_worker_until([&] { return o.query_order_state(order) == "paid"; });
     const auto page = o.get_page(o.author, "?currency=XTR");
-    CHECK(page_has(page, "Gifts sent by the bot</span> <strong>74"));
+    CHECK(page_has(page, "Gifts sent by the bot</dt><dd><strong>74"));
 }
 
 TEST_CASE(
@@ -485,6 +485,25 @@ TEST_CASE("shop staff are notified of each paid order, or get an evening digest"
     CHECK(notified() == "2");
 }
 
+TEST_CASE("free orders reach shop staff in one evening digest", "[seller]")
+{
+    seller_fixture o;
+    const std::string frequency = GENERATE("each", "daily");
+    o.transact(
+        [&](db::transaction& tx) { set_notification_frequency(tx, o.seller, o.author.user_id, frequency); });
+    o.sql("update billing.prices set amount = 0");
+    o.add_order();
+    o.add_order();
+    const std::string notifications = " from billing.outbox where body like '%\"sale%'";
+    CHECK(o.query_value("select count(*)" + notifications) == "0");
+    o.sql("update billing.sale_notification_settings set notified_until = now() - interval '1 day'");
+    o.transact(send_daily_sales_digests);
+    o.transact(send_daily_sales_digests);
+    REQUIRE(o.query_value("select count(*)" + notifications) == "1");
+    CHECK_THAT(o.query_value("select body" + notifications),
+        Catch::Contains("Free orders today") && Catch::Contains(R"("orders":"2")"));
+}
+
 TEST_CASE("the seller API's responses match openapi.yaml", "[seller]")
 {
     seller_fixture o;
@@ -741,4 +760,36 @@ TEST_CASE("the seller learns of a receipt that fails after the money has moved",
         CHECK((page.find(text) == page.npos) == (outcome == "succeeded"));
     CHECK(o.query_value("select count(*) from billing.v_today where kind = 'failed_receipts'") ==
           (outcome == "succeeded" ? "0" : "2"));
+}
+
+TEST_CASE("a transferred course keeps its paywall, and brings its new author nothing of the former shop",
+    "[lifecycle]")
+{
+    seller_fixture o;
+    const auto sold = o.add_order();
+    o.add_payment(sold, "transfer");
+    o.sql(
+        R"(update billing.products set state = 'withdrawn'; update billing.seller_courses set purchase_required_since = now();
+    insert into billing.subscriptions (subscription_id, payment_id, paid_until, renews_at)
+    select order_id, payment_id, now(), now() from billing.payments limit 1)");
+    CHECK(o.query_value("select course_id || reason from catalog.v_transfer_obstacles") == "5renewing");
+    o.sql(
+        "delete from billing.subscriptions; update catalog.courses set transferred_at = now() where course_id = 5;"
+        "update accounts.user_roles set course_id = 5");
+    o.egor.authors_of = {5};
+    auto admin = o.author;
+    admin.roles = {"admin"};
+    const auto path = "/admin/sales/orders/" + base::to_string(sold);
+    CHECK(o.gateway.get(o.egor, path).status == 404);
+    CHECK(o.gateway.get(admin, path).status == 200);
+    CHECK(
+        o.query_value(
+            "select count(*) from accounts.users, billing.sellers where billing.can_manage_shop(id, seller_id, '{sales}')") ==
+        "0");
+
+    CHECK(o.post_sales_form(o.egor, "",
+              {{"once", o.new_id()}, {"name", "Egor"}, {"contact", "@egor"}, {"course-5", "on"}}) == 303);
+    CHECK(o.query_value("select name from billing.v_seller_names where course_id = 5") == "Egor");
+    CHECK(o.gateway.get(o.egor, path).status == 404);
+    CHECK(o.query_value("select course_id from billing.v_reserved_courses") == "5");
 }

@@ -58,12 +58,46 @@ void planner::fill_buyer_slots()
     }
 }
 
+bool planner::is_paused(std::int64_t course_id) const
+{
+    const auto course = courses_.find(course_id);
+    return course != courses_.end() && course->second->state == "paused";
+}
+
+bool planner::is_in_running_course(const planned_grant& g) const
+{
+    const auto end = lesson_expiry(g);
+    return g.active() && courses_.contains(g.course_id) && !is_paused(g.course_id) && (!end || *end > now_);
+}
+
+bool planner::serves_running_course(const buyer_slot& slot) const
+{
+    return std::ranges::any_of(slot.grants, [&](const planned_grant* g) { return is_in_running_course(*g); });
+}
+
+void planner::move_to_running_course(const buyer_slot& slot)
+{
+    std::vector<std::int64_t> running;
+    for (const auto* g : slot.grants)
+        if (is_in_running_course(*g))
+            running.push_back(g->course_id);
+    if (running.empty() || std::ranges::count(running, slot.live->course_id) > 0)
+        return;
+    if (slot.live->in_flight)
+        recheck_soon(); // the outcome of the call concerns the former key
+    else
+        plan_.course_changes.push_back({slot.live->id, running.front()});
+}
+
 void planner::reuse_buyer(buyer_slot& slot)
 {
     const auto& who = student_.who;
     if (!who.has_code)
         return;
     if (slot.awaits_call() && slot.pending->boom_code_version != who.boom_code_version)
+        discard_pending_buyer(slot);
+    // A paused course adds no buyers, and must not hold up another course that has the same video.
+    if (slot.awaits_call() && is_paused(slot.pending->course_id) && serves_running_course(slot))
         discard_pending_buyer(slot);
     if (slot.live || (slot.pending && (!slot.awaits_call() || slot.pending->is_uncertain)))
         return;
@@ -127,6 +161,8 @@ void planner::ensure_slot_buyer(buyer_slot& slot)
         add_buyer(slot, outdated ? call_priority::fresh : call_priority::backfill);
     if (slot.awaits_call())
         reschedule_buyer(*slot.pending, slot.grants, outdated);
+    if (slot.live)
+        move_to_running_course(slot);
     for (const auto* b : {slot.live, slot.pending}) {
         update_expiry(b, slot.grants);
         if (b && b->needs_migration_from_group != needs_migration(slot))
@@ -182,6 +218,8 @@ void planner::add_buyer(const buyer_slot& slot, call_priority priority)
     for (const auto* g : slot.grants) {
         if (g->needs_buyer())
             out.priority = higher_priority(out.priority, g->priority);
+        if (is_paused(g->course_id) && serves_running_course(slot))
+            continue;
         // Never call Boomstream for a lesson whose access has ended.
         const auto end = lesson_expiry(*g);
         const bool has_ended = end && *end <= now_;

@@ -119,6 +119,12 @@ private:
     // Keeps a buyer that was about to be deleted, and discards a pending one whose code is outdated.
     void reuse_buyer(buyer_slot& s);
     void discard_pending_buyer(buyer_slot& s);
+    bool is_paused(std::int64_t course_id) const;
+    bool is_in_running_course(const planned_grant& g) const;
+    // Nobody maintains the key of a paused or ended course, so its live buyer goes to a running course that needs it.
+    void move_to_running_course(const buyer_slot& s);
+    // Whether a course that is not paused needs the slot's buyer.
+    bool serves_running_course(const buyer_slot& s) const;
     // Confirms or reopens the grant if its buyers allow that.
     void confirm_or_reopen_grant(planned_grant& g);
     void ensure_slot_buyer(buyer_slot& s);

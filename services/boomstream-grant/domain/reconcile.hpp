@@ -176,6 +176,11 @@ struct plan
         std::string boom_media;
         bool now = false; // call at once: a person changed something, or a new lesson needs the buyer
     };
+    struct course_change // a live buyer whose calls now use another course's key
+    {
+        base::uuid buyer_id{};
+        std::int64_t course_id = 0;
+    };
     struct expiry_change
     {
         base::uuid buyer_id{};
@@ -213,6 +218,7 @@ struct plan
     std::vector<base::uuid> buyers_to_drop;   // wanted → gone; never sent to Boomstream
     std::vector<move_change> move_changes;
     std::vector<reschedule> rescheduled;
+    std::vector<course_change> course_changes;
     std::vector<expiry_change> expiry_changes; // the course's end changed: Boomstream must be updated
 
     std::vector<response> responses;

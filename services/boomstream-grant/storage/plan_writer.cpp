@@ -172,6 +172,14 @@ constexpr db::statement reschedule_buyers{"access.reschedule_buyers", R"(
     from unnest($1::uuid[], $2::text[], $3::text[], $4::boolean[]) as t (buyer_id, priority, media, now)
     where b.buyer_id = t.buyer_id and b.state = 'pending')"};
 
+// An update that has failed with the former course's key is due at once. Anybody can name a subscription, so the new
+// course's key must have seen a video in it.
+constexpr db::statement change_buyer_courses{"access.change_buyer_courses", R"(
+    update buyers b set course_id = t.course_id, failures = 0, due_at = case when b.extend then least(b.due_at, now()) else b.due_at end
+    from unnest($1::uuid[], $2::bigint[]) as t (buyer_id, course_id) where b.buyer_id = t.buyer_id and b.state = 'live'
+      and exists (select from media m
+        where m.course_id = t.course_id and m.subscription_code = b.subscription_code and m.status = 'ready'))"};
+
 // Buyers with the nearest end go first: the update is due 30 days before the end, so from that date it goes
 // before passes queued later. Earlier it is not urgent. If a call is in flight, another call follows it.
 constexpr db::statement update_expiries{"access.update_expiries", R"(
@@ -317,6 +325,10 @@ public:
             rescheduled_.now.push_back(u.now);
             out_.has_due_fresh_calls = out_.has_due_fresh_calls || u.priority == call_priority::fresh;
         }
+        for (const auto& c : p.course_changes) {
+            course_of_.push_back(c.buyer_id);
+            new_courses_.push_back(c.course_id);
+        }
         for (const auto& m : p.expiry_changes) {
             moved_.push_back(m.buyer_id);
             moved_to_.emplace_back(m.ends_at);
@@ -456,6 +468,8 @@ private:
         if (!rescheduled_.buyers.empty())
             queue_statement(reschedule_buyers, rescheduled_.buyers, rescheduled_.priorities,
                 rescheduled_.media, rescheduled_.now);
+        if (!course_of_.empty())
+            queue_statement(change_buyer_courses, course_of_, new_courses_);
         if (!moved_.empty())
             queue_statement(update_expiries, moved_, db::timestamp_array(moved_to_));
         if (!coming_.ids.empty())
@@ -534,7 +548,8 @@ private:
     std::vector<base::uuid> retried_, prioritized_, regranted_, restored_, adopted_, withdrawn_, reopened_;
     std::vector<std::string> new_causes_, newly_entitled_by_;
     std::vector<base::uuid> confirmed_, confirmed_with_;
-    std::vector<base::uuid> media_of_, asked_buyers_, coverage_of_, move_of_;
+    std::vector<base::uuid> media_of_, asked_buyers_, coverage_of_, move_of_, course_of_;
+    std::vector<std::int64_t> new_courses_;
     std::vector<std::string> new_media_;
     coverage_columns coverages_;
     std::vector<bool> must_move_;

@@ -296,10 +296,13 @@ TEST_CASE("one subscription in two courses: each course's grant is confirmed, wi
         co_await w.wait_for_grant_state(anna, 21, "confirmed");
         CHECK(w.query_number("select count(*) from access.buyers where state <> 'gone'") == 1);
 
-        // Closing one of them keeps the buyer for the other.
+        // Closing one of them keeps the buyer for the other, whose key is then used if it sees the subscription.
+        w.sql(R"(insert into access.media (course_id, boom_media, subscription_code, status)
+            values (4711, 'MEDIA021', 'SHARED', 'ready') on conflict (course_id, boom_media) do update set status = 'ready')");
         const auto request = co_await w.request_manual_change(anna, 11, false);
         co_await w.until("answer", [&] { return w.request_state(request) == "done"; });
         CHECK(w.grant_states_of(anna, 21) == "confirmed");
+        CHECK(w.query_number("select course_id from access.buyers") == other);
         CHECK(w.stub.calls["deletebuyer"] == 0);
     });
     CHECK(w.stub.calls["addbuyer"] == 1);

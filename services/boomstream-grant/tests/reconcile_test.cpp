@@ -118,6 +118,56 @@ TEST_CASE("a backfill grant gets fresh priority when a new pass needs it")
     CHECK(w.run_reconcile().prioritized.empty());
 }
 
+TEST_CASE("a buyer that waits in a paused course moves to a running course that needs it too")
+{
+    one_lesson w(courses::rule_kind::on_pass, call_priority::fresh);
+    w.course.state = "paused";
+    authored_course other(8);
+    other.add_lesson(21, 1, 2);
+    other.add_part(21, "MEDIA021", "SUB11");
+    for (int i = 0; i < 2; ++i)
+        w.given_grant(grant_state::pending, call_priority::fresh);
+    w.anna.grants.back().course_id = 8;
+    w.anna.grants.back().lesson_id = 21;
+    w.anna.buyers.resize(1);
+    w.pass_lesson();
+    w.anna.done[8].enrolled = w.anna.done[7].enrolled;
+    w.anna.done[8].passed.emplace(21, w.anna.done[7].passed.at(11));
+    const auto paused = w.course.settings();
+    const auto running = other.settings();
+    const auto p = reconcile(w.anna, {{7, &paused}, {8, &running}}, now, base::new_uuid);
+    CHECK(p.buyers_to_drop.size() == 1);
+    REQUIRE(p.buyers.size() == 1);
+    CHECK(p.buyers[0].course_id == 8);
+}
+
+TEST_CASE("a live buyer moves to a running course when its own is paused, has ended or does not need it")
+{
+    const std::string own = GENERATE("running", "paused", "ended", "unneeded");
+    CAPTURE(own);
+    one_lesson w(courses::rule_kind::on_pass, call_priority::fresh);
+    if (own == "paused")
+        w.course.state = "paused";
+    if (own == "ended")
+        w.course.access_until = now - std::chrono::hours(1);
+    authored_course other(8);
+    other.add_lesson(21, 1, 2);
+    other.add_part(21, "MEDIA021", "SUB11");
+    for (int i = 0; i < 2; ++i)
+        w.given_grant(grant_state::confirmed, call_priority::fresh);
+    w.anna.grants.front().course_id = 8;
+    w.anna.grants.front().lesson_id = 21;
+    w.anna.buyers.resize(1);
+    w.anna.buyers[0].state = buyer_state::live;
+    w.anna.buyers[0].course_id = own == "unneeded" ? 6 : 7;
+    const auto first = w.course.settings();
+    const auto second = other.settings();
+    const auto p = reconcile(w.anna, {{7, &first}, {8, &second}}, now, base::new_uuid);
+    REQUIRE(p.course_changes.size() == (own == "running" ? 0U : 1U));
+    for (const auto& change : p.course_changes)
+        CHECK(change.course_id == 8);
+}
+
 TEST_CASE("a subscription shared by two courses uses the key of the course that has not ended")
 {
     one_lesson w(courses::rule_kind::on_pass, call_priority::fresh);

@@ -33,13 +33,14 @@ async::task<http::response> render_guests_page(
     db::pool& db, const site::pages& pages, const visitor& who, invitation_input entered, std::string error)
 {
     const auto permissions = rights_of(who);
-    std::vector<site::course_title> known;
+    std::vector<site::course_title> known, active;
     std::vector<guest_link> made;
     nlohmann::json actions;
     site::contact_links contacts;
     auto body = [&](db::transaction& tx) {
         actions = site::audience_actions(tx, who, "guests");
         known = site::course_titles(tx, permissions.editable_courses());
+        active = site::active_course_titles(tx, permissions.editable_courses());
         made = list_links(tx, permissions);
         auto out = list_guests(tx, permissions);
         contacts = {tx, who, out, &guest::user_id, site::right::free_access};
@@ -48,7 +49,7 @@ async::task<http::response> render_guests_page(
     const auto found = co_await db.transact(body);
 
     const site::page_translator tr(pages, who);
-    nlohmann::json data{{"error", error}, {"none", found.empty()}, {"no_course", known.empty()},
+    nlohmann::json data{{"error", error}, {"none", found.empty()}, {"no_course", active.empty()},
         {"form_first", found.empty() || !error.empty()}};
     data.update(site::json_of(entered));
     data["audience_actions"] = actions;
@@ -57,7 +58,7 @@ async::task<http::response> render_guests_page(
         data["links"].push_back({{"link_id", base::to_string(l.link_id)}, {"link_name", l.name},
             {"course_title", site::find_course_title(known, l.course_id)}, {"use_count", l.use_count},
             {"usage_limit", l.usage_limit}, {"link_is_" + l.state, true}});
-    for (const auto& c : known)
+    for (const auto& c : active)
         data["courses"].push_back({{"id", c.course_id}, {"title", c.title},
             {"chosen", entered.course == std::to_string(c.course_id)}});
     for (const auto& g : found) {

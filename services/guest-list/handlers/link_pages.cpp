@@ -52,7 +52,7 @@ async::task<http::response> show_link_form(
     const link_context& ctx, const visitor& who, link_input entered, std::string error)
 {
     auto body = [&](db::transaction& tx) {
-        return site::course_titles(tx, rights_of(who).editable_courses());
+        return site::active_course_titles(tx, rights_of(who).editable_courses());
     };
     const auto known = co_await ctx.db.transact(body);
     auto data = site::json_of(entered);

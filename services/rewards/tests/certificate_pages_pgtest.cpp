@@ -121,13 +121,13 @@ TEST_CASE_METHOD(
     CHECK_THAT(gateway.get(clara, "/certificates").text, Contains("no certificates"));
     finish_course(anna);
     pass_lesson(anna, 61);
-    CHECK_THAT(list(), Contains("1 of 3") && !Contains("plain") && Contains("#course-6") &&
-                           !Contains("#course-5") && !Contains("/exams/"));
+    CHECK_THAT(list(), Contains("1 of 3") && !Contains("plain") && Contains("/dashboard?course=6") &&
+                           !Contains("/dashboard?course=5") && !Contains("/exams/"));
     CHECK(by_api()["unearned"][0]["missing"].dump() == R"(["lessons","exam","purchase","name"])");
     CHECK(in_navigation() == 0);
     finish_course(anna, 6);
     CHECK(in_navigation() == 1);
-    CHECK_THAT(list(), Contains("/exams/" + base::to_string(exam)) && !Contains("#course-6"));
+    CHECK_THAT(list(), Contains("/exams/" + base::to_string(exam)) && !Contains("/dashboard?course=6"));
 
     sql("update rewards.certificate_templates set exam_id = null");
     CHECK_THAT(list(), Contains("not on sale") && !Contains("/name"));

@@ -27,6 +27,9 @@ constexpr db::statement take_due_automatic{"telegram.take_due_automatic", R"(
       where is_enabled and checked_at < now() - interval '10 minutes' order by checked_at limit 1 for update skip locked)
     returning course_id, audience, is_enabled, subject, body as text, is_offer, changed_by)"};
 
+constexpr db::statement select_archived_course{"telegram.select_archived_course",
+    "select from catalog.v_course_titles where course_id = $1 and archived_at is not null"};
+
 nlohmann::json audit_log_json(const automated_message& a)
 {
     return {{"is_enabled", a.is_enabled}, {"subject", a.subject.value_or("")}, {"text", a.text.value_or("")},
@@ -64,6 +67,11 @@ std::optional<automated_message> claim_due_automated_message(db::transaction& tx
     if (out)
         out->who = parse_audience(db::get<std::string>(rows[0], "audience")).value().who;
     return out;
+}
+
+bool is_course_archived(db::transaction& tx, std::int64_t course_id)
+{
+    return !tx.exec(select_archived_course, course_id).empty();
 }
 
 } // namespace coursegate::telegram_bot

@@ -31,4 +31,6 @@ void save_automated_message(db::transaction& tx, const site::actor& by, const au
 // other instance takes it.
 std::optional<automated_message> claim_due_automated_message(db::transaction& tx);
 
+bool is_course_archived(db::transaction& tx, std::int64_t course_id);
+
 } // namespace coursegate::telegram_bot

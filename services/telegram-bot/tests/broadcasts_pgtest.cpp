@@ -480,8 +480,11 @@ TEST_CASE("an automated message is sent once for each trigger, within the daily 
         co_await poll_again("select 1");
         CHECK(w.query_number("select count(*) from telegram.broadcasts") == 0);
         is_enabled = true;
+        w.sql("update catalog.courses set state = 'paused', archived_at = now()");
         co_await w.pool.transact(switch_all);
         co_await poll_again("select 1");
+        CHECK(w.query_number("select count(*) from telegram.broadcasts") == 0);
+        co_await poll_again("update catalog.courses set state = 'connected', archived_at = null");
         CHECK(
             w.query_number(
                 "select count(*) from telegram.automated_messages where body is null and subject is null") ==

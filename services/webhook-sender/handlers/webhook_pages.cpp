@@ -153,7 +153,7 @@ async::task<http::response> render_webhook_list(
         data["webhooks"].push_back({{"path", webhook_path(w.webhook_id)}, {"address", w.settings.url},
             {"course_title", webhook_course_label(tr, courses, w)},
             {"state_label", tr.text(state_label(w.state))}, {"fails", w.state == "active" && w.failing_since},
-            {"owner", w.owner.empty() ? "admin-token" : w.owner}});
+            {"is_active", w.state == "active"}, {"owner", w.owner.empty() ? "admin-token" : w.owner}});
     }
     data["none"] = found.empty();
     data["form_first"] = found.empty() || !error.empty();
@@ -197,6 +197,7 @@ nlohmann::json delivery_row_json(const page_translator& tr, const webhook& w, co
     out["when_exactly"] = base::to_iso8601(d.created_at);
     out["type"] = d.type;
     out["follows"] = delivery_status_text(tr, w, d);
+    out["tone"] = d.state == "delivered" ? "open" : d.state == "abandoned" ? "bad" : "moving";
     out["attempt_count"] = d.attempt_count;
     out["result"] = d.response_status ? std::to_string(*d.response_status) : d.problem;
     out["event"] = nlohmann::json::parse(d.body).dump(2);

@@ -13,6 +13,8 @@ NEXT_SWEEP = (301,)
 WITHIN_A_DAY = (84_400, 1000, 1000)
 
 ACTIONS = {}
+# The model does not say what other changes do to an archived course.
+WHILE_ARCHIVED = {"restore", "copy_course", "transfer", "solve", "kill", "wait_a_day"}
 
 STEPIK_FAULTS = {
     "errors": {"kind": "status_500"},
@@ -166,6 +168,7 @@ def extend_access(school, course):
 @action(NEXT_SWEEP, provider=tuple(FAULTS))
 def enter_wrong_key(school, course, provider):
     require(not course.wrong_key and not (provider == "stepik" and course.is_free))
+    require(provider == "stepik" or not school.is_shared(course))  # either course's key may make a shared buyer
     school.change_course(course, **{"stepik_client_secret" if provider == "stepik" else "boomstream_api_key": "wrong"})
     course.wrong_key = provider
 
@@ -175,6 +178,51 @@ def enter_right_key(school, course):
     require(course.wrong_key)
     school.change_course(course, stepik_client_secret=school.key(course), boomstream_api_key=school.key(course))
     course.wrong_key = None
+
+
+def require_working(school, course):
+    require_settled_access(school)
+    lessons = [lesson for lesson in school.lessons if lesson.course is course]
+    require(not any(lesson.disabled_tasks or lesson.video and lesson.video.cause() for lesson in lessons))
+
+
+@action(NEXT_SWEEP, 3)
+def copy_course(school, course):
+    require(len(school.courses) == 2 and not course.is_transferred)  # the recipient's keys are not ours to copy
+    require_working(school, course)
+    school.add_copy(course)
+
+
+@action(NEXT_SWEEP, 3)
+def archive(school, course):
+    require_working(school, course)
+    school.submit(f"/admin/courses/{course.id}/archive", action="archive")
+    course.is_archived = True
+
+
+@action(NEXT_SWEEP, 20)
+def restore(school, course):
+    require(course.is_archived)
+    school.submit(f"/admin/courses/{course.id}/archive", action="restore")
+    course.is_archived = False
+
+
+@action(NEXT_SWEEP, 3)
+def transfer(school, course):
+    """The former author revokes their Stepik application, and returns as a co-author for the rest of the history."""
+    require(not course.is_transferred)
+    require_working(school, course)
+    heir, key, path = f"heir-{course.id}", school.key(course), f"/course-transfers/{course.id}"
+    school.add_account(heir)
+    school.control(course, "/course/application", client_id=heir, client_secret=key)
+    school.world.gateway("PUT", f"/v1/courses/{course.id}/transfer", {"email": f"{heir}@example.org"})
+    school.visitor(heir).send(path, path, stepik_client_id=heir, stepik_client_secret=key, boomstream_api_key=key)
+    with pytest.raises(Refused, match="404"):
+        school.visitor("author").get(f"/admin/courses/{course.id}")
+    if not school.is_shared(course):
+        school.control(course, "/course/application", client_id=key, client_secret="revoked")
+    school.appoint_author(course)
+    course.is_transferred = True
 
 
 # ---- on Stepik -----------------------------------------------------------------------------------

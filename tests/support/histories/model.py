@@ -12,6 +12,9 @@ class Course:
     is_free: bool  # it has no gradebook, so each student's own token is needed
     has_expired: bool = False
     wrong_key: str = None  # "stepik" or "boomstream"
+    original: "Course" = None  # a copy shares its keys, subscription and videos
+    is_archived: bool = False
+    is_transferred: bool = False
 
 
 @dataclass(eq=False)
@@ -76,6 +79,9 @@ class Model:
     def accounts(self):
         return self.students + [student.former_account for student in self.students if student.former_account]
 
+    def is_shared(self, course):
+        return sum(other.subscription == course.subscription for other in self.courses) > 1
+
     def needs_tokens(self):
         return any(course.is_free for course in self.courses)
 
@@ -96,6 +102,8 @@ class Model:
         return not lesson.video or lesson.course.has_expired or self.access[student, lesson].manual is False
 
     def rule_allows(self, student, lesson):
+        if lesson.course.is_archived:
+            return False
         if lesson.is_deleted or not student.is_linked or lesson.course not in student.courses:
             return False
         is_passed = self.access[student, lesson].is_passed or self.has_solved(student, lesson)

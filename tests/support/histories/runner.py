@@ -32,6 +32,7 @@ class History:
         name, *words = line.split()
         action = ACTIONS[name]
         arguments = [dict(choices)[word] for choices, word in zip(self._choices(action), words, strict=True)]
+        actions.require(name in actions.WHILE_ARCHIVED or not any(c.is_archived for c in self.school.courses))
         self.lines.append(line)
         try:
             action(self.school, *arguments)
@@ -67,7 +68,8 @@ class History:
 
     def remove_causes(self):
         school = self.school
-        lines = [f"recover {provider}" for provider in school.faults]
+        lines = [f"restore {course.name}" for course in school.courses]
+        lines += [f"recover {provider}" for provider in school.faults]
         lines += [f"{name} {course.name}" for course in school.courses for name in ("enter_right_key", "extend_access")]
         lines += [f"connect {student.name}" for student in school.students]
         for lesson in school.lessons:

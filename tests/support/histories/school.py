@@ -13,10 +13,12 @@ BYSTANDERS = range(900002001, 900002005)  # Stepik IDs
 # Work that a failing provider cannot hold up, and work that it can.
 OWN_WORK = """select from accounts.outbox union all select from learning.outbox union all select from access.outbox
     union all select from access.reconcile_queue"""
+IS_POLLED = "course_id in (select course_id from catalog.courses where archived_at is null)"
 PROVIDER_WORK = {
-    "stepik": """select from learning.sweeps where finished_at is null
-        union all select from learning.courses where structure_due_at < now()
-        union all select from learning.sweeps group by course_id having max(started_at) < now() - interval '300 s'""",
+    "stepik": f"""select from learning.sweeps where finished_at is null
+        union all select from learning.courses where structure_due_at < now() and {IS_POLLED}
+        union all select from learning.sweeps where {IS_POLLED}
+            group by course_id having max(started_at) < now() - interval '300 s'""",
     "boomstream": """select from access.buyers where due_at < now() and ends_at > now() or request_deadline is not null
         union all select from access.media where next_fetch_at < now()
         union all select from access.audits where finished_at is null""",
@@ -34,12 +36,12 @@ class School(Model):
         enable_sign_in(world)
         world.start_all(**(settings or {"stepik_sync": {"STEPIK_SWEEP_SECONDS": "0"}}))
         self.configure_sandbox(page_size=2)
-        author = self.add_account("author")
+        self._author = self.add_account("author")
         for number, name in enumerate(("ann", "bob", "eve"), 900001001):
             self.students.append(Student(name, number, self.add_account(name), login=name))
         for number, name in enumerate("AB", 300001):
             self._add_course(Course(name, number, f"VIDEOS0{name}", name == single, is_free=name == "B"))
-            world.gateway("PUT", f"/v1/users/{author}/roles", {"role": "author", "course_id": number})
+            self.appoint_author(self.courses[-1])
         for student in self.students:
             self.connect_stepik(student)
         self._add_bystanders(self.courses[1])
@@ -71,11 +73,7 @@ class School(Model):
             for lesson in module["lessons"]:
                 self.control(course, "/course/remove-lesson", lesson=lesson["lesson"])
         lessons = [self.add_lesson(course, is_new=False) for _ in range(3)]
-        for student in self.students:
-            self.control(
-                course, "/students", list=[{"user": student.stepik_id, "email": f"{student.name}@stepik.example"}]
-            )
-            student.courses.add(course)
+        self._enrol_students(course)
         self.upload_video(course)  # an empty list of videos proves nothing, so one stays in the subscription
         self.change_course(
             course,
@@ -89,9 +87,37 @@ class School(Model):
         for lesson in lessons[:2]:
             self.attach(lesson, self.upload_video(course))
 
+    def _enrol_students(self, course):
+        for student in self.students:
+            self.control(
+                course, "/students", list=[{"user": student.stepik_id, "email": f"{student.name}@stepik.example"}]
+            )
+            student.courses.add(course)
+
+    def appoint_author(self, course):
+        self.world.gateway("PUT", f"/v1/users/{self._author}/roles", {"role": "author", "course_id": course.id})
+
+    def add_copy(self, original):
+        """Course C. Its students are in the original too, so one buyer may serve both courses."""
+        copy = Course("C", 300003, original.subscription, original.is_single, is_free=False, original=original)
+        self.courses.append(copy)
+        self.control(copy, "/courses", copy_of=original.id, title="The next cohort")
+        listed = {one["title"]: one for module in self.modules(copy) for one in module["lessons"]}
+        for number, old in enumerate([lesson for lesson in self.lessons if lesson.name in listed], 1):
+            new = listed[old.name]
+            tasks = {step["step"] for step in new["steps"]}
+            self.lessons.append(
+                Lesson(f"C{number}", copy, new["lesson"], tasks, video=old.video, rule=old.rule, is_new=False)
+            )
+        self._enrol_students(copy)
+        self.appoint_author(copy)
+        self.change_course(copy, copy_from=original.id)
+        pending = "select from catalog.courses where pending_copy_from is not null"
+        eventually(60, "the lessons are copied", lambda: not self.world.sql(pending))
+
     # ---- Stepik and Boomstream -------------------------------------------------------------------
     def key(self, course):
-        return f"key-of-course-{course.id}"
+        return f"key-of-course-{(course.original or course).id}"
 
     def control(self, course, path, method="POST", **fields):
         return self.world.control(method, path, {"course": course.id, **fields})

@@ -41,8 +41,10 @@ class Verdict:
         return found or list(self._surplus_codes())
 
     def _unreported_lessons(self, problems):
+        archived = {course.id for course in self.school.courses if course.is_archived}
+        yield from (f"an archived course has the problem {kind}" for course, kind in problems if course in archived)
         for lesson in self.school.lessons:
-            if lesson.is_deleted or lesson.course.has_expired:
+            if lesson.is_deleted or lesson.course.is_archived or lesson.course.has_expired:
                 continue
             is_awaited = lesson.is_new or any(self.school.access[s, lesson].watched for s in self.school.students)
             expected = {lesson.video.cause() if lesson.video else "lesson_without_video" if is_awaited else None}
@@ -95,7 +97,8 @@ class Verdict:
     def _surplus_codes(self):
         """Each student who has watched has one working code, so any further one is somebody else's."""
         school = self.school
-        allowed = collections.Counter(video.code for video in self.playing.values())
+        watched = {(student, video.code) for (student, _), video in self.playing.items()}  # once for all courses
+        allowed = collections.Counter(code for _, code in watched)
         for course in school.courses:
             if course.is_single and not school.is_down("boomstream", course):
                 working = collections.Counter(

@@ -494,6 +494,7 @@ nlohmann::json purchase_row_json(const site::page_translator& tr, const order& o
         {"price", o.is_complimentary ? tr.text(say("gift")) : format_price(tr, o.total)},
         {"state", with_test_suffix(tr, order_status_label(tr, o), o.is_test)},
         {"to_pay", o.state == order_state::open},
+        {"is_active", o.state == order_state::paid && (!o.ends_at || *o.ends_at > tr.now())},
         {"renew", can_renew ? "/shop/" + base::to_string(o.product_id) : std::string()},
         {"receipt", o.paid_at && o.total.parts > 0 ? path + "/receipt" : std::string()}};
 }

@@ -145,7 +145,7 @@ std::string path_to_videos(const product& p)
     const auto& first = p.contents.front();
     if (first.lesson_id != 0 && p.contents.size() == 1)
         return "/lessons/" + std::to_string(first.lesson_id) + "?course=" + std::to_string(first.course_id);
-    return "/dashboard#course-" + std::to_string(first.course_id);
+    return "/dashboard?course=" + std::to_string(first.course_id);
 }
 
 nlohmann::json item_links_json(const site::page_translator& tr, const std::vector<content_view>& parts)

@@ -100,8 +100,8 @@ async::task<http::response> render_order_list(const context& ctx, const visitor&
             {"title", title_with_quantity(o.title, o.quantity)},
             {"total", o.full_price.parts == 0 ? std::string() : tr.money_text(o.total)},
             {"state_label", with_test_suffix(tr, tr.text(order_state_label(o)), o.is_test)},
-            {"is_open", o.state == order_state::paid}, {"when", tr.format_time(o.created_at)},
-            {"when_exactly", base::to_iso8601(o.created_at)}});
+            {"is_paid", o.state == order_state::paid}, {"is_pending", o.state == order_state::open},
+            {"when", tr.format_time(o.created_at)}, {"when_exactly", base::to_iso8601(o.created_at)}});
         links.add_to(data["orders"].back(), o.user_id, o.email);
     }
     if (more)

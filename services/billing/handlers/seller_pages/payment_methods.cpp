@@ -50,6 +50,15 @@ std::string_view resolution_label(resolution r)
     return {};
 }
 
+std::string_view account_status_tone(const seller_account* a)
+{
+    if (a == nullptr || !a->is_enabled)
+        return "";
+    if (!a->last_error.empty())
+        return "bad";
+    return a->mode.is_test ? "moving" : "open";
+}
+
 std::string account_status_label(const shop_translator& tr, const seller_account* a)
 {
     if (a == nullptr)
@@ -91,12 +100,11 @@ async::task<http::response> payment_methods_page(
         const auto* a = found == accounts.end() ? nullptr : &*found;
         if (a != nullptr && a->compared_at)
             compared_at = std::max(compared_at.value_or(*a->compared_at), *a->compared_at);
-        data["providers"].push_back(
-            {{"name", tr.provider_label(p->name())}, {"state_label", account_status_label(tr, a)},
-                {"works", a != nullptr && a->is_enabled && a->last_error.empty() && !a->mode.is_test},
-                {"is_there", a != nullptr}, {"is_first", accounts.empty() && data["providers"].empty()},
-                {"path", std::string(sales_path) + "/payment-methods/" + std::string(p->name()) +
-                             "?seller=" + data["seller"].get<std::string>()}});
+        data["providers"].push_back({{"name", tr.provider_label(p->name())},
+            {"state_label", account_status_label(tr, a)}, {"tone", account_status_tone(a)},
+            {"is_there", a != nullptr}, {"is_first", accounts.empty() && data["providers"].empty()},
+            {"path", std::string(sales_path) + "/payment-methods/" + std::string(p->name()) +
+                         "?seller=" + data["seller"].get<std::string>()}});
     }
     if (compared_at)
         data["compared"] = tr.time_ago(*compared_at);

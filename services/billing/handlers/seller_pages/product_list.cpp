@@ -126,7 +126,7 @@ async::task<http::response> products_page(const context& ctx, http::request& req
         if (c.purchase_required_since) {
             one["may_free"] = site::rights_of(who, right::free_access).can_edit(c.course_id);
             one["since"] = tr.format_day(*c.purchase_required_since);
-            one["free_lessons_path"] = "/admin/courses/" + std::to_string(c.course_id) + "/free-lessons";
+            one["free_lessons_path"] = "/admin/courses/" + std::to_string(c.course_id) + "#lessons";
             one["modules"] = free_lesson_checkboxes(c, outlines.at(c.course_id));
             if (const auto n = c.free_lessons.size(); n > 0)
                 one["free"] =

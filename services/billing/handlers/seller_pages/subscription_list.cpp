@@ -140,7 +140,8 @@ async::task<http::response> subscriptions_page(const context& ctx, http::request
     for (const auto& s : found) {
         data["subscriptions"].push_back({{"path", path_of_order(s.subscription_id)}, {"title", s.title},
             {"price", with_test_suffix(tr, format_recurring_price(tr, s.amount, s.term), s.is_test)},
-            {"status", subscription_label(tr, s)}});
+            {"status", subscription_label(tr, s)}, {"is_cancelled", s.is_cancelled()},
+            {"is_past_due", s.grace_ends_at.has_value()}});
         links.add_to(data["subscriptions"].back(), s.user_id, s.email);
     }
     if (has_more)

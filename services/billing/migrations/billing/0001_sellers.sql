@@ -14,7 +14,8 @@ create table seller_courses (
     course_id bigint primary key,
     seller_id uuid not null references sellers,
     purchase_required_since timestamptz, -- students who joined later must buy; null: no purchase is required
-    free_lessons bigint[] not null default '{}' -- open to everybody, even in a paywalled course
+    free_lessons bigint[] not null default '{}', -- open to everybody, even in a paywalled course
+    added_at timestamptz not null default now() -- see v_seller_courses
 );
 create index seller_courses_by_seller on seller_courses (seller_id);
 
@@ -23,7 +24,7 @@ create table sale_notification_settings (
     seller_id uuid not null references sellers,
     user_id uuid not null,
     frequency text not null check (frequency in ('each', 'daily')), -- no row: not at all
-    notified_until timestamptz not null default now(), -- for `daily`: orders paid before this have been reported
+    notified_until timestamptz not null default now(), -- for the digest: orders paid before this have been reported
     primary key (seller_id, user_id)
 );
 

@@ -34,14 +34,32 @@ language sql stable as $$
         left join billing.seller_courses s on s.course_id = c.course_id
         where p.product_id = has_product_sources and c.item_id is null) lessons $$;
 
+-- Products with a course that has left their shop. One may have gone on sale during the transfer. is_off_sale() checks
+-- the same for listings.
+create or replace view transferred_products as
+    select product_id from catalog.v_course_titles t join product_contents using (course_id) join products p using (product_id)
+    where t.transferred_at is not null and p.listing_module is null and not exists (select from seller_courses c
+        where c.course_id = t.course_id and c.seller_id = p.seller_id and c.added_at >= t.transferred_at);
+
+-- Nothing of an archived course is sold. The products keep their state, so that restoring the course resumes the sales.
+create or replace view suspended_products as
+    select product_id from product_contents join catalog.v_course_titles using (course_id) where archived_at is not null
+    union all select product_id from transferred_products;
+
 -- `is_by_piece`: the product holds only goods that are sold per unit. `is_paused`: it holds only goods, and none of
 -- them can be delivered now. Always one row.
-create or replace function product_goods(has_product_sources uuid) returns table (is_by_piece boolean, is_paused boolean)
+create or replace function goods_status(has_product_sources uuid) returns table (is_by_piece boolean, is_paused boolean)
 language sql stable as $$
     select coalesce(bool_and(t.is_once is not null), false),
         coalesce(bool_and(c.item_id is not null
             and coalesce(t.is_paused, not exists (select from billing.v_goods g where g.item_id = c.item_id))), false)
     from billing.product_contents c left join billing.v_goods_terms t using (item_id) where c.product_id = has_product_sources $$;
+
+-- The same for new buyers, to whom a suspended product is paused, too.
+create or replace function product_goods(has_product_sources uuid) returns table (is_by_piece boolean, is_paused boolean)
+language sql stable as $$
+    select g.is_by_piece, g.is_paused or exists (select from billing.suspended_products where product_id = has_product_sources)
+    from billing.goods_status(has_product_sources) g $$;
 
 -- `max_count`: how many items the buyer may order now; 0: none. `had`: the items that count against the buyer's limit.
 -- `is_free_place`: the product is free and its seats are limited, so a mailbox gets one. Always one row. In plpgsql,

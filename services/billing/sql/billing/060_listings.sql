@@ -22,14 +22,15 @@ create or replace view judged_listings as
                     and not (a.provider = 'transfer' and exists (
                         select from v_goods_stocks i where i.item_id = l.item_id and i.max_count is not null))) then 'payment_method'
             else '' end as missing
-    from v_listings l left join seller_courses c using (course_id) left join sellers s using (seller_id);
+    from v_listings l left join v_seller_courses c using (course_id) left join sellers s using (seller_id);
 
 -- For the listing's own page. `is_on_sale`: billing takes orders now. `missing`: '', 'seller', 'terms', 'payment_method',
 -- 'currency' (Stars buy nothing that takes place in person) or 'id'.
 create or replace view v_listed_products as
     select l.item_id,
         l.missing in ('', 'payment_method') and l.is_on_sale and coalesce(l.sells_until > now(), true)
-            and exists (select from products p where p.product_id = l.item_id and p.state = 'on_sale') as is_on_sale,
+            and exists (select from products p where p.product_id = l.item_id and p.state = 'on_sale'
+                and product_id not in (select product_id from suspended_products)) as is_on_sale,
         l.missing = '' as can_be_paid, l.missing, l.seller
     from judged_listings l;
 
@@ -46,12 +47,14 @@ create or replace function is_off_sale(product uuid, buyer uuid, in_currency tex
 declare
     p record;
 begin
-    select listing_module, state into p from billing.products where product_id = product;
+    select listing_module, state, seller_id into p from billing.products where product_id = product;
     if p.listing_module is null then
         return false;
     end if;
     return p.state <> 'on_sale' or not exists (select from billing.v_listings l
         where l.item_id = product and l.slice = p.listing_module and l.is_on_sale and coalesce(l.sells_until > now(), true)
+            and p.seller_id in (billing.placeholder_seller_id(),
+                (select c.seller_id from billing.v_seller_courses c where c.course_id = l.course_id))
             and not (in_currency = 'XTR' and l.is_in_person and l.amount > 0)
             and case when l.is_restricted then exists (select from billing.v_listing_guests g
                 where g.item_id = product and g.slice = p.listing_module and g.user_id = buyer) else true end);
@@ -61,4 +64,4 @@ end $$;
 create or replace view v_open_amounts as
     select distinct p.product_id as item_id, currency
     from products p join public_accounts a using (seller_id), unnest(a.currencies) currency
-    where p.allows_custom_amount and p.state = 'on_sale';
+    where p.allows_custom_amount and p.state = 'on_sale' and p.product_id not in (select product_id from suspended_products);

@@ -22,6 +22,7 @@ create or replace view v_star_offers as
     select c.course_id, c.module_id, c.lesson_id, p.product_id, r.amount as stars
     from products p join product_contents c using (product_id) join prices r using (product_id)
     where p.state = 'on_sale' and (p.until is null or p.until > now()) and c.item_id is null
+        and p.product_id not in (select product_id from suspended_products)
         and (r.amount = 0 or r.currency = 'XTR' and r.amount <= 100000 and exists (select from public_accounts a
             where a.seller_id = p.seller_id and a.provider = 'stars' and 'XTR' = any (a.currencies)));
 
@@ -48,7 +49,7 @@ create or replace view v_offers as
     select p.product_id, p.title, r.currency, r.amount
     from products p left join prices r on r.product_id = p.product_id and (r.amount = 0 or exists (select from public_accounts a
         where a.seller_id = p.seller_id and r.currency = any (a.currencies)))
-    where p.state = 'on_sale' and (p.until is null or p.until > now());
+    where p.state = 'on_sale' and (p.until is null or p.until > now()) and p.product_id not in (select product_id from suspended_products);
 
 -- One row for each product and course.
 create or replace view v_star_products as
@@ -75,7 +76,7 @@ create or replace view v_order_emails as select order_id, email from orders wher
 create or replace view v_offer_consents as
     select o.user_id, o.created_at as given_at, o.marketing_consent_text as consent_text,
         case when o.seller_id = placeholder_seller_id() then array(select course_id from order_courses c where c.order_id = o.order_id)
-            else array(select course_id from seller_courses c where c.seller_id = o.seller_id) end as courses,
+            else array(select course_id from v_seller_courses c where c.seller_id = o.seller_id) end as courses,
         case when o.seller_id = placeholder_seller_id() then o.title else s.name end as seller
     from orders o join sellers s using (seller_id) where o.marketing_consent_text is not null;
 
@@ -94,7 +95,7 @@ create or replace view v_paid_orders as
 -- A seller's staff are those who hold a permission in all of the seller's courses. Nobody reports the receipts that a
 -- seller issues manually as done, so they stay for three days.
 create or replace view v_today as
-    select kind, array(select c.course_id from seller_courses c where c.seller_id = o.seller_id) as courses, since, path,
+    select kind, array(select c.course_id from v_seller_courses c where c.seller_id = o.seller_id) as courses, since, path,
            currency, amount, null::text as title, null::text as time_zone, false as is_at_venue
     from (select 'sales' as kind, seller_id, paid_at as since, '/admin/sales/orders?seller=' || seller_id as path, currency,
                  revenue as amount
@@ -124,7 +125,7 @@ create or replace view v_today as
 -- orders and revenue to programs of the legacy system.
 create or replace view v_order_totals as
     select o.number, o.user_id, o.title, o.state, o.currency, o.created_at,
-        array(select c.course_id from seller_courses c where c.seller_id = o.seller_id) as courses,
+        array(select c.course_id from v_seller_courses c where c.seller_id = o.seller_id) as courses,
         o.total / unit.parts as total,
         case when o.state = 'paid' then least(o.total, (
             select coalesce(sum(p.amount - (select coalesce(sum(r.amount), 0) from refunds r
@@ -213,7 +214,7 @@ create or replace view v_product_descriptions as
 -- placeholder_seller_id(), so their free seats count only for the course that gives them.
 create or replace view v_course_sales_by_source as
     select c.course_id, o.order_id, o.tracking_tag, o.user_id, o.currency, o.revenue, o.is_sale, o.is_free
-    from seller_courses c join v_sales_by_source o using (seller_id)
+    from v_seller_courses c join v_sales_by_source o using (seller_id)
     union all
     select x.course_id, o.order_id, o.tracking_tag, o.user_id, o.currency, o.revenue, o.is_sale, o.is_free
     from v_sales_by_source o

@@ -92,3 +92,22 @@ create or replace trigger wake_subscriptions after update of state, user_id on o
 create or replace function cancel_after_restore(subscription uuid, reason text, paid_period int) returns void language sql as $$
     update billing.subscriptions set pending_cancel_reason = reason, pending_cancel_period = paid_period, due_at = now()
     where subscription_id = subscription and state <> 'cancelled' $$;
+
+-- What keeps a course from being transferred. An archived course's products count, because it can be restored.
+create or replace view v_transfer_obstacles as
+    select course_id, 'on_sale' as reason from product_contents join products using (product_id)
+    where state = 'on_sale' and coalesce(until > now(), true) and product_id not in (select product_id from transferred_products)
+    union all
+    select course_id, case when exists (select from order_courses o join catalog.v_course_titles t using (course_id)
+            where o.order_id = c.order_id and o.course_id <> c.course_id and t.archived_at is null)
+        then 'renewing_bundle' else 'renewing' end
+    from subscriptions s left join orders latest using (subscription_id, period) -- a bundle may have grown
+    join order_courses c on c.order_id = coalesce(latest.order_id, s.subscription_id) where s.state <> 'cancelled'
+    union all
+    -- Somebody has a permission in all other courses of the shop, so only this course keeps them out of the shop.
+    select c.course_id, 'shop_access' from v_seller_courses c where exists (
+        select from v_seller_courses o join accounts.v_staff_permissions p using (course_id), unnest('{sales,owner}'::text[]) needed
+        where o.seller_id = c.seller_id and needed = any (p.can_edit) and not exists (select from accounts.v_staff_permissions h
+            where h.user_id = p.user_id and coalesce(h.course_id = c.course_id, true) and needed = any (h.can_edit))
+        group by p.user_id, needed
+        having count(distinct o.course_id) = (select count(*) - 1 from v_seller_courses where seller_id = c.seller_id));

@@ -3,7 +3,7 @@
 
 create or replace view v_audiences as
     select a.kind, a.item_id, null::bigint as number, c.course_id,
-        array(select o.course_id from seller_courses o where o.seller_id = c.seller_id) as guarded_by, a.title, a.position
+        array(select o.course_id from v_seller_courses o where o.seller_id = c.seller_id) as guarded_by, a.title, a.position
     from (select 'buyers' as kind, seller_id as item_id, seller_id, name as title, 0 as position from sellers
         union all select 'unpaid', seller_id, seller_id, name, 0 from sellers
         union all select kind, seller_id, seller_id, name, 0
@@ -14,7 +14,7 @@ create or replace view v_audiences as
         union all select 'product_waitlist', product_id, seller_id, concat_ws(': ', listing_title, title),
             -extract(epoch from created_at) from products p
             where capacity is not null or exists (select from waitlist_entries w where w.product_id = p.product_id)) a
-    join seller_courses c using (seller_id);
+    join v_seller_courses c using (seller_id);
 
 -- An order belongs to the first course of its contents. An order is unpaid until the person gets that product.
 create or replace view v_audience_members as

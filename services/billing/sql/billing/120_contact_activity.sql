@@ -1,6 +1,6 @@
 -- The rows of the Orders page, for the same staff. Free seats without a seller are on no such page.
 create or replace view v_contact_activity as
-    select o.user_id, 'order' as kind, array(select course_id from seller_courses where seller_id = o.seller_id) as courses,
+    select o.user_id, 'order' as kind, array(select course_id from v_seller_courses where seller_id = o.seller_id) as courses,
         true as for_authors, o.number, o.title || case when o.quantity > 1 then ' × ' || o.quantity else '' end as title,
         null::text as detail,
         case when o.state = 'open' then 'awaiting payment' when o.state = 'expired' then 'expired unpaid'
@@ -11,7 +11,7 @@ create or replace view v_contact_activity as
         o.currency, case when o.granted_free_by is null and o.full_price > 0 then o.total end as amount, case when o.total > 0 then p.revenue end as paid
     from orders o left join lateral (select * from v_paid_orders where order_id = o.order_id offset 0) p on true
     where o.seller_id <> placeholder_seller_id()
-    union all select w.user_id, 'waitlist', array(select course_id from seller_courses where seller_id = p.seller_id), true,
+    union all select w.user_id, 'waitlist', array(select course_id from v_seller_courses where seller_id = p.seller_id), true,
         null, p.title, null, case when w.order_id is not null then 'offered a seat' end as note,
         '/admin/sales/products/' || product_id || '/waitlist', w.joined_at, null, false, null, null, null
     from waitlist_entries w join products p using (product_id) where p.seller_id <> placeholder_seller_id();

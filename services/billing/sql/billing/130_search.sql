@@ -1,6 +1,6 @@
 -- Orders, payments, products and pages in the staff's search (libs/slices/README.md).
 
-create or replace view seller_course_lists as select seller_id, array_agg(course_id) as courses from seller_courses group by seller_id;
+create or replace view seller_course_lists as select seller_id, array_agg(course_id) as courses from v_seller_courses group by seller_id;
 
 create or replace view searchable_orders as
     select o.order_id, o.number, o.product_id, o.code_id, s.courses, '№ ' || o.number || ' · ' || o.title as title,

@@ -44,6 +44,12 @@ site::request_error show_in_past_error()
     return site::validation_error("starts_at", say("This time is in the past."));
 }
 
+site::request_error sold_by_former_author_error()
+{
+    return show_conflict_error("sold_by_former_author",
+        say("The tickets of this event were sold by the former author of the course. Only an administrator can change the event or refund them."));
+}
+
 site::request_error draft_not_cancellable_error()
 {
     return show_conflict_error("show_not_announced", say("A draft cannot be cancelled. Delete it instead."));

@@ -94,7 +94,8 @@ nlohmann::json check_in_page_data(db::transaction& tx, const context& ctx, const
         if (one.state == "ended")
             continue;
         auto row = entrance_json(tx, ctx, who, s, one);
-        row.update({{"opens", tr.format_time(one.opens_at)}, {"closes", tr.format_time(one.closes_at)}});
+        row.update({{"window", {{one.state, true}}}, {"opens", tr.format_time(one.opens_at)},
+            {"closes", tr.format_time(one.closes_at)}});
         if (row["url"].is_string()) {
             const auto qr = images::make_qr_code(row["url"].get<std::string>());
             row.update({{"qr_side", qr.side}, {"qr_path", images::svg_path_of(qr)}});

@@ -138,7 +138,7 @@ async::task<http::response> render_show_form(const context& ctx, const visitor& 
             f.poster_path = f.stored->poster_path();
         }
         else {
-            f.courses = site::course_titles(tx, site::rights_of(who).editable_courses());
+            f.courses = site::active_course_titles(tx, site::rights_of(who).editable_courses());
             f.values = default_form_values(tx, tr, who, f.courses.empty() ? 0 : f.courses.front().course_id);
             if (request.query.get("where") == "stream" && slices::is_enabled("stage"))
                 apply_webinar_defaults(f.values);

@@ -122,7 +122,8 @@ nlohmann::json cancellation_data(const site::page_translator& tr, const visitor&
 }
 
 // Before the cancellation the page has the counts, and afterwards the progress of the refunds.
-async::task<http::response> cancellation_page(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> render_cancellation(
+    const context& ctx, http::request& request, const visitor& who, std::string error)
 {
     const auto id = site::path_uuid(request, "id");
     auto read = [&](db::transaction& tx) {
@@ -132,10 +133,16 @@ async::task<http::response> cancellation_page(const context& ctx, http::request&
     const auto c = co_await ctx.db.snapshot(read);
     if (c.details.is_draft())
         co_return http::response::redirect(c.details.staff_path() + "/edit");
-    auto part = ctx.pages.render_content(
-        "event_cancel", cancellation_data(site::page_translator(ctx.pages, who), who, c), reader_of(who));
+    auto data = cancellation_data(site::page_translator(ctx.pages, who), who, c);
+    data["error"] = error;
+    auto part = ctx.pages.render_content("event_cancel", data, reader_of(who));
     part.is_wide = true;
-    co_return to_response(part);
+    co_return to_response(part, error.empty() ? 200 : 409);
+}
+
+async::task<http::response> cancellation_page(const context& ctx, http::request& request, const visitor& who)
+{
+    return render_cancellation(ctx, request, who, "");
 }
 
 // A form that is sent twice cancels once and refunds once.
@@ -151,7 +158,9 @@ async::task<http::response> handle_cancel_show(const context& ctx, http::request
         if (refunds)
             refund_show(tx, who, by, s);
     };
-    co_await ctx.db.transact(cancel);
+    const auto error = co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact(cancel));
+    if (!error.empty())
+        co_return co_await render_cancellation(ctx, request, who, error);
     co_return http::response::redirect("/admin/events/" + base::to_string(id) + "/cancel");
 }
 
@@ -166,8 +175,7 @@ nlohmann::json show_status_data(
         {"has_studio", s.has_studio()}, {"is_cancelled", s.is_cancelled()}, {"link", ctx.site_url + s.path()},
         {"is_open", s.state == "announced" && !s.is_over(tr.now())}, {"sold", tr.number(status.sold)},
         {"is_free", status.is_free}, {"may_edit", site::rights_of(who).can_edit(s.course_id)},
-        {"sold_label", status.is_free ? tr.plural(say("registration"), say("registrations"), status.sold)
-                                      : tr.plural(say("ticket sold"), say("tickets sold"), status.sold)},
+        {"sold_label", tr.text(status.is_free ? say("Registrations") : say("Tickets sold"))},
         // For a hybrid show, `sold` includes stream-only tickets, which take no seat.
         {"capacity", s.capacity && !s.has_venue_and_stream() ? tr.number(*s.capacity) : std::string()},
         {"waiting", status.waiting == 0 ? std::string() : tr.number(status.waiting)},

@@ -1,5 +1,6 @@
 // The page and API with which the seller approves or declines ticket refund requests.
 #include "handlers/tickets/routes.hpp"
+#include "storage/shows/show_editing.hpp"
 #include "storage/shows/show_queries.hpp"
 #include "storage/tickets/returns.hpp"
 
@@ -27,6 +28,7 @@ void apply_refund_decision(
 {
     const auto s = load_show_for_refunds(tx, request, who);
     site::require_can_edit(who, s.course_id);
+    require_own_sales(tx, who, s);
     decide_refund_request(
         tx, ctx.keys, who.as_actor(request), s.show_id, site::path_uuid(request, "ticket_id"), grants);
 }

@@ -71,3 +71,18 @@ create or replace view v_goods_ownership as
         select t.holder_id as user_id from tickets t where t.show_id = s.show_id and t.state = 'valid'
         union all select user_id from season_holders(s)) a
     where not k.is_pass;
+
+-- What keeps a course from being transferred. The product of a ticket type never changes its seller, and a season pass
+-- for a whole shop must keep the courses that it was sold for.
+create or replace view v_transfer_obstacles as
+    select course_id, 'upcoming_event' as reason from shows where state = 'announced' and ends_at > now()
+    union all
+    select covered.course_id, 'season_pass'
+    from ticket_types k join billing.v_seller_courses own using (course_id) join billing.v_seller_courses covered using (seller_id)
+    where k.season_scope = 'seller'
+        and (k.is_enabled or exists (select from billing.v_bought_goods where item_id = k.ticket_type_id and until > now()));
+
+-- Shows with tickets that were sold before the course was transferred. That money is the former author's.
+create or replace view shows_sold_before_transfer as
+    select k.show_id from ticket_types k join catalog.v_course_titles c using (course_id)
+    join billing.v_goods_sales o on o.item_id = k.ticket_type_id where o.total > 0 and o.created_at < c.transferred_at;

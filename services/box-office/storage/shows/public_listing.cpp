@@ -7,6 +7,8 @@ namespace {
 
 constexpr db::statement select_visible_shows{"tickets.shows_for", R"(
     select * from tickets.shows s where state = 'announced' and tickets.is_visible_to(s, $1) and (ends_at > now()
+            and (course_id not in (select course_id from catalog.v_course_titles where archived_at is not null)
+                or exists (select from tickets.tickets t where t.show_id = s.show_id and t.holder_id = $1 and t.state = 'valid'))
         or is_live and exists (select from tickets.v_stream_rights r where r.show_id = s.show_id and r.user_id = $1
             and r.why <> 'staff' and tickets.is_still_watchable(s, r.recording_days)))
     order by case when ends_at > now() then starts_at end, starts_at desc, show_id limit 100)"};

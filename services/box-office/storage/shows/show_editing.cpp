@@ -123,7 +123,16 @@ std::optional<base::uuid> apply_poster_change(
     return base::new_uuid();
 }
 
+constexpr db::statement select_sold_before_transfer{"tickets.select_sold_before_transfer",
+    "select from tickets.shows_sold_before_transfer where show_id = $1 limit 1"};
+
 } // namespace
+
+void require_own_sales(db::transaction& tx, const site::visitor& who, const show& s)
+{
+    if (!site::rights_of(who).changes_all && !tx.exec(select_sold_before_transfer, s.show_id).empty())
+        throw sold_by_former_author_error();
+}
 
 show save_show(db::transaction& tx, const site::visitor& who, const site::actor& by, show_input desired)
 {
@@ -132,6 +141,7 @@ show save_show(db::transaction& tx, const site::visitor& who, const site::actor&
     tx.exec(lock_shows_of_course, s.course_id);
     const bool is_new = !find_show(tx, s.show_id);
     const auto before = is_new ? show() : lock_editable_show(tx, who, s.show_id);
+    require_own_sales(tx, who, before);
     normalize_show(s, slices::is_enabled("stage"), base::now());
     normalize_ticket_types(desired);
     if (is_new)
@@ -206,6 +216,7 @@ show cancel_show(
     db::transaction& tx, const site::visitor& who, const site::actor& by, const base::uuid& show_id)
 {
     const auto before = lock_editable_show(tx, who, show_id);
+    require_own_sales(tx, who, before);
     if (before.is_cancelled())
         return before;
     if (before.is_draft())

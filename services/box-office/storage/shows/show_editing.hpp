@@ -29,4 +29,8 @@ void refund_show(db::transaction& tx, const site::visitor& who, const site::acto
 void delete_draft(
     db::transaction& tx, const site::visitor& who, const site::actor& by, const base::uuid& show_id);
 
+// Throws `request_error` if a former author has sold the show's tickets, unless `who` is an admin. Moving or cancelling
+// a show needs this check as a refund does, because it lets the holders return their tickets.
+void require_own_sales(db::transaction& tx, const site::visitor& who, const show& s);
+
 } // namespace coursegate::box_office

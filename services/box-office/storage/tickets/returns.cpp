@@ -35,7 +35,9 @@ constexpr db::statement select_waiting_request{
     "tickets.waiting_request", "select * from tickets.ticket_requests where ticket_id = $1 and show_id = $2"};
 
 constexpr db::statement select_refund_approvers{"tickets.select_refund_approvers", R"(
-    select distinct user_id from accounts.v_staff_permissions where course_id = $1 and can_edit @> '{sales,refunds}')"};
+    select distinct user_id from accounts.v_staff_permissions where can_edit @> '{sales,refunds}'
+      and case when exists (select from tickets.shows_sold_before_transfer where show_id = $2) then course_id is null
+        else course_id = $1 end)"};
 
 // The orders that are paid count, so that the count is right also before their tickets are issued.
 constexpr db::statement select_returns{"tickets.count_returns", R"(
@@ -83,7 +85,7 @@ void request_refund_approval(db::transaction& tx, const ticket& t)
 {
     tx.exec(update_request, t.ticket_id, "requested");
     for (const auto& user_id :
-        db::column<base::uuid>(tx.exec(select_refund_approvers, t.course_id), "user_id"))
+        db::column<base::uuid>(tx.exec(select_refund_approvers, t.course_id, t.show_id), "user_id"))
     {
         outbox::add(tx, "box-office", refund_requested_notification(t, user_id));
     }

@@ -173,7 +173,8 @@ page_response render_package_form(const context& ctx, const visitor& who, base::
     auto body = [&](db::transaction& tx) {
         package_view out;
         out.saved = find_package(tx, package_id);
-        out.courses = site::course_titles(tx, site::rights_of(who).editable_courses());
+        const auto own = site::rights_of(who).editable_courses();
+        out.courses = out.saved ? site::course_titles(tx, own) : site::active_course_titles(tx, own);
         if (out.saved) {
             site::require_can_edit(who, out.saved->course_id);
             out.stored = load_storage_usage(tx, package_id);

@@ -104,12 +104,19 @@ async::task<http::response> calendar_page(const context& ctx, http::request& req
 
 nlohmann::json calendar_entry_data(const site::page_translator& tr, const post_entry& e)
 {
-    static const std::map<std::string, std::string_view> names{{"draft", say("Draft")},
-        {"held", say("Needs reapproval")}, {"approved", say("Scheduled")}, {"sent", say("Published")},
-        {"partly_sent", say("Partially published")}, {"unconfirmed", say("Check the channel")},
-        {"unsent", say("Not published")}, {"cancelled", say("Post cancelled")}};
+    struct badge
+    {
+        std::string_view label;
+        std::string_view tone;
+    };
+    static const std::map<std::string, badge> badges{{"draft", {say("Draft"), ""}},
+        {"held", {say("Needs reapproval"), "moving"}}, {"approved", {say("Scheduled"), "open"}},
+        {"sent", {say("Published"), "open"}}, {"partly_sent", {say("Partially published"), "moving"}},
+        {"unconfirmed", {say("Check the channel"), "moving"}}, {"unsent", {say("Not published"), "bad"}},
+        {"cancelled", {say("Post cancelled"), ""}}};
     auto out = site::json_of(e);
-    out["status_name"] = tr.text(names.at(e.status));
+    out["status_name"] = tr.text(badges.at(e.status).label);
+    out["tone"] = badges.at(e.status).tone;
     out["when"] = tr.format_time(e.send_at);
     out["clock"] = site::format_date_time(e.send_at, tr.seen_by).substr(11, 5);
     return out;

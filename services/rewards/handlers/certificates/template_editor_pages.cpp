@@ -285,7 +285,7 @@ async::task<http::response> new_template_page(const context& ctx, http::request&
     query.reject_unread_fields();
     const auto rights = site::rights_of(who);
     auto choose = [&](db::transaction& tx) {
-        const auto known = site::course_titles(tx, rights.editable_courses());
+        const auto known = site::active_course_titles(tx, rights.editable_courses());
         const auto templates = list_visible_templates(tx, rights);
         for (const auto& c : known)
             if (std::ranges::none_of(templates,

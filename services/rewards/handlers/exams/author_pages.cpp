@@ -36,9 +36,10 @@ async::task<http::response> render_exam_list(const context& ctx, const visitor& 
     const auto own = rights_of(who).editable_courses();
     auto body = [&](db::transaction& tx) {
         const auto courses = site::course_titles(tx, own);
+        const auto active = site::active_course_titles(tx, own);
         nlohmann::json data{{"error", error}, {"tab", staff_tabs_data(who, "exams")},
-            {"no_course", courses.empty()}, {"once", base::to_string(base::new_uuid())}};
-        for (const auto& c : courses)
+            {"no_course", active.empty()}, {"once", base::to_string(base::new_uuid())}};
+        for (const auto& c : active)
             data["courses"].push_back({{"id", c.course_id}, {"title", c.title}});
         for (const auto& e : list_exams(tx, own))
             data["exams"].push_back({{"path", admin_exam_path(e)}, {"title", e.title},

@@ -85,7 +85,8 @@ nlohmann::json purchase_rows(
         const auto receiver = p.channel.value_or(p.name);
         out.push_back({{"label", p.stars > 0 ? format_gift_label(tr, gift{p.gift_id, p.emoji, p.stars}) : ""},
             {"state", tr.text(purchase_status_label(p))}, {"when", tr.format_time(p.requested_at)},
-            {"is_unknown", p.state == "unknown"}, {"is_by_rule", p.rule_id.has_value()},
+            {"is_sent", p.state == "done"}, {"is_unknown", p.state == "unknown"},
+            {"is_by_rule", p.rule_id.has_value()},
             {"sentence", p.reason ? translate(tr, describe_skip_reason({*p.reason})) : ""},
             {"detail", p.reason == "refused_by_telegram" ? p.detail : ""}});
         links.add_to(out.back(), p.channel ? std::nullopt : p.user_id,

@@ -11,6 +11,8 @@ namespace {
 
 void send_to_due_recipients(db::transaction& tx, const bot_context& ctx, const automated_message& a)
 {
+    if (is_course_archived(tx, a.course_id)) // its progress is no longer synced
+        return;
     const auto writer = find_student_by_id(tx, a.changed_by);
     auto b = as_broadcast(ctx, a, (writer ? writer->locale : texts::user_locale{}).language);
     b.id = base::new_uuid();

@@ -36,7 +36,7 @@ bot bot_of_channel(const channel_context& ctx, const channel_view& c)
 // The visitor's courses that the bot serves.
 std::vector<site::course_title> courses_for_bot(db::transaction& tx, const site::visitor& who, const bot& b)
 {
-    auto out = site::course_titles(tx, rights_of(who).editable_courses());
+    auto out = site::active_course_titles(tx, rights_of(who).editable_courses());
     std::erase_if(out, [&](const site::course_title& c) { return !b.serves_course(c.course_id); });
     return out;
 }

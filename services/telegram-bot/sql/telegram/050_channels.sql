@@ -6,6 +6,9 @@ set local check_function_bodies = off;
 create or replace view v_channels as
     select channel_id, bot, chat_id, kind, title, username, can_post, course_id from channels where course_id is not null;
 
+-- The new author of a course could post in its channels and sell them, although they belong to somebody else.
+create or replace view v_transfer_obstacles as select course_id, 'channels' as reason from v_channels;
+
 -- Users with course access now, a row for each reason. Leaving on Stepik takes away neither videos nor the channel. A
 -- revoke ends the course once staff have closed a lesson and no other is open.
 create or replace function users_with_course_access(course bigint) returns table (user_id uuid, until timestamptz)

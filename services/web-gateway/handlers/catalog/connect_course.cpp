@@ -8,6 +8,7 @@
 #include "storage/accounts/teams.hpp"
 #include "storage/catalog/courses.hpp"
 #include "storage/catalog/media.hpp"
+#include "storage/lifecycle/course_copies.hpp"
 #include "storage/stepik_progress.hpp"
 
 #include "coursegate/courses/access_trail.hpp"
@@ -37,6 +38,8 @@ struct credentials_input
     std::string api_key;
     std::string subscription;
     bool save_anyway = false;
+    std::optional<std::int64_t> copy_from{};
+    bool may_drop_paywall = false;
 };
 
 credentials_input parse_credentials_form(const http::request& request)
@@ -49,6 +52,9 @@ credentials_input parse_credentials_form(const http::request& request)
     out.api_key = f.text("api_key");
     out.subscription = f.text("subscription");
     out.save_anyway = f.text_or("sure", "") == "on";
+    if (!f.text_or("copy_from", "").empty())
+        out.copy_from = f.id("copy_from");
+    out.may_drop_paywall = f.text_or("copy_without_paywall", "") == "on";
     f.reject_unread_fields();
     return out;
 }
@@ -74,7 +80,8 @@ struct stored_connection
 {
     std::optional<web_gateway::course> course{};
     course_keys keys;
-    std::optional<course_health> sync_health{};
+    std::vector<web_gateway::course> copy_sources{}; // for a new course
+    bool has_paywalled_source = false;
 };
 
 // Combines the stored keys with the typed ones, for the check at Stepik and Boomstream. Nothing: too few keys
@@ -120,6 +127,11 @@ http::response render_connect_page(gateway& g, const visitor& who, const credent
     data["has_wrong"] = !wrong.empty();
     data["may_insist"] = may_override;
     data["is_new"] = !existing.course;
+    data["has_paywalled_source"] = existing.has_paywalled_source;
+    data["may_drop_paywall"] = entered.may_drop_paywall;
+    for (const auto& c : existing.copy_sources)
+        data["copy"]["sources"].push_back(
+            {{"id", c.id}, {"option", c.name()}, {"chosen", c.id == entered.copy_from}});
     if (existing.course) {
         data["path"] = path_of_course(entered.course_id);
         data["course_title"] = existing.course->name();
@@ -154,11 +166,21 @@ bool is_claiming_course(const visitor& who, std::int64_t course_id)
 }
 
 // A claim sees and uses nothing that is stored: the course may be another author's.
-async::task<stored_connection> load_visible_connection(gateway& g, std::int64_t course_id, bool claims)
+async::task<stored_connection> load_visible_connection(
+    gateway& g, const visitor& who, std::int64_t course_id, bool claims)
 {
-    if (claims)
-        co_return stored_connection{};
-    auto body = [&](db::transaction& tx) { return load_connection(tx, g.keys, course_id); };
+    auto body = [&](db::transaction& tx) {
+        auto out = claims ? stored_connection{} : load_connection(tx, g.keys, course_id);
+        std::vector<std::int64_t> source_ids;
+        if (!out.course)
+            for (auto& c : list_courses(tx))
+                if (rights_of(who).can_edit(c.id)) {
+                    source_ids.push_back(c.id);
+                    out.copy_sources.push_back(std::move(c));
+                }
+        out.has_paywalled_source = has_paywalled_course(tx, source_ids);
+        return out;
+    };
     co_return co_await g.db.snapshot(body);
 }
 
@@ -213,8 +235,8 @@ async::task<http::response> connect_course_page(gateway& g, http::request& reque
     if (!course_id)
         co_return http::response::redirect("/admin/courses?connect=1");
     entered.course_id = *course_id;
-    const auto existing =
-        co_await load_visible_connection(g, entered.course_id, is_claiming_course(who, entered.course_id));
+    const auto existing = co_await load_visible_connection(
+        g, who, entered.course_id, is_claiming_course(who, entered.course_id));
     if (existing.course) {
         entered.client_id = existing.course->stepik_client_id;
         entered.subscription = existing.course->default_subscription.value_or("");
@@ -229,7 +251,7 @@ async::task<http::response> connect_course_form(gateway& g, http::request& reque
 {
     const auto entered = parse_credentials_form(request);
     const bool claims = is_claiming_course(who, entered.course_id);
-    const auto existing = co_await load_visible_connection(g, entered.course_id, claims);
+    const auto existing = co_await load_visible_connection(g, who, entered.course_id, claims);
     const page_translator tr(g.pages, who);
     std::vector<std::string> wrong;
     course_settings desired;
@@ -247,6 +269,14 @@ async::task<http::response> connect_course_form(gateway& g, http::request& reque
     }
     if (!wrong.empty())
         co_return render_connect_page(g, who, entered, existing, wrong, false, 422);
+    const bool copies = entered.copy_from && !existing.course; // a form that is sent again copies nothing
+    if (copies) {
+        require_can_edit(rights_of(who), *entered.copy_from, "copy_from");
+        auto load = [&](db::transaction& tx) {
+            return with_copied_settings(tx, g.keys, who.as_actor(request), *entered.copy_from, desired);
+        };
+        desired = co_await g.db.snapshot(load);
+    }
     auto keys = credentials_to_verify(desired, existing);
     if (!keys) {
         wrong.push_back(tr.text(say("Enter the client ID and client secret of your Stepik application.")));
@@ -276,6 +306,9 @@ async::task<http::response> connect_course_form(gateway& g, http::request& reque
         const auto done = put_course(tx, g.keys, by, desired, source);
         if (claims)
             claim_course(tx, g, who, by, done);
+        if (copies)
+            start_course_copy(
+                tx, by, *entered.copy_from, done.course, done.created, entered.may_drop_paywall);
         const auto& code = done.course.default_subscription;
         if (code && !tried.subscription_kind.empty())
             put_subscription(tx, by, done.course, *code, tried.subscription_kind);

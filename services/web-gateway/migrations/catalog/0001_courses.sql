@@ -20,6 +20,16 @@ create table courses (
     contact text not null default '', -- an email, '@name' at Telegram, or an https address
     checklist_dismissed_at timestamptz, -- null: the setup checklist is shown while a step is left
     free_lessons_subscription_code text, -- holds the visitors' buyers of free lessons
+    archived_at timestamptz, -- an archived course is paused, and is neither sold nor listed
+    -- Who entered the keys. Null: the environment or the admin token. No reference, because it outlives the account.
+    stepik_keys_owner_id uuid,
+    boomstream_key_owner_id uuid,
+    lesson_link_used_at timestamptz, -- when a student first came by a link in a Stepik lesson
+    former_author_id uuid, -- lost the role while keys that may be theirs stayed in use
+    transferred_at timestamptz,
+    original_course_id bigint, -- the first course in a line of copies; null: this is no copy
+    pending_copy_from bigint, -- the course whose lesson settings are copied once the lessons are synced
+    constraint courses_archived_is_paused check (archived_at is null or state = 'paused'),
     constraint courses_id_positive check (course_id > 0),
     constraint courses_state_known check (state in ('connected', 'paused')),
     constraint courses_source_known check (source in ('environment', 'admin')),
@@ -118,4 +128,23 @@ create table lessons_without_video (
     course_id bigint not null references courses,
     lesson_id bigint not null,
     primary key (course_id, lesson_id)
+);
+
+-- The latest request of the staff to play a video. boomstream-grant keeps a buyer for it until it ends.
+create table video_previews (
+    course_id bigint not null references courses,
+    boom_media text not null,
+    subscription_code text not null,
+    preview_id uuid not null default gen_random_uuid(),
+    requested_at timestamptz not null default now(),
+    ends_at timestamptz not null,
+    primary key (course_id, boom_media)
+);
+
+-- An offer to become the author of a course. It names an address, so it tells nobody who has an account.
+create table transfers (
+    course_id bigint primary key references courses,
+    email text not null,
+    author_id uuid, -- who has offered it; null: an admin
+    expires_at timestamptz not null
 );

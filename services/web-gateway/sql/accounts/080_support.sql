@@ -21,4 +21,9 @@ create or replace view v_own_today as
     select 'questions' as kind, array_remove(array[course_id], null) as courses, waiting_since as since,
            '/admin/questions' as path, null::text as currency, null::bigint as amount,
            null::text as title, null::text as time_zone, false as is_at_venue
-    from questions where waiting_since is not null;
+    from questions where waiting_since is not null
+    union all
+    -- Accepting an invitation extends it to seven days.
+    select 'team_applicants', array[course_id], expires_at - interval '7 days', '/admin/courses/' || course_id || '/team',
+           null, null, null, null, false
+    from team_invitations where accepted_by is not null and not is_approved_by_owner and expires_at > now();

@@ -9,7 +9,7 @@ $$;
 -- Published.
 create or replace view v_courses as
     select course_id, title, state, source, stepik_client_id, stepik_client_secret_ciphertext, boomstream_api_key_ciphertext,
-        default_subscription, access_until, sweep_interval_seconds, connected_at, updated_at
+        default_subscription, access_until, sweep_interval_seconds, connected_at, updated_at, archived_at
     from courses;
 
 create or replace view v_lesson_media as
@@ -40,7 +40,7 @@ create or replace trigger bump_version after insert or update or delete on acces
 
 -- For readers that must not see the keys in v_courses.
 create or replace view v_course_titles as
-    select course_id, title, state, default_subscription, media_version, contact from courses;
+    select course_id, title, state, default_subscription, media_version, contact, archived_at, transferred_at from courses;
 
 create or replace view v_access_expiries as
     select course_id, access_until from courses where access_until is not null;
@@ -67,6 +67,9 @@ create or replace view v_free_lesson_requests as
     from free_lessons f join courses c using (course_id)
     join used_subscriptions s on s.course_id = c.course_id and s.subscription_code = c.free_lessons_subscription_code
     where s.kind = 'single' and s.videos = 0;
+
+create or replace view v_video_previews as
+    select preview_id, course_id, boom_media, subscription_code, ends_at from video_previews where ends_at > now();
 
 -- Lessons whose video cannot be watched, each with the kind of its problem and the number of students who have earned it.
 create or replace view lesson_problems as
@@ -124,6 +127,10 @@ create or replace view v_problems as
         from learning.v_structure s where (s.course_id, s.lesson_id) = (p.course_id, p.lesson_id)), '; '), 300), null
     from lesson_problems p where course_id in (select course_id from courses where coalesce(access_until > now(), true))
     group by kind, course_id
+    union all
+    select 'former_author_keys', course_id, null, null, null, null, null, null from courses c
+    where former_author_id is not null
+      and not exists (select from accounts.user_roles r where (r.user_id, r.course_id) = (c.former_author_id, c.course_id))
     union all
     select 'emails', null, null, min(created_at), count(*), null, max(problem), null
     from accounts.mail_queue where state = 'waiting' and problem <> '' having count(*) > 0

@@ -66,7 +66,8 @@ create or replace view accounts.v_own_audiences as
 -- Enrolled students whose access has not ended. With ">" the planner would expect to lose two rows in three.
 create or replace view accounts.current_enrollments as
     select * from accounts.v_user_enrollments
-    where not is_teacher and left_at is null and greatest(coalesce(until, 'infinity'), now()) <> now();
+    where not is_teacher and left_at is null and greatest(coalesce(until, 'infinity'), now()) <> now()
+        and user_id <> all (array(select t.user_id from accounts.v_test_accounts t));
 
 -- The people of one kind of audience in these courses, some of them several times. `everybody` and `creator` are those of
 -- students_in_scope(). The caller has checked the reader's rights (libs/site/src/audience.cpp).
@@ -85,10 +86,12 @@ begin
         return query select u.id, c.course_id from accounts.students_in_scope(everybody, in_courses, creator) u
             left join (select user_id, course_id from accounts.v_user_enrollments
                 union all select user_id, course_id from accounts.v_contacts) c
-                on c.user_id = u.id and c.course_id = any (in_courses) and cardinality(in_courses) > 1;
+                on c.user_id = u.id and c.course_id = any (in_courses) and cardinality(in_courses) > 1
+            where u.id <> all (array(select t.user_id from accounts.v_test_accounts t));
     when 'students' then
         return query select user_id, course_id from accounts.v_course_students
-            where course_id = any (in_courses) and not is_teacher and greatest(coalesce(until, 'infinity'), now()) <> now();
+            where course_id = any (in_courses) and not is_teacher and greatest(coalesce(until, 'infinity'), now()) <> now()
+                and user_id <> all (array(select t.user_id from accounts.v_test_accounts t));
     when 'enrolled' then
         return query select user_id, course_id from accounts.current_enrollments where course_id = any (in_courses);
     when 'stuck' then

@@ -1,4 +1,5 @@
 #include "storage/accounts/profile.hpp"
+#include "storage/catalog/key_owners.hpp"
 
 #include "storage/accounts/api_keys.hpp"
 #include "storage/accounts/identities.hpp"
@@ -370,6 +371,7 @@ anonymize_result anonymize_account(db::transaction& tx, const actor& by, const b
     }
     out.sessions = end_all_sessions(tx, by, user_id);
     delete_user_team_data(tx, user_id);
+    release_authored_courses(tx, user_id, std::nullopt);
     tx.exec(delete_roles, user_id);
     delete_user_api_keys(tx, user_id);
     tx.exec(delete_imports, user_id);

@@ -1,4 +1,5 @@
 #include "storage/accounts/roles.hpp"
+#include "storage/catalog/key_owners.hpp"
 
 #include "domain/errors.hpp"
 #include "storage/accounts/access_codes.hpp"
@@ -10,6 +11,7 @@
 #include "storage/student_scope.hpp"
 
 #include "coursegate/db/transaction.hpp"
+#include "coursegate/texts/catalogue.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -101,6 +103,10 @@ std::vector<role_assignment> remove_role(
     db::transaction& tx, const actor& by, const base::uuid& user_id, const role_assignment& role)
 {
     require_user_exists(tx, user_id);
+    if (role.course_id && !release_authored_courses(tx, user_id, role.course_id).empty())
+        notify_former_author(tx, by, user_id, *role.course_id,
+            texts::say(
+                "The course keeps its Stepik and Boomstream keys until an author replaces them. If they are yours and you revoke them earlier, its videos stop unlocking."));
     if (tx.exec(delete_role, user_id, role.role, role.course_id).affected_rows() > 0) {
         tx.exec(end_links_made_by, user_id);
         write_audit(tx, by, "role.remove", audit_user_name(user_id), role_audit_json(role), nullptr);

@@ -17,7 +17,8 @@ constexpr db::statement upsert_connection{"accounts.save_stepik_connection", R"(
     where c.connected_at < excluded.connected_at)"};
 
 constexpr db::statement select_token_courses{"learning.token_courses",
-    "select array(select course_id from learning.v_token_courses order by 1) as ids"};
+    "select array(select course_id from learning.v_token_courses"
+    " except select course_id from catalog.courses where archived_at is not null order by 1) as ids"};
 
 constexpr db::statement delete_unused_connections{"accounts.purge_stepik_connections", R"(
     delete from accounts.stepik_connections where connection_id in (

@@ -20,6 +20,10 @@ struct course_title
 std::vector<course_title> course_titles(
     db::transaction& tx, const std::optional<std::vector<std::int64_t>>& only = {});
 
+// The same without archived courses, for a form that creates something.
+std::vector<course_title> active_course_titles(
+    db::transaction& tx, const std::optional<std::vector<std::int64_t>>& only);
+
 // The title of a course in `all`, or its id.
 std::string find_course_title(const std::vector<course_title>& all, std::int64_t course_id);
 

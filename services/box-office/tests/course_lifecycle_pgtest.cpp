@@ -1,0 +1,66 @@
+// The events of a course that is archived or transferred.
+#include "tests/fixture.hpp"
+
+#include "storage/shows/show_editing.hpp"
+
+#include <catch2/catch.hpp>
+
+namespace coursegate::box_office::tests {
+
+TEST_CASE("only an admin changes or refunds an event that the former author has sold", "[lifecycle]")
+{
+    school s;
+    const auto id = s.add_show().show_id;
+    const auto path = "/admin/events/" + base::to_string(id);
+    s.stub_billing_view("v_goods_sales");
+    s.sql(R"(update catalog.courses set transferred_at = now();
+    insert into billing.test_v_goods_sales (item_id, total, created_at) select ticket_type_id, 100, '2020-01-01' from tickets.ticket_types)");
+    const auto reason = Catch::Contains("former author");
+    CHECK_THAT(s.gateway.post(s.clara, path + "/cancel", {{"refund", "yes"}}).text, reason);
+    CHECK_THAT(
+        s.gateway.post(s.clara, path + "/refund-requests/" + base::to_string(id), {{"answer", "grant"}}).text,
+        reason);
+    s.clara.route_needs = site::right::sales;
+    const auto save = [&](db::transaction& tx) { save_show(tx, s.clara, {}, {find_show(tx, id).value()}); };
+    CHECK_THROWS_WITH(s.transact(save), reason);
+
+    if (GENERATE(true, false))
+        s.clara.roles = {"admin"};
+    else
+        s.sql("update billing.test_v_goods_sales set created_at = now()");
+    CHECK(s.gateway.post(s.clara, path + "/cancel", {{"refund", "yes"}}).status == 303);
+}
+
+TEST_CASE("an upcoming event and a season pass for the whole shop prevent a transfer", "[lifecycle]")
+{
+    school s;
+    const auto obstacles = [&] {
+        return s.query_value(
+            "select coalesce(string_agg(course_id || ' ' || reason, ', ' order by course_id), '') from catalog.v_transfer_obstacles");
+    };
+    s.add_show();
+    CHECK(obstacles() == "5 upcoming_event");
+    s.sql(R"(update tickets.shows set state = 'cancelled';
+    insert into billing.sellers (seller_id, name) values (gen_random_uuid(), 'School');
+    insert into billing.seller_courses (course_id, seller_id) select course_id, seller_id from catalog.courses, billing.sellers;
+    insert into accounts.user_roles (user_id, role, course_id) select id, 'author', 6 from accounts.users;
+    update tickets.ticket_types set show_id = null, season = 'year', season_scope = 'seller')");
+    CHECK(obstacles() == "5 season_pass, 6 season_pass");
+    s.stub_billing_view("v_bought_goods");
+    s.sql(R"(update tickets.ticket_types set is_enabled = false;
+    insert into billing.test_v_bought_goods (item_id, until) select ticket_type_id, 'infinity' from tickets.ticket_types)");
+    CHECK(obstacles() == "5 season_pass, 6 season_pass");
+    s.sql("update billing.test_v_bought_goods set until = now()");
+    CHECK(obstacles().empty());
+}
+
+TEST_CASE("the events of an archived course are not listed", "[lifecycle]")
+{
+    school s;
+    s.add_show();
+    CHECK_THAT(s.gateway.get(s.anonymous_visitor(), "/events").text, Catch::Contains("Open evening"));
+    s.sql("update catalog.courses set state = 'paused', archived_at = now()");
+    CHECK_THAT(s.gateway.get(s.anonymous_visitor(), "/events").text, !Catch::Contains("Open evening"));
+}
+
+} // namespace coursegate::box_office::tests

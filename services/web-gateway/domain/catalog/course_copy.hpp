@@ -1,0 +1,21 @@
+// Which lessons and rules of a course's copy correspond to those of the original.
+#pragma once
+
+#include "domain/course.hpp"
+
+#include <map>
+#include <vector>
+
+namespace coursegate::web_gateway {
+
+using lesson_matches = std::map<std::int64_t, lesson>; // the copy's lessons, by the ID of the original
+
+// Stepik's copy either shares a lesson or gives it a new ID. A lesson matches by its ID, else by its title and its
+// module's, else by its title alone. An ambiguous title matches nothing, because a guess would unlock a wrong video.
+lesson_matches match_copied_lessons(std::vector<lesson> original, std::vector<lesson> copy);
+
+// Rules under which each matched lesson unlocks as its original does.
+std::vector<access_rule> copied_rules(const std::vector<access_rule>& rules,
+    const std::vector<lesson>& original, const lesson_matches& matches, std::int64_t copy_id);
+
+} // namespace coursegate::web_gateway

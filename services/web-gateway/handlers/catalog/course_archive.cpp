@@ -1,0 +1,59 @@
+#include "handlers/catalog/course_archive.hpp"
+
+#include "handlers/catalog/course_settings_page.hpp"
+#include "handlers/middleware/json_serializers.hpp"
+#include "storage/catalog/courses.hpp"
+#include "storage/lifecycle/archiving.hpp"
+
+#include "coursegate/site/page_form.hpp"
+#include "coursegate/site/request_reader.hpp"
+#include "coursegate/site/validation.hpp"
+#include "coursegate/texts/catalogue.hpp"
+
+namespace coursegate::web_gateway {
+
+async::task<http::response> archive_course_form(gateway& g, http::request& request, const visitor& who)
+{
+    const auto id = path_id(request, "course_id");
+    require_can_edit(who, id);
+    auto f = submitted_form(request);
+    const bool is_archived = f.text("action") == "archive";
+    const auto confirmed =
+        validate_number(f.text_or("subscriptions_ending", "0"), "subscriptions_ending", 0, INT32_MAX);
+    f.reject_unread_fields();
+    const auto by = who.as_actor(request);
+    auto body = [&](db::transaction& tx) {
+        if (is_archived && count_ending_subscriptions(tx, id) > confirmed)
+            return false;
+        set_archived(tx, by, id, is_archived);
+        return true;
+    };
+    const bool is_done = co_await g.db.transact(body);
+    if (!is_done) {
+        std::string wrong(g.pages.text(who.language,
+            texts::say("Archiving ends paid subscriptions. Check their number, and confirm it.")));
+        co_return co_await render_course_settings(g, who, id, std::move(wrong));
+    }
+    co_return http::response::redirect(course_settings_path(id) + (is_archived ? "" : "?done=settings"));
+}
+
+async::task<http::response> archive_course_route(gateway& g, api_call& c)
+{
+    const auto id = path_id(c.request, "course_id");
+    body_reader body(c.request);
+    c.by.why = body.optional_reason();
+    const bool is_archived = c.request.method == "PUT";
+    const int confirmed =
+        is_archived ? body.optional_integer("subscriptions_ending", 0, INT32_MAX).value_or(0) : 0;
+    body.reject_unread_fields();
+    auto work = [&](db::transaction& tx) {
+        if (const auto ending = count_ending_subscriptions(tx, id); is_archived && ending > confirmed)
+            throw invalid("subscriptions_ending",
+                "Archiving ends paid subscriptions. Nothing was changed. Send \"subscriptions_ending\": " +
+                    std::to_string(ending) + " to confirm.");
+        return json_response(200, json_of(set_archived(tx, c.by, id, is_archived)));
+    };
+    co_return co_await write_idempotently(g, c, work);
+}
+
+} // namespace coursegate::web_gateway

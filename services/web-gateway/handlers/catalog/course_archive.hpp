@@ -1,0 +1,14 @@
+// Archives and restores a course. Each request is one transaction, and repeating it changes nothing.
+#pragma once
+
+#include "handlers/middleware/api_auth.hpp"
+#include "handlers/middleware/page_auth.hpp"
+
+namespace coursegate::web_gateway {
+
+// POST /admin/courses/{course_id}/archive
+async::task<http::response> archive_course_form(gateway& g, http::request& request, const visitor& who);
+// PUT, DELETE /v1/courses/{course_id}/archive
+async::task<http::response> archive_course_route(gateway& g, api_call& c);
+
+} // namespace coursegate::web_gateway

@@ -1,0 +1,238 @@
+#include "handlers/catalog/course_settings_page.hpp"
+
+#include "domain/catalog/rule_validation.hpp"
+#include "handlers/catalog/connection_test_pages.hpp"
+#include "handlers/catalog/course_pages.hpp"
+#include "handlers/catalog/subscription_pages.hpp"
+#include "handlers/catalog/transfer_offer.hpp"
+#include "handlers/middleware/staff_auth.hpp"
+#include "storage/access_grants.hpp"
+#include "storage/catalog/courses.hpp"
+#include "storage/lifecycle/archiving.hpp"
+#include "storage/stepik_progress.hpp"
+
+#include "coursegate/site/local_dates.hpp"
+#include "coursegate/site/page_form.hpp"
+#include "coursegate/site/request_reader.hpp"
+#include "coursegate/site/validation.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+
+namespace coursegate::web_gateway {
+namespace {
+
+struct course_sync_state
+{
+    web_gateway::course course;
+    std::optional<course_health> sync_health;
+    std::optional<provider_health> provider;
+};
+
+nlohmann::json sync_status_json(const page_translator& tr, const pages& site, const course_sync_state& v)
+{
+    nlohmann::json out;
+    if (v.sync_health) {
+        out["students"] = tr.plural(say("{n} student"), say("{n} students"), v.sync_health->students);
+        out["sweep"] = tr.text(
+            say("Syncing: page {done} of {all}"), {{"done", tr.number(v.sync_health->pages_done)},
+                                                      {"all", tr.number(v.sync_health->pages_expected)}});
+        if (v.sync_health->structure_synced_at)
+            out["structure_at"] = tr.time_ago(*v.sync_health->structure_synced_at);
+        if (v.sync_health->last_good_sweep_at)
+            out["read_at"] = tr.time_ago(*v.sync_health->last_good_sweep_at);
+    }
+    out["pace"] = v.course.sweep_interval_seconds
+                      ? tr.plural(say("syncs every {n} second"), say("syncs every {n} seconds"),
+                            *v.course.sweep_interval_seconds)
+                      : tr.text(say("syncs at the default interval"));
+    if (v.provider) {
+        if (v.provider->rate_per_second >= 1) // 0 means no limit
+            out["budget"] = tr.plural(say("up to {n} Boomstream request per second"),
+                say("up to {n} Boomstream requests per second"),
+                static_cast<std::int64_t>(v.provider->rate_per_second));
+        out["waiting"] = tr.text(say("Queued: {fresh} new, {old} older"),
+            {{"fresh", tr.number(v.provider->pending_new_grants)},
+                {"old", tr.number(v.provider->pending_backfill_grants)}});
+        if (const auto n = v.provider->pending_expiry_updates; n > 0) {
+            // The estimate puts this work behind the waiting backfill, so the promised time holds.
+            const auto calls = static_cast<double>(n + v.provider->pending_backfill_grants);
+            const std::chrono::duration<double> left(calls / std::max(1.0, v.provider->rate_per_second));
+            out["ends_in"] = format_duration(std::chrono::ceil<std::chrono::seconds>(left), site, tr.seen_by);
+            out["ends"] =
+                tr.text(say("until the new expiry date is fully synced to Boomstream; {left} remaining"),
+                    {{"left", tr.number(n)}});
+        }
+        if (v.provider->circuit != "closed")
+            out["circuit"] = tr.text(
+                say("Requests are paused after repeated failures. A test request is sent periodically."));
+    }
+    return out;
+}
+
+nlohmann::json connection_problems_json(const page_translator& tr, const course_sync_state& v)
+{
+    auto out = nlohmann::json::array();
+    if (v.sync_health)
+        for (const auto& p : v.sync_health->problems)
+            out.push_back("Stepik: " + translate(tr, p));
+    if (v.provider && !v.provider->ok)
+        out.push_back("Boomstream: " + translate(tr, v.provider->problems));
+    return out;
+}
+
+nlohmann::json keys_card_json(const page_translator& tr, const course& c, const probe_status& last_probe)
+{
+    const auto added = [&](const std::optional<base::time_point>& at) {
+        return at ? tr.text(say("Added on {day}."), {{"day", tr.format_day(*at)}}) : std::string();
+    };
+    return {{"stepik_added", added(c.stepik_keys_updated_at)},
+        {"boomstream_added", added(c.boomstream_key_updated_at)},
+        {"has_boomstream_key", c.has_boomstream_key}, {"probe", probe_status_text(tr, last_probe)},
+        {"is_probe_bad", !last_probe.summary.is_good()}};
+}
+
+// The day in the form that the page shows and sends back.
+std::string last_access_day(const course& c, const visitor& who)
+{
+    return c.access_until
+               ? site::format_iso_date(texts::within_last_day(*c.access_until), site::reader_of(who))
+               : std::string();
+}
+
+// One transaction: a crash before COMMIT changes nothing. Sending the form a second time changes nothing.
+async::task<http::response> change_settings(gateway& g, http::request& request, const visitor& who)
+{
+    course_settings desired;
+    desired.id = path_id(request, "course_id");
+    require_can_edit(who, desired.id);
+    auto f = submitted_form(request);
+    desired.title = validate_line(f.text("title"), "title", 200);
+    const auto seconds = f.text("sweep_interval_seconds");
+    desired.sweep_interval_seconds.emplace();
+    if (!seconds.empty())
+        *desired.sweep_interval_seconds =
+            static_cast<int>(validate_number(seconds, "sweep_interval_seconds", 10, 86400));
+    const auto until = f.text("access_until"); // a day, as browsers send it; access lasts to its end
+    std::optional<base::time_point> end_of_day;
+    if (!until.empty())
+        end_of_day = validate_time(until + "T23:59:59Z", "access_until"); // rejects an invalid date
+    if (const auto day = site::parse_day_range(until, site::reader_of(who)))
+        end_of_day = texts::within_last_day(day->to); // in the author's calendar
+    desired.state = f.text_or("paused", "") == "on" ? "paused" : "connected";
+    desired.students_losing_access =
+        validate_number(f.text_or("students_losing_access", "0"), "students_losing_access", 0, INT32_MAX);
+    f.reject_unread_fields();
+    const auto source = credentials_source(desired, g.environment_course);
+    const auto by = who.as_actor(request);
+    course there;
+    int concerned = 0; // people who lose access earlier, if more than the author was told
+    auto body = [&](db::transaction& tx) {
+        there = require_course(tx, desired.id, "course");
+        if (there.archived_at)
+            desired.state = there.state;
+        // An unchanged day keeps the stored time: access may have ended at noon.
+        desired.access_until = until == last_access_day(there, who) ? there.access_until : end_of_day;
+        concerned = put_course(tx, g.keys, by, desired, source, true).students_losing_access;
+        if (concerned > desired.students_losing_access)
+            return;
+        concerned = 0;
+        put_course(tx, g.keys, by, desired, source);
+    };
+    co_await g.db.transact(body);
+    if (concerned == 0)
+        co_return http::response::redirect(course_settings_path(desired.id) + "?done=settings");
+
+    const page_translator tr(g.pages, who);
+    auto data = course_header_json(g, there, "settings", who);
+    data["people"] = tr.plural(
+        say("{n} person has unlocked videos in this course. Their access will expire earlier, on {day}."),
+        say("{n} people have unlocked videos in this course. Their access will expire earlier, on "
+            "{day}."),
+        concerned, {{"day", tr.format_day(**desired.access_until)}});
+    data["fields"] = nlohmann::json::array({{{"name", "title"}, {"value", *desired.title}},
+        {{"name", "sweep_interval_seconds"}, {"value", seconds}},
+        {{"name", "access_until"}, {"value", until}},
+        {{"name", "paused"}, {"value", desired.state == "paused" ? "on" : ""}},
+        {{"name", "students_losing_access"}, {"value", std::to_string(concerned)}}});
+    co_return render_admin_page(g, who, "/admin/courses", "confirm_earlier_expiry", std::move(data));
+}
+
+} // namespace
+
+std::string course_settings_path(std::int64_t course_id)
+{
+    return path_of_course(course_id) + "/settings";
+}
+
+async::task<nlohmann::json> course_settings_json(gateway& g, const visitor& who, std::int64_t course_id)
+{
+    const page_translator tr(g.pages, who);
+    course_sync_state v;
+    auto body = [&](db::transaction& tx) {
+        v = {require_course(tx, course_id, "course"), health_of_course(tx, course_id),
+            provider_health_of(tx, course_id)};
+        nlohmann::json cards{{"course_summary", course_summary_json(tr, load_course_summary(tx, course_id))}};
+        if (rights_of(who, right::course).can_view(course_id))
+            cards["subscription"] = subscription_card_json(tx, tr, v.course);
+        if (rights_of(who, right::owner).can_view(course_id))
+            cards["keys"] = keys_card_json(tr, v.course, probe_status_of(tx, course_id));
+        if (rights_of(who, right::owner).can_edit(course_id)) {
+            cards["transfer"] = transfer_card_json(tx, g, who, course_id);
+            if (const auto n = count_ending_subscriptions(tx, course_id); n > 0)
+                cards["ending"] = {
+                    {"count", n}, {"label", tr.plural(say("Stop renewing {n} paid subscription"),
+                                                say("Stop renewing {n} paid subscriptions"), n)}};
+        }
+        cards["course_summary"] = course_summary_json(tr, load_course_summary(tx, course_id));
+        return cards;
+    };
+    const auto cards = co_await g.db.snapshot(body);
+    auto data = course_header_json(g, v.course, "settings", who);
+    data.update(cards);
+    if (!v.course.archived_at) {
+        data["sync"] = sync_status_json(tr, g.pages, v);
+        data["sync"]["problems"] = connection_problems_json(tr, v);
+    }
+    data["own_title"] = v.course.title;
+    data["contact"] = v.course.contact;
+    data["sweep_interval_seconds"] =
+        v.course.sweep_interval_seconds ? std::to_string(*v.course.sweep_interval_seconds) : std::string();
+    data["access_until"] = last_access_day(v.course, who);
+    co_return data;
+}
+
+async::task<http::response> render_course_settings(
+    gateway& g, const visitor& who, std::int64_t course_id, std::string wrong)
+{
+    auto data = co_await course_settings_json(g, who, course_id);
+    data["wrong"] = std::move(wrong);
+    co_return render_admin_page(g, who, "/admin/courses", "course_settings", std::move(data), 422);
+}
+
+async::task<http::response> course_settings_page(gateway& g, http::request& request, const visitor& who)
+{
+    const auto id = path_id(request, "course_id");
+    require_can_view(who, id);
+    auto data = co_await course_settings_json(g, who, id);
+    if (request.query.get("done"))
+        data["done"] = g.pages.text(who.language, say("Saved."));
+    co_return render_admin_page(g, who, "/admin/courses", "course_settings", std::move(data));
+}
+
+async::task<http::response> course_settings_form(gateway& g, http::request& request, const visitor& who)
+{
+    std::string wrong;
+    try {
+        co_return co_await change_settings(g, request, who);
+    }
+    catch (const request_error& error) {
+        if (error.kind() != error_kind::invalid)
+            throw;
+        wrong = record_form_error(g.pages, who, error).sentence;
+    }
+    co_return co_await render_course_settings(g, who, path_id(request, "course_id"), std::move(wrong));
+}
+
+} // namespace coursegate::web_gateway

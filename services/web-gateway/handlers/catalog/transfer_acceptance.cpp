@@ -1,0 +1,173 @@
+#include "handlers/catalog/transfer_acceptance.hpp"
+
+#include "handlers/catalog/course_pages.hpp"
+#include "handlers/catalog/credential_checks.hpp"
+#include "handlers/middleware/json_serializers.hpp"
+#include "handlers/sign_in/choose_sign_in_method.hpp"
+#include "storage/catalog/courses.hpp"
+#include "storage/catalog/media.hpp"
+#include "storage/lifecycle/transfers.hpp"
+
+#include "coursegate/courses/access_trail.hpp"
+#include "coursegate/site/page_form.hpp"
+#include "coursegate/site/request_reader.hpp"
+#include "coursegate/site/text_validation.hpp"
+#include "coursegate/site/validation.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+
+namespace coursegate::web_gateway {
+namespace {
+
+struct transfer_acceptance
+{
+    base::uuid recipient{};
+    course_settings entered;
+    std::optional<std::map<std::string, subscription_view>> listed{}; // set once the keys are verified
+};
+
+// `fields`: a form or a JSON body.
+transfer_acceptance parse_acceptance(auto fields, const http::request& request, const base::uuid& recipient)
+{
+    const auto key = [&](const char* name) { return validate_key(fields.text(name), name); };
+    course_settings entered;
+    entered.id = path_id(request, "course_id");
+    entered.stepik_client_id = key("stepik_client_id");
+    entered.stepik_client_secret = base::secret(key("stepik_client_secret"));
+    entered.boomstream_api_key.emplace(base::secret(key("boomstream_api_key")));
+    fields.reject_unread_fields();
+    return {recipient, std::move(entered)};
+}
+
+course_transfer require_transfer(db::transaction& tx, const transfer_acceptance& a)
+{
+    auto found = find_transfer(tx, a.entered.id, a.recipient);
+    if (!found || !a.listed)
+        throw request_error(
+            error_kind::not_found, slug::course_not_found, "This course is not offered to you.", "course_id");
+    return std::move(*found);
+}
+
+// A video that the current key cannot play either says nothing about the new one.
+media_catalog load_working_videos(db::transaction& tx, std::int64_t course_id)
+{
+    auto out = load_media_catalog(tx, require_course(tx, course_id, "course_id"));
+    std::erase_if(out.existing,
+        [&](const media_part& m) { return prevents_playback(m.status) || !subscription_of(out, m); });
+    return out;
+}
+
+// Sets `a.listed`. Does nothing without an offer, so that a repeated API call gets its stored response.
+async::task<void> verify_recipient_keys(gateway& g, transfer_acceptance& a)
+{
+    auto load = [&](db::transaction& tx) {
+        return find_transfer(tx, a.entered.id, a.recipient)
+                   ? std::optional(load_working_videos(tx, a.entered.id))
+                   : std::nullopt;
+    };
+    const auto media = co_await g.db.snapshot(load);
+    if (!media)
+        co_return;
+    course_credentials keys;
+    keys.stepik.course_id = a.entered.id;
+    keys.stepik.client_id = *a.entered.stepik_client_id;
+    keys.stepik.client_secret = *a.entered.stepik_client_secret;
+    keys.boomstream_api_key = *a.entered.boomstream_api_key;
+    keys.subscription = media->default_subscription;
+    const auto tried = co_await verify_credentials(g.checks, keys);
+    for (const auto problem : tried.problems)
+        if (probe::severity_of(problem) != problem_severity::warning)
+            throw validation_error("course_id", problem_message(problem));
+    if (!tried.is_managed)
+        throw validation_error("stepik_client_id",
+            say("Stepik could not confirm that you own this course. Create the application as the owner or "
+                "an administrator of the course on Stepik."));
+    std::set<std::string> codes;
+    for (const auto& m : media->existing)
+        codes.insert(*subscription_of(*media, m));
+    a.listed = co_await fetch_subscriptions(g.checks, *keys.boomstream_api_key, std::move(codes));
+}
+
+// Compares under the course's lock, because a video may have been attached since Boomstream was asked.
+void accept_transfer(db::transaction& tx, const gateway& g, const actor& by, const transfer_acceptance& a)
+{
+    lock_course(tx, a.entered.id);
+    const auto offer = require_transfer(tx, a);
+    const auto& lists = a.listed.value();
+    const auto media = load_working_videos(tx, a.entered.id);
+    for (const auto& m : media.existing) {
+        const auto list = lists.find(*subscription_of(media, m));
+        if (list == lists.end() || list->second.error)
+            throw validation_error("boomstream_api_key",
+                problem_message(
+                    list == lists.end() ? credential_problem::boomstream_unavailable : *list->second.error));
+        if (std::ranges::count(list->second.videos.value(), m.boom_media, &boomstream_video::code) == 0)
+            throw validation_error("boomstream_api_key",
+                say("This key does not see the video {video}. Enter a key of the Boomstream project that has the course videos."),
+                {{"video", m.boom_media}});
+    }
+    complete_transfer(tx, g.keys, by, offer, a.recipient, a.entered);
+}
+
+async::task<http::response> render_acceptance(
+    gateway& g, const visitor& who, std::int64_t course_id, std::string wrong)
+{
+    const page_translator tr(g.pages, who);
+    auto body = [&](db::transaction& tx) {
+        nlohmann::json out{{"wrong", wrong}, {"account", *tr.seen_by.name}};
+        if (const auto offer = find_transfer(tx, course_id, who.user_id)) {
+            const auto obstacle = transfer_obstacle(tx, course_id, offer->author_id);
+            out["offer"] = {{"course_id", course_id},
+                {"course_title", require_course(tx, course_id, "course").name()},
+                {"obstacle", obstacle.empty() ? "" : tr.text(obstacle)},
+                {"applications", courses::stepik_site() + "/oauth2/applications/"}};
+        }
+        return out;
+    };
+    const auto data = co_await g.db.snapshot(body);
+    co_return g.pages.render("accept_transfer", data, tr.seen_by,
+        !data.contains("offer") ? 404
+        : wrong.empty()         ? 200
+                                : 422);
+}
+
+} // namespace
+
+async::task<http::response> transfer_acceptance_page(gateway& g, http::request& request, const visitor& who)
+{
+    co_return co_await render_acceptance(g, who, path_id(request, "course_id"), "");
+}
+
+async::task<http::response> accept_transfer_form(gateway& g, http::request& request, const visitor& who)
+{
+    const auto id = path_id(request, "course_id");
+    auto elsewhere = co_await redirect_if_delegated_session(g, who, request.path);
+    if (elsewhere)
+        co_return std::move(*elsewhere);
+    const auto by = who.as_actor(request);
+    auto work = [&]() -> async::task<void> {
+        auto asked = parse_acceptance(submitted_form(request), request, who.user_id);
+        co_await verify_recipient_keys(g, asked);
+        auto save = [&](db::transaction& tx) { accept_transfer(tx, g, by, asked); };
+        co_await g.db.transact(save);
+    };
+    auto wrong = co_await catch_form_error_text(g.pages, who, work());
+    if (wrong.empty())
+        co_return http::response::redirect(path_of_course(id) + "?done=connected");
+    co_return co_await render_acceptance(g, who, id, std::move(wrong));
+}
+
+async::task<http::response> accept_transfer_route(gateway& g, api_call& c)
+{
+    auto asked = parse_acceptance(body_reader(c.request), c.request, c.user_id.value_or(base::uuid{}));
+    co_await verify_recipient_keys(g, asked);
+    auto work = [&](db::transaction& tx) {
+        accept_transfer(tx, g, c.by, asked);
+        return json_response(200, json_of(require_course(tx, asked.entered.id, "course_id")));
+    };
+    co_return co_await write_idempotently(g, c, work);
+}
+
+} // namespace coursegate::web_gateway

@@ -1,0 +1,16 @@
+// The recipient of a course accepts it with their own keys. The providers are only read, and the transfer is one
+// transaction: a crash before COMMIT leaves the offer open.
+#pragma once
+
+#include "handlers/middleware/api_auth.hpp"
+#include "handlers/middleware/page_auth.hpp"
+
+namespace coursegate::web_gateway {
+
+// GET, POST /course-transfers/{course_id}
+async::task<http::response> transfer_acceptance_page(gateway& g, http::request& request, const visitor& who);
+async::task<http::response> accept_transfer_form(gateway& g, http::request& request, const visitor& who);
+// POST /v1/course-transfers/{course_id}
+async::task<http::response> accept_transfer_route(gateway& g, api_call& c);
+
+} // namespace coursegate::web_gateway

@@ -1,0 +1,101 @@
+#include "handlers/catalog/transfer_offer.hpp"
+
+#include "handlers/catalog/course_settings_page.hpp"
+#include "handlers/middleware/step_up_auth.hpp"
+#include "storage/catalog/courses.hpp"
+#include "storage/lifecycle/transfers.hpp"
+
+#include "coursegate/site/page_form.hpp"
+#include "coursegate/site/page_translator.hpp"
+#include "coursegate/site/request_reader.hpp"
+#include "coursegate/site/validation.hpp"
+
+#include <nlohmann/json.hpp>
+
+namespace coursegate::web_gateway {
+namespace {
+
+std::optional<base::uuid> offering_author(const visitor& who)
+{
+    return rights_of(who, right::owner).changes_all ? std::nullopt : std::optional(who.user_id);
+}
+
+std::string acceptance_url(const gateway& g, std::int64_t course_id)
+{
+    return g.urls.site + "/course-transfers/" + std::to_string(course_id);
+}
+
+nlohmann::json transfer_json(db::transaction& tx, const gateway& g, std::int64_t course_id)
+{
+    require_course(tx, course_id, "course_id");
+    nlohmann::json out{{"offer", nullptr}};
+    if (const auto offer = find_transfer(tx, course_id))
+        out["offer"] = {{"email", offer->email}, {"expires_at", base::to_iso8601(offer->expires_at)},
+            {"link", acceptance_url(g, course_id)}};
+    return out;
+}
+
+} // namespace
+
+nlohmann::json transfer_card_json(
+    db::transaction& tx, const gateway& g, const visitor& who, std::int64_t course_id)
+{
+    const page_translator tr(g.pages, who);
+    const auto obstacle = transfer_obstacle(tx, course_id, offering_author(who));
+    nlohmann::json out{{"obstacle", obstacle.empty() ? "" : tr.text(obstacle)}};
+    if (const auto offer = find_transfer(tx, course_id))
+        out["offer"] = {{"recipient", offer->email}, {"day", tr.format_day(offer->expires_at)},
+            {"link", acceptance_url(g, course_id)}};
+    return out;
+}
+
+async::task<http::response> transfer_offer_form(gateway& g, http::request& request, const visitor& who)
+{
+    const auto id = path_id(request, "course_id");
+    require_can_edit(who, id);
+    auto f = submitted_form(request);
+    const bool cancels = f.text_or("action", "") == "cancel";
+    const auto email = f.text_or("email", "");
+    f.reject_unread_fields();
+    if (!cancels)
+        require_fresh_sign_in(who);
+    const auto by = who.as_actor(request);
+    auto body = [&](db::transaction& tx) {
+        if (cancels)
+            cancel_transfer(tx, by, id);
+        else
+            offer_transfer(tx, by, id, offering_author(who), validate_email(email, "email"));
+    };
+    auto wrong = co_await catch_form_error_text(g.pages, who, g.db.transact(body));
+    if (wrong.empty())
+        co_return http::response::redirect(course_settings_path(id) + "#transfer");
+    co_return co_await render_course_settings(g, who, id, std::move(wrong));
+}
+
+async::task<http::response> transfer_route(gateway& g, api_call& c)
+{
+    const auto id = path_id(c.request, "course_id");
+    query_reader(c.request).reject_unread_fields();
+    auto body = [&](db::transaction& tx) { return transfer_json(tx, g, id); };
+    const auto out = co_await g.db.snapshot(body);
+    co_return http::response::json(200, out);
+}
+
+async::task<http::response> change_transfer_route(gateway& g, api_call& c)
+{
+    const auto id = path_id(c.request, "course_id");
+    body_reader body(c.request);
+    const auto email = c.request.method == "PUT" ? validate_email(body.text("email"), "email") : "";
+    c.by.why = body.optional_reason();
+    body.reject_unread_fields();
+    auto work = [&](db::transaction& tx) {
+        if (email.empty())
+            cancel_transfer(tx, c.by, id);
+        else
+            offer_transfer(tx, c.by, id, std::nullopt, email);
+        return json_response(200, transfer_json(tx, g, id));
+    };
+    co_return co_await write_idempotently(g, c, work);
+}
+
+} // namespace coursegate::web_gateway

@@ -1,0 +1,95 @@
+#include "storage/catalog/key_owners.hpp"
+
+#include "storage/audit_log.hpp"
+#include "storage/catalog/courses.hpp"
+
+#include "coursegate/db/rows.hpp"
+#include "coursegate/events/notification_requested.hpp"
+#include "coursegate/outbox/outbox.hpp"
+#include "coursegate/texts/catalogue.hpp"
+
+namespace coursegate::web_gateway {
+namespace {
+
+constexpr db::statement update_key_owners{"catalog.update_key_owners", R"(
+    with authors as (select user_id from accounts.user_roles where course_id = $1)
+    update catalog.courses set stepik_keys_owner_id = case when $3::boolean then $2::uuid else stepik_keys_owner_id end,
+      boomstream_key_owner_id = case when $4::boolean then $2 else boomstream_key_owner_id end,
+      former_author_id = case when ($3 or stepik_keys_owner_id in (table authors))
+        and ($4 or boomstream_key_owner_id in (table authors) or boomstream_api_key_ciphertext is null)
+        then null else former_author_id end
+    where course_id = $1)"};
+
+constexpr db::statement select_key_owners{"catalog.select_key_owners",
+    "select stepik_keys_owner_id, boomstream_key_owner_id from catalog.courses where course_id = $1"};
+
+// Keys that an admin has entered are taken to be those of the course's first author.
+constexpr db::statement update_released_courses{"catalog.update_released_courses", R"(
+    update catalog.courses c set former_author_id = $1 from accounts.user_roles r
+    where r.user_id = $1 and r.course_id = c.course_id and coalesce(c.course_id = $2::bigint, true) and c.source <> 'environment'
+      and exists (select from (select c.stepik_keys_owner_id union all
+          select c.boomstream_key_owner_id where c.boomstream_api_key_ciphertext is not null) k (owner_id)
+        where owner_id = $1 or not exists (select from accounts.user_roles o
+          where o.course_id = c.course_id and (o.user_id = owner_id or o.given_at < r.given_at)))
+    returning c.course_id)"};
+
+constexpr db::statement cancel_unfinished_changes{"catalog.cancel_unfinished_changes", R"(
+    with own as (select course_id from accounts.user_roles where user_id = $1 and coalesce(course_id = $2::bigint, true)),
+      offers as (delete from catalog.transfers where author_id = $1 and course_id in (table own))
+    update catalog.courses set pending_copy_from = null where pending_copy_from in (table own))"};
+
+// Nothing for the admin token and the environment.
+std::optional<base::uuid> acting_user_id(const actor& by)
+{
+    constexpr std::string_view prefix = "user/";
+    if (!by.who.starts_with(prefix))
+        return std::nullopt;
+    return base::parse_uuid(by.who.substr(prefix.size())).value();
+}
+
+} // namespace
+
+void record_key_owner(db::transaction& tx, const actor& by, const course_settings& entered)
+{
+    if (entered.stepik_client_secret || entered.boomstream_api_key)
+        tx.exec(update_key_owners, entered.id, acting_user_id(by), entered.stepik_client_secret.has_value(),
+            entered.boomstream_api_key.has_value());
+}
+
+course_settings load_own_keys(
+    db::transaction& tx, const base::keyring& keys, const actor& by, const course& c)
+{
+    const auto owners = tx.exec(select_key_owners, c.id);
+    const auto is_own = [&](const char* column) {
+        return db::get_optional<base::uuid>(owners[0], column) == acting_user_id(by);
+    };
+    const auto stored = load_course_keys(tx, keys, c.id);
+    course_settings out;
+    if (stored.stepik_client_secret && is_own("stepik_keys_owner_id")) {
+        out.stepik_client_id = c.stepik_client_id;
+        out.stepik_client_secret = stored.stepik_client_secret;
+    }
+    if (stored.boomstream_api_key && is_own("boomstream_key_owner_id"))
+        out.boomstream_api_key.emplace(stored.boomstream_api_key);
+    return out;
+}
+
+std::vector<std::int64_t> release_authored_courses(
+    db::transaction& tx, const base::uuid& user_id, std::optional<std::int64_t> course_id)
+{
+    auto out = db::column<std::int64_t>(tx.exec(update_released_courses, user_id, course_id), "course_id");
+    tx.exec(cancel_unfinished_changes, user_id, course_id);
+    return out;
+}
+
+void notify_former_author(db::transaction& tx, const actor& by, const base::uuid& user_id,
+    std::int64_t course_id, std::string_view outcome)
+{
+    const events::notification_requested n(events::sender::school(), user_id,
+        "former_author/" + base::to_string(base::new_uuid()),
+        texts::say("You are no longer an author of “{course}”"), outcome,
+        {{"course", require_course(tx, course_id, "course").name()}});
+    outbox::add(tx, service_name, n, cause_of(by));
+}
+
+} // namespace coursegate::web_gateway

@@ -1,0 +1,160 @@
+#include "storage/lifecycle/course_copies.hpp"
+
+#include "domain/catalog/course_copy.hpp"
+#include "storage/accounts/teams.hpp"
+#include "storage/audit_log.hpp"
+#include "storage/catalog/access_rules.hpp"
+#include "storage/catalog/courses.hpp"
+#include "storage/catalog/key_owners.hpp"
+#include "storage/catalog/media.hpp"
+
+#include "coursegate/courses/syllabus.hpp"
+#include "coursegate/db/rows.hpp"
+#include "coursegate/site/text_validation.hpp"
+#include "coursegate/site/validation.hpp"
+#include "coursegate/texts/catalogue.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+
+namespace coursegate::web_gateway {
+
+BOOST_DESCRIBE_STRUCT(lesson_copy, (), (course_id, lesson_id, is_running, replaces_archived))
+
+namespace {
+
+constexpr db::statement update_copy_source{"catalog.update_copy_source", R"(
+    update catalog.courses c set pending_copy_from = s.course_id, original_course_id = coalesce(s.original_course_id, s.course_id),
+      free_lessons_subscription_code = s.free_lessons_subscription_code
+    from catalog.courses s where c.course_id = $1 and s.course_id = $2)"};
+
+constexpr db::statement select_paywalled{
+    "catalog.select_paywalled", "select from access.v_reserved_courses where course_id = any ($1)"};
+
+constexpr db::statement claim_due_copy{"catalog.claim_due_copy", R"(
+    with due as (select course_id, pending_copy_from from catalog.courses c where pending_copy_from is not null
+      and exists (select from learning.v_structure s where s.course_id = c.course_id) limit 1 for update skip locked)
+    update catalog.courses c set pending_copy_from = null from due where c.course_id = due.course_id
+    returning due.course_id, due.pending_copy_from)"};
+
+constexpr db::statement copy_lesson_settings{"catalog.copy_lesson_settings", R"(
+    with matches as (select $2::bigint as course_id, * from unnest($3::bigint[], $4::bigint[]) m (lesson_id, copy_id)),
+      descriptions as (insert into catalog.lesson_descriptions (course_id, lesson_id, description)
+        select $1, copy_id, description from catalog.lesson_descriptions join matches using (course_id, lesson_id) on conflict do nothing)
+    insert into catalog.free_lessons (course_id, lesson_id)
+    select $1, copy_id from catalog.free_lessons join matches using (course_id, lesson_id) on conflict do nothing)"};
+
+// A video's code is no secret, so a course that merely names the same one must not attract the links.
+constexpr db::statement select_lesson_copies{"catalog.select_lesson_copies", R"(
+    select distinct c.course_id, m.lesson_id, c.connected_at, is_running, is_running and asked.archived_at is not null as replaces_archived
+    from catalog.courses asked join catalog.lesson_media own using (course_id)
+    join catalog.courses c on c.course_id <> asked.course_id
+      and coalesce(c.original_course_id, c.course_id) = coalesce(asked.original_course_id, asked.course_id)
+    join catalog.lesson_media m on m.course_id = c.course_id
+      and (m.lesson_id = own.lesson_id or (m.previous_videos || m.boom_media) && (own.previous_videos || own.boom_media)),
+    lateral (select c.state = 'connected' and coalesce(c.access_until > now(), true) as is_running) r
+    where asked.course_id = $1 and own.lesson_id = $2 order by c.connected_at desc, m.lesson_id)"};
+
+// Leaves alone what the author has attached in the meantime.
+std::vector<media_part> copied_videos(
+    std::vector<media_part> original, const std::vector<media_part>& attached, const lesson_matches& matches)
+{
+    std::vector<media_part> out;
+    for (auto& m : original) {
+        const auto copy = matches.find(m.lesson_id);
+        if (copy != matches.end() && std::ranges::none_of(attached, [&](const media_part& a) {
+                return a.lesson_id == copy->second.id || a.boom_media == m.boom_media;
+            }))
+            out.push_back({copy->second.id, m.part, std::move(m.boom_media), std::move(m.subscription_code),
+                std::move(m.title)});
+    }
+    return out;
+}
+
+} // namespace
+
+const db::due_condition course_copy_is_due{std::chrono::seconds(1), R"(
+    exists (select from catalog.courses c where pending_copy_from is not null
+      and exists (select from learning.v_structure s where s.course_id = c.course_id)))"};
+
+course_settings with_copied_settings(db::transaction& tx, const base::keyring& keys, const actor& by,
+    std::int64_t source_id, course_settings desired)
+{
+    const auto source = require_course(tx, source_id, "copy_from");
+    const auto own = load_own_keys(tx, keys, by, source);
+    if (!desired.stepik_client_id && !desired.stepik_client_secret) {
+        desired.stepik_client_id = own.stepik_client_id;
+        desired.stepik_client_secret = own.stepik_client_secret;
+    }
+    if (!desired.boomstream_api_key)
+        desired.boomstream_api_key = own.boomstream_api_key;
+    desired.default_subscription = desired.default_subscription.value_or(source.default_subscription);
+    desired.sweep_interval_seconds = desired.sweep_interval_seconds.value_or(source.sweep_interval_seconds);
+    desired.contact = desired.contact.value_or(source.contact);
+    return desired;
+}
+
+bool has_paywalled_course(db::transaction& tx, const std::vector<std::int64_t>& course_ids)
+{
+    return !tx.exec(select_paywalled, course_ids).empty();
+}
+
+void start_course_copy(db::transaction& tx, const actor& by, std::int64_t source_id, const course& copy,
+    bool is_new, bool may_drop_paywall)
+{
+    if (!is_new)
+        throw invalid("copy_from", "Settings can be copied only when a course is first connected.");
+    if (!may_drop_paywall && has_paywalled_course(tx, {source_id}))
+        throw validation_error("copy_without_paywall",
+            texts::say(
+                "That course requires a purchase, but its copy will not. Confirm that students of the copy get the videos without paying."));
+    tx.exec(update_copy_source, copy.id, source_id);
+    write_audit(
+        tx, by, "course.copy", "course/" + std::to_string(copy.id), nullptr, {{"copy_from", source_id}});
+    for (const auto& [code, kind] : load_media_catalog(tx, require_course(tx, source_id, "copy_from")).kinds)
+    {
+        if (kind.empty())
+            register_subscriptions(tx, copy.id, {code});
+        else
+            put_subscription(tx, by, copy, code, kind);
+    }
+    // Sales permissions need no copy: they hold in all courses of the author who gave them.
+    for (const auto& member : list_team_members(tx, source_id, std::nullopt))
+        if (member.has_joined)
+            set_member_permissions(tx, by, std::nullopt, copy.id, member.user_id, member.editable_permissions,
+                non_member_policy::add);
+}
+
+void finish_course_copy(db::transaction& tx)
+{
+    const auto due = tx.exec(claim_due_copy);
+    if (due.empty())
+        return;
+    actor by;
+    by.who = service_name;
+    by.request_id = base::to_string(base::new_uuid());
+    const auto copy = require_course(tx, db::get<std::int64_t>(due[0], "course_id"), "course_id");
+    const auto source_id = db::get<std::int64_t>(due[0], "pending_copy_from");
+    const auto original = load_course_lessons(tx, source_id);
+    const auto matches = match_copied_lessons(original, load_course_lessons(tx, copy.id));
+    for (const auto& rule : copied_rules(load_access_rules(tx, source_id), original, matches, copy.id))
+        put_rule(tx, by, copy, rule);
+    std::vector<std::int64_t> original_ids, copy_ids;
+    for (const auto& [id, l] : matches) {
+        original_ids.push_back(id);
+        copy_ids.push_back(l.id);
+    }
+    tx.exec(copy_lesson_settings, copy.id, source_id, original_ids, copy_ids);
+    put_media(tx, by, copy,
+        copied_videos(load_course_media(tx, source_id), load_course_media(tx, copy.id), matches),
+        std::nullopt, false);
+}
+
+std::vector<lesson_copy> list_lesson_copies(
+    db::transaction& tx, std::int64_t course_id, std::int64_t lesson_id)
+{
+    return db::read_all<lesson_copy>(tx.exec(select_lesson_copies, course_id, lesson_id));
+}
+
+} // namespace coursegate::web_gateway

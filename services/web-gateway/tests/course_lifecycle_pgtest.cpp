@@ -1,0 +1,324 @@
+// Copying, archiving and transferring a course. With the other daemons: tests/integration/test_histories.py.
+#include "course_pages_fixture.hpp"
+
+#include "domain/catalog/course_copy.hpp"
+#include "storage/lifecycle/course_copies.hpp"
+#include "storage/people/student_list.hpp"
+
+using namespace coursegate;
+using namespace coursegate::web_gateway;
+using namespace coursegate::web_gateway::tests;
+
+namespace {
+
+constexpr auto author_role = R"({"role": "author", "course_id": 5})";
+
+// Clara is the author of course 5, in which Anna studies. Boris has no role.
+struct running_course : course_pages_fixture
+{
+    std::string clara = add_member("clara@example.net", "333333333", author_role);
+    std::string boris = add_member("boris@example.net", "222222222");
+    browser of_boris{g, site.port()};
+
+    running_course()
+    {
+        stubs.manages = true;
+        stubs.videos = {"AAAAAAAA", "BBBBBBBB", "CCCCCCCC", "DDDDDDDD"};
+        g.sql(
+            "update catalog.lesson_media set subscription_code = 'GROUP1'; update fixture.v_grants set subscription_code = 'GROUP1'");
+        REQUIRE(at.sign_in("clara@example.net", "333333333").status == 303);
+        REQUIRE(of_boris.sign_in("boris@example.net", "222222222").status == 303);
+        csrf = at.csrf();
+    }
+
+    static page_response submit(browser& from, const std::string& path, fields entered)
+    {
+        entered.emplace_back("csrf", from.csrf());
+        return from.post(path, entered);
+    }
+    static page_response connect_copy(browser& from)
+    {
+        return submit(from, "/admin/courses/connect",
+            {{"course", "7"}, {"copy_from", "5"}, {"client_id", ""}, {"client_secret", ""}, {"api_key", ""},
+                {"subscription", ""}});
+    }
+    void enter_keys()
+    {
+        REQUIRE(submit_connect_form("5", "right-id", "right-secret", "right-key", "GROUP1").status == 303);
+    }
+    page_response offer()
+    {
+        return submit(at, "/admin/courses/5/transfer", {{"email", "Boris@example.net"}});
+    }
+    page_response accept(const std::string& api_key = "right-key")
+    {
+        return submit(of_boris, "/course-transfers/5",
+            {{"stepik_client_id", "right-id"}, {"stepik_client_secret", "right-secret"},
+                {"boomstream_api_key", api_key}});
+    }
+    bool reports_former_keys() { return has(g.call("GET", "/v1/problems").text, "former_author_keys"); }
+};
+
+} // namespace
+
+TEST_CASE("a copied lesson keeps its rule in another module, and an ambiguous title matches nothing")
+{
+    const std::vector<lesson> original{{1, "Quiz", 1, 10, "One", 1, 1}, {2, "Quiz", 1, 20, "Two", 2, 1},
+        {3, "Moved", 2, 20, "Two", 2, 1}, {4, "Twice", 3, 20, "Two", 2, 1},
+        {5, "Shared", 2, 10, "One", 1, 1}};
+    const std::vector<lesson> copy{{11, "Quiz", 1, 30, "One", 1, 1}, {12, "Quiz", 1, 40, "Two", 2, 1},
+        {13, "Moved", 2, 30, "One", 1, 1}, {14, "Twice", 2, 40, "Two", 2, 1},
+        {15, "Twice", 3, 40, "Two", 2, 1}, {5, "Renamed", 3, 30, "One", 1, 1}};
+    const auto matches = match_copied_lessons(original, copy);
+    CHECK(matches.at(2).id == 12);
+    CHECK(matches.at(5).id == 5);
+    CHECK_FALSE(matches.contains(4));
+    CHECK(copied_rules({{"module", 20, rule_kind::manual}}, original, matches, 7) ==
+          std::vector<access_rule>{{"module", 40, rule_kind::manual}, {"lesson", 13, rule_kind::manual}});
+}
+
+TEST_CASE("a copy gets the settings of its original, whose links then lead to the student's own course")
+{
+    running_course c;
+    c.enter_keys();
+    REQUIRE(
+        c.g.call("PUT", "/v1/courses/5/team/members/" + c.boris, R"({"permissions": ["students"]})").status ==
+        200);
+    c.g.sql(R"(insert into catalog.access_rules values (5, 'module', 51, 'manual');
+        insert into catalog.lesson_descriptions values (5, 502, 'Slides'); insert into catalog.free_lessons values (5, 501))");
+    REQUIRE(c.connect_copy(c.at).status == 303);
+    CHECK(c.g.call("GET", "/v1/courses/7").at("/has_boomstream_key") == "true");
+    CHECK(
+        c.g.query_value("select permissions from accounts.team_members where course_id = 7") == "{students}");
+    c.g.sql(R"(
+    insert into fixture.v_structure (course_id, module_id, module_position, module_title, lesson_id, lesson_position, lesson_title, gradable_steps)
+    select 7, module_id + 20, module_position, module_title, lesson_id + 200, lesson_position, lesson_title, gradable_steps from fixture.v_structure)");
+    auto finish = [](db::transaction& tx) { finish_course_copy(tx); };
+    c.g.run([&]() -> async::task<void> { co_await c.g.db().transact(finish); });
+    CHECK(c.g.query_value("select boom_media from catalog.lesson_media where lesson_id = 704") == "DDDDDDDD");
+    CHECK(c.g.query_value("select scope_id || rule from catalog.access_rules where course_id = 7") ==
+          "71manual");
+    CHECK(c.g.query_value("select description from catalog.lesson_descriptions where lesson_id = 702") ==
+          "Slides");
+    CHECK(c.g.query_value("select lesson_id from catalog.free_lessons where course_id = 7") == "701");
+
+    c.sign_in();
+    CHECK(c.b.get("/go/5/504").header("Location") == "/lessons/504?course=5");
+    c.g.sql(
+        "update fixture.v_enrollments set course_id = 7; delete from fixture.v_grants; delete from fixture.v_lesson_state");
+    CHECK(c.b.get("/go/5/504").header("Location") == "/lessons/704?course=7");
+    c.g.sql("update catalog.courses set original_course_id = null"); // now it merely names the same video
+    CHECK(c.b.get("/go/5/504").status == 200);
+}
+
+TEST_CASE("nobody copies the settings of another author's course, or a co-author's keys")
+{
+    running_course c;
+    c.enter_keys();
+    c.assign_role(c.boris, R"({"role": "author", "course_id": 7})");
+    const auto key = c.create_api_key(c.boris, {"courses"});
+    CHECK_FALSE(c.of_boris.get("/admin/courses/connect?course=7").contains("Course 5"));
+    CHECK(c.connect_copy(c.of_boris).status == 404);
+    CHECK(c.call_with_key(key, "PUT", "/v1/courses/7", R"({"copy_from": 5})").status == 404);
+    c.assign_role(c.boris, author_role);
+    CHECK(c.connect_copy(c.of_boris).contains("Enter the client ID"));
+    CHECK(c.call_with_key(key, "PUT", "/v1/courses/7",
+               R"({"copy_from": 5, "stepik_client_id": "a", "stepik_client_secret": "b"})")
+              .at("/has_boomstream_key") == "false");
+    CHECK(c.offer().contains("several authors"));
+}
+
+TEST_CASE("an archived course is not listed, keeps its unlocked videos, and resumes only by being restored")
+{
+    running_course c;
+    browser visitor(c.g);
+    c.sign_in();
+    c.assign_role(c.boris, R"({"role": "support"})");
+    for (auto* other : {&c.b, &c.of_boris})
+        CHECK(c.submit(*other, "/admin/courses/5/archive", {{"action", "archive"}}).status == 403);
+    REQUIRE(c.submit(c.at, "/admin/courses/5/archive", {{"action", "archive"}}).status == 303);
+    CHECK(c.g.last_audit().at("/action") == "course.archive");
+    CHECK_FALSE(visitor.get("/").contains("Course 5"));
+    CHECK(c.b.get("/lessons/501").contains("/lessons/501/watch"));
+    CHECK(c.b.get("/lessons/504").contains("is archived"));
+    CHECK(c.g.call("PUT", "/v1/courses/5", R"({"state": "connected"})").status == 400);
+    CHECK(c.submit(c.at, "/admin/courses/5",
+               {{"title", "Spring"}, {"sweep_interval_seconds", ""}, {"access_until", ""}})
+              .status == 303);
+    CHECK(c.g.call("GET", "/v1/courses/5").at("/state") == "paused");
+    CHECK(c.g.call("DELETE", "/v1/courses/5/archive").at("/state") == "connected");
+    CHECK(visitor.get("/").contains("Spring"));
+}
+
+TEST_CASE("a course is transferred only by an open offer, with keys that manage it and see its videos")
+{
+    running_course c;
+    CHECK(c.accept().status == 404);
+    REQUIRE(c.offer().status == 303);
+    c.g.sql("update catalog.transfers set expires_at = expires_at - interval '7 days'");
+    CHECK(c.accept().status == 404);
+    c.offer();
+    c.submit(c.at, "/admin/courses/5/transfer", {{"action", "cancel"}});
+    CHECK(c.accept().status == 404);
+
+    c.offer();
+    c.sign_in();
+    CHECK(c.b.get("/course-transfers/5").status == 404);
+    CHECK(c.accept("wrong-key").contains("rejected this API key"));
+    c.stubs.manages = false;
+    CHECK(c.accept().contains("could not confirm"));
+    c.stubs.manages = true;
+    c.stubs.videos.pop_back();
+    CHECK(c.accept().contains("does not see the video DDDDDDDD"));
+    c.stubs.videos.emplace_back("DDDDDDDD");
+    SECTION("on the site")
+    {
+        REQUIRE(c.accept().status == 303);
+    }
+    SECTION("through the API")
+    {
+        c.assign_role(c.boris, R"({"role": "author", "course_id": 7})");
+        browser tool(c.g, c.site.port());
+        REQUIRE(
+            tool.send("POST", "/v1/course-transfers/5",
+                    R"({"stepik_client_id": "right-id", "stepik_client_secret": "right-secret", "boomstream_api_key": "right-key"})",
+                    {{"Authorization", "Bearer " + c.create_api_key(c.boris, {"courses"})}})
+                .status == 200);
+    }
+    CHECK(
+        c.g.query_value(
+            "select string_agg(user_id::text, ' ') from accounts.user_roles where course_id = 5") == c.boris);
+    CHECK(c.g.call("GET", "/v1/courses/5").at("/stepik_client_id") == "right-id");
+    const auto told = c.g.last_event("notification_requested");
+    CHECK(told.at("/data/user_id") == c.clara);
+    CHECK(has(told.text, "no longer uses your Stepik and Boomstream keys"));
+    CHECK_FALSE(c.reports_former_keys());
+    CHECK(c.g.call("GET", "/v1/courses/5/transfer").at("/offer") == "null");
+}
+
+TEST_CASE("a course on sale is neither offered nor accepted", "[with-billing]")
+{
+    running_course c;
+    REQUIRE(c.offer().status == 303);
+    c.g.sql(R"(
+    insert into billing.sellers (seller_id, name) values (gen_random_uuid(), 'School');
+    insert into billing.products (product_id, seller_id, title, term, state) select seller_id, seller_id, 'All', 'forever', 'on_sale' from billing.sellers;
+    insert into billing.product_contents (product_id, course_id) select product_id, 5 from billing.products)");
+    for (const auto& refused : {c.offer(), c.accept()}) {
+        CHECK(refused.status == 422);
+        CHECK(refused.contains("are on sale"));
+    }
+    c.g.sql("update billing.products set state = 'withdrawn'");
+    CHECK(c.accept().status == 303);
+}
+
+TEST_CASE("when an admin moves the role, both authors are told of the old keys until all are replaced")
+{
+    running_course c;
+    if (GENERATE(true, false)) // else an admin has entered them
+        c.enter_keys();
+    c.offer();
+    c.sign_in_as(author_role);
+    REQUIRE(c.g.call("DELETE", "/v1/users/" + c.clara + "/roles?role=author&course_id=5").status == 200);
+    CHECK(c.g.last_event("notification_requested").at("/data/user_id") == c.clara);
+    CHECK(c.accept().status == 404);
+    CHECK(c.reports_former_keys());
+    REQUIRE(c.call_with_key(c.create_api_key(c.anna, {"courses"}), "PUT", "/v1/courses/5",
+                 R"({"boomstream_api_key": "right-key"})")
+                .status == 200);
+    CHECK(c.reports_former_keys());
+    REQUIRE(c.submit_connect_form("5", "right-id", "right-secret", "", "").status == 303);
+    CHECK_FALSE(c.reports_former_keys());
+}
+
+TEST_CASE("a course is not transferred with its Telegram channels")
+{
+    running_course c;
+    REQUIRE(c.offer().status == 303);
+    c.g.sql(
+        "insert into telegram.channels (bot, chat_id, kind, title, course_id) values ('main', -1, 'channel', 'News', 5)");
+    CHECK(c.accept().contains("Disconnect them first"));
+    c.g.sql("update telegram.channels set course_id = null");
+    CHECK(c.accept().status == 303);
+}
+
+TEST_CASE("a transfer does not give the shop to a co-author of its other course", "[with-billing]")
+{
+    running_course c;
+    c.g.sql(R"(insert into billing.sellers (seller_id, name) values (gen_random_uuid(), 'School');
+    insert into billing.seller_courses (course_id, seller_id) select unnest('{5,7}'::int[]), seller_id from billing.sellers)");
+    c.assign_role(c.clara, R"({"role": "author", "course_id": 7})");
+    REQUIRE(c.offer().status == 303);
+    c.assign_role(c.anna, R"({"role": "author", "course_id": 7})");
+    CHECK(c.accept().contains("would give the whole shop"));
+    c.g.sql(
+        "insert into billing.seller_courses (course_id, seller_id) select 8, seller_id from billing.sellers");
+    CHECK(c.accept().status == 303);
+}
+
+TEST_CASE("the new author does not read the former shop's history in the audit log")
+{
+    running_course c;
+    const auto record = [&](const std::string& daemon, const std::string& name) {
+        c.g.sql(
+            "insert into accounts.audit_log (actor, action, target, request_id, daemon) values ('admin-token', 'code.create', 'course/5/" +
+            name + "', 'r', '" + daemon + "')");
+    };
+    record("billing", "FORMER");
+    record("web-gateway", "LESSON");
+    c.offer();
+    REQUIRE(c.accept().status == 303);
+    record("billing", "LATER");
+    CHECK_THAT(c.call_with_key(c.create_api_key(c.boris, {"read"}), "GET", "/v1/audit-log").text,
+        !Catch::Contains("FORMER") && Catch::Contains("LESSON") && Catch::Contains("LATER"));
+    CHECK(has(c.g.call("GET", "/v1/audit-log").text, "FORMER"));
+}
+
+TEST_CASE("archiving ends paid subscriptions only after a confirmation that counts them")
+{
+    running_course c;
+    c.g.sql(R"(create or replace view catalog.v_transfer_obstacles as
+    select text 'billing' as slice, 5::bigint as course_id, unnest('{renewing,renewing,renewing_bundle}'::text[]) as reason)");
+    const auto archive = [&](const std::string& confirmed) {
+        return c.submit(
+            c.at, "/admin/courses/5/archive", {{"action", "archive"}, {"subscriptions_ending", confirmed}});
+    };
+    CHECK(archive("1").contains("Stop renewing 2 paid subscriptions"));
+    CHECK(has(c.g.call("PUT", "/v1/courses/5/archive").text, ": 2 to confirm"));
+    CHECK(c.g.call("GET", "/v1/courses/5").at("/state") == "connected");
+    CHECK(archive("2").status == 303);
+    CHECK(c.g.call("DELETE", "/v1/courses/5/archive").at("/state") == "connected");
+    CHECK(
+        c.g.call("PUT", "/v1/courses/5/archive", R"({"subscriptions_ending": 2})").at("/state") == "paused");
+}
+
+TEST_CASE("nobody is stuck or away in an archived course")
+{
+    running_course c;
+    c.g.sql("update fixture.v_enrollments set last_viewed = now() - interval '20 days'");
+    auto update = [](db::transaction& tx) { update_student_segments(tx, 5); };
+    const auto at_risk = [&] {
+        c.g.run([&]() -> async::task<void> { co_await c.g.db().transact(update); });
+        return c.g.count_rows("accounts.at_risk_students");
+    };
+    CHECK(at_risk() > 0);
+    c.g.call("PUT", "/v1/courses/5/archive");
+    CHECK(at_risk() == 0);
+}
+
+TEST_CASE("a paywalled course is copied only after a confirmation that the copy is free")
+{
+    running_course c;
+    c.enter_keys();
+    c.g.sql("insert into fixture.v_reserved_courses values ('billing', 5, now(), '/shop?course=5')");
+    CHECK_THAT(c.connect_copy(c.at).text,
+        Catch::Contains("without paying") && Catch::Contains("name=\"copy_without_paywall\""));
+    const std::string body = R"({"copy_from": 5, "stepik_client_id": "a", "stepik_client_secret": "b")";
+    CHECK(c.g.call("PUT", "/v1/courses/8", body + "}").status == 400);
+    CHECK(c.g.count_rows("catalog.courses where course_id in (7, 8)") == 0);
+    c.g.call("PUT", "/v1/courses/8", body + R"(, "copy_without_paywall": true})");
+    c.submit(c.at, "/admin/courses/connect",
+        {{"course", "7"}, {"copy_from", "5"}, {"copy_without_paywall", "on"}, {"client_id", ""},
+            {"client_secret", ""}, {"api_key", ""}, {"subscription", ""}});
+    CHECK(c.g.count_rows("catalog.courses where original_course_id = 5") == 2);
+}
