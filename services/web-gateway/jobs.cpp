@@ -14,6 +14,7 @@
 #include "storage/accounts/security_alerts.hpp"
 #include "storage/catalog/courses.hpp"
 #include "storage/catalog/subscriptions.hpp"
+#include "storage/lifecycle/course_copies.hpp"
 #include "storage/operations/database_size.hpp"
 #include "storage/people/imports.hpp"
 
@@ -58,6 +59,11 @@ void schedule_jobs(runtime::slice_daemon& daemon, gateway& g)
     // Crash before COMMIT: the next run writes the event. After COMMIT: the outbox has it.
     daemon.run_when(course_access_has_ended, "expired-access", [&db]() -> async::task<void> {
         auto body = [](db::transaction& tx) { publish_access_ended(tx); };
+        co_await db.transact(body);
+    });
+    // Crash before COMMIT: the next run copies. After COMMIT: the outbox has the events.
+    daemon.run_when(course_copy_is_due, "course-copies", [&db]() -> async::task<void> {
+        auto body = [](db::transaction& tx) { finish_course_copy(tx); };
         co_await db.transact(body);
     });
     daemon.run_when(type_check_is_due, "subscription types", [&g] { return sync_subscription_types(g); });

@@ -10,8 +10,10 @@
 #include "storage/accounts/stepik_tokens.hpp"
 #include "storage/accounts/telegram_link_confirmations.hpp"
 #include "storage/accounts/telegram_links.hpp"
+#include "storage/catalog/video_previews.hpp"
 #include "storage/event_log/feed.hpp"
 #include "storage/help/questions.hpp"
+#include "storage/lifecycle/transfers.hpp"
 #include "storage/people/imports.hpp"
 #include "storage/people/invitation_emails.hpp"
 #include "storage/people/team_invitations.hpp"
@@ -54,6 +56,7 @@ async::task<void> purge_expired_rows(db::pool& db)
     co_await purge_in_batches(db, "surplus_sessions", purge_surplus_sessions);
     co_await purge_in_batches(db, "sign_in_failures", purge_sign_in_failures);
     co_await purge_in_batches(db, "play_links", purge_play_links);
+    co_await purge_in_batches(db, "video_previews", purge_video_previews);
     co_await purge_in_batches(db, "sign_in_attempts", purge_sign_in_attempts);
     co_await purge_in_batches(db, "sign_in_links", purge_sign_in_links);
     co_await purge_in_batches(db, "email_sign_ins", purge_email_sign_ins);
@@ -69,6 +72,7 @@ async::task<void> purge_expired_rows(db::pool& db)
     co_await purge_in_batches(db, "retained_restrictions", purge_retained_restrictions);
     co_await purge_in_batches(db, "questions", purge_questions);
     co_await purge_in_batches(db, "team_invitations", purge_team_invitations);
+    co_await purge_in_batches(db, "transfers", purge_transfers);
     co_await purge_in_batches(db, "imports", purge_imports);
     co_await purge_in_batches(db, "invitation_emails", purge_invitation_emails);
     co_await purge_in_batches(db, "security_alerts", purge_security_alerts);

@@ -6,18 +6,23 @@
 #include "handlers/catalog/author_contact_form.hpp"
 #include "handlers/catalog/connect_course.hpp"
 #include "handlers/catalog/connection_test_pages.hpp"
+#include "handlers/catalog/course_archive.hpp"
 #include "handlers/catalog/course_pages.hpp"
+#include "handlers/catalog/course_settings_page.hpp"
 #include "handlers/catalog/courses_api.hpp"
 #include "handlers/catalog/free_lesson_pages.hpp"
 #include "handlers/catalog/lesson_description_pages.hpp"
-#include "handlers/catalog/lesson_links_page.hpp"
+#include "handlers/catalog/lessons_tab.hpp"
 #include "handlers/catalog/media_api.hpp"
 #include "handlers/catalog/media_import_pages.hpp"
-#include "handlers/catalog/media_list.hpp"
 #include "handlers/catalog/rule_pages.hpp"
 #include "handlers/catalog/rules_api.hpp"
 #include "handlers/catalog/setup_checklist.hpp"
 #include "handlers/catalog/subscription_pages.hpp"
+#include "handlers/catalog/transfer_acceptance.hpp"
+#include "handlers/catalog/transfer_offer.hpp"
+#include "handlers/catalog/video_editors.hpp"
+#include "handlers/catalog/video_preview_pages.hpp"
 #include "handlers/catalog/video_remedies.hpp"
 #include "handlers/catalog/video_selection_page.hpp"
 #include "handlers/event_log/grant_stream_api.hpp"
@@ -89,6 +94,7 @@
 #include "handlers/student/course_completion.hpp"
 #include "handlers/student/dashboard.hpp"
 #include "handlers/student/free_lesson.hpp"
+#include "handlers/student/front_page.hpp"
 #include "handlers/student/lesson.hpp"
 #include "handlers/student/lesson_link.hpp"
 #include "handlers/student/lesson_search.hpp"
@@ -228,6 +234,17 @@ std::vector<http::route> routes(gateway& g)
             tools(read, access_level::course_staff, right::member, get_course_route)},
         {"PUT", "/v1/courses/{course_id}",
             tools(courses, access_level::course_staff, right::course, put_course_route)},
+        {"PUT", "/v1/courses/{course_id}/archive",
+            tools(courses, access_level::course_staff, right::owner, archive_course_route)},
+        {"DELETE", "/v1/courses/{course_id}/archive",
+            tools(courses, access_level::course_staff, right::owner, archive_course_route)},
+        {"GET", "/v1/courses/{course_id}/transfer",
+            tools(read, access_level::course_staff, right::owner, transfer_route)},
+        {"PUT", "/v1/courses/{course_id}/transfer", admin(change_transfer_route)},
+        {"DELETE", "/v1/courses/{course_id}/transfer",
+            tools(courses, access_level::course_staff, right::owner, change_transfer_route)},
+        {"POST", "/v1/course-transfers/{course_id}",
+            tools(courses, access_level::any_staff, right::owner, accept_transfer_route)},
         {"POST", "/v1/courses/{course_id}/sweeps",
             tools(grants, access_level::course_repair, right::students, request_sweep_route)},
         {"GET", "/v1/courses/{course_id}/sweeps",
@@ -534,7 +551,7 @@ std::vector<http::route> routes(gateway& g)
         {"GET", "/admin/courses", with_staff_auth(g, right::member, admin_courses_page)},
         {"GET", "/admin/courses/connect", with_staff_auth(g, right::owner, connect_course_page)},
         {"POST", "/admin/courses/connect", with_staff_auth(g, right::owner, connect_course_form)},
-        {"GET", "/admin/courses/{course_id}", with_staff_auth(g, right::member, admin_course_page)},
+        {"GET", "/admin/courses/{course_id}", with_staff_auth(g, right::member, lessons_tab_page)},
         {"POST", "/admin/courses/{course_id}", with_staff_auth(g, right::course, course_settings_form)},
         {"GET", "/admin/courses/{course_id}/former-students",
             with_staff_auth(g, right::students, former_students_page)},
@@ -546,8 +563,8 @@ std::vector<http::route> routes(gateway& g)
             with_staff_auth(g, right::owner, dismiss_checklist_form)},
         {"GET", "/admin/courses/{course_id}/probe", with_staff_auth(g, right::owner, probe_page)},
         {"POST", "/admin/courses/{course_id}/probe", with_staff_auth(g, right::owner, probe_form)},
-        {"GET", "/admin/courses/{course_id}/links", with_staff_auth(g, right::course, lesson_links_page)},
-        {"GET", "/admin/courses/{course_id}/media", with_staff_auth(g, right::course, media_page)},
+        {"GET", "/admin/courses/{course_id}/media/import",
+            with_staff_auth(g, right::course, media_import_page)},
         {"POST", "/admin/courses/{course_id}/media", with_staff_auth(g, right::course, media_import_form),
             table_limit},
         {"POST", "/admin/courses/{course_id}/media/lesson",
@@ -559,18 +576,29 @@ std::vector<http::route> routes(gateway& g)
             with_staff_auth(g, right::course, media_choice_page)},
         {"POST", "/admin/courses/{course_id}/media/select",
             with_staff_auth(g, right::course, media_choice_form), list_limit},
-        {"GET", "/admin/courses/{course_id}/subscription",
-            with_staff_auth(g, right::course, subscription_page)},
+        {"GET", "/admin/courses/{course_id}/settings",
+            with_staff_auth(g, right::member, course_settings_page)},
+        {"POST", "/admin/courses/{course_id}/archive", with_staff_auth(g, right::owner, archive_course_form)},
+        {"POST", "/admin/courses/{course_id}/transfer",
+            with_staff_auth(g, right::owner, transfer_offer_form)},
+        {"GET", "/course-transfers/{course_id}", with_session_auth(g, transfer_acceptance_page)},
+        {"POST", "/course-transfers/{course_id}", with_session_auth(g, accept_transfer_form)},
         {"POST", "/admin/courses/{course_id}/subscription",
             with_staff_auth(g, right::owner, subscription_form)},
         {"POST", "/admin/courses/{course_id}/subscription/type",
             with_staff_auth(g, right::course, subscription_type_form)},
         {"POST", "/admin/courses/{course_id}/subscription/retry",
             with_staff_auth(g, right::course, retry_migration_form)},
-        {"GET", "/admin/courses/{course_id}/free-lessons",
-            with_staff_auth(g, right::course, free_lessons_page)},
-        {"POST", "/admin/courses/{course_id}/free-lessons",
-            with_staff_auth(g, right::free_access, free_lessons_form)},
+        {"GET", "/admin/courses/{course_id}/lessons/{lesson_id}/video",
+            with_staff_auth(g, right::course, lesson_videos_page)},
+        {"GET", "/admin/courses/{course_id}/lessons/{lesson_id}/preview",
+            with_staff_auth(g, right::course, video_preview_page)},
+        {"POST", "/admin/courses/{course_id}/lessons/{lesson_id}/preview",
+            with_staff_auth(g, right::course, video_preview_form)},
+        {"GET", "/admin/courses/{course_id}/lessons/{lesson_id}/free",
+            with_staff_auth(g, right::course, free_lesson_settings_page)},
+        {"POST", "/admin/courses/{course_id}/lessons/{lesson_id}/free",
+            with_staff_auth(g, right::free_access, free_lesson_form)},
         {"GET", "/admin/courses/{course_id}/lessons/{lesson_id}/description",
             with_staff_auth(g, right::course, lesson_description_page)},
         {"POST", "/admin/courses/{course_id}/lessons/{lesson_id}/description",

@@ -2,7 +2,7 @@
 
 #include "domain/catalog/author_contact.hpp"
 #include "domain/errors.hpp"
-#include "handlers/catalog/course_pages.hpp"
+#include "handlers/catalog/course_settings_page.hpp"
 #include "handlers/middleware/staff_auth.hpp"
 #include "storage/catalog/courses.hpp"
 
@@ -23,7 +23,6 @@ async::task<http::response> author_contact_form(gateway& g, http::request& reque
     auto f = submitted_form(request);
     const auto entered = f.text("contact");
     f.reject_unread_fields();
-    course c;
     bool is_wrong = false;
     try {
         desired.contact = validate_contact(entered, "contact");
@@ -34,21 +33,21 @@ async::task<http::response> author_contact_form(gateway& g, http::request& reque
     }
     const auto by = who.as_actor(request);
     auto body = [&](db::transaction& tx) {
-        c = require_course(tx, desired.id, "course");
+        const auto c = require_course(tx, desired.id, "course");
         if (!is_wrong)
             put_course(tx, g.keys, by, desired, c.source);
     };
     co_await g.db.transact(body);
     if (!is_wrong)
-        co_return http::response::redirect("/admin/courses/" + std::to_string(desired.id) + "?done=settings");
-    auto data = course_header_json(g, c, "course", who);
+        co_return http::response::redirect(course_settings_path(desired.id) + "?done=settings");
+    auto data = co_await course_settings_json(g, who, desired.id);
     data["contact"] = entered;
     data["wrong"] =
         page_translator(g.pages, who)
             .text(say(
                 "Enter an email address, a Telegram username such as @anna_ivanova, or a URL starting with "
                 "https://."));
-    co_return render_admin_page(g, who, "/admin/courses", "course_contact", std::move(data), 422);
+    co_return render_admin_page(g, who, "/admin/courses", "course_settings", std::move(data), 422);
 }
 
 } // namespace coursegate::web_gateway

@@ -8,6 +8,7 @@
 #include "handlers/middleware/json_serializers.hpp"
 #include "storage/catalog/courses.hpp"
 #include "storage/catalog/media.hpp"
+#include "storage/lifecycle/course_copies.hpp"
 
 #include "coursegate/courses/syllabus.hpp"
 #include "coursegate/site/request_reader.hpp"
@@ -248,15 +249,23 @@ async::task<http::response> put_course_route(gateway& g, api_call& c)
 {
     body_reader body(c.request);
     const bool dry_run = body.optional_flag("dry_run").value_or(false);
+    const auto copy_from = body.optional_integer("copy_from");
+    const bool may_drop_paywall = body.optional_flag("copy_without_paywall").value_or(false);
     const auto desired = parse_course_settings(std::move(body), c.request);
     const bool has_keys = desired.stepik_client_id || desired.stepik_client_secret ||
-                          desired.boomstream_api_key || desired.default_subscription;
+                          desired.boomstream_api_key || desired.default_subscription || copy_from;
     if (has_keys && !rights_of(c.who, right::owner).can_edit(desired.id))
         throw request_error(
             error_kind::forbidden, slug::forbidden, "Only the author can change the API keys of a course.");
+    if (copy_from)
+        require_can_edit(rights_of(c.who, right::owner), *copy_from, "copy_from");
     const auto source = credentials_source(desired, g.environment_course);
     auto work = [&](db::transaction& tx) {
-        const auto done = put_course(tx, g.keys, c.by, desired, source, dry_run);
+        const auto done = put_course(tx, g.keys, c.by,
+            copy_from ? with_copied_settings(tx, g.keys, c.by, *copy_from, desired) : desired, source,
+            dry_run);
+        if (copy_from && !dry_run)
+            start_course_copy(tx, c.by, *copy_from, done.course, done.created, may_drop_paywall);
         auto out = json_of(done.course);
         if (dry_run)
             out["students_losing_access"] = done.students_losing_access;

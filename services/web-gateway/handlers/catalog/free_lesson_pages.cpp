@@ -23,25 +23,6 @@ namespace {
 
 constexpr std::size_t max_free_lessons = 1000;
 
-struct free_lessons_view
-{
-    web_gateway::course course;
-    media_catalog media;
-    free_lesson_status status;
-};
-
-async::task<free_lessons_view> read_free_lessons_view(gateway& g, std::int64_t course_id)
-{
-    auto body = [&](db::transaction& tx) {
-        free_lessons_view v;
-        v.course = require_course(tx, course_id, "course");
-        v.media = load_media_catalog(tx, v.course);
-        v.status = free_lesson_status_of(tx, course_id);
-        return v;
-    };
-    co_return co_await g.db.snapshot(body);
-}
-
 std::string free_video_problem_text(const page_translator& tr, const free_video_problem& p)
 {
     static constexpr std::array<std::pair<std::string_view, std::string_view>, 6> known{{
@@ -64,28 +45,6 @@ std::string free_video_problem_text(const page_translator& tr, const free_video_
     return tr.text(say("Boomstream rejected the request: {answer}"), {{"answer", p.detail}});
 }
 
-// What keeps a selected lesson from playing.
-std::string free_lesson_blocker(const page_translator& tr, const free_lessons_view& v, const lesson& l)
-{
-    if (std::ranges::find(v.media.existing, l.id, &media_part::lesson_id) == v.media.existing.end())
-        return tr.text(say("The lesson has no video yet."));
-    if (!v.course.has_boomstream_key)
-        return tr.text(say("The Boomstream API key is missing"));
-    if (v.course.state == "paused" || v.course.has_ended(base::now()))
-        return tr.text(say("The course is paused, or access to it has expired."));
-    const auto& code = v.status.subscription_code;
-    if (!code)
-        return tr.text(say("Free lessons require a separate subscription that students do not use."));
-    if (const auto obstacle = free_subscription_error(v.media, *code); !obstacle.empty())
-        return tr.text(obstacle);
-    if (type_of_subscription(v.media, *code).empty())
-        return tr.text(
-            say("Boomstream has not reported the subscription type yet. If this persists, check the code "
-                "or select the type under “Subscription”."));
-    const auto problem = std::ranges::find(v.status.problems, l.id, &free_video_problem::lesson_id);
-    return problem == v.status.problems.end() ? std::string() : free_video_problem_text(tr, *problem);
-}
-
 nlohmann::json free_lessons_json(const free_lesson_status& status)
 {
     nlohmann::json out;
@@ -99,82 +58,91 @@ nlohmann::json free_lessons_json(const free_lesson_status& status)
     return out;
 }
 
-nlohmann::json free_lessons_data(const gateway& g, const visitor& who, const free_lessons_view& v)
+// `entered` is the subscription code of a form that was rejected with `error`.
+async::task<http::response> render_free_lesson_form(
+    gateway& g, const http::request& request, const visitor& who, std::string entered, std::string error)
 {
+    const auto id = path_id(request, "course_id");
+    free_lesson_status status;
+    auto body = [&](db::transaction& tx) {
+        auto view = read_media_view(tx, g, id);
+        status = free_lesson_status_of(tx, id);
+        return view;
+    };
+    const auto v = co_await g.db.snapshot(body);
+    const auto& l = require_course_lesson(v, path_id(request, "lesson_id"));
     const page_translator tr(g.pages, who);
-    auto data = course_header_json(g, v.course, "free", who);
-    data["may_change"] = rights_of(who, right::free_access).can_edit(v.course.id);
-    data["subscription_code"] = v.status.subscription_code.value_or("");
-    data["ticked"] = nlohmann::json::array();
-    data["modules"] = nlohmann::json::array();
-    std::int64_t module = 0;
-    for (const auto& l : v.media.structure) {
-        if (l.is_removed)
-            continue;
-        if (data["modules"].empty() || l.module_id != module) {
-            module = l.module_id;
-            const bool is_first = data["modules"].empty();
-            data["modules"].push_back({{"module_title", l.module_title}, {"is_open", is_first}});
-        }
-        const bool is_checked = std::ranges::binary_search(v.status.ticked, l.id);
-        nlohmann::json one{{"lesson_id", l.id}, {"lesson_title", l.name()}, {"is_ticked", is_checked}};
-        data["modules"].back()["lessons"].push_back(one);
-        if (!is_checked)
-            continue;
-        data["modules"].back()["is_open"] = true;
-        one["blocker"] = free_lesson_blocker(tr, v, l);
-        one["plays"] = std::ranges::binary_search(v.status.playing, l.id);
-        data["ticked"].push_back(std::move(one));
-    }
-    data["any_ticked"] = !data["ticked"].empty();
-    return data;
+    auto data = lesson_header_json(g, v.course, l, who);
+    data["may_change"] = rights_of(who, right::free_access).can_edit(id);
+    data["subscription_code"] = error.empty() ? status.subscription_code.value_or("") : entered;
+    data["wrong"] = error;
+    if (request.query.get("done"))
+        data["done"] = tr.text(say("Saved."));
+    if (std::ranges::binary_search(status.ticked, l.id))
+        data["free"] = {{"blocker", free_lesson_blocker(tr, v, status, l)},
+            {"plays", std::ranges::binary_search(status.playing, l.id)}};
+    co_return render_admin_page(
+        g, who, "/admin/courses", "course_lesson_free", std::move(data), error.empty() ? 200 : 422);
 }
 
 } // namespace
 
-async::task<http::response> free_lessons_page(gateway& g, http::request& request, const visitor& who)
+std::string free_lesson_blocker(
+    const page_translator& tr, const media_view& v, const free_lesson_status& status, const lesson& l)
 {
-    const auto id = path_id(request, "course_id");
-    require_can_view(who, id);
-    query_reader query(request);
-    const auto done = query.text("done");
-    query.reject_unread_fields();
-    const auto v = co_await read_free_lessons_view(g, id);
-    auto data = free_lessons_data(g, who, v);
-    if (done)
-        data["done"] = page_translator(g.pages, who).text(say("Saved."));
-    co_return render_admin_page(g, who, "/admin/courses", "course_free_lessons", std::move(data));
+    if (std::ranges::find(v.media.existing, l.id, &media_part::lesson_id) == v.media.existing.end())
+        return tr.text(say("The lesson has no video yet."));
+    if (!v.course.has_boomstream_key)
+        return tr.text(say("The Boomstream API key is missing"));
+    if (v.course.state == "paused" || v.course.has_ended(base::now()))
+        return tr.text(say("The course is paused, or access to it has expired."));
+    const auto& code = status.subscription_code;
+    if (!code)
+        return tr.text(say("Free lessons require a separate subscription that students do not use."));
+    if (const auto obstacle = free_subscription_error(v.media, *code); !obstacle.empty())
+        return tr.text(obstacle);
+    if (type_of_subscription(v.media, *code).empty())
+        return tr.text(
+            say("Boomstream has not reported the subscription type yet. If this persists, check the code "
+                "or select the type under “Subscription”."));
+    const auto problem = std::ranges::find(status.problems, l.id, &free_video_problem::lesson_id);
+    return problem == status.problems.end() ? std::string() : free_video_problem_text(tr, *problem);
+}
+
+async::task<http::response> free_lesson_settings_page(gateway& g, http::request& request, const visitor& who)
+{
+    require_can_view(who, path_id(request, "course_id"));
+    co_return co_await render_free_lesson_form(g, request, who, "", "");
 }
 
 // One transaction: a crash before COMMIT changes nothing. Sending the form again leaves the same lessons free.
-async::task<http::response> free_lessons_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> free_lesson_form(gateway& g, http::request& request, const visitor& who)
 {
     const auto id = path_id(request, "course_id");
     require_can_edit(who, id);
-    auto f = submitted_form(request, form::signed_in_limits);
-    std::vector<std::int64_t> lessons;
-    for (const auto& number : f.checked_boxes("lesson-"))
-        lessons.push_back(validate_number(number, "lesson", 1, INT64_MAX));
+    const auto lesson_id = path_id(request, "lesson_id");
+    auto f = submitted_form(request);
+    const bool is_free = f.text("free") == "on";
     const auto entered = f.text_or("subscription_code", "");
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
     auto body = [&](db::transaction& tx) {
         std::optional<std::string> code;
-        if (!entered.empty())
+        if (is_free && !entered.empty())
             code = validate_subscription_code(entered, "subscription_code");
+        require_course(tx, id, "course");
+        lock_course(tx, id);
+        auto lessons = free_lesson_status_of(tx, id).ticked;
+        std::erase(lessons, lesson_id);
+        if (is_free)
+            lessons.push_back(lesson_id);
         put_free_lessons(tx, by, id, lessons, code, "lesson");
     };
-    const auto wrong = co_await catch_form_error_text(g.pages, who, g.db.transact(body));
-    if (wrong.empty())
-        co_return http::response::redirect(path_of_course(id) + "/free-lessons?done=saved");
-    auto v = co_await read_free_lessons_view(g, id);
-    std::ranges::sort(lessons);
-    v.status.ticked = lessons;
-    auto data = free_lessons_data(g, who, v);
-    data["subscription_code"] = entered;
-    data["any_ticked"] = false; // the selection was not saved
-    data["wrong"] = wrong;
-    co_return render_admin_page(g, who, "/admin/courses", "course_free_lessons", std::move(data), 422);
+    const auto error = co_await catch_form_error_text(g.pages, who, g.db.transact(body));
+    if (!error.empty())
+        co_return co_await render_free_lesson_form(g, request, who, entered, error);
+    co_return http::response::redirect(
+        is_free ? request.path + "?done=saved" : path_of_lesson_row(id, lesson_id, "saved"));
 }
 
 async::task<http::response> free_lessons_route(gateway& g, api_call& c)

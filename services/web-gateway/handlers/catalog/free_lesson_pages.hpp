@@ -1,14 +1,22 @@
 // Free lessons: the author's page and the API.
 #pragma once
 
+#include "handlers/catalog/media_view.hpp"
 #include "handlers/middleware/api_auth.hpp"
 #include "handlers/middleware/page_auth.hpp"
+#include "storage/catalog/free_lessons.hpp"
+
+#include "coursegate/site/page_translator.hpp"
 
 namespace coursegate::web_gateway {
 
-// GET, POST /admin/courses/{course_id}/free-lessons
-async::task<http::response> free_lessons_page(gateway& g, http::request& request, const visitor& who);
-async::task<http::response> free_lessons_form(gateway& g, http::request& request, const visitor& who);
+// What keeps a free lesson from playing for visitors; empty if nothing does.
+std::string free_lesson_blocker(
+    const page_translator& tr, const media_view& v, const free_lesson_status& status, const lesson& l);
+
+// GET, POST /admin/courses/{course_id}/lessons/{lesson_id}/free
+async::task<http::response> free_lesson_settings_page(gateway& g, http::request& request, const visitor& who);
+async::task<http::response> free_lesson_form(gateway& g, http::request& request, const visitor& who);
 // GET, PUT /v1/courses/{course_id}/free-lessons
 async::task<http::response> free_lessons_route(gateway& g, api_call& c);
 async::task<http::response> put_free_lessons_route(gateway& g, api_call& c);

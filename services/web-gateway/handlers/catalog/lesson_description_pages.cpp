@@ -38,9 +38,8 @@ async::task<http::response> render_description_editor(
 {
     auto body = [&](db::transaction& tx) { return require_described_lesson(tx, request); };
     const auto found = co_await g.db.snapshot(body);
-    auto data = course_header_json(g, found.course, "media", who);
-    data.update({{"lesson_id", found.lesson.id}, {"lesson_title", found.lesson.name()}, {"wrong", error},
-        {"description", error.empty() ? found.description : entered},
+    auto data = lesson_header_json(g, found.course, found.lesson, who);
+    data.update({{"wrong", error}, {"description", error.empty() ? found.description : entered},
         {"description_html", markdown_to_html(found.description, 3)}});
     if (request.query.get("done"))
         data["done"] = g.pages.text(who.language, say("Saved."));

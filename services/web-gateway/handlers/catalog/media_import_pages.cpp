@@ -3,9 +3,9 @@
 #include "domain/catalog/media_table.hpp"
 #include "handlers/catalog/boomstream_lookup.hpp"
 #include "handlers/catalog/course_pages.hpp"
-#include "handlers/catalog/media_list.hpp"
 #include "handlers/catalog/media_view.hpp"
 #include "handlers/catalog/unlisted_videos.hpp"
+#include "handlers/catalog/video_editors.hpp"
 #include "handlers/middleware/admin_menu.hpp"
 #include "handlers/middleware/staff_auth.hpp"
 #include "handlers/middleware/user_concurrency_limits.hpp"
@@ -167,7 +167,7 @@ http::response render_media_diff(gateway& g, const visitor& who, const media_vie
     for (const auto& m : v.media.existing)
         before.emplace(std::pair(m.lesson_id, m.part), &m);
 
-    auto data = course_header_json(g, v.course, "media", who);
+    auto data = course_header_json(g, v.course, "lessons", who);
     data["media_path"] = path_of_media(v.course.id);
     data["table"] = text;
     data["mark"] = media_fingerprint(v.media);
@@ -275,9 +275,8 @@ media_table_input parse_media_form(const http::request& request)
 enum class save_outcome
 {
     done,
-    first_videos, // done, as a step of the setup checklist
-    conflict,     // somebody changed the map between preview and save
-    not_savable,  // a row is rejected after all
+    conflict,    // somebody changed the map between preview and save
+    not_savable, // a row is rejected after all
 };
 
 } // namespace
@@ -319,12 +318,8 @@ async::task<http::response> preview_media_changes(
         }
     };
     co_await g.db.snapshot(load);
-    if (!wrong.empty()) {
-        media_page_state what;
-        what.table = text;
-        what.error = translate_error(g.pages, who.language, wrong);
-        co_return render_media(g, who, v, what);
-    }
+    if (!wrong.empty())
+        co_return render_media_import(g, who, v, text, translate_error(g.pages, who.language, wrong));
     auto plan = [&] { return plan_media_import(v.media, table); };
     auto p = co_await g.user_limits.offload_if_large(text.size(), plan);
     const auto unlisted = co_await find_unlisted_videos(g, v, p.plan.to_write);
@@ -365,7 +360,7 @@ async::task<http::response> media_import_form(gateway& g, http::request& request
             if (!p.may_save ||
                 put_media(tx, by, c, p.valid_rows, std::nullopt, false, is_whole).first_refused())
                 return save_outcome::not_savable;
-            return media.existing.empty() ? save_outcome::first_videos : save_outcome::done;
+            return save_outcome::done;
         };
         auto outcome = save_outcome::not_savable;
         try {
@@ -375,10 +370,8 @@ async::task<http::response> media_import_form(gateway& g, http::request& request
         }
         catch (const input::table_error&) { // the preview below reports the error
         }
-        if (outcome == save_outcome::first_videos)
-            co_return http::response::redirect(path_of_course(id) + "?done=videos");
         if (outcome == save_outcome::done)
-            co_return http::response::redirect(path_of_media(id) + "?done=saved");
+            co_return http::response::redirect(path_of_course(id) + "?done=videos");
         if (outcome == save_outcome::conflict)
             wrong = tr.text(say("Someone else has edited the course videos. Review the changes again."));
     }
@@ -386,10 +379,7 @@ async::task<http::response> media_import_form(gateway& g, http::request& request
         co_return co_await preview_media_changes(g, who, id, sent.text);
     auto load = [&](db::transaction& tx) { return read_media_view(tx, g, id); };
     const auto v = co_await g.db.snapshot(load);
-    media_page_state what;
-    what.table = sent.text;
-    what.error = wrong;
-    co_return render_media(g, who, v, what);
+    co_return render_media_import(g, who, v, sent.text, wrong);
 }
 
 async::task<http::response> media_csv(gateway& g, http::request& request, const visitor& who)

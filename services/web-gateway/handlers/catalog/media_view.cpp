@@ -1,6 +1,11 @@
 #include "handlers/catalog/media_view.hpp"
 
+#include "storage/catalog/lesson_statuses.hpp"
 #include "storage/catalog/media.hpp"
+
+#include "coursegate/courses/video_view.hpp"
+
+#include <algorithm>
 
 namespace coursegate::web_gateway {
 
@@ -10,8 +15,31 @@ media_view read_media_view(db::transaction& tx, const gateway& g, std::int64_t c
     out.course = require_course(tx, course_id, "course");
     out.media = load_media_catalog(tx, out.course);
     out.api_key = load_course_keys(tx, g.keys, course_id).boomstream_api_key;
-    out.lessons_awaiting_video = list_lessons_awaiting_video(tx, course_id);
+    out.boomstream_titles = load_boomstream_titles(tx, course_id);
     return out;
+}
+
+const lesson& require_course_lesson(const media_view& v, std::int64_t lesson_id)
+{
+    const auto found = std::ranges::find(v.media.structure, lesson_id, &lesson::id);
+    if (found == v.media.structure.end())
+        throw request_error(error_kind::not_found, slug::lesson_not_found, "Lesson not found.", "lesson_id");
+    return *found;
+}
+
+std::string video_caption(const media_view& v, const media_part& video)
+{
+    const auto found = v.boomstream_titles.find(video.boom_media);
+    const auto& title = found == v.boomstream_titles.end() ? video.title : found->second;
+    return (title.empty() ? video.boom_media : title) +
+           (video.seconds ? " · " + format_video_time(*video.seconds) : "");
+}
+
+std::string path_of_lesson_row(std::int64_t course_id, std::int64_t lesson_id, const std::string& done)
+{
+    const auto id = std::to_string(lesson_id);
+    return "/admin/courses/" + std::to_string(course_id) + "?lesson=" + id +
+           (done.empty() ? "" : "&done=" + done) + "#lesson-" + id;
 }
 
 std::string path_of_media(std::int64_t course_id)

@@ -17,12 +17,21 @@ struct media_view
     web_gateway::course course;
     media_catalog media;
     std::optional<base::secret> api_key{};
-    std::vector<std::int64_t> lessons_awaiting_video{};
+    std::map<std::string, std::string> boomstream_titles{}; // by video code
 };
 
 // Throws `request_error` (course_not_found).
 media_view read_media_view(db::transaction& tx, const gateway& g, std::int64_t course_id);
 
+// Throws `request_error` (lesson_not_found).
+const lesson& require_course_lesson(const media_view& v, std::int64_t lesson_id);
+
+// "Working with text · 11:05". The title is the one in Boomstream, by which an author notices a wrong video.
+std::string video_caption(const media_view& v, const media_part& video);
+
+// Where the forms about videos are sent.
 std::string path_of_media(std::int64_t course_id);
+// The lesson's row on the Lessons tab. `done` selects the message above it.
+std::string path_of_lesson_row(std::int64_t course_id, std::int64_t lesson_id, const std::string& done = {});
 
 } // namespace coursegate::web_gateway

@@ -4,6 +4,7 @@
 #include "domain/catalog/rule_validation.hpp"
 #include "domain/user.hpp"
 #include "handlers/catalog/course_pages.hpp"
+#include "handlers/catalog/media_view.hpp"
 #include "handlers/middleware/admin_menu.hpp"
 #include "handlers/middleware/staff_auth.hpp"
 #include "storage/catalog/access_rules.hpp"
@@ -28,11 +29,6 @@ namespace {
 
 constexpr std::size_t max_listed_people = 200;
 
-std::string rules_page_path(std::int64_t course_id)
-{
-    return std::string(courses_path) + "/" + std::to_string(course_id) + "/rules";
-}
-
 // A rule as typed in the form: its scope and its name. Without `rule`, the scope inherits the rule of the enclosing
 // scope.
 struct rule_input
@@ -46,27 +42,29 @@ struct rule_input
     std::optional<access_rule> rule{};
 };
 
-rule_input parse_rule_form(form& f, std::int64_t course_id)
+rule_input parse_rule_scope(const std::string& key, std::int64_t course_id)
 {
     rule_input out;
-    out.scope_key = f.text("place");
-    out.name = f.text("rule");
-    out.days = f.text("days");
-    out.reason = validate_line(f.text_or("reason", ""), "reason", 500);
-    const auto colon = out.scope_key.find(':');
-    out.scope = out.scope_key.substr(0, colon);
+    out.scope_key = key;
+    const auto colon = key.find(':');
+    out.scope = key.substr(0, colon);
     std::optional<std::int64_t> id;
-    if (colon != out.scope_key.npos)
-        id = validate_number(
-            out.scope_key.substr(colon + 1), "place", 1, std::numeric_limits<std::int64_t>::max());
+    if (colon != key.npos)
+        id = validate_number(key.substr(colon + 1), "place", 1, INT64_MAX);
     out.scope_id = validate_scope(course_id, out.scope, id);
+    return out;
+}
+
+void validate_rule_input(rule_input& out, std::int64_t course_id)
+{
+    out.reason = validate_line(out.reason, "reason", 500);
     if (out.name == "default")
-        return out;
+        return;
     std::optional<std::int64_t> days;
     if (properties_of(validate_rule_kind(out.name)).needs_days) // the form always sends the field
         days = validate_number(out.days, "days", 0, 3650);
+    const auto id = out.scope == "course" ? std::nullopt : std::optional(out.scope_id);
     out.rule = validate_rule(course_id, out.scope, id, out.name, days);
-    return out;
 }
 
 struct rules_view
@@ -110,35 +108,27 @@ nlohmann::json select_option(const std::string& value, const std::string& name, 
     return {{"value", value}, {"name", name}, {"chosen", is_chosen}};
 }
 
-nlohmann::json scope_options(const page_translator& tr, const rules_view& v, const std::string& chosen)
+// The row of the lesson, or of the module's first lesson.
+std::string path_of_rule_scope(const rules_view& v, const rule_input& in, const std::string& done)
 {
-    auto out = nlohmann::json::array();
-    out.push_back(select_option("course", tr.text(say("entire course")), chosen == "course"));
-    std::int64_t module = 0;
-    for (const auto& l : v.media.structure) {
-        if (l.is_removed)
-            continue;
-        if (l.module_id != module) {
-            module = l.module_id;
-            const auto value = "module:" + std::to_string(module);
-            out.push_back(select_option(value, scope_label(tr, v, "module", module), chosen == value));
-        }
-        const auto value = "lesson:" + std::to_string(l.id);
-        out.push_back(select_option(value, "– " + title_of(v.media, l.id), chosen == value));
-    }
-    return out;
+    for (const auto& l : v.media.structure)
+        if (!l.is_removed && in.scope != "course" &&
+            in.scope_id == (in.scope == "lesson" ? l.id : l.module_id))
+            return path_of_lesson_row(v.course.id, l.id, done);
+    return path_of_course(v.course.id) + (done.empty() ? "" : "?done=" + done);
 }
 
 void add_rule_form_data(nlohmann::json& data, const page_translator& tr, const rules_view& v,
     const rule_input& entered, const staff_rights& may)
 {
-    data["scope_options"] = scope_options(tr, v, entered.scope_key);
+    data["place"] = entered.scope_key;
+    data["where"] = scope_label(tr, v, entered.scope, entered.scope_id);
     data["rules"] = nlohmann::json::array();
     data["rules"].push_back(
         select_option("default", tr.text(say("use the inherited rule")), entered.name == "default"));
     for (const auto rule : courses::rule_kinds) {
         const std::string name(to_string(rule));
-        if (may.changes_all || !properties_of(rule).is_admin_only)
+        if (may.changes_all || !properties_of(rule).is_admin_only || entered.name == name)
             data["rules"].push_back(
                 select_option(name, rule_label(tr, rule, std::nullopt), entered.name == name));
     }
@@ -146,24 +136,14 @@ void add_rule_form_data(nlohmann::json& data, const page_translator& tr, const r
     data["reason"] = entered.reason;
 }
 
-http::response render_rules(gateway& g, const visitor& who, const rules_view& v, const rule_input& entered,
-    const std::string& wrong, const std::string& done, int status)
+http::response render_rule_form(
+    gateway& g, const visitor& who, const rules_view& v, const rule_input& entered, const std::string& wrong)
 {
-    const page_translator tr(g.pages, who);
-    auto data = course_header_json(g, v.course, "rules", who);
-    data["rules_path"] = rules_page_path(v.course.id);
+    auto data = course_header_json(g, v.course, "lessons", who);
+    data["back_path"] = path_of_rule_scope(v, entered, "");
     data["wrong"] = wrong;
-    data["done"] = done;
-    data["set"] = nlohmann::json::array();
-    for (const auto& r : v.rules) {
-        nlohmann::json one;
-        one["where"] = scope_label(tr, v, r.scope, r.scope_id);
-        one["rule"] = rule_label(tr, r.rule, r.days);
-        data["set"].push_back(std::move(one));
-    }
-    data["none_set"] = v.rules.empty();
-    add_rule_form_data(data, tr, v, entered, rights_of(who));
-    return render_admin_page(g, who, courses_path, "course_rules", std::move(data), status);
+    add_rule_form_data(data, page_translator(g.pages, who), v, entered, rights_of(who));
+    return render_admin_page(g, who, courses_path, "course_rule", std::move(data), wrong.empty() ? 200 : 422);
 }
 
 // A member of the team who may not see students gets only their number.
@@ -189,8 +169,8 @@ http::response render_rule_impact(gateway& g, const visitor& who, const rules_vi
     const rule_input& entered, const rule_impact& gains, const site::contact_links& links)
 {
     const page_translator tr(g.pages, who);
-    auto data = course_header_json(g, v.course, "rules", who);
-    data["rules_path"] = rules_page_path(v.course.id);
+    auto data = course_header_json(g, v.course, "lessons", who);
+    data["back_path"] = path_of_rule_scope(v, entered, "");
     data["place"] = entered.scope_key;
     data["rule"] = entered.name;
     data["days"] = entered.days;
@@ -263,13 +243,14 @@ async::task<http::response> rules_page(gateway& g, http::request& request, const
     require_can_view(who, id);
     auto body = [&](db::transaction& tx) { return load_rules_view(tx, id); };
     const auto v = co_await g.db.snapshot(body);
-    rule_input nothing;
-    nothing.scope_key = "course";
-    nothing.name = "on_pass";
-    const std::string none;
-    const auto done =
-        request.query.get("done") ? page_translator(g.pages, who).text(say("Rule saved.")) : std::string();
-    co_return render_rules(g, who, v, nothing, none, done, 200);
+    auto current = parse_rule_scope(std::string(request.query.get("place").value_or("course")), id);
+    current.name = current.scope == "course" ? "on_pass" : "default";
+    for (const auto& r : v.rules)
+        if (r.scope == current.scope && r.scope_id == current.scope_id) {
+            current.name = to_string(r.rule);
+            current.days = r.days ? std::to_string(*r.days) : "";
+        }
+    co_return render_rule_form(g, who, v, current, "");
 }
 
 // The preview only reads. Saving is one transaction. A crash before COMMIT changes nothing; after COMMIT the
@@ -283,20 +264,19 @@ async::task<http::response> rule_form(gateway& g, http::request& request, const 
     const bool locks = f.text_or("lock_unlocked", "") == "on";
     if (locks && !rights_of(who, right::students).can_edit(id))
         throw invalid("lock_unlocked", "Locking lessons requires the permission to manage students.");
-    rule_input entered;
-    entered.scope_key = f.text("place");
+    auto entered = parse_rule_scope(f.text("place"), id);
+    entered.reason = f.text_or("reason", "");
     entered.name = f.text("rule");
     entered.days = f.text("days");
     std::optional<request_error> wrong;
     try {
-        entered = parse_rule_form(f, id);
+        validate_rule_input(entered, id);
         if (saves && entered.rule)
             require_rule_permission(rights_of(who), entered.rule->rule);
     }
     catch (const request_error& error) {
         wrong = error;
     }
-    f.text_or("reason", "");
     f.reject_unread_fields();
     auto load = [&](db::transaction& tx) { return load_rules_view(tx, id); };
     if (!wrong && !saves) {
@@ -334,13 +314,12 @@ async::task<http::response> rule_form(gateway& g, http::request& request, const 
             wrong = error;
         }
     }
-    if (!wrong)
-        co_return http::response::redirect(rules_page_path(id) + "?done=saved");
     const auto v = co_await g.db.snapshot(load);
+    if (!wrong)
+        co_return http::response::redirect(path_of_rule_scope(v, entered, "rule"));
     who.refused_field = wrong->field();
     const auto sentence = page_translator(g.pages, who).text(rule_error_message(*wrong));
-    const std::string none;
-    co_return render_rules(g, who, v, entered, sentence, none, 422);
+    co_return render_rule_form(g, who, v, entered, sentence);
 }
 
 async::task<http::response> rule_impact_route(gateway& g, api_call& c)

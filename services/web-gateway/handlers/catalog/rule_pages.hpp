@@ -10,7 +10,7 @@
 
 namespace coursegate::web_gateway {
 
-// GET /admin/courses/{course_id}/rules
+// GET /admin/courses/{course_id}/rules?place=lesson:501: the form for one lesson, one module or, by default, the course
 async::task<http::response> rules_page(gateway& g, http::request& request, const visitor& who);
 // POST /admin/courses/{course_id}/rules: step=look shows who would gain, step=save saves
 async::task<http::response> rule_form(gateway& g, http::request& request, const visitor& who);

@@ -1,6 +1,6 @@
 #include "handlers/catalog/subscription_pages.hpp"
 
-#include "handlers/catalog/course_pages.hpp"
+#include "handlers/catalog/course_settings_page.hpp"
 #include "handlers/catalog/credential_checks.hpp"
 #include "handlers/catalog/media_view.hpp"
 #include "handlers/middleware/json_serializers.hpp"
@@ -33,7 +33,7 @@ request_error unsuitable_subscription_error(std::string_view text)
 
 std::string path_of_subscription(std::int64_t course_id)
 {
-    return path_of_course(course_id) + "/subscription";
+    return course_settings_path(course_id) + "#subscription";
 }
 
 // "Loops (HOP3CJoH)"
@@ -102,18 +102,13 @@ nlohmann::json change_preview(const page_translator& tr, const media_view& v, co
     return out;
 }
 
-async::task<nlohmann::json> subscription_page_data(gateway& g, const visitor& who, std::int64_t course_id)
+} // namespace
+
+nlohmann::json subscription_card_json(db::transaction& tx, const page_translator& tr, const course& c)
 {
-    course c;
-    media_catalog media;
-    auto body = [&](db::transaction& tx) {
-        c = require_course(tx, course_id, "course");
-        media = load_media_catalog(tx, c);
-        return subscription_status_of(tx, course_id);
-    };
-    const auto status = co_await g.db.snapshot(body);
-    const page_translator tr(g.pages, who);
-    auto data = course_header_json(g, c, "subscription", who);
+    const auto media = load_media_catalog(tx, c);
+    const auto status = subscription_status_of(tx, c.id);
+    nlohmann::json data;
     data["sentence"] = subscription_summary(tr, status);
     data["lacks_key"] = !c.has_boomstream_key;
     data["is_exposed"] = status.exposed_video_count > 0;
@@ -132,10 +127,8 @@ async::task<nlohmann::json> subscription_page_data(gateway& g, const visitor& wh
         data["former"] = tr.plural(say("The code of {n} student still unlocks the whole subscription."),
             say("The codes of {n} students still unlock the whole subscription."),
             status.unmigrated_student_count);
-    co_return data;
+    return data;
 }
-
-} // namespace
 
 std::string subscription_summary(const page_translator& tr, const subscription_status& status)
 {
@@ -172,15 +165,6 @@ async::task<std::vector<std::string>> videos_missing_from(
     co_return out;
 }
 
-async::task<http::response> subscription_page(gateway& g, http::request& request, const visitor& who)
-{
-    const auto id = path_id(request, "course_id");
-    require_can_view(who, id);
-    query_reader(request).reject_unread_fields();
-    auto data = co_await subscription_page_data(g, who, id);
-    co_return render_admin_page(g, who, "/admin/courses", "course_subscription", std::move(data));
-}
-
 // Boomstream is only read. The change is one transaction: a crash before COMMIT changes nothing, and after it the
 // outbox has the events. Sending the form again changes nothing more.
 async::task<http::response> subscription_form(gateway& g, http::request& request, const visitor& who)
@@ -194,24 +178,25 @@ async::task<http::response> subscription_form(gateway& g, http::request& request
     asked.is_confirmed = f.text_or("confirmed", "") == "on";
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto data = co_await subscription_page_data(g, who, asked.course_id);
+    auto data = co_await course_settings_json(g, who, asked.course_id);
+    auto& card = data["subscription"];
     auto save = [&](db::transaction& tx) { change_subscription(tx, g, by, asked); };
     auto work = [&]() -> async::task<void> {
         asked.code = validate_subscription_code(entered, "subscription_code");
         const auto v = co_await look_up_subscription(g, asked);
-        data["preview"] = change_preview(page_translator(g.pages, who), v, asked);
+        card["preview"] = change_preview(page_translator(g.pages, who), v, asked);
         if (saves)
             co_await g.db.transact(save);
     };
     const auto wrong = co_await catch_form_error_text(g.pages, who, work());
     if (saves && wrong.empty())
         co_return http::response::redirect(path_of_subscription(asked.course_id));
-    data["subscription_code"] = entered;
-    data["offers_change"] = true;
+    card["subscription_code"] = entered;
+    card["offers_change"] = true;
     data["wrong"] = wrong;
     const bool is_preview = !saves && !asked.code.empty(); // it succeeds whatever Boomstream says
     co_return render_admin_page(
-        g, who, "/admin/courses", "course_subscription", std::move(data), is_preview ? 200 : 422);
+        g, who, "/admin/courses", "course_settings", std::move(data), is_preview ? 200 : 422);
 }
 
 // One transaction: a crash before COMMIT changes nothing. Sending the form again changes nothing more.

@@ -1,6 +1,7 @@
-// A course's subscription at Boomstream, and the change to a code for each video: the author's page and the API.
+// A course's subscription at Boomstream, and the change to a code for each video: the author's forms and the API.
 #pragma once
 
+#include "domain/course.hpp"
 #include "handlers/catalog/credential_checks.hpp"
 #include "handlers/middleware/api_auth.hpp"
 #include "handlers/middleware/page_auth.hpp"
@@ -10,8 +11,7 @@
 
 namespace coursegate::web_gateway {
 
-// GET, POST /admin/courses/{course_id}/subscription
-async::task<http::response> subscription_page(gateway& g, http::request& request, const visitor& who);
+// POST /admin/courses/{course_id}/subscription
 async::task<http::response> subscription_form(gateway& g, http::request& request, const visitor& who);
 // POST /admin/courses/{course_id}/subscription/type
 async::task<http::response> subscription_type_form(gateway& g, http::request& request, const visitor& who);
@@ -20,6 +20,9 @@ async::task<http::response> retry_migration_form(gateway& g, http::request& requ
 // GET, PUT /v1/courses/{course_id}/subscription
 async::task<http::response> subscription_route(gateway& g, api_call& c);
 async::task<http::response> change_subscription_route(gateway& g, api_call& c);
+
+// What the Settings tab shows about the subscription.
+nlohmann::json subscription_card_json(db::transaction& tx, const page_translator& tr, const course& c);
 
 // "Subscription: one code unlocks 51 videos"
 std::string subscription_summary(const page_translator& tr, const subscription_status& status);

@@ -5,7 +5,8 @@
 #include "coursegate/site/request_reader.hpp"
 #include "coursegate/site/text_validation.hpp"
 #include "coursegate/site/validation.hpp"
-#include "handlers/middleware/admin_menu.hpp"
+#include "handlers/catalog/boomstream_lookup.hpp"
+#include "handlers/catalog/lessons_tab.hpp"
 #include "handlers/middleware/staff_auth.hpp"
 #include "storage/catalog/media.hpp"
 
@@ -56,11 +57,14 @@ async::task<http::response> video_remedy_form(gateway& g, http::request& request
         else
             mark_as_needing_no_video(tx, by, course_id, lesson_id);
     };
-    media_page_state state;
-    state.action_error = co_await catch_form_error_text(
+    auto error = co_await catch_form_error_text(
         g.pages, who, adds ? add_to_subscription(g, by, v, video) : g.db.transact(save));
-    co_return state.action_error.empty() ? http::response::redirect(path_of_media(course_id) + "?done=saved")
-                                         : render_media(g, who, v, state);
+    if (!error.empty())
+        co_return co_await render_lessons_tab(g, request, who, std::move(error));
+    const auto shown = adds ? std::ranges::find(v.media.existing, video, &media_part::boom_media)->lesson_id
+                       : moves ? target_id
+                               : lesson_id;
+    co_return http::response::redirect(path_of_lesson_row(course_id, shown, "videos"));
 }
 
 } // namespace coursegate::web_gateway

@@ -1,7 +1,7 @@
 // The buttons beside a video or a lesson that has a problem.
 #pragma once
 
-#include "handlers/catalog/media_list.hpp"
+#include "handlers/middleware/page_auth.hpp"
 
 namespace coursegate::web_gateway {
 

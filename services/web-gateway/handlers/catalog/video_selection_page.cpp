@@ -4,8 +4,8 @@
 #include "handlers/catalog/boomstream_lookup.hpp"
 #include "handlers/catalog/course_pages.hpp"
 #include "handlers/catalog/media_import_pages.hpp"
-#include "handlers/catalog/media_list.hpp"
 #include "handlers/catalog/media_view.hpp"
+#include "handlers/catalog/video_editors.hpp"
 #include "handlers/middleware/staff_auth.hpp"
 
 #include "coursegate/site/page_form.hpp"
@@ -122,7 +122,7 @@ async::task<http::response> media_choice_page(gateway& g, http::request& request
     const auto found = co_await fetch_project_videos(g, v);
 
     const page_translator tr(g.pages, who);
-    auto data = course_header_json(g, v.course, "media", who);
+    auto data = course_header_json(g, v.course, "lessons", who);
     data["media_path"] = path_of_media(id);
     if (!v.api_key)
         data["wrong"] = tr.text(say("This course has no Boomstream API key yet."));

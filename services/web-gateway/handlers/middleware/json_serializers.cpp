@@ -19,7 +19,8 @@ nlohmann::json json_of(const course& c)
         {"stepik_client_id", c.stepik_client_id}, {"has_boomstream_key", c.has_boomstream_key},
         {"default_subscription", json_of(c.default_subscription)}, {"access_until", json_of(c.access_until)},
         {"sweep_interval_seconds", json_of(c.sweep_interval_seconds)}, {"contact", json_or_null(c.contact)},
-        {"connected_at", base::to_iso8601(c.connected_at)}, {"updated_at", base::to_iso8601(c.updated_at)}};
+        {"archived_at", json_of(c.archived_at)}, {"connected_at", base::to_iso8601(c.connected_at)},
+        {"updated_at", base::to_iso8601(c.updated_at)}};
 }
 
 nlohmann::json json_of(const lesson& l)

@@ -1,5 +1,6 @@
 #include "handlers/people/student_list_page.hpp"
 
+#include "domain/initials.hpp"
 #include "handlers/catalog/course_pages.hpp"
 #include "handlers/middleware/admin_menu.hpp"
 #include "handlers/middleware/last_seen_format.hpp"
@@ -14,7 +15,6 @@
 #include "storage/people/student_list.hpp"
 #include "storage/people/student_search_and_timeline.hpp"
 
-#include "coursegate/input/text_cleanup.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/page_translator.hpp"
 #include "coursegate/site/request_reader.hpp"
@@ -29,23 +29,6 @@ namespace coursegate::web_gateway {
 namespace {
 
 constexpr int students_per_page = 50;
-
-// "AK" of "Anna Karenina": its first letters, whatever their alphabet.
-std::string initials_of(const std::string& name)
-{
-    std::string out;
-    int letters = 0;
-    for (std::size_t at = 0; at < name.size() && letters < 2; ++at) {
-        if (at > 0 && name[at - 1] != ' ')
-            continue;
-        ++letters;
-        std::string_view initial; // an emoji may have several code points
-        for (std::size_t length = 1; initial.empty(); ++length)
-            initial = input::grapheme_prefix(std::string_view(name).substr(at), length);
-        out += initial;
-    }
-    return out;
-}
 
 nlohmann::json student_card_json(
     const page_translator& tr, const student_list_item& p, const std::map<std::int64_t, std::string>& titles)

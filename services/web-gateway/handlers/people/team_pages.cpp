@@ -1,5 +1,6 @@
 #include "handlers/people/team_pages.hpp"
 
+#include "domain/initials.hpp"
 #include "handlers/catalog/course_pages.hpp"
 #include "handlers/middleware/permission_labels.hpp"
 #include "handlers/middleware/staff_auth.hpp"
@@ -25,6 +26,7 @@ struct team_view
     bool has_seller = false;
     std::vector<team_member> members;
     std::vector<team_invitation> invitations;
+    course_summary summary;
 };
 
 // Messages shown above the page, and the selected permissions of a rejected form.
@@ -59,7 +61,7 @@ void add_members_and_invitations(
     for (const auto& m : v.members) {
         const bool is_sent = feedback.selected && feedback.member == m.user_id;
         data["members"].push_back({{"id", base::to_string(m.user_id)}, {"person", m.name},
-            {"member_email", m.email == m.name ? "" : m.email},
+            {"initials", initials_of(m.name)}, {"member_email", m.email == m.name ? "" : m.email},
             {"in_short", permissions_summary(tr, m.permissions)}, {"has_joined", m.has_joined},
             {"is_sent", is_sent},
             {"ticks", permission_checkboxes(
@@ -81,11 +83,13 @@ async::task<http::response> render_team_page(
     auto body = [&](db::transaction& tx) {
         const auto seller = find_team_seller(tx, id, who.user_id);
         return team_view{require_course(tx, id, "course"), seller.has_value(),
-            list_team_members(tx, id, seller), list_pending_team_invitations(tx, id)};
+            list_team_members(tx, id, seller), list_pending_team_invitations(tx, id),
+            load_course_summary(tx, id)};
     };
     const auto v = co_await g.db.snapshot(body);
     const page_translator tr(g.pages, who);
     auto data = course_header_json(g, v.course, "team", who);
+    data["course_summary"] = course_summary_json(tr, v.summary);
     data["done"] = feedback.done;
     data["wrong"] = feedback.error;
     if (rights_of(who, right::owner).can_view(id))

@@ -8,6 +8,7 @@
 #include "storage/people/student_search_and_timeline.hpp"
 
 #include "coursegate/courses/access_explanation.hpp"
+#include "coursegate/courses/home_view.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/request_reader.hpp"
 
@@ -23,6 +24,7 @@ async::task<http::response> view_as_student_page(gateway& g, http::request& requ
 {
     const auto id = path_uuid(request, "id");
     auto f = submitted_form(request);
+    const auto course_id = f.text_if_sent("course") ? std::optional(f.id("course")) : std::nullopt;
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
     auto body = [&](db::transaction& tx) {
@@ -39,6 +41,7 @@ async::task<http::response> view_as_student_page(gateway& g, http::request& requ
     course_views.link.clear();
     std::erase_if(
         course_views.courses, [&](const course_view& c) { return !rights_of(who).can_view(c.course_id); });
+    select_course(course_views, course_id);
     const auto show_to_staff = [&](lesson_view& l) {
         l.path = lesson_path(student, l.course_id, l.lesson_id);
         if (l.link == own_page || l.link == courses::connect_stepik_path)

@@ -1,7 +1,6 @@
 #include "handlers/proxy/reverse_proxy.hpp"
 
 #include "domain/errors.hpp"
-#include "handlers/help/help_template_data.hpp"
 #include "handlers/middleware/admin_menu.hpp"
 #include "handlers/middleware/api_auth.hpp"
 #include "handlers/middleware/browser_time_zone.hpp"
@@ -18,6 +17,7 @@
 #include "handlers/proxy/upstream_client.hpp"
 #include "handlers/proxy/upstream_request.hpp"
 #include "handlers/proxy/upstream_response.hpp"
+#include "handlers/student/front_page.hpp"
 #include "handlers/student/mini_app.hpp"
 #include "handlers/student/mini_app_auth.hpp"
 
@@ -190,11 +190,7 @@ async::task<http::response> home_page_with_storefront(
     }
     if (!shelf)
         co_return co_await plain(request);
-    auto data = co_await home_faq_data(g);
-    data.update({{"shelf", shelf->body}, {"player_origin", origin_of(g.urls.player)}});
-    auto out = g.pages.render("storefront", data, reader_of(request));
-    g.urls.allow_player(out);
-    co_return out;
+    co_return co_await storefront_page(g, request, shelf->body);
 }
 
 // ---- The Mini App: the same fragments, without a frame ----

@@ -28,11 +28,13 @@ constexpr auto builtin_subpages = std::to_array<builtin_page>({
 
 // Their paths follow the course's.
 constexpr auto builtin_course_tabs = std::to_array<builtin_page>({
-    {"/media", say("Videos"), site::right::course},
-    {"/links", say("Links for Stepik"), site::right::course},
+    {"", say("Lessons"), site::right::member},
+    {"#lessons", say("Videos"), site::right::course},
+    {"#links", say("Links for Stepik"), site::right::course},
     {"/rules", say("Access rules"), site::right::course},
-    {"/subscription", say("Subscription"), site::right::course},
-    {"/free-lessons", say("Free lessons"), site::right::course},
+    {"/settings", say("Course settings"), site::right::member},
+    {"/settings#subscription", say("Subscription"), site::right::course},
+    {"#lessons", say("Free lessons"), site::right::course},
     {"/team", say("Team"), site::right::member},
 });
 

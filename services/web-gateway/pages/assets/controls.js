@@ -44,7 +44,7 @@ document.addEventListener('click', (event) => {
 });
 
 // Tabs scroll sideways on a phone, and the current one may lie beyond the edge.
-for (const tab of document.querySelectorAll(':is(.tabs, .section-links) > [aria-current]')) {
+for (const tab of document.querySelectorAll('.tabs > [aria-current]')) {
   const { left, width } = tab.getBoundingClientRect();
   tab.parentElement.scrollLeft = left + (width - innerWidth) / 2;
 }
@@ -58,3 +58,13 @@ function reveal(field) {
 }
 document.addEventListener('invalid', ({ target }) => reveal(target), true);
 document.querySelectorAll('form [aria-invalid=true]').forEach(reveal);
+
+// A menu closes on a click elsewhere, and on Escape.
+for (const type of ['click', 'keydown']) {
+  document.addEventListener(type, ({ key, target }) => {
+    const menu = document.querySelector('main .menu[open]');
+    if (!menu || (key ? key !== 'Escape' : menu.contains(target))) return;
+    menu.open = false;
+    if (key) menu.firstElementChild.focus();
+  });
+}

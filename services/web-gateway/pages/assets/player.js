@@ -121,7 +121,7 @@ function monitorPlayer(frame) {
     note.remove();
     if (typeof data?.method !== 'string') return;
     onPlayerEvent(data);
-    // The stylesheet offers the next lesson over a frame whose video has ended.
+    // The stylesheet moves the next lesson up to a frame whose video has ended.
     if (data.method === 'stop') frame.toggleAttribute('data-ended', !(data.time < data.duration - nearEnd));
     if (data.method === 'play') frame.removeAttribute('data-ended');
   });

@@ -1,4 +1,5 @@
 #include "storage/catalog/courses.hpp"
+#include "storage/catalog/key_owners.hpp"
 
 #include "domain/errors.hpp"
 #include "storage/audit_log.hpp"
@@ -8,6 +9,8 @@
 #include "coursegate/events/access_ended.hpp"
 #include "coursegate/events/course_connected.hpp"
 #include "coursegate/outbox/outbox.hpp"
+#include "coursegate/site/text_validation.hpp"
+#include "coursegate/texts/catalogue.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -16,7 +19,7 @@ namespace coursegate::web_gateway {
 BOOST_DESCRIBE_STRUCT(course, (),
     (title, state, default_subscription, access_until, contact, source, stepik_client_id, has_boomstream_key,
         sweep_interval_seconds, connected_at, updated_at, stepik_keys_updated_at, boomstream_key_updated_at,
-        free_lessons_subscription_code))
+        free_lessons_subscription_code, archived_at))
 
 namespace {
 
@@ -57,6 +60,11 @@ constexpr db::statement select_encrypted_keys{"catalog.select_encrypted_keys",
 
 constexpr db::statement lock_course_row{
     "catalog.lock_course", "select 1 from catalog.courses where course_id = $1 for update"};
+
+constexpr db::statement update_archived{"catalog.update_archived", R"(
+    update catalog.courses set archived_at = case when $2::boolean then now() end,
+      state = case when $2 then 'paused' else 'connected' end, updated_at = now()
+    where course_id = $1 and (archived_at is not null) <> $2)"};
 
 constexpr std::string_view courses_table = "catalog.courses";
 
@@ -228,6 +236,7 @@ put_course_result put_course(db::transaction& tx, const base::keyring& keys, con
             put_course_result out;
             out.course = read_course(inserted[0]);
             out.created = out.changed = true;
+            record_key_owner(tx, by, desired);
             if (out.course.default_subscription)
                 register_subscriptions(tx, desired.id, {*out.course.default_subscription});
             write_audit(
@@ -247,6 +256,11 @@ put_course_result put_course(db::transaction& tx, const base::keyring& keys, con
         !desired.stepik_client_secret)
         throw request_error(error_kind::invalid, slug::missing_field,
             "A client secret is required when changing the Stepik application.", "stepik_client_secret");
+
+    if (before->course.archived_at && desired.state == "connected")
+        throw validation_error("state", texts::say("This course is archived. Restore it first."));
+    if (!dry_run)
+        record_key_owner(tx, by, desired);
 
     const auto after = apply_settings(keys, *before, desired, source);
     const bool new_secret = after.secret_ciphertext != before->secret_ciphertext;
@@ -280,6 +294,18 @@ put_course_result put_course(db::transaction& tx, const base::keyring& keys, con
     }
     if (before_view != after_view)
         publish_course_connected(tx, by, out.course);
+    return out;
+}
+
+course set_archived(db::transaction& tx, const actor& by, std::int64_t course_id, bool is_archived)
+{
+    const bool is_changed = tx.exec(update_archived, course_id, is_archived).affected_rows() > 0;
+    auto out = require_course(tx, course_id, "course_id");
+    if (is_changed) {
+        write_audit(tx, by, is_archived ? "course.archive" : "course.restore", course_audit_target(out),
+            nullptr, nullptr);
+        publish_course_connected(tx, by, out);
+    }
     return out;
 }
 

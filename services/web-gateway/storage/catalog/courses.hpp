@@ -30,6 +30,9 @@ struct put_course_result
 put_course_result put_course(db::transaction& tx, const base::keyring& keys, const actor& by,
     const course_settings& desired, const std::string& source, bool dry_run = false);
 
+// Archiving also pauses the course, and restoring resumes it. Throws `request_error`: course_not_found.
+course set_archived(db::transaction& tx, const actor& by, std::int64_t course_id, bool is_archived);
+
 // Makes stepik-sync read structure and students again, as for a newly connected course. Throws `request_error`:
 // course_not_found.
 void request_sweep(db::transaction& tx, const actor& by, std::int64_t course_id);

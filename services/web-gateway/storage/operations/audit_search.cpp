@@ -10,12 +10,14 @@ namespace coursegate::web_gateway {
 
 namespace {
 
+// Other daemons log under a course what does not go with it in a transfer, such as its author's whole shop.
 constexpr db::statement select_audit_rows{"accounts.find_audit_rows", R"(
     select id, at, actor, on_behalf_of, action, target, course_id, before::text as before, after::text as after,
       reason, request_id, case when $1::bigint[] is null or actor = $2 then address end as address,
       api_key_id, via_daemon, daemon, received_at
     from accounts.audit_log a
-    where ($1::bigint[] is null or course_id = any ($1) or actor = $2)
+    where ($1::bigint[] is null or actor = $2 or course_id = any ($1) and not (coalesce(daemon <> 'web-gateway', false)
+        and exists (select from catalog.courses c where c.course_id = a.course_id and c.transferred_at > a.at)))
       and ($3::text is null or actor = $3
         or (on_behalf_of is not null and accounts.search_matches(accounts.search_key(on_behalf_of), $3))
         or actor = any (array(

@@ -28,6 +28,7 @@ constexpr db::statement select_people{"accounts.list_people", R"(
           or u.stepik_user_id = $5 or (not $1 and u.pending_stepik_user_id = $5))
         and ($6::uuid is null or u.id < $6)
         and ($7::uuid[] is null or u.id = any ($7))
+        and u.id <> all (array(select t.user_id from accounts.v_test_accounts t))
       order by u.id desc limit $8) u
     left join lateral (select e.course_id, e.stepik_user_id, e.last_viewed,
         exists (select from accounts.at_risk_students n where n.risk_type = 'stuck' and n.course_id = e.course_id
@@ -40,8 +41,9 @@ constexpr db::statement select_people{"accounts.list_people", R"(
     order by u.id desc)",
     db::keep_plan({1, 2, 4, 7, 8})};
 
-constexpr db::statement select_kept_contacts{"accounts.keep_contacts",
-    "select id from accounts.students_in_scope($1, $2, $3) where $4::uuid[] is null or id = any ($4)",
+constexpr db::statement select_kept_contacts{"accounts.keep_contacts", R"(
+    select id from accounts.students_in_scope($1, $2, $3)
+    where ($4::uuid[] is null or id = any ($4)) and id <> all (array(select t.user_id from accounts.v_test_accounts t)))",
     db::keep_custom_plan};
 
 constexpr db::statement count_stopped_strangers{"accounts.count_stopped_without_account", R"(
@@ -109,7 +111,7 @@ constexpr db::statement store_segments{"accounts.store_segments", R"(
         and (u.stepik_id_scope_course_ids is null or e.course_id = any (u.stepik_id_scope_course_ids))
       left join catalog.courses c on c.course_id = $1
       left join accounts.student_expiries own on own.user_id = u.id and own.course_id = $1
-      where e.left_at is null and not e.is_teacher),
+      where e.left_at is null and not e.is_teacher and c.archived_at is null),
     gone as (
       delete from accounts.at_risk_students where course_id = $1 and stepik_user_id > $2
         and coalesce(stepik_user_id <= (select last_id from batch_end), true)

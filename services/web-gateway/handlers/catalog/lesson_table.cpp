@@ -1,0 +1,256 @@
+#include "handlers/catalog/lesson_table.hpp"
+
+#include "handlers/catalog/course_pages.hpp"
+#include "handlers/catalog/free_lesson_pages.hpp"
+#include "handlers/catalog/rule_pages.hpp"
+#include "handlers/catalog/unlisted_videos.hpp"
+
+#include "coursegate/courses/access_trail.hpp"
+#include "coursegate/courses/syllabus.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <span>
+
+namespace coursegate::web_gateway {
+namespace {
+
+using courses::video_status;
+
+constexpr std::size_t lessons_per_page = 100;
+
+struct lesson_table_row
+{
+    const web_gateway::lesson* lesson = nullptr;
+    std::vector<const media_part*> videos{};
+    const media_part* least_ready = nullptr; // its status is the row's
+    std::int64_t waiting_students = 0;
+    bool is_reported = false; // on Health
+    bool is_disabled = false; // Stepik hides all its tasks
+    bool is_free = false;
+    bool fails_for_visitors = false;
+
+    bool needs_attention() const
+    {
+        return is_reported || fails_for_visitors || (least_ready && prevents_playback(least_ready->status));
+    }
+};
+
+// In the course's order. Removed lessons that still have videos come last.
+std::vector<lesson_table_row> lesson_table_rows(const page_translator& tr, const lesson_table_view& v)
+{
+    std::map<std::int64_t, lesson_table_row> by_lesson;
+    for (const auto& m : v.media.existing) {
+        auto& row = by_lesson[m.lesson_id];
+        row.videos.push_back(&m);
+        if (!row.least_ready ||
+            (m.status != video_status::ready && !prevents_playback(row.least_ready->status)))
+            row.least_ready = &m;
+    }
+    for (const auto& p : v.problems) {
+        auto& row = by_lesson[p.lesson_id];
+        row.is_reported = true;
+        row.is_disabled |= p.kind == "lesson_disabled";
+        row.waiting_students = std::max(row.waiting_students, p.students);
+    }
+    std::vector<lesson_table_row> out;
+    for (const auto& l : v.media.structure) {
+        auto row = by_lesson[l.id];
+        row.lesson = &l;
+        row.is_free = !l.is_removed && std::ranges::binary_search(v.free.ticked, l.id);
+        row.fails_for_visitors =
+            row.is_free && v.course.state != "paused" && !free_lesson_blocker(tr, v, v.free, l).empty();
+        if (!l.is_removed || row.least_ready)
+            out.push_back(std::move(row));
+    }
+    std::ranges::stable_partition(out, [](const auto& row) { return !row.lesson->is_removed; });
+    return out;
+}
+
+std::string_view video_badge_text(video_status status)
+{
+    switch (status) {
+    case video_status::ready:
+        return say("Ready");
+    case video_status::processing:
+        return say("Being processed");
+    case video_status::missing:
+        return say("Missing");
+    case video_status::not_in_subscription:
+        return say("Not in subscription");
+    case video_status::not_checked:
+        break;
+    }
+    return say("Not checked");
+}
+
+// Red means that an earned video fails.
+nlohmann::json lesson_badge_json(const page_translator& tr, const lesson_table_row& row)
+{
+    const auto* video = row.least_ready;
+    nlohmann::json out{{"label", tr.text(video ? video_badge_text(video->status) : say("No video"))}};
+    if (video && video->status == video_status::ready)
+        out.update({{"tone", "open"}, {"icon", "check"}});
+    else if (video && prevents_playback(video->status) && row.waiting_students > 0)
+        out.update({{"tone", "bad"}, {"icon", "error"}});
+    else if (row.needs_attention())
+        out.update({{"tone", "moving"}, {"icon", "warning"}});
+    return out;
+}
+
+// The template's section with the button that the row shows outside its menu.
+const char* main_action_of(const lesson_table_row& row)
+{
+    if (!row.least_ready)
+        return "offers_video";
+    if (row.least_ready->status == video_status::not_in_subscription)
+        return "offers_subscription";
+    if (row.lesson->is_removed)
+        return "offers_move";
+    if (row.least_ready->status == video_status::missing)
+        return "offers_replacement";
+    if (row.is_disabled)
+        return "offers_rule";
+    return row.fails_for_visitors ? "offers_free_fix" : "offers_preview";
+}
+
+std::string rule_cell_text(const page_translator& tr, courses::rule_kind rule, const std::optional<int>& days)
+{
+    switch (rule) {
+    case courses::rule_kind::on_pass:
+        return tr.text(say("After passing"));
+    case courses::rule_kind::always:
+        return tr.text(say("Everyone signed in"));
+    case courses::rule_kind::on_enrollment:
+        return tr.text(say("Everyone enrolled"));
+    case courses::rule_kind::with_previous:
+        return tr.text(say("With the previous"));
+    case courses::rule_kind::manual:
+        return tr.text(say("Manually only"));
+    case courses::rule_kind::after_days:
+        break;
+    }
+    return rule_label(tr, rule, days);
+}
+
+// Empty if the scope has no rule of its own.
+std::string own_rule_text(
+    const page_translator& tr, const lesson_table_view& v, std::string_view scope, std::int64_t id)
+{
+    for (const auto& r : v.rules)
+        if (r.scope == scope && r.scope_id == id)
+            return rule_cell_text(tr, r.rule, r.days);
+    return {};
+}
+
+// Some authors number their titles themselves.
+std::string numbered_title(const std::string& number, const std::string& title)
+{
+    return title.find_first_of("0123456789") == 0 ? title : number + " " + title;
+}
+
+nlohmann::json lesson_table_row_json(
+    const page_translator& tr, const lesson_table_view& v, const lesson_table_row& row)
+{
+    const auto& l = *row.lesson;
+    const auto rule = rule_for(l, v.rules);
+    const auto number = std::to_string(l.module_position) + "." + std::to_string(l.position);
+    nlohmann::json out{{"lesson_id", l.id}, {"lesson_title", l.name()},
+        {"heading", l.is_removed ? l.name() : numbered_title(number, l.name())},
+        {"lesson_path", path_of_course(v.course.id) + "/lessons/" + std::to_string(l.id)},
+        {"badge", lesson_badge_json(tr, row)}, {main_action_of(row), true},
+        {"rule", rule_cell_text(tr, rule.rule, rule.days)}, {"has_own_rule", rule.scope == "lesson"},
+        {"is_free", row.is_free}, {"fails_for_visitors", row.fails_for_visitors},
+        {"is_disabled", row.is_disabled}, {"awaits_video", row.videos.empty() && row.is_reported}};
+    if (out.contains("offers_subscription"))
+        out["adding_effect"] = tr.text(effect_of_adding(v.media, subscription_of(v.media, *row.least_ready)));
+    if (!l.is_removed)
+        out["link"] = lesson_link_path(v.course.id, l.id);
+    for (const auto* video : row.videos)
+        out["videos"].push_back(
+            {{"caption", video_caption(v, *video)}, {"is_replacing", video->awaits_replacement()}});
+    if (row.least_ready)
+        out.update({{"code", row.least_ready->boom_media}, {"poster", row.videos.front()->poster}});
+    else if (row.waiting_students > 0)
+        out["waiting"] =
+            tr.plural(say("{n} student is waiting"), say("{n} students are waiting"), row.waiting_students);
+    return out;
+}
+
+nlohmann::json lesson_table_modules(
+    const page_translator& tr, const lesson_table_view& v, std::span<const lesson_table_row> rows)
+{
+    auto out = nlohmann::json::array();
+    for (const auto& row : rows) {
+        const auto& l = *row.lesson;
+        const auto id = l.is_removed ? std::string() : std::to_string(l.module_id);
+        if (out.empty() || out.back()["module_id"] != id)
+            out.push_back({{"module_id", id}, {"module_rule", own_rule_text(tr, v, "module", l.module_id)},
+                {"module_title", numbered_title(std::to_string(l.module_position) + ".", l.module_title)}});
+        out.back()["lessons"].push_back(lesson_table_row_json(tr, v, row));
+    }
+    return out;
+}
+
+nlohmann::json lesson_table_figures(
+    const page_translator& tr, const lesson_table_view& v, const std::vector<lesson_table_row>& rows)
+{
+    const auto ready = std::ranges::count(v.media.existing, video_status::ready, &media_part::status);
+    const auto expected = std::ssize(v.media.existing) + std::ranges::count_if(rows, [](const auto& row) {
+        return row.videos.empty() && row.is_reported;
+    });
+    nlohmann::json out;
+    out["readiness"] =
+        expected == 0 ? tr.text(say("No videos yet"))
+                      : tr.plural(say("{ready} of {n} video is ready"),
+                            say("{ready} of {n} videos are ready"), expected, {{"ready", tr.number(ready)}});
+    if (const auto n = std::ranges::count_if(rows, &lesson_table_row::needs_attention); n > 0)
+        out["attention"] = tr.plural(say("{n} lesson needs attention"), say("{n} lessons need attention"), n);
+    out["course_rule"] = own_rule_text(tr, v, "course", v.course.id);
+    return out;
+}
+
+} // namespace
+
+lesson_table_view read_lesson_table(db::transaction& tx, const gateway& g, std::int64_t course_id)
+{
+    return {read_media_view(tx, g, course_id), load_access_rules(tx, course_id),
+        free_lesson_status_of(tx, course_id), list_lesson_problems(tx, course_id)};
+}
+
+std::string lesson_table_query::path_in(std::int64_t course_id) const
+{
+    auto out = path_of_course(course_id) + (only_problems ? "?show=problems" : "");
+    if (lesson_id != 0)
+        out += (only_problems ? "&lesson=" : "?lesson=") + std::to_string(lesson_id);
+    return out;
+}
+
+nlohmann::json lesson_table_json(
+    const page_translator& tr, const lesson_table_view& v, const lesson_table_query& query)
+{
+    auto rows = lesson_table_rows(tr, v);
+    auto out = lesson_table_figures(tr, v, rows);
+    const bool is_filtered = query.only_problems && out.contains("attention");
+    if (is_filtered)
+        std::erase_if(rows, [](const auto& row) { return !row.needs_attention(); });
+    out["is_filtered"] = is_filtered;
+
+    const auto found =
+        std::ranges::find(rows, query.lesson_id, [](const auto& row) { return row.lesson->id; });
+    const auto shown = found == rows.end() ? 0 : static_cast<std::size_t>(found - rows.begin());
+    for (std::size_t first = 0; first < rows.size(); first += lessons_per_page) {
+        const auto size = std::min(lessons_per_page, rows.size() - first);
+        const bool is_current = shown >= first && shown < first + size;
+        out["pages"].push_back({{"range", std::to_string(first + 1) + "–" + std::to_string(first + size)},
+            {"is_current", is_current},
+            {"path", lesson_table_query{rows[first].lesson->id, is_filtered}.path_in(v.course.id)}});
+        if (is_current)
+            out["modules"] = lesson_table_modules(tr, v, std::span(rows).subspan(first, size));
+    }
+    out["has_pages"] = rows.size() > lessons_per_page;
+    return out;
+}
+
+} // namespace coursegate::web_gateway

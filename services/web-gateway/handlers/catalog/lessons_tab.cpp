@@ -1,0 +1,156 @@
+#include "handlers/catalog/lessons_tab.hpp"
+
+#include "handlers/catalog/connection_test_pages.hpp"
+#include "handlers/catalog/course_pages.hpp"
+#include "handlers/catalog/credential_checks.hpp"
+#include "handlers/catalog/lesson_table.hpp"
+#include "handlers/catalog/setup_checklist.hpp"
+#include "handlers/catalog/subscription_pages.hpp"
+#include "handlers/middleware/admin_menu.hpp"
+#include "handlers/middleware/staff_auth.hpp"
+#include "storage/access_grants.hpp"
+#include "storage/people/former_students.hpp"
+#include "storage/stepik_progress.hpp"
+
+#include "coursegate/site/request_reader.hpp"
+
+#include <nlohmann/json.hpp>
+
+namespace coursegate::web_gateway {
+namespace {
+
+// Everything that the tab shows, as one snapshot saw it.
+struct lessons_tab_view
+{
+    lesson_table_view table;
+    course_summary summary;
+    std::optional<course_health> sync_health{};
+    std::optional<provider_health> provider{};
+    int unenrolled = 0;                 // with videos open
+    std::vector<setup_checklist> steps; // of this course, while they are shown
+    subscription_status subscription{};
+    probe_status last_probe{};
+};
+
+lessons_tab_view read_lessons_tab(db::transaction& tx, const gateway& g, const visitor& who, std::int64_t id)
+{
+    lessons_tab_view v;
+    v.table = read_lesson_table(tx, g, id);
+    v.summary = load_course_summary(tx, id);
+    v.sync_health = health_of_course(tx, id);
+    v.provider = provider_health_of(tx, id);
+    v.unenrolled = count_former_students(tx, std::vector{id})[id];
+    v.last_probe = probe_status_of(tx, id);
+    v.steps = load_setup_checklists(tx, {id}, who.user_id);
+    v.subscription = subscription_status_of(tx, id);
+    return v;
+}
+
+std::string subscription_usage_text(const page_translator& tr, const subscription_use& u)
+{
+    const auto lessons = static_cast<std::int64_t>(u.lessons.size());
+    if (lessons == 0)
+        return tr.text(say("Not used by any lesson."));
+    if (u.kind.empty())
+        return tr.text(say("The subscription type is unknown, so its videos cannot be unlocked."));
+    if (u.exposed_lesson_count > 0)
+        return tr.plural(
+            say("One code unlocks all its videos in Boomstream ({n} lesson). Only the player on this site "
+                "keeps a lesson locked until it is passed."),
+            say("One code unlocks all its videos in Boomstream ({n} lessons). Only the player on this site "
+                "keeps a lesson locked until it is passed."),
+            u.exposed_lesson_count);
+    return tr.text(u.kind == "single" ? say("Each student has a separate code for each video.")
+                                      : say("Used by one lesson, so its code unlocks nothing else."));
+}
+
+nlohmann::json subscriptions_json(const page_translator& tr, const media_catalog& media)
+{
+    auto out = nlohmann::json::array();
+    for (const auto& u : subscription_uses(media)) {
+        nlohmann::json one;
+        one["code"] = u.code;
+        const auto known = u.kind == "single" ? say("one video per code") : say("one code for all videos");
+        one["kind"] = tr.text(u.kind.empty() ? say("type unknown") : known);
+        one["is_default"] = u.is_default;
+        one["lessons"] =
+            tr.plural(say("{n} lesson"), say("{n} lessons"), static_cast<std::int64_t>(u.lessons.size()));
+        one["sentence"] = subscription_usage_text(tr, u);
+        out.push_back(std::move(one));
+    }
+    return out;
+}
+
+void add_course_notices(nlohmann::json& data, const gateway& g, const visitor& who, const lessons_tab_view& v)
+{
+    const page_translator tr(g.pages, who);
+    const auto id = v.table.course.id;
+    if (v.unenrolled > 0 && rights_of(who, right::students).can_view(id))
+        data["left"] = {
+            {"sentence", unenrolled_summary(tr, v.unenrolled)}, {"path", unenrolled_page_path(id)}};
+    if (v.sync_health)
+        for (const auto& p : v.sync_health->problems)
+            data["problems"].push_back("Stepik: " + translate(tr, p));
+    if (v.provider && !v.provider->ok)
+        data["problems"].push_back("Boomstream: " + translate(tr, v.provider->problems));
+    if (v.sync_health && v.sync_health->grade_book_plan)
+        data["student_tokens"] = {{"plan", *v.sync_health->grade_book_plan}, {"address", g.urls.site},
+            {"has_sign_in", g.urls.has_stepik_sign_in}};
+    if (!v.steps.empty() && rights_of(who, right::owner).can_edit(id))
+        data["first_steps"] = setup_checklist_json(tr, g, v.table.course, v.steps.front(), v.sync_health);
+    else if (v.subscription.needs_attention() &&
+             rights_of(who, right::course).can_view(id)) // hiding the checklist does not hide this
+        data["exposed"] = subscription_summary(tr, v.subscription);
+    if (data["first_steps"].is_null() && !v.last_probe.summary.is_good() &&
+        rights_of(who, right::owner).can_view(id))
+        data["failed_probe"] = probe_status_text(tr, v.last_probe);
+}
+
+std::string_view lessons_tab_message(const std::string& done)
+{
+    if (done == "videos")
+        return say("Videos saved.");
+    if (done == "rule")
+        return say("Rule saved.");
+    return done.starts_with("connected") ? say("API keys verified and saved.") : say("Saved.");
+}
+
+} // namespace
+
+async::task<http::response> render_lessons_tab(
+    gateway& g, http::request& request, const visitor& who, std::string error)
+{
+    const auto id = path_id(request, "course_id");
+    require_can_view(who, id);
+    query_reader query(request);
+    const lesson_table_query shown{query.id("lesson").value_or(0), query.text("show") == "problems"};
+    auto body = [&](db::transaction& tx) { return read_lessons_tab(tx, g, who, id); };
+    const auto v = co_await g.db.snapshot(body);
+    const page_translator tr(g.pages, who);
+    auto data = course_header_json(g, v.table.course, "lessons", who);
+    data["course_summary"] = course_summary_json(tr, v.summary);
+    data["wrong"] = error;
+    if (const auto done = query.text("done")) {
+        data["done"] = tr.text(lessons_tab_message(*done));
+        if (*done == "connected_noted")
+            data["note"] = tr.text(problem_message(credential_problem::learners_not_visible));
+    }
+    add_course_notices(data, g, who, v);
+    if (!v.table.media.structure.empty())
+        data["lesson_table"] = lesson_table_json(tr, v.table, shown);
+    data["live_path"] = shown.path_in(id);
+    data["site_url"] = g.urls.site;
+    data["has_api_key"] = v.table.api_key.has_value();
+    data["may_make_free"] = rights_of(who, right::free_access).can_edit(id);
+    data["subscriptions"] = subscriptions_json(tr, v.table.media);
+    data["has_subscriptions"] = !data["subscriptions"].empty();
+    co_return render_admin_page(
+        g, who, courses_path, "admin_course", std::move(data), error.empty() ? 200 : 422);
+}
+
+async::task<http::response> lessons_tab_page(gateway& g, http::request& request, const visitor& who)
+{
+    return render_lessons_tab(g, request, who, "");
+}
+
+} // namespace coursegate::web_gateway
