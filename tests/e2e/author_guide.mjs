@@ -26,7 +26,7 @@ const openContact = (name) => inTurn(open('/admin/students'), link(name));
 const openEvent = (title) => inTurn(open('/admin/events'), link(title));
 
 async function signIn(path) {
-  const page = await (await browser.newContext({ ...screens.desk, locale: 'en-GB', timezoneId: 'UTC' })).newPage();
+  const page = await (await browser.newContext({ ...screens.desk, locale: 'en-GB', timezoneId: 'UTC', permissions: ['clipboard-write'] })).newPage();
   page.setDefaultTimeout(30_000);
   await page.goto(site + path);
   await page.getByRole('main').getByRole('button').first().click();
@@ -42,6 +42,20 @@ async function joinTeam(page) {
   await page.goto(`${site}/admin/courses/${asked.course}/team`);
 }
 
+const openRowMenu = (text) => (page) => page.locator('tr[id^=lesson-]', { hasText: text }).first().locator('.menu > summary').click();
+
+const signInAs = (action) => async (page) => {
+  const other = await signIn(await backstage(action));
+  await page.context().addCookies(await other.context().cookies());
+  await other.close();
+};
+
+async function openOfferAsRecipient(page) {
+  const offer = await page.locator('#transfer-link').inputValue();
+  await signInAs('add_new_author')(page);
+  await page.goto(offer);
+}
+
 // The steps of these sections happen on other sites.
 const elsewhere = ['getting-started: Prepare your accounts'];
 
@@ -52,10 +66,11 @@ const plans = {
       'Client ID': 'sandbox-client', 'Client secret': 'sandbox-secret', 'Project API key': 'sandbox-key', 'Default subscription code': 'SBXVIDEO',
       3: async (page) => assert.deepEqual(await page.locator('p.error').allInnerTexts(), []),
     },
-    'Add videos': { Videos: see, 3: shows(/steps? to go/), 4: inTurn(soonShows('Download report'), link('Back to course overview')) },
+    'Add videos': { Lessons: see, 3: shows(/steps? to go/), 4: inTurn(soonShows('Download report'), link('Back to lessons')) },
+    'Check a video': { 2: (page) => page.frameLocator('iframe.player').locator('body[data-state=plays]').waitFor() },
     'Name your school': { 0: open('/admin'), 'School name': 'Python School', Logo: see, 2: (page) => page.getByRole('banner').getByText('Python School').waitFor() },
     'Add links to your Stepik lessons': { 0: inTurn(cast('enrol_students'), openCourse) },
-    'Change when videos unlock': { 'Applies to': see, Unlocks: see },
+    'Change when videos unlock': { 'Module rule': otherCase, 'Course actions': otherCase, Unlocks: 'when the lesson is passed' },
   },
   'students-and-team': {
     'Find anything': { Search: 'sokolova', 2: (page) => page.keyboard.press('Enter'), 'Show more': otherCase, 3: inTurn(link('Мария Соколова'), shows('New note')) },
@@ -158,7 +173,7 @@ const plans = {
     Today: { 0: cast('stall_boris'), 'Message these students': otherCase },
     'Course analytics': { Show: otherCase, 'Stopped here': see, Message: see, Today: see, Health: otherCase, 'Export lessons as CSV': see },
     Health: {
-      0: open('/admin/problems'), 'Needs attention': otherCase, 'Allow more devices': otherCase, 'Videos being retried automatically': otherCase,
+      0: open('/admin/problems'), Details: otherCase, 'Allow more devices': otherCase, 'Videos being retried automatically': otherCase,
       'Retry all': otherCase, 'Compare and fix': see,
     },
   },
@@ -168,6 +183,29 @@ const later = {
   'students-and-team': {
     'See everything about a contact': {
       1: link('Мария Соколова'), Orders: see, 'Tickets and attendance': see, Certificates: see, Messages: see, 'New note': 'Wants a mentor', 3: shows('Wants a mentor'),
+    },
+  },
+  'running-course': {
+    'Replace a video': {
+      0: inTurn(cast('upload_video'), openCourse), 1: (page) => page.locator('[name=video-1]').fill('NEWVIDEO'), 2: shows('Videos saved.'),
+    },
+    'Move a video': { 0: inTurn(cast('add_lesson'), openCourse, soonShows('A new lesson')), 1: openRowMenu('Move video'), 3: shows('Videos saved.') },
+    'Take back a rule': {
+      0: inTurn(cast('unlock_too_much'), openCourse), 1: openRowMenu('Everyone enrolled'), Unlocks: (page) => page.getByLabel('Unlocks').selectOption('on_pass'),
+      3: (page) => page.getByLabel('Also lock what only the former rule unlocked').check(), 4: shows('Rule saved.'),
+    },
+    'Change the keys': { 0: openCourse, 'Client secret': 'sandbox-secret', 'Project API key': see, 3: shows('API keys verified and saved.') },
+    'Start a new cohort': {
+      0: cast('copy_on_stepik'), 'Stepik course ID': String(asked.copy),
+      'Copy settings from': (page) => page.getByLabel('Copy settings from').selectOption(String(asked.course)),
+      2: (page) => page.getByLabel('copy it anyway').check(), // the guide to selling has made the course require a purchase
+      3: inTurn(soonShows(/^[1-9]\d* of \d+ videos/), link('Team'), shows('Clara Curator')),
+    },
+    'Archive a course': { 1: shows('This course is archived.'), 2: shows('Archive course') },
+    'Transfer a course': {
+      0: inTurn(signInAs('sign_in_again'), open(`/admin/courses/${asked.copy}`)), 'Email of the new author': 'heir@example.org',
+      'Cancel course transfer': see, 2: openOfferAsRecipient,
+      'Client ID': 'heir-client', 'Client secret': 'heir-secret', 'Project API key': 'sandbox-key', 3: shows('API keys verified and saved.'),
     },
   },
 };

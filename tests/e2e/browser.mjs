@@ -48,6 +48,8 @@ export async function onEachScreen(origin, visit, expected = [], others = []) {
 
 // On a dashboard: the module that a lesson stands in may be collapsed, and so is the reason why it is locked.
 export async function unfold(lesson) {
+  const showAll = lesson.locator('xpath=ancestor::section').locator('#all-lessons:not([open]) > summary');
+  if (!await lesson.isVisible() && await showAll.isVisible()) await showAll.click();
   for (const folded of await lesson.locator('xpath=ancestor::details | ./details').all()) {
     if ((await folded.getAttribute('open')) === null) await folded.locator('summary').first().click();
   }

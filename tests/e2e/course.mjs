@@ -15,6 +15,12 @@ const { email, code, course, student, found, group, single, visitors, videos, sa
 await mkdir(images, { recursive: true });
 const table = (rows) => rows.map(([, media, subscription, title]) => `${title}\t1\t${media}\t${subscription}`).join('\n');
 
+async function selectInMenu(page, lesson, name) {
+  await page.locator(`#lesson-${lesson} summary`).click();
+  await page.locator(`#lesson-${lesson} .menu`).getByText(name, { exact: true }).click();
+}
+const openLessons = (page) => page.getByRole('link', { name: /^Lessons/ }).click();
+
 // Led by what each page offers first. The lessons come from Stepik meanwhile, and the step to their videos by itself.
 async function connectFirstCourse(page, checkPage) {
   let taken = 0;
@@ -45,7 +51,7 @@ async function connectFirstCourse(page, checkPage) {
   console.log(`51 videos connected from nothing by ${taken} clicks and fields`);
   assert.ok(taken <= 10, `${taken} clicks and fields`);
   await page.goto(`${site}/admin/courses/${course}`);
-  await page.getByText('51 lessons, all with video').waitFor();
+  await page.getByText('of 51 videos are ready').waitFor();
   await page.getByText('Subscription: one code unlocks 51 videos').waitFor();
   await checkPage('subscription-red');
   await page.getByRole('link', { name: 'Set up subscription' }).click();
@@ -61,10 +67,11 @@ async function connectFirstCourse(page, checkPage) {
   await page.getByRole('button', { name: `Switch to ${single}` }).click();
   await page.getByText('each new code unlocks only one lesson').waitFor();
 
-  await page.getByRole('link', { name: 'Free lessons' }).click();
+  const [[freeLesson]] = videos;
+  await openLessons(page);
+  await selectInMenu(page, freeLesson, 'Make free');
   await page.getByLabel('Subscription code for visitors').fill(visitors);
-  await page.getByRole('checkbox').first().check();
-  await page.getByRole('button', { name: 'Save' }).click();
+  await page.getByRole('button', { name: 'Make free' }).click();
   await page.getByText('Saved.').waitFor();
   const watch = page.getByRole('link', { name: 'Watch as a visitor' });
   for (let reloads = 0; (await watch.count()) === 0; reloads += 1) {
@@ -72,14 +79,14 @@ async function connectFirstCourse(page, checkPage) {
     await page.reload();
   }
   await checkPage('free-lessons');
-  const freePath = await watch.getAttribute('href');
-  await page.getByRole('link', { name: 'Videos', exact: true }).click();
-  await page.locator(`#lesson-${freePath.split('/').at(-1)}`).getByRole('link', { name: 'Description' }).click();
+  await openLessons(page);
+  await selectInMenu(page, freeLesson, 'Description');
   await page.getByLabel('Lesson description').fill('Download the [slides](https://example.org/slides).');
   await page.getByRole('button', { name: 'Save' }).click();
   await page.getByText('Saved.').waitFor();
   await checkPage('description');
-  await page.getByRole('link', { name: 'Free lessons' }).click();
+  await openLessons(page);
+  await selectInMenu(page, freeLesson, 'Free lesson');
   await watch.click();
   await page.getByRole('link', { name: 'slides' }).waitFor();
   await page.frameLocator('iframe.player').locator('body[data-state=plays]').waitFor();
@@ -89,13 +96,14 @@ async function connectFirstCourse(page, checkPage) {
   await page.getByRole('button', { name: 'Run test' }).click();
   await page.getByText(/^Connection test on .*: passed/).waitFor({ timeout: 200_000 });
   await checkPage('probe');
-  await page.getByRole('link', { name: 'Back to course overview' }).click();
+  await page.getByRole('link', { name: 'Back to lessons' }).click();
   await page.getByRole('link', { name: 'Set school name' }).click();
   await page.getByLabel('School name').fill('Python School');
   await page.getByRole('button', { name: 'Save' }).click();
   await page.getByRole('banner').getByText('Python School').waitFor();
   await page.goto(`${site}/admin/courses/${course}`);
-  await page.locator('.steps').waitFor({ state: 'detached' }); // the last of them is checked off once the students were read
+  await page.getByRole('heading', { name: '1 step to go' }).waitFor(); // once the students were read
+  await page.getByRole('link', { name: 'Show links' }).waitFor(); // no student has opened one
   await page.getByRole('link', { name: 'Today' }).first().click();
   await page.getByRole('heading', { name: 'Today' }).waitFor();
   await checkPage('today');
@@ -141,8 +149,9 @@ await onEachScreen(site, async (page, screen) => {
   await checkPage('course');
 
   // a table with one bad row, its difference, corrected, saved
-  await page.getByRole('link', { name: 'Videos', exact: true }).click();
-  await page.getByText('Paste a table of all videos').click();
+  await openLessons(page);
+  await page.locator('summary', { hasText: 'Course actions' }).click();
+  await page.getByRole('link', { name: 'Paste a table or CSV' }).click();
   const wanted = videos.slice(0, isFirst ? 4 : 3);
   const field = page.getByLabel('One lesson and its video per line');
   await field.fill(`${table(wanted)}\n${wanted[0][3]}\t2\tbad`);
@@ -157,24 +166,27 @@ await onEachScreen(site, async (page, screen) => {
   await page.getByRole('button', { name: 'Save and remove omitted videos' }).click();
   await page.getByText('Videos saved.').waitFor();
   const deadline = Date.now() + 60_000;
-  while (await page.locator('.video', { hasText: '· ready to play' }).count() !== wanted.length) {
+  while (await page.locator('#lesson-table .badge', { hasText: 'Ready' }).count() !== wanted.length) {
     assert.ok(Date.now() < deadline, 'each video gets its status');
     await page.reload();
   }
   await checkPage('media');
 
   // one more video, where its lesson stands
-  const [lesson, media, , title] = videos[wanted.length];
-  await page.getByRole('link', { name: `Add a video: ${title}`, exact: true }).click();
+  const [lesson, media] = videos[wanted.length];
+  await selectInMenu(page, lesson, 'Add video');
   await page.getByText('matched by title').waitFor();
   await checkPage('media-lesson');
   await page.getByLabel('Boomstream video code or URL').fill(`https://play.boomstream.com/${media}`);
   await page.getByRole('button', { name: 'Save' }).click();
-  await page.locator(`#lesson-${lesson} .video`, { hasText: media }).waitFor();
+  await page.getByText('Videos saved.').waitFor();
+  await selectInMenu(page, lesson, 'Preview');
+  await page.frameLocator(`iframe[src*="/${media}?"]`).locator('body[data-state=plays]').waitFor();
+  await checkPage('preview');
 
   // who would gain, then the rule; the first lesson has no tasks and is open to everybody anyway
-  await page.getByRole('link', { name: 'Access rules' }).click();
-  await page.getByLabel('Applies to', { exact: true }).selectOption(`lesson:${wanted[isFirst ? 1 : 2][0]}`);
+  await openLessons(page);
+  await selectInMenu(page, wanted[isFirst ? 1 : 2][0], 'Edit rule');
   await page.getByLabel('Unlocks', { exact: true }).selectOption('on_enrollment');
   for (let looks = 0; ; looks += 1) { // the first sweep may be under way
     await page.getByRole('button', { name: 'Preview who gets access' }).click();
@@ -237,4 +249,4 @@ await onEachScreen(site, async (page, screen) => {
   assert.equal(await page.getByLabel('Stepik ID', { exact: true }).inputValue(), String(found[screen].user));
   console.log(`${screen}: connected, mapped and ruled, a program told, a student found`);
 }, [/the server responded with a status of 422/], // what is rejected on purpose
-[sandbox]); // the free lesson's player
+[sandbox]); // the player

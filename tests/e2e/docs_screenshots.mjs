@@ -1,10 +1,11 @@
-// docs_screenshots.mjs LINKS [NAME…]: takes docs/screenshots/{en,ru}/NAME.png from a freshly started deploy/demo.
+// docs_screenshots.mjs LINKS [NAME…]: takes docs/screenshots/LANGUAGE/NAME.png from a fresh deploy/demo in that language.
 // LINKS is the origin of the demo's sign-in links, usually http://127.0.0.1:8070.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { launch, screens } from './browser.mjs';
+import { openAs, signInLink, waitForPictures } from './demo_pages.mjs';
 
 const COURSE = 247644;
 const MESSAGE = {
@@ -14,11 +15,6 @@ const MESSAGE = {
 
 const follow = (selector) => async (page) => page.goto(await page.locator(selector).first().evaluate((link) => link.href));
 const waitForVideo = (page) => page.locator('.live-player > video[controls]').waitFor();
-
-async function dismissChecklist(page) {
-  for (const button of await page.locator('form[action$="/setup-checklist"] button').all()) await button.click();
-  await page.goto('/admin');
-}
 
 async function showPostEditor(page) {
   await follow('main a[href^="/admin/posts/"][href*="-"]')(page);
@@ -33,17 +29,19 @@ async function previewMessage(page, language) {
 
 // `path` is a path of the site, or the name of one of the demo's links. `prepare` runs before the screenshot.
 const shots = {
+  'front-page': { user: 'visitor', path: '/', isPhone: true, languages: ['en'] },
+  lesson: { user: 'student', path: '/dashboard', prepare: follow('main a:has-text("For loops")'), isPhone: true, languages: ['en'] },
   dashboard: { user: 'student', path: '/dashboard', isPhone: true, languages: ['en'] },
-  today: { user: 'author', path: '/admin', prepare: dismissChecklist },
+  today: { user: 'author', path: '/admin' },
   analytics: { user: 'author', path: `/admin/analytics?course=${COURSE}` },
   health: { user: 'author', path: '/admin/problems' },
   'connect-course': { user: 'author', path: '/admin/courses/connect?course=300001' },
-  'course-videos': { user: 'author', path: `/admin/courses/${COURSE}/media` },
+  'course-videos': { user: 'author', path: `/admin/courses/${COURSE}` },
   students: { user: 'author', path: '/admin/students' },
   team: { user: 'author', path: `/admin/courses/${COURSE}/team` },
   'message-compose': { user: 'author', path: '/admin/new-message', prepare: previewMessage },
   'automated-messages': { user: 'author', path: '/admin/automated-messages' },
-  product: { user: 'visitor', path: '/shop', prepare: follow('main a:has-text("все уроки")') },
+  product: { user: 'visitor', path: '/shop', prepare: follow('main a:has-text("Python"):has-text(":")') },
   sales: { user: 'author', path: '/admin/sales' },
   'homework-student': { user: 'student', path: '/homework' },
   'homework-queue': { user: 'author', path: '/admin/homework' },
@@ -59,20 +57,6 @@ const shots = {
 
 const [links, ...names] = process.argv.slice(2);
 assert.ok(links && names.every((name) => name in shots), `usage: docs_screenshots.mjs LINKS [${Object.keys(shots).join('|')}]…`);
-const signInLink = async (name) => new URL((await fetch(`${links}/${name}`, { redirect: 'manual' })).headers.get('location'));
-const site = (await signInLink('author')).origin;
-
-async function openAs(browser, user, language) {
-  const page = await browser.newPage({ baseURL: site, locale: language, timezoneId: 'Europe/Moscow', reducedMotion: 'reduce' });
-  if (user === 'visitor') return page;
-  await page.goto(`${links}/${user}`);
-  await page.locator('main button').first().click();
-  await page.goto('/profile');
-  await page.locator('#language').selectOption(language);
-  await page.locator('form:has(#language) button').first().click();
-  await page.locator(`html[lang=${language}]`).waitFor();
-  return page;
-}
 
 // A palette of 256 colours makes the file much smaller.
 function saveCompressed(png, file) {
@@ -82,24 +66,23 @@ function saveCompressed(png, file) {
 
 const browser = await launch();
 try {
-  for (const language of ['ru', 'en']) {
-    const folder = fileURLToPath(new URL(`../../docs/screenshots/${language}`, import.meta.url));
-    mkdirSync(folder, { recursive: true });
-    const pages = {};
-    for (const name of names.length ? names : Object.keys(shots)) {
-      const { user, path, prepare, isPhone, languages } = shots[name];
-      if (languages && !languages.includes(language)) continue;
-      const page = pages[user] ??= await openAs(browser, user, language);
-      await page.setViewportSize(screens[isPhone ? 'phone' : 'desk'].viewport);
-      const response = await page.goto(path.startsWith('/') ? path : (await signInLink(`${user}/${path}`)).searchParams.get('next'));
-      assert.ok(response.ok(), `${name}: ${response.status()}`);
-      await prepare?.(page, language);
-      await page.evaluate(() => Promise.allSettled([...document.images].map((image) => Object.assign(image, { loading: 'eager' }).decode())));
-      await page.mouse.move(0, 0);
-      saveCompressed(await page.screenshot(), `${folder}/${name}.png`);
-      console.log(`${language}/${name}.png`);
-    }
-    for (const page of Object.values(pages)) await page.close();
+  const pages = { author: await openAs(browser, links, 'author') };
+  const language = await pages.author.locator('html').getAttribute('lang');
+  assert.ok(language in MESSAGE, `the documentation has no screenshots in ${language}`);
+  const folder = fileURLToPath(new URL(`../../docs/screenshots/${language}`, import.meta.url));
+  mkdirSync(folder, { recursive: true });
+  for (const name of names.length ? names : Object.keys(shots)) {
+    const { user, path, prepare, isPhone, languages } = shots[name];
+    if (languages && !languages.includes(language)) continue;
+    const page = pages[user] ??= await openAs(browser, links, user, { locale: language });
+    await page.setViewportSize(screens[isPhone ? 'phone' : 'desk'].viewport);
+    const response = await page.goto(path.startsWith('/') ? path : (await signInLink(links, `${user}/${path}`)).searchParams.get('next'));
+    assert.ok(response.ok(), `${name}: ${response.status()}`);
+    await prepare?.(page, language);
+    await waitForPictures(page);
+    await page.mouse.move(0, 0);
+    saveCompressed(await page.screenshot(), `${folder}/${name}.png`);
+    console.log(`${language}/${name}.png`);
   }
 } finally {
   await browser.close();

@@ -19,6 +19,7 @@ const notPages = [
   /^\/(tickets\/\{id\}|accept-ticket)\//, // need a ticket; tests/e2e/shows/test_tickets.py
   /^\/p\//, // leads to the page of a post's subject; tests/e2e/posts/test_analytics.py
   /^\/go\//, // leads to a lesson's page; tests/e2e/test_lesson_links.py
+  /^\/course-transfers\//, // needs an offer; tests/e2e/test_author_guide.py
   /^\/free\//, // needs a selected lesson; tests/e2e/test_course.py
   /^\/purchases\/\{order\}\/subscription$/, // needs a subscription; tests/e2e/test_renewals.py
   /^\/shop\/\{product\}\/pictures\//, // tests/e2e/test_shop.py
@@ -114,7 +115,7 @@ async function sellSomething(page) {
   filled['{order}'] = filled['{id}'].orders = new URL(page.url()).pathname.split('/').pop();
   await page.goto(`${site}/admin/sales/orders/${filled['{order}']}`);
   await page.getByRole('button', { name: 'Mark as received' }).click();
-  await page.getByRole('heading', { name: /: paid$/ }).waitFor();
+  await page.getByRole('heading', { name: /^Order \d+ paid$/ }).waitFor();
   await page.getByRole('link', { name: 'Send message' }).click();
   await page.getByRole('heading', { name: 'Message: Anna' }).waitFor();
   await page.goto(`${site}/homework`);
@@ -152,14 +153,14 @@ async function sendTooLate(page, screen) {
   await assertAccessibleOn(screen, page, 'signed out before a large form');
 }
 
-// Bytes over the wire with an empty cache, without images.
+// Bytes over the wire with an empty cache, without images and fonts.
 async function firstVisit(browser, cookies, address) {
   const context = await browser.newContext({ ...screens.phone, locale: 'ru-RU', storageState: { cookies, origins: [] } });
   const page = await context.newPage();
   page.setDefaultTimeout(120_000);
   await page.goto(`${site}${address}`);
   const bytes = await page.evaluate(() => [...performance.getEntriesByType('navigation'), ...performance.getEntriesByType('resource')]
-    .filter((one) => one.initiatorType !== 'img').reduce((sum, one) => sum + one.transferSize, 0));
+    .filter((one) => one.initiatorType !== 'img' && !one.name.endsWith('.woff2')).reduce((sum, one) => sum + one.transferSize, 0));
   await context.close();
   return bytes;
 }

@@ -15,10 +15,12 @@ await onEachScreen(site, async (page, screen) => {
   };
 
   await signInByLink(page, site, author);
-  await page.goto(`${site}/admin/courses/${course}/links`);
-  const row = page.locator('.link-to-copy', { has: page.locator(`input[value$="/${lesson}"]`) });
-  await showsBriefly(row.getByRole('button'), 'Copied', () => row.getByRole('button').click());
-  const link = await row.locator('input').inputValue();
+  await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
+  await page.goto(`${site}/admin/courses/${course}`);
+  if (screen === 'phone') await page.locator(`#lesson-${lesson} summary`).click();
+  const copy = page.locator(`#lesson-${lesson} [data-copy-text]:visible`).first();
+  await showsBriefly(copy, 'Copied', () => copy.click());
+  const link = await page.evaluate(() => navigator.clipboard.readText());
   await checkPage('list');
   await forgetCookies(page);
 

@@ -55,7 +55,7 @@ await onEachScreen(site, async (page, screen) => {
   await look('failed');
 
   await signInAs('author', '/admin/sales/subscriptions?state=past_due');
-  const tile = (name) => page.locator('.tile', { hasText: name }).locator('strong').innerText();
+  const tile = (name) => page.locator('.figures > div', { hasText: name }).locator('strong').innerText();
   assert.equal(await tile('Subscribers'), '1');
   assert.match(await tile('Monthly recurring revenue'), /1.500/);
   assert.equal(await tile('Cancellations in 30 days'), screen === 'desk' ? '1' : '2');

@@ -21,7 +21,7 @@ const changeSandbox = (knobs) => callSandbox('PUT', 'settings', knobs);
 async function signIn(page, student, checkPage) {
   await page.goto(`${site}/`);
   await checkPage('home');
-  await page.getByRole('main').getByRole('link', { name: 'Sign in' }).click();
+  await page.getByRole('banner').getByRole('link', { name: 'Sign in' }).click();
   await page.getByText('Use email or another sign-in method').click();
   await page.getByLabel('Email').fill(student.email);
   await page.getByLabel('Access code (9 digits)').fill('987654321');
@@ -40,10 +40,10 @@ async function signIn(page, student, checkPage) {
 // The language that this browser is shown, by its choice and back.
 async function changeLanguage(page) {
   await page.getByRole('button', { name: 'Українська' }).click();
-  await page.getByRole('heading', { name: 'Як це працює' }).waitFor();
+  await page.getByRole('heading', { name: 'Наші курси' }).waitFor();
   assert.equal(await page.evaluate(() => document.documentElement.lang), 'uk');
   await page.getByRole('button', { name: 'English' }).click();
-  await page.getByRole('heading', { name: 'How it works' }).waitFor();
+  await page.getByRole('heading', { name: 'Our courses' }).waitFor();
 }
 
 // The video plays in its frame, once for each press of the button.
@@ -108,10 +108,11 @@ async function watch(page, lesson, checkPage) {
   await player.getByText(/^2:[0-2]/).waitFor();
   await changeSandbox({ seek: 'percent' });
 
-  // at its end the next lesson is offered
-  assert.ok(await page.locator('.up-next').isHidden());
+  // at its end the next lesson moves up to the player
+  const isAboveTitle = () => document.querySelector('.up-next').offsetTop < document.querySelector('h1').offsetTop;
+  assert.ok(!await page.evaluate(isAboveTitle));
   await player.getByRole('slider').press('End');
-  await page.locator('.up-next').waitFor();
+  await page.waitForFunction(isAboveTitle);
   await checkPage('lesson-ended');
 }
 
@@ -213,9 +214,9 @@ async function visitOnScreen(page, screen) {
   await page.goto(`${site}/dashboard`);
 
   // a module that the reader opens stays open while the page moves by itself
-  const folded = page.locator('details.module:not([open])').last();
+  const folded = page.locator('.plan .fold:not([open])').last();
   const opened = await folded.getAttribute('id');
-  await folded.locator('summary').first().click();
+  await unfold(page.locator(`#${opened} > ol`));
 
   // passed, and open on the page without anybody touching it: neither focus nor scroll moves
   const title = lesson.locator('.title');
@@ -305,7 +306,7 @@ async function visitAsNewUser(browser) {
   const last = rest.pop();
   await callSandbox('POST', 'pass-many', { course, users: [user], lessons: rest });
   await phone.goto(`${site}/dashboard`);
-  await phone.getByRole('img', { name: `Passed ${rest.length + 1} of ${all.length} lessons` }).waitFor();
+  await phone.getByRole('progressbar', { name: `Passed ${rest.length + 1} of ${all.length} lessons` }).waitFor();
   await showsBriefly(phone.locator('#announcer[role=status]'), 'Course completed!', () => passOnStepik({ course, user, lesson: last }));
   await phone.locator('.finished').getByText('Course completed!').waitFor();
   await phone.locator('.card').getByRole('button', { name: /^Watch/ }).waitFor(); // what is left to see

@@ -56,6 +56,7 @@ await onEachScreen(site, async (page, screen) => {
   // one of two messages that were dead-lettered, each for its reason
   await page.goto(`${site}/admin/problems`);
   assert.equal(await page.getByText('No action is needed').count(), 0);
+  await page.locator('#dead-letters').getByText('Details').click();
   await page.getByRole('link', { name: queue }).click();
   for (let attempt_count = 0; (await page.getByRole('article').count()) < 2; ++attempt_count) {
     assert.ok(attempt_count < 300, 'the messages were not put aside');

@@ -15,6 +15,8 @@ from support.world import COURSE, eventually, free_port
 
 pytestmark = pytest.mark.long("browser")
 
+COPY = 300001  # the Stepik ID of the next cohort
+
 
 class Cast:
     """Everybody but the author. The script calls the public methods by name."""
@@ -79,6 +81,33 @@ class Cast:
         eventually(60, "registration is open", lambda: "/order" in html.unescape(self._maria.get(show["path"])))
         box_office.buy(self._school, self._maria, show)
 
+    def upload_video(self):
+        self._world.control("PUT", "/videos/NEWVIDEO", {"state": "ready"})
+
+    def add_lesson(self):
+        module = self._world.control("GET", f"/courses/{COURSE}")["modules"][0]["module"]
+        self._world.control("POST", "/course/add-lesson", {"section": module, "title": "A new lesson", "steps": 1})
+        self._world.gateway("POST", f"/v1/courses/{COURSE}/sweeps", {})
+
+    def unlock_too_much(self):
+        lesson = self._school.lessons[5]
+        rule = {"scope": "lesson", "scope_id": lesson, "rule": "on_enrollment"}
+        self._world.gateway("PUT", f"/v1/courses/{COURSE}/rules", rule)
+        unlocked = "select from access.v_grants where user_id = %s and lesson_id = %s and state = 'confirmed'"
+        eventually(60, "Boris has the video", lambda: self._world.sql(unlocked, self._boris["id"], lesson))
+
+    def copy_on_stepik(self):
+        self._world.control("POST", "/courses", {"course": COPY, "copy_of": COURSE, "title": "The next cohort"})
+
+    def sign_in_again(self):
+        return self._school.sign_in_link()
+
+    def add_new_author(self):
+        application = {"course": COPY, "client_id": "heir-client", "client_secret": "heir-secret"}
+        self._world.control("POST", "/course/application", application)
+        self._world.gateway("POST", "/v1/users", {"email": "heir@example.org", "locale": "en"})
+        return self._school.sign_in_link("heir@example.org")
+
     def start_encoder(self):
         self._encoders.enter_context(Encoder(ingest_url(self._school, self._show())))
 
@@ -98,5 +127,9 @@ def test_author_follows_the_guides(world):
     with contextlib.ExitStack() as encoders:
         cast = Cast(school, author, encoders)
         with serve_callbacks({name: getattr(cast, name) for name in dir(cast) if re.match("[a-z]", name)}) as backstage:
-            print(school.browse("author_guide.mjs", backstage=backstage, link=school.sign_in_link(), course=COURSE))
+            print(
+                school.browse(
+                    "author_guide.mjs", backstage=backstage, link=school.sign_in_link(), course=COURSE, copy=COPY
+                )
+            )
     world.assert_no_crashes()

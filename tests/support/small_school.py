@@ -84,6 +84,11 @@ def add_core_samples(school):
     author.send("/admin/students/import", "/admin/students/import", table=b"email\nnew@example.org")
     ((imported,),) = world.sql("select import_id::text from accounts.imports")
     eventually(60, "the free lesson plays", lambda: world.sql("select from access.v_free_lessons"))
+    world.sql(  # The API would refuse a course that is on sale.
+        "insert into catalog.transfers values (%s, %s, null, now() + interval '7 days')",
+        COURSE,
+        school.people["administrator"]["email"],
+    )
     team = f"/admin/courses/{COURSE}/team"
     return [
         f"/admin/questions/{ids['question']}",

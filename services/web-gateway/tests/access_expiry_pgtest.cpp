@@ -37,7 +37,7 @@ TEST_CASE("after access expires, every page shows the date and nothing can be wa
         return c.b.post("/lessons/501/watch", {{"csrf", c.b.csrf()}, {"course", "5"}, {"part", "1"}});
     };
     c.g.sql("update catalog.courses set access_until = now() + interval '1 hour'");
-    CHECK(c.dashboard().contains("<p>Videos available until "));
+    CHECK(c.dashboard().contains("<small>Videos available until "));
     CHECK(c.b.get("/lessons/501").contains("Videos available until "));
     CHECK(c.b.get("/lessons/501").contains(">Watch</span></button>"));
     REQUIRE(watch().header("Location") == "/lessons/501?course=5#part-1");
@@ -52,7 +52,7 @@ TEST_CASE("after access expires, every page shows the date and nothing can be wa
     CHECK_FALSE(page.contains("Watch</span></button>"));
     CHECK(c.b.get(link, {{"Sec-Fetch-Dest", "iframe"}}).status == 403); // asked for in the minute before
     CHECK(watch().header("Location") == "/lessons/501?course=5");
-    CHECK(c.dashboard().contains("<p>Video access expired on 5 January 2026</p>"));
+    CHECK(c.dashboard().contains("<small>Video access expired on 5 January 2026</small>"));
     for (const int lesson : {501, 502, 504}) {
         CHECK(has(lesson_html(c.dashboard(), lesson), "” expired on 5 January 2026."));
         CHECK(explain_access(c, lesson).at("/stage") == "access_ended");
@@ -122,7 +122,7 @@ TEST_CASE("an individual expiry locks unpurchased lessons on every page until it
     CHECK(send("set", "2026-01-05").status == 303);
     CHECK(send("set", "2026-01-05").status == 303);
     CHECK(c.g.count_events("entitlement_changed") == 1);
-    CHECK(c.dashboard().contains("<p>Video access expired on 5 January 2026</p>"));
+    CHECK(c.dashboard().contains("<small>Video access expired on 5 January 2026</small>"));
     CHECK(c.b.get("/lessons/501").contains("” expired on 5 January 2026."));
     CHECK(explain_access(c, 501).at("/stage") == "access_ended");
     CHECK(explain_access(c, 501).at("/trail/access_until") == "2026-01-05T23:59:59.000000Z");
@@ -332,7 +332,7 @@ TEST_CASE("a Stepik teacher sees why the course has no progress for them, and wh
         200);
     const auto may = c.dashboard();
     CHECK(may.contains(
-        "<a href=\"" + own_page + "#course-5\">Grant yourself access to the lessons you need.</a>"));
+        "href=\"" + own_page + "#course-5\">Grant yourself access to the lessons you need.</a>"));
     CHECK(c.b.get(own_page).contains("Unlock selected"));
     CHECK(explain_access(c, 501).at("/stage") == "teaches");
 }

@@ -151,7 +151,7 @@ TEST_CASE("the grant list has all timestamps, filters and pagination, and author
     CHECK(has(row, "anna@example.org"));
     CHECK(has(row, "Hello"));
     CHECK(has(row, "Course 5"));
-    CHECK(has(row, "<span class=\"state\">unlocked</span>"));
+    CHECK(has(row, "<span class=\"badge open\">unlocked</span>"));
     CHECK(has(row, "lesson passed"));
     CHECK(has(row, "≤ 30 s<"));
     CHECK(has(row, ">8 ms<"));
@@ -165,7 +165,7 @@ TEST_CASE("the grant list has all timestamps, filters and pagination, and author
     CHECK(before(boriss, failed) == (boriss > failed)); // the newest first: ids are ordered by time
     CHECK(before(failed, annas) == (failed > annas));
     CHECK(all.contains("data-new=\"Show new rows: {n}\""));
-    CHECK(all.contains("aria-current=\"page\">Health</a>"));
+    CHECK(all.contains("aria-current=\"page\">Video unlocks</a>"));
 
     const auto shows = [&](browser& b, const std::string& query) {
         const auto page = b.get("/admin/grants?" + query);
@@ -240,10 +240,10 @@ TEST_CASE("today's unlock latency is shown in percentiles and by hour, to author
     CHECK(page.contains("<strong>100 videos</strong>"));
     CHECK(page.contains("<td class=\"number\">50 s</td><td class=\"number\">95 s</td>"));
     const auto today = s.support.get("/admin/analytics?course=5&days=1");
-    CHECK(today.contains("<span>Median unlock time</span> <strong>50 s</strong>"));
-    CHECK(today.contains("<span>95th percentile</span> <strong>95 s</strong>"));
+    CHECK(today.contains("<dt>Median unlock time</dt><dd><strong>50 s</strong>"));
+    CHECK(today.contains("<dt>95th percentile</dt><dd><strong>95 s</strong>"));
     CHECK(s.support.get("/admin/analytics?course=5")
-            .contains("<strong>51 s</strong> <span class=\"facts\">Previous period: 20 min</span>"));
+            .contains("<strong>51 s</strong> <small>Previous period: 20 min</small>"));
     CHECK(s.support.get("/admin/analytics?course=5&days=365").contains("<strong>102 videos</strong>"));
     CHECK(s.support.get("/admin/analytics?course=5&days=2").status == 400);
     const auto times = s.g.call("GET", "/v1/grants/latency?course=5");

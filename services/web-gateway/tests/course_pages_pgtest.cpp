@@ -1,182 +1,10 @@
 // The pages about courses; Stepik and Boomstream are simulated by one small server. Against the sandbox, in a browser:
 // tests/e2e/test_course.py.
-#include "classroom_fixture.hpp"
-
-#include "handlers/catalog/credential_checks.hpp"
-#include "handlers/middleware/gateway_context.hpp"
-
-#include "coursegate/base/encoding.hpp"
-#include "coursegate/http/client.hpp"
-
-#include <nlohmann/json.hpp>
+#include "course_pages_fixture.hpp"
 
 using namespace coursegate;
 using namespace coursegate::web_gateway;
 using namespace coursegate::web_gateway::tests;
-
-namespace {
-
-class stub_providers
-{
-public:
-    explicit stub_providers(running_gateway& g)
-        : gateway_(g), server_(g.executor(), settings(), route_table())
-    {
-        gateway_.run([this]() -> async::task<void> { co_await server_.start(); });
-        url = "http://127.0.0.1:" + std::to_string(server_.port());
-    }
-    ~stub_providers()
-    {
-        gateway_.run([this]() -> async::task<void> { co_await server_.stop(); });
-    }
-
-    std::string url;
-    bool sees_grades = true;
-    bool sees_learners = true;
-    bool manages = false; // the application is that of an admin of the course
-    bool is_free = false; // the course is described as in a recorded response to a free course's owner
-    bool is_down = false;
-    std::vector<std::string> videos{"AAAAAAAA", "BBBBBBBB", "ZZZZZZZZ"}; // of the subscription GROUP1
-    std::map<std::string, std::string> titles;                           // where they have one of their own
-
-private:
-    static http::server_settings settings()
-    {
-        http::server_settings s;
-        s.access_log = false;
-        return s;
-    }
-
-    std::vector<http::route> route_table()
-    {
-        const auto by = [this](http::response (stub_providers::*what)(http::request&)) -> http::handler {
-            return [this, what](http::request& r) -> async::task<http::response> {
-                co_return is_down ? http::response::text(500, "") : (this->*what)(r);
-            };
-        };
-        return {{"POST", "/oauth2/token/", by(&stub_providers::serve_token)},
-            {"GET", "/api/courses/{id}", by(&stub_providers::serve_course)},
-            {"GET", "/api/course-grades", by(&stub_providers::serve_grades)},
-            {"GET", "/api/members", by(&stub_providers::serve_members)},
-            {"GET", "/api/users", by(&stub_providers::serve_users)},
-            {"POST", "/api/ppv/{method}", by(&stub_providers::serve_boomstream)}};
-    }
-
-    http::response serve_token(http::request& r)
-    {
-        if (r.headers.get("Authorization") != "Basic " + base::to_base64("right-id:right-secret"))
-            return http::response::json(401, {{"error", "invalid_client"}});
-        return http::response::json(200, {{"access_token", "of-stepik"}});
-    }
-    http::response serve_course(http::request& r)
-    {
-        if (r.headers.get("Authorization") != "Bearer of-stepik" || r.path_parameters.at("id") == "9")
-            return http::response::json(404, {{"detail", "not found"}});
-        nlohmann::json course;
-        course["id"] = std::stoi(r.path_parameters.at("id"));
-        course["title"] = "Of <Stepik>";
-        course["actions"]["view_grade_book"]["enabled"] = sees_grades;
-        course["actions"]["manage_permissions"]["enabled"] = manages;
-        if (is_free)
-            course["actions"] = nlohmann::json::parse(R"({"view_grade_book_page": {"enabled": true},
-                "view_grade_book": {"enabled": false, "needs_plan": "enterprise"},
-                "manage_permissions": {"enabled": false, "needs_plan": "enterprise"},
-                "can_publish": {"enabled": true, "needs_plan": null}, "assist_course": "#", "admin_course": "#"})");
-        course["learners_group"] = sees_learners ? nlohmann::json(77) : nlohmann::json();
-        nlohmann::json out;
-        out["courses"] = nlohmann::json::array({course});
-        return http::response::json(200, out);
-    }
-    http::response serve_grades(http::request&)
-    {
-        return sees_grades ? http::response::json(200, {{"course-grades", nlohmann::json::array()}})
-                           : http::response::json(403, {{"detail", "no permission"}});
-    }
-    http::response serve_members(http::request& r)
-    {
-        auto list = nlohmann::json::array();
-        if (r.query.get("group") == "77" && r.query.get("search") == "boris+b@example.net")
-            list.push_back(
-                {{"id", 71000001}, {"group", 77}, {"user", 901}, {"date_joined", "2025-07-01T09:00:00Z"}});
-        return http::response::json(200, {{"members", list}});
-    }
-    http::response serve_users(http::request& r)
-    {
-        REQUIRE(r.query.get("ids[]") == "901");
-        return http::response::json(200, {{"users", {{{"id", 901}, {"full_name", "Boris <B>"}}}}});
-    }
-    http::response serve_boomstream(http::request& r)
-    {
-        if (r.headers.get("Authorization") != "Bearer right-key")
-            return http::response::json(200, {{"Status", "Failed"}, {"Message", "Wrong api key"}});
-        const auto asked = nlohmann::json::parse(r.body);
-        if (asked.contains("code") && asked["code"] != "GROUP1")
-            return http::response::json(200, {{"Status", "Failed"}, {"Message", "Subscription not found"}});
-        nlohmann::json out{{"Status", "Success"}};
-        if (r.path_parameters.at("method") == "listmedia")
-            for (const auto& code : videos)
-                out["Medias"].push_back(
-                    {{"Code", code}, {"Title", titles.contains(code) ? titles[code] : "Video " + code}});
-        else
-            out["Items"] = {{{"Code", "GROUP1"}, {"Type", "group"}}};
-        return http::response::json(200, out);
-    }
-
-    running_gateway& gateway_;
-    http::server server_;
-};
-
-// Anna, with whatever role a test gives her, in front of a site that asks these providers.
-struct course_pages_fixture : classroom
-{
-    stub_providers stubs{g};
-    http::client web{g.executor()};
-    course_checks checks{web, stubs.url, stubs.url};
-    second_gateway site{g, gateway_stubs{nullptr, {}, &checks}};
-    browser at{g, site.port()};
-    std::string csrf;
-
-    void sign_in_as(const std::string& role)
-    {
-        REQUIRE(g.call("PUT", "/v1/users/" + anna + "/roles", role).status == 200);
-        at.cookies.clear();
-        REQUIRE(at.sign_in("anna@example.org", "123456789").status == 303);
-        csrf = at.csrf();
-    }
-
-    page_response submit_connect_form(const std::string& course, const std::string& id,
-        const std::string& secret, const std::string& key, const std::string& subscription,
-        bool is_sure = false)
-    {
-        fields form{{"csrf", csrf}, {"course", course}, {"client_id", id}, {"client_secret", secret},
-            {"api_key", key}, {"subscription", subscription}};
-        if (is_sure)
-            form.emplace_back("sure", "on");
-        return at.post("/admin/courses/connect", form);
-    }
-    // By the operator's token.
-    json_document call_api(const std::string& method, const std::string& target, const std::string& body = {})
-    {
-        browser tool(g, site.port());
-        json_document out;
-        out.text = tool.send(method, target, body, {{"Authorization", std::string("Bearer ") + token}}).text;
-        return out;
-    }
-    page_response submit_media_form(
-        const std::string& step, const std::string& table, const std::string& mark = "")
-    {
-        return at.post(
-            "/admin/courses/5/media", {{"csrf", csrf}, {"step", step}, {"table", table}, {"mark", mark}});
-    }
-    page_response submit_rule_form(const std::string& step, const std::string& scope, const std::string& rule,
-        const std::string& days = "", const std::string& reason = "")
-    {
-        return at.post("/admin/courses/5/rules", {{"csrf", csrf}, {"step", step}, {"place", scope},
-                                                     {"rule", rule}, {"days", days}, {"reason", reason}});
-    }
-};
-
-} // namespace
 
 TEST_CASE("an author connects a new course, and each problem has its own message")
 {
@@ -313,7 +141,8 @@ TEST_CASE("a pasted table is shown as a difference and saved as it was shown")
     course_pages_fixture o;
     o.sign_in_as(R"({"role": "admin"})");
     REQUIRE(o.submit_connect_form("5", "right-id", "right-secret", "right-key", "GROUP1").status == 303);
-    CHECK(o.at.get("/admin/courses/5/media").contains("SAAAAAAAA")); // a lesson's own subscription
+    CHECK(
+        o.at.get("/admin/courses/5/lessons/501/video").contains("SAAAAAAAA")); // a lesson's own subscription
 
     const std::string good =
         "lesson\tpart\tcode\r\n501\t1\tAAAAAAAA\r\n501\t2\tMMMMMMMM\t\tA second <part>\r\n"
@@ -354,7 +183,7 @@ TEST_CASE("a pasted table is shown as a difference and saved as it was shown")
 
     const auto saved =
         o.submit_media_form("save", good, o.submit_media_form("look", good).hidden_field("mark"));
-    CHECK(saved.header("Location") == "/admin/courses/5/media?done=saved");
+    CHECK(saved.header("Location") == "/admin/courses/5?done=videos");
     CHECK(o.g.query_value(
               "select string_agg(lesson_id || '.' || part || boom_media, ' ' order by lesson_id, part) "
               "from catalog.lesson_media where course_id = 5") ==
@@ -362,12 +191,12 @@ TEST_CASE("a pasted table is shown as a difference and saved as it was shown")
     CHECK(o.g.last_audit().at("/actor") == "user/" + o.anna);
     CHECK(o.g.last_event("lesson_media_changed").at("/data/course_id") == "5");
 
-    const auto page = o.at.get("/admin/courses/5/media?done=saved");
-    CHECK(page.contains("3 of 4 lessons have a video"));
-    CHECK(page.contains("aria-label=\"Add a video: Tasks\""));
+    const auto page = o.at.get("/admin/courses/5?done=videos");
+    CHECK(page.contains("0 of 4 videos are ready"));
+    CHECK(page.contains("/lessons/504/video\">Add video<"));
     CHECK(page.contains("(2 lessons). Only the player on this site keeps")); // GROUP1 holds 501 and 502
     o.g.sql("update fixture.v_structure set is_removed = true where lesson_id = 503");
-    CHECK(o.at.get("/admin/courses/5/media").contains("Videos without a lesson"));
+    CHECK(o.at.get("/admin/courses/5").contains("Videos without a lesson"));
     const auto same = o.submit_media_form("look", "501,1,AAAAAAAA\n501,2,MMMMMMMM,,A second <part>\n"
                                                   "502,1,BBBBBBBB\n503,1,CCCCCCCC,SCCCCCCCC\n");
     CHECK(same.contains("The table contains no changes.")); // a lesson that is gone keeps its row
@@ -469,7 +298,7 @@ TEST_CASE("videos are selected from the project, and title matches are preselect
               "where course_id = 5") == "501AAAAAAAA 502LLLLLLLL 503TTTTTTTT");
 }
 
-TEST_CASE("editing a lesson's video inline leaves other lessons unchanged")
+TEST_CASE("editing a lesson's video leaves other lessons unchanged")
 {
     course_pages_fixture o;
     o.sign_in_as(R"({"role": "admin"})");
@@ -487,7 +316,7 @@ TEST_CASE("editing a lesson's video inline leaves other lessons unchanged")
             "select string_agg(lesson_id || '.' || part || boom_media, ' ' order by lesson_id, part) "
             "from catalog.lesson_media where course_id = 5 and lesson_id < 503");
     };
-    const auto form = o.at.get("/admin/courses/5/media?lesson=502");
+    const auto form = o.at.get("/admin/courses/5/lessons/502/video");
     CHECK(form.contains("value=\"LLLLLLLL\" list")); // found by its title
     CHECK(form.contains("<option value=\"ZZZZZZZZ\">"));
 
@@ -502,7 +331,7 @@ TEST_CASE("editing a lesson's video inline leaves other lessons unchanged")
 
     CHECK(
         change({{"lesson", "502"}, {"video-0", "https://play.boomstream.com/LLLLLLLL"}}).header("Location") ==
-        "/admin/courses/5/media?done=saved#lesson-502");
+        "/admin/courses/5?lesson=502&done=videos#lesson-502");
     CHECK(change({{"lesson", "502"}, {"video-1", "LLLLLLLL"}, {"video-0", "ZZZZZZZZ"}}).status == 303);
     CHECK(videos() == "501.1AAAAAAAA 502.1LLLLLLLL 502.2ZZZZZZZZ");
     CHECK(change({{"lesson", "502"}, {"video-1", ""}}).status == 303);
@@ -576,14 +405,15 @@ TEST_CASE("the impact of a rule is previewed before it is saved")
     o.g.sql("delete from fixture.v_entitlements");
 
     const auto saved = o.submit_rule_form("save", "lesson:504", "on_enrollment", "", "a gift");
-    CHECK(saved.header("Location") == "/admin/courses/5/rules?done=saved");
+    CHECK(saved.header("Location") == "/admin/courses/5?lesson=504&done=rule#lesson-504");
     CHECK(o.g.last_event("access_rule_changed").at("/data/course_id") == "5");
     CHECK(o.g.last_audit().at("/reason") == "a gift");
-    const auto page = o.at.get("/admin/courses/5/rules?done=saved");
+    const auto page = o.at.get("/admin/courses/5?done=rule");
     CHECK(page.contains("Rule saved."));
-    CHECK(page.contains("for all enrolled students"));
+    CHECK(page.contains("<b>Everyone enrolled</b>"));
+    CHECK(o.at.get("/admin/courses/5/rules?place=lesson:504").contains("\"on_enrollment\" selected"));
     CHECK(o.submit_rule_form("save", "lesson:504", "default").status == 303);
-    CHECK(o.at.get("/admin/courses/5/rules").contains("No rules yet."));
+    CHECK_FALSE(o.at.get("/admin/courses/5").contains("Everyone enrolled"));
 
     o.sign_in_as(R"({"role": "support"})"); // sees everybody, and may still change as the author
     CHECK(o.submit_rule_form("look", "course", "always").contains("clara@example.net"));
@@ -597,7 +427,7 @@ TEST_CASE("the course page shows lessons, sync status and request rates, and sav
     update fixture.v_course_health set ok = false, problems = '{The token is refused.}', students = 1200;
     update fixture.v_provider_health set circuit = 'open', pending_new_grants = 3, pending_backfill_grants = 40)");
     CHECK(o.at.get("/admin/courses").contains("needs attention"));
-    const auto page = o.at.get("/admin/courses/5");
+    const auto page = o.at.get("/admin/courses/5/settings");
     CHECK(page.status == 200);
     CHECK(page.contains("Stepik: The token is refused."));
     CHECK(page.contains("last full progress sync"));
@@ -606,10 +436,11 @@ TEST_CASE("the course page shows lessons, sync status and request rates, and sav
     CHECK(page.contains("up to 5 Boomstream requests per second"));
     CHECK(page.contains("Queued: 3 new, 40 older"));
     CHECK(page.contains("Requests are paused after repeated failures"));
-    CHECK(page.contains("Basics"));
-    CHECK(page.contains("with the previous lesson"));                          // Theory has no tasks
+    const auto lessons = o.at.get("/admin/courses/5");
+    CHECK(lessons.contains("Basics"));
+    CHECK(lessons.contains("With the previous"));                              // Theory has no tasks
     CHECK_FALSE(page.contains("method=\"post\" action=\"/admin/courses/5\"")); // support is read-only
-    CHECK_FALSE(o.at.get("/admin/courses/5/media").contains("<textarea"));
+    CHECK_FALSE(o.at.get("/admin/courses/5/media/import").contains("<textarea"));
     CHECK_FALSE(o.at.get("/admin/courses/5/rules").contains("<select"));
     CHECK(o.at.get("/admin/courses/connect?course=5").status == 403);
 
@@ -632,12 +463,12 @@ TEST_CASE("the course page shows lessons, sync status and request rates, and sav
     CHECK(asked.hidden_field("paused") == "on");
     CHECK(o.g.database_snapshot() == before);
     CHECK(settings("30", "2080-06-30", asked.hidden_field("students_losing_access")).header("Location") ==
-          "/admin/courses/5?done=settings");
+          "/admin/courses/5/settings?done=settings");
     o.g.sql("insert into fixture.v_pending_expiry_updates values (5, 90000)");
-    const auto follows = o.at.get("/admin/courses/5");
+    const auto follows = o.at.get("/admin/courses/5/settings");
     CHECK(follows.contains(
         "<strong>5 h</strong> until the new expiry date is fully synced to Boomstream; 90,000 remaining"));
-    const auto after = o.at.get("/admin/courses/5?done=settings");
+    const auto after = o.at.get("/admin/courses/5/settings?done=settings");
     CHECK(after.contains("New name"));
     CHECK(after.contains("syncs every 30 seconds"));
     CHECK(after.contains("value=\"2080-06-30\""));

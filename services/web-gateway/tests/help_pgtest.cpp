@@ -1,6 +1,7 @@
 // The FAQ, and support questions.
 #include "classroom_fixture.hpp"
 
+#include "handlers/middleware/admin_menu.hpp"
 #include "storage/help/questions.hpp"
 
 using namespace coursegate;
@@ -78,7 +79,8 @@ TEST_CASE("an FAQ entry is saved once and shown to the audience of its list", "[
 
     const auto shown = [](const page_response& page) {
         std::string out;
-        const std::string mark = "<summary><span>";
+        const std::string mark =
+            "\"fold\">\n<summary class=\"row\"><b class=\"grow\">"; // built-in answers have ids
         for (auto at = page.text.find(mark); at != page.text.npos; at = page.text.find(mark, at)) {
             at += mark.size();
             out += page.text.substr(at, page.text.find('?', at) + 1 - at);
@@ -120,6 +122,8 @@ TEST_CASE("a question reaches support staff once, and the student gets the answe
     const auto page = d.author.get("/admin/questions");
     CHECK((page.contains("Why &lt;i&gt;?\n  print(1)") && page.contains("lessons passed: 2 of 3")));
     CHECK(d.author.get("/admin").contains("1 unanswered question"));
+    d.g.run([&] { return web_gateway::refresh_menu_state(d.g.wiring()); });
+    CHECK(d.author.get("/admin").contains("Questions <span class=\"badge \">1</span>"));
 
     // Anna adds a message while Dora writes the answer.
     CHECK(d.submit_form(d.b, own, {{"text", "And?"}}).status == 303);
@@ -193,7 +197,7 @@ TEST_CASE("a new user asks in the bot, and the question moves to their existing 
 TEST_CASE("a question names the lesson and the homework at which it was asked", "[help]")
 {
     help_desk d;
-    CHECK(d.b.get("/lessons/502").contains("/help/ask?course=5&amp;lesson=502\">Ask a question"));
+    CHECK(d.b.get("/lessons/502").contains("/help/ask?course=5&amp;lesson=502\">"));
     const auto form = "/help/ask?course=5&lesson=502&homework=7";
     CHECK(d.b.get(form).hidden_field("lesson") == "502");
     const auto ask = [&](browser& who, const char* text) {

@@ -98,6 +98,21 @@ TEST_CASE("a poster is served only to users with access to the lesson")
     CHECK(c.b.get(address).status == 404);
 }
 
+TEST_CASE("only the first poster is public, and only while the course has no cover on Stepik")
+{
+    poster_fixture c;
+    CHECK(c.b.get("/").contains("/covers/" + poster_of_501));
+    CHECK(c.b.get("/covers/" + poster_of_501).text == "one");
+    CHECK(c.b.get("/covers/" + poster_of_504).status == 404);
+
+    const std::string cover = "33333333-3333-4333-8333-333333333333";
+    c.g.sql("insert into fixture.v_covers values (5, '" + cover +
+            "', 'cover'); update fixture.v_course_health set structure_synced_at = now()");
+    CHECK(c.b.get("/").contains("/covers/" + cover));
+    CHECK(c.b.get("/covers/" + cover).text == "cover");
+    CHECK(c.b.get("/covers/" + poster_of_501).status == 404);
+}
+
 TEST_CASE("a video resumes at the student's position, and completion is recorded")
 {
     poster_fixture c;

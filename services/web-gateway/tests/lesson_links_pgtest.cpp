@@ -94,7 +94,7 @@ TEST_CASE("an author finds each lesson's link, and can try it", "[links]")
     classroom c;
     c.add_member("olga@example.org", "323456789", R"({"role": "author", "course_id": 5})");
     auto author = c.signed_in_browser("olga@example.org", "323456789");
-    const auto page = author.get("/admin/courses/5/links");
+    const auto page = author.get("/admin/courses/5");
     for (const std::string id : {"501", "502", "503", "504"})
         CHECK(page.contains("/go/5/" + id + "\""));
     CHECK(author.get(author.get("/go/5/501").header("Location"))

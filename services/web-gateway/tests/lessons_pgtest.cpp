@@ -56,11 +56,11 @@ TEST_CASE("an unlocked lesson offers its parts in order, the lesson on Stepik an
     CHECK(page.header("Cache-Control") == "no-store");
     CHECK(page.contains("<title>Loops · Coursegate</title>"));
     CHECK(page.contains("data-state=\"open\""));
-    CHECK(page.contains("href=\"https://stepik.org/lesson/502\">View lesson on Stepik</a>"));
-    CHECK(page.contains("<a rel=\"prev\" href=\"/lessons/501?course=5\">"));
-    CHECK(page.contains("<a rel=\"next\" href=\"/lessons/503?course=5\""));
-    const auto first = page.text.find("<h2>Begin</h2>");
-    const auto second = page.text.find("<h2>Part 2</h2>");
+    CHECK(page.contains("href=\"https://stepik.org/lesson/502\">"));
+    CHECK(page.contains("rel=\"prev\" href=\"/lessons/501?course=5\""));
+    CHECK(page.contains("rel=\"next\" href=\"/lessons/503?course=5\""));
+    const auto first = page.text.find("<b>Begin</b>");
+    const auto second = page.text.find("<b>Part 2</b>");
     CHECK(first < second);
     CHECK(second != std::string::npos);
     CHECK(iframe_url(page).empty()); // no link before somebody asks for it
@@ -77,6 +77,19 @@ TEST_CASE("an unlocked lesson offers its parts in order, the lesson on Stepik an
           "/lessons/502?course=5#part-2");
     CHECK(c.b.get(iframe_url(c.b.get("/lessons/502")), iframe_headers).header("Location") ==
           "https://play.boomstream.com/BBBBBBB2?id_recovery=731904652");
+}
+
+TEST_CASE("the main action is the next lesson, unless the lesson itself is locked")
+{
+    classroom c;
+    c.sign_in();
+    const std::string solve_next = "<a class=\"button\" href=\"https://stepik.org/lesson/504/step/4\">";
+    CHECK_FALSE(c.b.get("/lessons/503").contains(solve_next));
+    c.set_grant(503, "confirmed", "now()");
+    const auto page = c.b.get("/lessons/503");
+    CHECK(page.contains("Lesson 3 of 4"));
+    REQUIRE(page.contains(solve_next));
+    CHECK(page.text.find("<a class=\"button\"") == page.text.rfind("<a class=\"button\""));
 }
 
 TEST_CASE("the lesson page has the lesson list, the next video and the homework", "[with-fulfilment]")
@@ -328,7 +341,7 @@ TEST_CASE("a locked lesson gives the same explanation as GET /v1/access-explanat
     }
     const auto tasks = c.b.get("/lessons/504");
     CHECK(tasks.contains("href=\"https://stepik.org/lesson/504/step/4\">Solve on Stepik</a>"));
-    CHECK(tasks.contains("stroke-dasharray=\"1 2\"")); // one of two tasks
+    CHECK(tasks.contains("<progress value=\"1\" max=\"2\"")); // one of two tasks
     CHECK(tasks.contains("<dt>Progress synced from Stepik</dt><dd>3 minutes ago</dd>"));
 }
 
@@ -354,7 +367,7 @@ TEST_CASE("a student viewing a removed lesson is informed, and finds it in its n
     CHECK(gone.contains("“Tasks” is no longer part of “Course 5” on Stepik."));
     c.g.add_course(6);
     c.g.sql("insert into fixture.v_enrollments values (6, 900, now(), null, now(), now(), false)");
-    CHECK(c.b.get("/lessons/504").contains("<a href=\"/dashboard#course-6\">"));
+    CHECK(c.b.get("/lessons/504").contains("href=\"/dashboard?course=6\">"));
 }
 
 TEST_CASE(
@@ -394,7 +407,7 @@ TEST_CASE("a lesson of several courses asks which one is meant")
     CHECK_FALSE(c.b.get("/lessons/501?course=6").contains("/lessons/501/watch"));
     CHECK(c.b.get("/lessons/501?course=7").status == 404);
     CHECK(c.b.get("/lessons/501?course=x").status == 404);
-    CHECK(c.dashboard().contains("href=\"/lessons/501?course=6\""));
+    CHECK(c.b.get("/dashboard?course=6").contains("href=\"/lessons/501?course=6\""));
 }
 
 TEST_CASE("no log has a link to a video or a code")

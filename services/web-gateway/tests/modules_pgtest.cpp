@@ -52,9 +52,10 @@ TEST_CASE("without modules, Health names a stopped daemon to support staff", "[m
     c.assign_role(c.anna, R"({"role": "support"})");
     c.sign_in();
     const auto health = c.b.get("/admin/problems");
-    CHECK(health.contains("The service stepik-sync is not running"));
+    CHECK(health.contains("A service is not running"));
+    CHECK(health.contains(" · stepik-sync"));
     for (const std::string name : {"web-gateway", "telegram-bot", "billing"}) // running, not set up, disabled
-        CHECK_FALSE(health.contains("The service " + name));
+        CHECK_FALSE(health.contains(" · " + name));
 }
 
 TEST_CASE("without modules, problems reach Today and Health", "[modules]")

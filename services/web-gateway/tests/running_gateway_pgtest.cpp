@@ -74,7 +74,7 @@ create table fixture.v_audit_findings (course_id bigint, kind text, subscription
     since timestamptz);
 create table fixture.v_waiting_calls (course_id bigint, unlock_count int, lock_count int, update_count int);
 create table fixture.v_buyer_hashes (user_id uuid, subscription_code text, buyer_id uuid, hash_ciphertext bytea, boom_media text);
-create table fixture.v_media (course_id bigint, boom_media text, seconds int, poster_id uuid);
+create table fixture.v_media (course_id bigint, boom_media text, seconds int, poster_id uuid, title text);
 create table fixture.v_group_migrations (course_id bigint, students int, waiting int, is_stopped boolean);
 create table fixture.v_free_video_problems (course_id bigint, lesson_id bigint, boom_media text, position int,
     problem text, detail text);
@@ -402,7 +402,7 @@ std::string running_gateway::database_snapshot()
              "accounts.sign_in_failures", "accounts.play_links", "accounts.sign_in_links",
              "accounts.email_links", "accounts.telegram_links", "accounts.telegram_codes", "catalog.courses",
              "catalog.subscriptions", "catalog.lesson_media", "catalog.access_rules", "accounts.team_members",
-             "accounts.seller_permissions", "accounts.team_invitations"})
+             "accounts.seller_permissions", "accounts.team_invitations", "catalog.transfers"})
         out += query_value(
             std::string("select coalesce(string_agg(t::text, E'\\n' order by t::text), '') from ") + table +
             " t");

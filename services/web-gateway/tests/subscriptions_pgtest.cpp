@@ -109,7 +109,7 @@ TEST_CASE("the author is asked for a type that Boomstream does not report")
     REQUIRE(c.g.call("PUT", "/v1/courses/5", R"({"default_subscription": "SILENT"})").status == 200);
     c.sync_types();
     CHECK(c.author.get("/admin/courses/5").contains("Select subscription type"));
-    CHECK(c.author.get("/admin/courses/5/subscription").contains("has not reported the type of SILENT"));
+    CHECK(c.author.get("/admin/courses/5/settings").contains("has not reported the type of SILENT"));
     c.g.sql("update catalog.subscriptions set set_at = now() - interval '2 minutes'");
     CHECK(c.g.call("GET", "/v1/problems").at("/problems/0/kind") == "subscription_type");
 
@@ -117,7 +117,7 @@ TEST_CASE("the author is asked for a type that Boomstream does not report")
     c.sync_types();
     CHECK(c.stored_type("SILENT") == "single");
     CHECK(c.g.call("GET", "/v1/problems").size("/problems") == 0);
-    CHECK(c.author.get("/admin/courses/5/subscription").contains("<legend>SILENT</legend>")); // to correct it
+    CHECK(c.author.get("/admin/courses/5/settings").contains("<legend>SILENT</legend>")); // to correct it
 }
 
 TEST_CASE("a course changes only to a single subscription that has all its videos")
@@ -150,7 +150,7 @@ TEST_CASE("a course changes only to a single subscription that has all its video
     CHECK_FALSE(c.author.get("/admin/courses/5").contains(red));
 
     c.g.sql("insert into fixture.v_group_migrations values (5, 3, 3, true)");
-    CHECK(c.author.get("/admin/courses/5/subscription").contains("so the migration has stopped"));
+    CHECK(c.author.get("/admin/courses/5/settings").contains("so the migration has stopped"));
     const auto connected = c.g.count_events("course_connected");
     CHECK(c.submit_course_form("subscription/retry").status == 303);
     CHECK(c.g.count_events("course_connected") == connected + 1);
@@ -237,10 +237,9 @@ TEST_CASE("visitors get codes only in a separate subscription of type single")
 {
     grouped_course c;
     const auto name = [&](const char* code) {
-        return c.submit_course_form("free-lessons", {{"lesson-504", "on"}, {"subscription_code", code}})
-            .status;
+        return c.submit_course_form("lessons/504/free", {{"free", "on"}, {"subscription_code", code}}).status;
     };
-    const auto page = [&] { return c.author.get("/admin/courses/5/free-lessons"); };
+    const auto page = [&] { return c.author.get("/admin/courses/5/lessons/504/free"); };
     CHECK(name("") == 303);
     CHECK(page().contains("Free lessons require a separate subscription"));
     REQUIRE(c.switch_subscription("SINGLE").status == 303);
@@ -261,6 +260,7 @@ TEST_CASE("visitors get codes only in a separate subscription of type single")
     CHECK(c.switch_subscription("VISIT").status == 422);
     c.g.sql("insert into fixture.v_free_video_problems values (5, 504, 'DDDDDDDD', 1, 'device_ban', '')");
     CHECK(page().contains("blocks viewing on multiple devices"));
+    CHECK(c.author.get("/admin/courses/5").contains("/lessons/504/free\">Fix<"));
     CHECK(c.g.call("GET", "/v1/courses/5/free-lessons").at("/problems/0/problem") == "device_ban");
 }
 
@@ -284,10 +284,11 @@ TEST_CASE("a lesson plays for anonymous visitors only while it is selected and h
 {
     grouped_course c;
     browser anonymous(c.g);
-    CHECK(c.submit_course_form("free-lessons", {{"lesson-504", "on"}, {"subscription_code", "SINGLE"}})
-              .status == 303);
+    CHECK(
+        c.submit_course_form("lessons/504/free", {{"free", "on"}, {"subscription_code", "SINGLE"}}).status ==
+        303);
     c.sync_types();
-    CHECK(c.author.get("/admin/courses/5/free-lessons").contains("Preparing: check again"));
+    CHECK(c.author.get("/admin/courses/5/lessons/504/free").contains("Preparing: check again"));
     CHECK(anonymous.get("/free/5/504").status == 404);
 
     c.g.sql(R"(

@@ -43,7 +43,7 @@ def test_live_lesson_becomes_a_recording_of_its_course(school):
         "update stage.recordings set state = 'ready', problem = null, is_notified = true, retry_at = null where show_id = %s",
         show["show_id"],
     )
-    assert rows_about(show, student.get("/dashboard").split('class="course"')[1]) == [("recording", path)]
+    assert rows_about(show, student.get("/dashboard").split('class="plan"')[1]) == [("recording", path)]
     pages = ("/dashboard", "/library", "/live", "/events")
     for page in pages:
         row = student.get(page).split(f'href="{path}"')[1].split("</li>")[0]

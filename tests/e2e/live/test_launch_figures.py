@@ -40,7 +40,7 @@ def number(text):
 
 
 def metrics(page):
-    tiles = re.findall(r'<li class="tile"><span>(.*?)</span> <strong>(.*?)</strong>', page)
+    tiles = re.findall(r"<dt>(.*?)</dt><dd><strong>(.*?)</strong>", page)
     return {title: number(text_of(value)) for title, value in tiles}
 
 

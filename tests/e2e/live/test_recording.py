@@ -198,7 +198,9 @@ def expire(school, show, holder):
     eventually(120, "the author is warned", lambda: find_notifications(world, f"recording_ends/{show['show_id']}/%"))
     kept = "select round(extract(epoch from delete_at - now()) / 86400), state from stage.recordings where show_id = %s"
     assert world.sql(kept, show["show_id"]) == [(7, "ready")]
+    assert "1 запись будет удалена" in seller(school).get("/admin")
     seller(school).send(page, f"{page}/keep")
+    assert "будет удалена" not in seller(school).get("/admin")
     assert world.sql(kept, show["show_id"]) == [(90, "ready")]
     world.gateway("POST", f"/v1/shows/{show['show_id']}/cancellation", {"refund": False})
     assert frame_colours(download(seller(school), show)) and f'href="/live/{show["show_id"]}"' not in seller(

@@ -248,6 +248,7 @@ def test_names_need_the_right_to_see_students(school, show, link, earlier_check_
         member.id,
     )
     page = member.send(tab, tab, title="Без имён")
+    assert "Уже работает" in page and "Заработает" not in page
     (own,) = set(re.findall(r"/entrance/[0-9a-f]{32}", page))
     assert own != link and "Орлов" not in page and "Прошли по одному билету дважды" in page
     assert {ticket[2] for ticket in call(world.gateway_url, "GET", f"{own}/list")[1]["tickets"]} == {""}

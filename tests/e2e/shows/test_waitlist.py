@@ -54,7 +54,7 @@ def sold_show(school):
 def test_a_reserved_seat_comes_first_for_its_holder(school):
     show, buyer, waiting = add_show(school, capacity=2, title="Вечер с бронью"), add_person(school), add_person(school)
     buy(school, buyer, show, quantity=2)
-    assert "подтверждён · " in buyer.get("/purchases"), "a ticket does not last for life"
+    assert ">подтверждён<" in buyer.get("/purchases"), "a ticket does not last for life"
     assert re.findall(r'<option value="(\d+)"', waiting.get(waitlist_path(show))) == ["1", "2"]
     waiting.send(waitlist_path(show), waitlist_path(show), quantity="1")
     set_capacity(school.world, show, 3)

@@ -1,0 +1,128 @@
+// The Lessons tab of a course, and its video preview. Against the sandbox: tests/integration/test_subscriptions.py.
+#include "classroom_fixture.hpp"
+
+using namespace coursegate;
+using namespace coursegate::web_gateway;
+using namespace coursegate::web_gateway::tests;
+
+namespace {
+
+struct lessons_tab_fixture : classroom
+{
+    std::string olga = add_member("olga@example.org", "323456789", R"({"role": "author", "course_id": 5})");
+    browser author = signed_in_browser("olga@example.org", "323456789");
+
+    std::string row_of(int lesson, const std::string& query = "")
+    {
+        const auto page = author.get("/admin/courses/5" + query).text;
+        const auto at = page.find("<tr id=\"lesson-" + std::to_string(lesson) + "\"");
+        return at == page.npos ? "" : page.substr(at, page.find("</tr>", at) - at);
+    }
+};
+
+} // namespace
+
+TEST_CASE("a lesson's row has its video's title and status, and the button that fixes it")
+{
+    lessons_tab_fixture c;
+    CHECK(c.author.get("/admin/courses").contains("operational"));
+    c.g.sql(R"(
+        insert into fixture.v_media values (5, 'AAAAAAAA', 250, null, 'Take <2>');
+        insert into access.media (course_id, boom_media, status, earned_count) values
+          (5, 'AAAAAAAA', 'ready', 1), (5, 'BBBBBBBB', 'not_in_subscription', 7), (5, 'CCCCCCCC', 'missing', 0);
+        insert into catalog.access_rules (course_id, scope, scope_id, rule) values (5, 'module', 51, 'manual'))");
+    CHECK_THAT(c.row_of(501), Catch::Contains("Take &lt;2&gt; · 4:10") && Catch::Contains("badge open"));
+    CHECK_THAT(
+        c.row_of(502), Catch::Contains("badge bad") && Catch::Contains("\"BBBBBBBB\">Add to subscription"));
+    CHECK_THAT(
+        c.row_of(503), Catch::Contains("badge moving") && Catch::Contains("Missing")); // nobody has earned it
+    CHECK_THAT(c.row_of(504), Catch::Contains("<td>Manually only</td>")); // inherited, so not bold
+    const auto page = c.author.get("/admin/courses/5");
+    CHECK(c.author.get("/admin/courses").contains("needs attention"));
+    CHECK(page.contains("1 of 4 videos are ready"));
+    CHECK(page.contains("2 lessons need attention"));
+    CHECK(page.contains("it needs an access code wherever it is embedded"));
+
+    // Without the permission `course`, a member sees the outline, but neither the videos nor the actions.
+    c.g.sql("insert into accounts.team_members values (5, '" + c.anna + "', '{students}')");
+    c.sign_in();
+    const auto outline = c.b.get("/admin/courses/5");
+    CHECK(outline.contains("Manually only"));
+    for (const auto* hidden : {"Take &lt;2", "BBBBBBBB", "/go/5/", "/5/lessons/", "/rules", "/media"}) {
+        CAPTURE(hidden);
+        CHECK(page.contains(hidden));
+        CHECK_FALSE(outline.contains(hidden));
+    }
+}
+
+TEST_CASE("a long course has pages, and a link or the filter finds a lesson on any of them")
+{
+    lessons_tab_fixture c;
+    c.g.sql(R"(
+        insert into fixture.v_structure (course_id, module_id, module_position, module_title, lesson_id, lesson_position,
+          lesson_title, gradable_steps) select 5, 59, 9, 'More', n, n, 'Lesson ' || n, 1 from generate_series(1005, 1600) n;
+        insert into catalog.lesson_media (course_id, lesson_id, part, boom_media) select 5, n, 1, 'LONG' || n from generate_series(1005, 1600) n;
+        insert into access.media (course_id, boom_media, status) values (5, 'LONG1555', 'missing'))");
+    const auto first = c.author.get("/admin/courses/5");
+    CHECK(first.text.size() < 256 * 1024);
+    CHECK(first.contains("1 lesson needs attention"));
+    CHECK(first.contains("?lesson=1501\">501–600<"));
+    CHECK_FALSE(c.row_of(1100).empty());
+    CHECK(c.row_of(1101).empty());
+    CHECK_FALSE(c.row_of(1101, "?lesson=1200").empty());
+    CHECK_FALSE(c.row_of(1555, "?show=problems").empty());
+    CHECK(c.row_of(501, "?show=problems").empty());
+}
+
+TEST_CASE("making one lesson free, or no longer free, leaves the others as they are")
+{
+    lessons_tab_fixture c;
+    const auto set_free = [&](const std::string& lesson, const char* value) {
+        c.author.post(
+            "/admin/courses/5/lessons/" + lesson + "/free", {{"csrf", c.author.csrf()}, {"free", value}});
+        return c.g.query_value("select array_agg(lesson_id order by lesson_id) from catalog.free_lessons");
+    };
+    CHECK(set_free("501", "on") == "{501}");
+    CHECK(set_free("504", "on") == "{501,504}");
+    CHECK(set_free("501", "off") == "{504}");
+    CHECK(has(c.row_of(504), "<b>Free lesson</b>"));
+}
+
+TEST_CASE("a preview shows its code only while it lasts, and only to those who may change the course")
+{
+    lessons_tab_fixture c;
+    const std::string path = "/admin/courses/5/lessons/501/preview";
+    const auto start = [&] {
+        CHECK(c.author.post(path, {{"csrf", c.author.csrf()}}).header("Location") == path);
+        return c.g.query_value("select string_agg(preview_id::text, ' ') from catalog.v_video_previews");
+    };
+    CHECK(c.author.get(path).header("Refresh").empty());
+    CHECK(c.g.count_rows("catalog.video_previews") == 0);
+    const auto id = start();
+    CHECK(c.g.last_audit().at("/action") == "course.preview");
+    CHECK(start() == id);
+    CHECK(c.author.get(path).header("Refresh") == "1");
+    c.g.sql("update catalog.video_previews set requested_at = now() - interval '2 minutes'");
+    CHECK(c.author.get(path).contains("The access code has not arrived."));
+
+    const auto box =
+        c.g.keys().encrypt({"access.preview_buyers", "hash_ciphertext", id}, base::secret("987654321"));
+    c.g.sql("insert into access.preview_buyers select *, '\\x" + base::to_hex(box) +
+            "' from catalog.v_video_previews;"
+            "update access.preview_buyers set error = 'Media not found'");
+    CHECK(c.author.get(path).contains("Boomstream rejected the request: Media not found"));
+    c.g.sql("update access.preview_buyers set is_live = true, error = ''");
+    const auto playing = c.author.get(path);
+    CHECK(playing.contains("/AAAAAAAA?id_recovery=987654321"));
+    CHECK(playing.header("Refresh").empty());
+    CHECK(has(playing.header("Cache-Control"), "no-store"));
+
+    c.add_member("support@example.org", "423456789", R"({"role": "support"})");
+    const auto read_only = c.signed_in_browser("support@example.org", "423456789").get(path);
+    CHECK(read_only.status == 200);
+    CHECK_FALSE(read_only.contains("987654321"));
+
+    c.g.sql("update catalog.video_previews set ends_at = now() - interval '1 minute'");
+    CHECK_FALSE(c.author.get(path).contains("987654321"));
+    CHECK(start() != id);
+}
