@@ -118,6 +118,7 @@ def start_live_lesson(system, product):
         "PRODUCT_ID": product.removeprefix("/shop/"),
         "TITLE": say("A clock in two lines of Python", "Часы на Python в две строки", "Годинник на Python у два рядки"),
         "TIME_ZONE": TIME_ZONE,
+        "POSTER": base64.b64encode(picture("while-loops")).decode(),
     }
     return Lesson({**os.environ, **settings}, system.logs / "demo-stream.log", chat)
 

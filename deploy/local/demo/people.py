@@ -2,7 +2,7 @@
 from courses import say
 
 _FIRST_NAMES = (
-    "Daniel Priya Tom Sofia Leo Aiko Ivan Grace Omar Nina Lucas Emma Noah Zara Felix Mia Hugo Lena Sam Iris Adam Eva Max",
+    "Daniel Polina Tim Sofia Leo Alina Ivan Gala Omar Nina Lucas Emma Noah Zara Felix Mia Hugo Lena Sam Iris Adam Eva Max",
     "Даниил Полина Тимур Софья Лев Алина Иван Галина Олег Нина Лука Эмма Никита Зоя Фёдор Майя Глеб Лена Семён Ирина "
     "Артём Ева Максим",
     "Данило Поліна Тарас Софія Лев Аліна Іван Галина Олег Ніна Лука Емма Назар Зоя Федір Майя Гліб Леся Семен Ірина "

@@ -74,7 +74,7 @@ nlohmann::json filter_chips(const site::page_translator& tr, const show& s,
     add_status(say("Waitlist"), "waitlist", count({"waitlist"}) > 0);
     if (with_purchases)
         out["purchases"] = {
-            {"chips", {chip(say("Bought"), {chosen.status, "yes"}, chosen.bought == "yes"),
+            {"chips", {chip(say("Bought other products"), {chosen.status, "yes"}, chosen.bought == "yes"),
                           chip(say("Did not buy"), {chosen.status, "no"}, chosen.bought == "no")}}};
     return out;
 }

@@ -174,7 +174,9 @@ nlohmann::json show_status_data(
         {"when", tr.format_event_time(s.starts_at, s.zone())}, {"venue", s.venue}, {"is_draft", s.is_draft()},
         {"has_studio", s.has_studio()}, {"is_cancelled", s.is_cancelled()}, {"link", ctx.site_url + s.path()},
         {"is_open", s.state == "announced" && !s.is_over(tr.now())}, {"sold", tr.number(status.sold)},
-        {"is_free", status.is_free}, {"may_edit", site::rights_of(who).can_edit(s.course_id)},
+        {"is_running", s.state == "announced" && s.starts_at <= tr.now() && !s.is_over(tr.now())},
+        {"is_for_course", s.is_for_course()}, {"is_free", status.is_free},
+        {"may_edit", site::rights_of(who).can_edit(s.course_id)},
         {"sold_label", tr.text(status.is_free ? say("Registrations") : say("Tickets sold"))},
         // For a hybrid show, `sold` includes stream-only tickets, which take no seat.
         {"capacity", s.capacity && !s.has_venue_and_stream() ? tr.number(*s.capacity) : std::string()},

@@ -9,6 +9,7 @@
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/site/contact_links.hpp"
+#include "coursegate/site/course_titles.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/request_reader.hpp"
 #include "coursegate/site/validation.hpp"
@@ -26,6 +27,7 @@ using texts::say;
 struct task_view
 {
     task what;
+    std::string course_title;
     std::string buyer_email; // empty: the account is deleted
     std::string external_id; // the id that a legacy system's worker has given; empty: none
     site::contact_links links;
@@ -73,6 +75,8 @@ page_response render_task_page(
     auto body = [&](db::transaction& tx) {
         task_view out;
         out.what = load_visible_task(tx, site::rights_of(who), task_id);
+        out.course_title = site::find_course_title(
+            site::course_titles(tx, std::vector{out.what.course_id}), out.what.course_id);
         out.buyer_email = email_of(tx, out.what.user_id);
         out.links = {tx, who, {out.what.user_id}, site::right::homework};
         out.external_id = external_id_of(tx, task_id);
@@ -98,6 +102,7 @@ page_response render_task_page(
         {"has_answer", has_ended(t.state) && !t.result.empty()}, {"lines", text_lines_json(t.result)},
         {"has_past", !view.past.empty()}, {"past", nlohmann::json::array()}};
     view.links.add_to(data, t.user_id);
+    data["course_title"] = view.course_title;
     data["external_id"] = view.external_id;
     if (t.due_at && !has_ended(t.state))
         data["due"] = t.is_late(tr.now())

@@ -2,6 +2,7 @@
 
 #include "handlers/channels/channel_status_sync.hpp"
 #include "storage/channels.hpp"
+#include "storage/member_lists.hpp"
 
 #include "coursegate/site/course_titles.hpp"
 #include "coursegate/site/idempotency.hpp"
@@ -137,6 +138,10 @@ async::task<http::response> render_channel_details(
                 {"is_ticked", s.is_ticked}});
         data["has_shows"] = data.contains("shows");
         data["is_in_product"] = is_channel_on_sale(tx, id);
+        // Until Telegram has counted the members, the bot knows only some of them.
+        if (const auto counts = count_members(tx, id); counts && counts->unidentified_member_count)
+            data["member_count"] =
+                tr.number(counts->identified_member_count + *counts->unidentified_member_count);
         return data;
     };
     const auto data = co_await ctx.bot_ctx.db.snapshot(read);
