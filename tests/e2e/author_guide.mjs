@@ -142,7 +142,7 @@ const plans = {
     'Track sales and attendance': {
       0: openEvent('Open evening'), 'Clicked the link': see, Registered: see, Attended: [see, undefined], 'Attended and bought': see,
       'Attended and did not buy': see, Message: [see, see], Revenue: see, 'Registrations by source': see,
-      'No-shows': see, Waitlist: otherCase, Bought: see, Export: see,
+      'No-shows': see, Waitlist: otherCase, 'Bought other products': see, Export: see,
     },
   },
   'live-streams': {
@@ -201,7 +201,7 @@ const later = {
       2: (page) => page.getByLabel('copy it anyway').check(), // the guide to selling has made the course require a purchase
       3: inTurn(soonShows(/^[1-9]\d* of \d+ videos/), link('Team'), shows('Clara Curator')),
     },
-    'Archive a course': { 1: shows('This course is archived.'), 2: shows('Archive course') },
+    'Archive a course': { 1: shows('This course is archived.'), 2: shows('Course restored.') },
     'Transfer a course': {
       0: inTurn(signInAs('sign_in_again'), open(`/admin/courses/${asked.copy}`)), 'Email of the new author': 'heir@example.org',
       'Cancel course transfer': see, 2: openOfferAsRecipient,

@@ -43,7 +43,7 @@ async function connectFirstCourse(page, checkPage) {
   await press('link', 'Select videos');
   await page.getByText('Matched by title: 51 of 51.').waitFor();
   await checkPage('media-choice');
-  await press('button', 'Accept');
+  await press('button', 'Preview changes');
   await page.getByText('51 videos will be added').waitFor();
   await checkPage('media-choice-difference');
   await press('button', /^Save$/);

@@ -21,7 +21,7 @@ async function connectCourse(page) {
   await page.getByLabel('Default subscription code').fill('SBXVIDEO');
   await page.getByRole('button', { name: 'Verify and save' }).click();
   await page.getByRole('link', { name: 'Select videos' }).first().click();
-  await page.getByRole('button', { name: 'Accept' }).first().click();
+  await page.getByRole('button', { name: 'Preview changes' }).first().click();
   await page.getByRole('button', { name: 'Save', exact: true }).first().click();
   await page.getByText('Videos saved.').waitFor();
 }

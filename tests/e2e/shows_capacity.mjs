@@ -14,7 +14,7 @@ await inBrowser('stocks', async ({ signedIn, checkPage }) => {
 
   const holder = await signedIn('phone', params.holder);
   await holder.goto(`${site}/shop/${params.product}`);
-  await holder.locator(`.next a[href="/purchases/${params.order}"]`).click();
+  await holder.locator(`.notice a[href="/purchases/${params.order}"]`).click();
   await holder.getByText(/Место за вами/).waitFor();
   await checkPage(holder, 'held');
 

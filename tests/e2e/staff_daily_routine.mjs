@@ -37,7 +37,7 @@ const checker = await signInAs('checker', { ...screens.phone, viewport: { width:
 assert.deepEqual(await menuOf(owner), ['Today', 'Contacts', 'Courses', 'Sales', 'Analytics']);
 assert.deepEqual(await menuOf(curator), ['Today', 'Contacts', 'Courses', 'Analytics']);
 assert.deepEqual(await menuOf(checker), ['Today', 'Courses']);
-assert.deepEqual(await kindsOf(owner), ['sales', 'homework', 'questions', 'stuck', 'stuck_student', 'away', 'ends']);
+assert.deepEqual(await kindsOf(owner), ['homework', 'questions', 'stuck', 'stuck_student', 'away', 'ends', 'sales']);
 assert.deepEqual(await kindsOf(curator), ['questions', 'stuck', 'stuck_student', 'away', 'ends']);
 assert.deepEqual(await linesOf(checker), ['2 submissions are awaiting review']);
 await checker.locator('.settings > summary').click(); // it opens without a script
@@ -48,7 +48,8 @@ await checkPage(curator, 'curator');
 assert.equal(await owner.locator('.figures div', { hasText: 'Active students' }).locator('strong').innerText(), '155');
 const headline = 'Today 155 students were active, 6 passed lessons, 22 are stuck';
 for (const text of [headline, ...await linesOf(owner)]) assert.ok(bot.text.includes(text), `the bot lacks “${text}”:\n${bot.text}`);
-assert.deepEqual(bot.links.slice(0, -1), await owner.locator('.needs li .button:first-child').evaluateAll((all) => all.map((a) => a.href)));
+const linksOf = (section) => owner.locator(`[aria-labelledby=${section}] li .button:first-child`).evaluateAll((all) => all.map((a) => a.href));
+assert.deepEqual(bot.links.slice(0, -1), [...await linksOf('news'), ...await linksOf('needs')]);
 
 // Every task begins at Today. `before`: the clicks with the menu of twelve entries; null: the site could not do it.
 const counted = [];
@@ -131,7 +132,6 @@ await checker.getByText('All caught up. Nothing needs your attention.').waitFor(
 await owner.getByRole('link', { name: 'Guests and invitations' }).click();
 await owner.waitForLoadState();
 assert.deepEqual(await textsOf(owner.locator('.bar [aria-current]')), ['Contacts', 'Guests and invitations']);
-await owner.getByText('Settings', { exact: true }).click();
 await owner.getByRole('link', { name: 'Health' }).click();
 await owner.getByRole('heading', { name: 'All systems operational' }).waitFor();
 await owner.getByText(/Median unlock time:/).waitFor();

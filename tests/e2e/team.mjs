@@ -26,7 +26,7 @@ await onEachScreen(site, async (page, screen) => {
   await switchUser('author', 'clara@example.org');
   await page.goto(`${site}/admin/courses`);
   clicks.author += 2; // Courses in the menu, and the course
-  await page.locator('.rows a').first().click();
+  await page.locator('a.cover').first().click();
   await press('link', 'Team');
   await checkPage('empty');
   const team = page.url();

@@ -40,8 +40,8 @@ def number(text):
 
 
 def metrics(page):
-    tiles = re.findall(r"<dt>(.*?)</dt><dd><strong>(.*?)</strong>", page)
-    return {title: number(text_of(value)) for title, value in tiles}
+    figures = re.findall(r"<dt>(.*?)</dt><dd><strong>(.*?)</strong>", page)
+    return {title: number(text_of(value)) for title, value in figures}
 
 
 def funnel(page):
@@ -127,7 +127,7 @@ def test_event_stream_and_post_agree(school, launch):
     author, show = seller(school), launch["show"]
     page = author.get(launch["overview"])
     assert funnel(page) == [7, 5, 4, 1]
-    assert metrics(page) == {"Выручка": 3600, "Товары": 3600, "Из них по предложению в эфире": 1600}
+    assert metrics(page) == {"Регистрации": 5, "Выручка": 3600, "Товары": 3600, "Из них по предложению в эфире": 1600}
     assert "Переходов: 6 · " in text_of(page) and "blog Переходов: 1 · " in text_of(page)
     ids = {kind: f"{kind}:{show['show_id']}" for kind in ("registered", "attended", "event_buyers")}
     for terms, count in (("{attended},-{event_buyers}", 3), ("{registered},-{attended}", 1)):
@@ -197,7 +197,7 @@ def test_money_needs_the_sales_right(school, launch):
     )
     try:
         page = member.get(launch["overview"])
-        assert (funnel(page), metrics(page)) == ([7, 5, 4], {"Выручка": 0})
+        assert (funnel(page), metrics(page)) == ([7, 5, 4], {"Регистрации": 5, "Выручка": 0})
         assert "Купили после регистрации" not in member.get(launch["post"]["path"])
     finally:
         world.sql("delete from billing.seller_courses where course_id = %s", COURSE + 2)

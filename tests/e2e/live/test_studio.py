@@ -185,7 +185,6 @@ def test_author_rehearses_goes_live_and_ends_the_stream(school, studio, address,
     assert not accepts_stream(school, address)
 
     world.sql("update stage.streams set state_since = now() - interval '3 minutes' where show_id = %s", studio.id)
-    assert "В 1 эфире пропала картинка" in school.seller.get("/admin")
     studio.run_action("new-key")  # wakes the daemon
     eventually(
         120,
@@ -196,6 +195,7 @@ def test_author_rehearses_goes_live_and_ends_the_stream(school, studio, address,
             box_office.SELLER,
         ),
     )
+    assert "пропала картинка" in school.seller.get("/admin")  # the number includes the streams of other tests
     studio.run_action("end")
     eventually(
         120,
