@@ -30,8 +30,12 @@ constexpr db::statement select_missing_steps{"learning.missing_steps", R"(
       on s.course_id = $1 and s.lesson_id = $2 and s.step_id = m.step_id
     order by s.position nulls last, m.step_id)"};
 
+// The stored diagnosis still reports a pause until stepik-sync next checks a resumed course.
 constexpr db::statement select_health{"learning.course_health", R"(
-    select course_id, ok, coalesce(reasons, to_jsonb(problems), '[]') as problems, token_state,
+    select course_id, ok, token_state,
+      case when problem_names = '{paused}'
+          and course_id in (select c.course_id from catalog.courses c where c.state <> 'paused') then '[]'
+        else coalesce(reasons, to_jsonb(problems), '[]') end as problems,
       can_view_grades, has_learners_group, last_good_sweep_at,
       structure_synced_at, last_error, checked_at, students, pages_done, pages_expected, t.needed_plan
     from learning.v_course_health left join learning.v_token_courses t using (course_id)

@@ -515,21 +515,21 @@ TEST_CASE("analytics list the students behind a figure, and CSV exports are safe
     where stepik_user_id = 901;
     update fixture.v_structure set lesson_title = '@Hello, world' where lesson_id = 501)");
     const auto first = s.support.get("/admin/analytics/students?course=5&show=enrolled");
-    CHECK(first.contains("<td>900</td>"));
+    CHECK(first.contains("ID\">900</td>"));
     CHECK(first.contains("anna@example.org"));
     CHECK(first.contains("no account"));
-    CHECK_FALSE(first.contains("<td>1000</td>"));
+    CHECK_FALSE(first.contains("ID\">1000</td>"));
     const auto second = s.support.get(href_by_link_text(first, "Next page"));
-    CHECK(second.contains("<td>1000</td>"));
-    CHECK(second.contains("<td>1019</td>"));
+    CHECK(second.contains("ID\">1000</td>"));
+    CHECK(second.contains("ID\">1019</td>"));
     CHECK(href_by_link_text(second, "Next page").empty());
     const auto active = s.support.get("/admin/analytics/students?course=5&show=active");
-    CHECK(active.contains("<td>906</td>"));
-    CHECK_FALSE(active.contains("<td>907</td>"));
+    CHECK(active.contains("ID\">906</td>"));
+    CHECK_FALSE(active.contains("ID\">907</td>"));
     const auto passed = s.support.get("/admin/analytics/students?course=5&show=passed&lesson=501");
     CHECK(passed.contains("Passed “@Hello, world”"));
-    CHECK(passed.contains("<td>900</td>"));
-    CHECK_FALSE(passed.contains("<td>901</td>"));
+    CHECK(passed.contains("ID\">900</td>"));
+    CHECK_FALSE(passed.contains("ID\">901</td>"));
     for (const auto* bad : {"?course=5", "?course=5&show=all", "?course=5&show=passed", "?show=enrolled"})
         CHECK(s.support.get(std::string("/admin/analytics/students") + bad).status == 400);
 
@@ -583,7 +583,7 @@ TEST_CASE("the audit log shows actor, action, time, reason and IP address, and a
         return page;
     };
     const auto all = shows(s.support, "action=grant");
-    CHECK(all.contains("admin-token (olga@example.org)"));
+    CHECK(all.contains("Administrator token (olga@example.org)"));
     CHECK(all.contains("<td>Access granted manually</td><td><a href=\"/admin/students/" + s.anna +
                        "\">anna@example.org</a></td>"));
     CHECK(all.contains("grant.grant"));

@@ -148,6 +148,11 @@ TEST_CASE("an archived course is not listed, keeps its unlocked videos, and resu
     CHECK(c.g.call("GET", "/v1/courses/5").at("/state") == "paused");
     CHECK(c.g.call("DELETE", "/v1/courses/5/archive").at("/state") == "connected");
     CHECK(visitor.get("/").contains("Spring"));
+    c.g.sql(
+        "update fixture.v_course_health set problems = '{The course is paused.}', problem_names = '{paused}'"); // not checked again yet
+    const auto restored = c.at.get("/admin/courses/5/settings?done=restored");
+    CHECK(restored.contains("Course restored."));
+    CHECK_FALSE(restored.contains("is paused"));
 }
 
 TEST_CASE("a course is transferred only by an open offer, with keys that manage it and see its videos")
@@ -279,6 +284,7 @@ TEST_CASE("archiving ends paid subscriptions only after a confirmation that coun
     running_course c;
     c.g.sql(R"(create or replace view catalog.v_transfer_obstacles as
     select text 'billing' as slice, 5::bigint as course_id, unnest('{renewing,renewing,renewing_bundle}'::text[]) as reason)");
+    CHECK(c.at.get("/admin/courses/5/settings").contains("Go to “Sales”"));
     const auto archive = [&](const std::string& confirmed) {
         return c.submit(
             c.at, "/admin/courses/5/archive", {{"action", "archive"}, {"subscriptions_ending", confirmed}});

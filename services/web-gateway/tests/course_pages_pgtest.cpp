@@ -284,7 +284,7 @@ TEST_CASE("videos are selected from the project, and title matches are preselect
 
     const auto page = o.at.get("/admin/courses/5/media/select");
     CHECK(page.contains("Matched by title: 2 of 3."));
-    CHECK(page.contains("<option value=\"LLLLLLLL GROUP1\" selected>1.2 loops.mp4 · LLLLLLLL</option>"));
+    CHECK(page.contains("<option value=\"LLLLLLLL GROUP1\" selected>1.2 loops.mp4</option>"));
     CHECK(page.contains("<option value=\"AAAAAAAA\" selected>")); // what a lesson has stays chosen
     const auto shown = o.at.post("/admin/courses/5/media/select",
         {{"csrf", o.csrf}, {"lesson-501", "AAAAAAAA"}, {"lesson-502", "LLLLLLLL GROUP1"},
@@ -317,14 +317,15 @@ TEST_CASE("editing a lesson's video leaves other lessons unchanged")
             "from catalog.lesson_media where course_id = 5 and lesson_id < 503");
     };
     const auto form = o.at.get("/admin/courses/5/lessons/502/video");
-    CHECK(form.contains("value=\"LLLLLLLL\" list")); // found by its title
+    CHECK(form.contains("value=\"LLLLLLLL\" selected")); // found by its title
     CHECK(form.contains("<option value=\"ZZZZZZZZ\">"));
 
     const auto before = o.g.database_snapshot();
     const auto taken = change({{"lesson", "502"}, {"video-0", "AAAAAAAA"}});
     CHECK(taken.status == 422);
-    CHECK(taken.contains("This video is listed twice."));
-    CHECK(taken.contains("value=\"AAAAAAAA\" list")); // what was typed
+    CHECK(taken.contains("This video is already used in the lesson “"));
+    CHECK(taken.contains("aria-invalid=\"true\""));
+    CHECK(taken.contains("value=\"AAAAAAAA\"")); // what was typed
     CHECK(change({{"lesson", "502"}, {"video-0", "bad"}})
             .contains("Enter a video code of 8 Latin letters and digits"));
     CHECK(o.g.database_snapshot() == before);
@@ -332,7 +333,9 @@ TEST_CASE("editing a lesson's video leaves other lessons unchanged")
     CHECK(
         change({{"lesson", "502"}, {"video-0", "https://play.boomstream.com/LLLLLLLL"}}).header("Location") ==
         "/admin/courses/5?lesson=502&done=videos#lesson-502");
-    CHECK(change({{"lesson", "502"}, {"video-1", "LLLLLLLL"}, {"video-0", "ZZZZZZZZ"}}).status == 303);
+    CHECK(change({{"lesson", "502"}, {"choice-1", "LLLLLLLL"}, {"video-1", ""}, {"choice-0", "AAAAAAAA"},
+                     {"video-0", "ZZZZZZZZ"}})
+              .status == 303);
     CHECK(videos() == "501.1AAAAAAAA 502.1LLLLLLLL 502.2ZZZZZZZZ");
     CHECK(change({{"lesson", "502"}, {"video-1", ""}}).status == 303);
     CHECK(videos() == "501.1AAAAAAAA 502.2ZZZZZZZZ");
@@ -419,7 +422,7 @@ TEST_CASE("the impact of a rule is previewed before it is saved")
     CHECK(o.submit_rule_form("look", "course", "always").contains("clara@example.net"));
 }
 
-TEST_CASE("the course page shows lessons, sync status and request rates, and saves settings")
+TEST_CASE("the course page shows lessons and sync status, and saves settings")
 {
     course_pages_fixture o;
     o.sign_in_as(R"({"role": "support"})");
@@ -430,11 +433,9 @@ TEST_CASE("the course page shows lessons, sync status and request rates, and sav
     const auto page = o.at.get("/admin/courses/5/settings");
     CHECK(page.status == 200);
     CHECK(page.contains("Stepik: The token is refused."));
-    CHECK(page.contains("last full progress sync"));
+    CHECK(page.contains("Progress updated"));
     CHECK(page.contains("1,200 students"));
-    CHECK(page.contains("Syncing: page 1 of 1; syncs at the default interval"));
-    CHECK(page.contains("up to 5 Boomstream requests per second"));
-    CHECK(page.contains("Queued: 3 new, 40 older"));
+    CHECK(page.contains("Videos waiting to unlock</dt><dd>43<"));
     CHECK(page.contains("Requests are paused after repeated failures"));
     const auto lessons = o.at.get("/admin/courses/5");
     CHECK(lessons.contains("Basics"));
@@ -470,7 +471,7 @@ TEST_CASE("the course page shows lessons, sync status and request rates, and sav
         "<strong>5 h</strong> until the new expiry date is fully synced to Boomstream; 90,000 remaining"));
     const auto after = o.at.get("/admin/courses/5/settings?done=settings");
     CHECK(after.contains("New name"));
-    CHECK(after.contains("syncs every 30 seconds"));
+    CHECK(after.contains("value=\"30\""));
     CHECK(after.contains("value=\"2080-06-30\""));
     CHECK(after.contains("This course is paused"));
     CHECK(o.g.last_event("course_connected").at("/data/course_id") == "5");

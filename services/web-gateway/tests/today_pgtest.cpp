@@ -248,12 +248,10 @@ TEST_CASE(
     const auto bar_of = [&](browser& b) {
         s.g.run([&] { return refresh_menu_state(s.g.wiring()); });
         const auto page = b.get("/admin").text;
-        CHECK(
-            page.find("href=\"/admin/problems\"") != std::string::npos); // in the bar, or among the settings
         return page.substr(0, page.find("</nav>"));
     };
     CHECK(bar_of(s.boris).find("/admin/homework") != std::string::npos);
-    CHECK(bar_of(s.boris).find("/admin/problems") == std::string::npos);
+    CHECK(bar_of(s.boris).find(">Health</a>") != std::string::npos);
     CHECK(s.boris.get("/admin").contains("All caught up."));
 
     s.set_grant(504, "failed");
@@ -274,9 +272,9 @@ TEST_CASE(
                       homework = "1 submission is awaiting review";
     CHECK(s.boris.get("/admin").contains(sales));
     CHECK(s.boris.get("/admin").contains(homework));
-    CHECK(bar_of(s.boris).find("/admin/problems") != std::string::npos);
+    CHECK(bar_of(s.boris).find(">Health <span class=\"badge") != std::string::npos);
     CHECK(s.clara.get("/admin").contains("All caught up."));
-    CHECK(bar_of(s.clara).find("/admin/problems") == std::string::npos);
+    CHECK(bar_of(s.clara).find(">Health</a>") != std::string::npos);
 
     s.g.sql("insert into accounts.team_members (course_id, user_id, permissions)"
             " select 5, id, '{homework}' from accounts.users where email = 'clara@example.net'");

@@ -38,13 +38,15 @@ nlohmann::json group_results_by_verdict(const page_translator& tr, const probe::
 async::task<http::response> render_probe(gateway& g, const visitor& who, std::int64_t id, std::string wrong)
 {
     probe_status status;
+    course_summary summary;
     auto body = [&](db::transaction& tx) {
+        summary = load_course_summary(tx, id);
         status = probe_status_of(tx, id);
         return require_course(tx, id, "course");
     };
     const auto c = co_await g.db.snapshot(body);
     const page_translator tr(g.pages, who);
-    auto data = course_header_json(g, c, "probe", who);
+    auto data = course_header_json(g, c, summary, "settings", who);
     data["wrong"] = wrong;
     data["sentence"] = probe_status_text(tr, status);
     data["may_start"] = !status.is_running && rights_of(who, right::owner).can_edit(id);

@@ -34,7 +34,7 @@ async::task<http::response> archive_course_form(gateway& g, http::request& reque
             texts::say("Archiving ends paid subscriptions. Check their number, and confirm it.")));
         co_return co_await render_course_settings(g, who, id, std::move(wrong));
     }
-    co_return http::response::redirect(course_settings_path(id) + (is_archived ? "" : "?done=settings"));
+    co_return http::response::redirect(course_settings_path(id) + (is_archived ? "" : "?done=restored"));
 }
 
 async::task<http::response> archive_course_route(gateway& g, api_call& c)

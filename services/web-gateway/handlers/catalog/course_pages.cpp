@@ -36,7 +36,7 @@ nlohmann::json course_list_item(const page_translator& tr, const course& c, cons
                            : is_paused ? say("paused")
                                        : say("operational"));
     if (c.archived_at)
-        out.update({{"look", "locked"}, {"state", tr.text(say("archived"))}});
+        out.update({{"is_archived", true}, {"look", "locked"}, {"state", tr.text(say("archived"))}});
     return out;
 }
 
@@ -87,9 +87,18 @@ nlohmann::json course_summary_json(const page_translator& tr, const course_summa
         {"facts", tr.plural(say("{n} student"), say("{n} students"), summary.students) + " · " + synced}};
 }
 
-nlohmann::json lesson_header_json(const gateway& g, const course& c, const lesson& l, const visitor& who)
+nlohmann::json course_header_json(const gateway& g, const course& c, const course_summary& summary,
+    std::string_view here, const visitor& who)
 {
-    auto out = course_header_json(g, c, "lessons", who);
+    auto out = course_header_json(g, c, here, who);
+    out["course_summary"] = course_summary_json(page_translator(g.pages, who), summary);
+    return out;
+}
+
+nlohmann::json lesson_header_json(
+    const gateway& g, const course& c, const course_summary& summary, const lesson& l, const visitor& who)
+{
+    auto out = course_header_json(g, c, summary, "lessons", who);
     out.update({{"lesson_id", l.id}, {"lesson_title", l.name()}, {"row_path", path_of_lesson_row(c.id, l.id)},
         {"lesson_path", path_of_course(c.id) + "/lessons/" + std::to_string(l.id)}});
     return out;

@@ -23,9 +23,12 @@ std::string unenrolled_summary(const page_translator& tr, int people);
 // What the head of every page about a course shows (course_header.part.html).
 nlohmann::json course_header_json(
     const gateway& g, const course& c, std::string_view here, const visitor& who);
-// The three tabs add this as "course_summary".
+// The same with the cover and the figures.
+nlohmann::json course_header_json(const gateway& g, const course& c, const course_summary& summary,
+    std::string_view here, const visitor& who);
 nlohmann::json course_summary_json(const page_translator& tr, const course_summary& summary);
 // The head of a form about one lesson (course_lesson_header.part.html).
-nlohmann::json lesson_header_json(const gateway& g, const course& c, const lesson& l, const visitor& who);
+nlohmann::json lesson_header_json(
+    const gateway& g, const course& c, const course_summary& summary, const lesson& l, const visitor& who);
 
 } // namespace coursegate::web_gateway

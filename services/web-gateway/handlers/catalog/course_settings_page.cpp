@@ -34,27 +34,13 @@ nlohmann::json sync_status_json(const page_translator& tr, const pages& site, co
 {
     nlohmann::json out;
     if (v.sync_health) {
-        out["students"] = tr.plural(say("{n} student"), say("{n} students"), v.sync_health->students);
-        out["sweep"] = tr.text(
-            say("Syncing: page {done} of {all}"), {{"done", tr.number(v.sync_health->pages_done)},
-                                                      {"all", tr.number(v.sync_health->pages_expected)}});
         if (v.sync_health->structure_synced_at)
             out["structure_at"] = tr.time_ago(*v.sync_health->structure_synced_at);
         if (v.sync_health->last_good_sweep_at)
             out["read_at"] = tr.time_ago(*v.sync_health->last_good_sweep_at);
     }
-    out["pace"] = v.course.sweep_interval_seconds
-                      ? tr.plural(say("syncs every {n} second"), say("syncs every {n} seconds"),
-                            *v.course.sweep_interval_seconds)
-                      : tr.text(say("syncs at the default interval"));
     if (v.provider) {
-        if (v.provider->rate_per_second >= 1) // 0 means no limit
-            out["budget"] = tr.plural(say("up to {n} Boomstream request per second"),
-                say("up to {n} Boomstream requests per second"),
-                static_cast<std::int64_t>(v.provider->rate_per_second));
-        out["waiting"] = tr.text(say("Queued: {fresh} new, {old} older"),
-            {{"fresh", tr.number(v.provider->pending_new_grants)},
-                {"old", tr.number(v.provider->pending_backfill_grants)}});
+        out["waiting"] = tr.number(v.provider->pending_new_grants + v.provider->pending_backfill_grants);
         if (const auto n = v.provider->pending_expiry_updates; n > 0) {
             // The estimate puts this work behind the waiting backfill, so the promised time holds.
             const auto calls = static_cast<double>(n + v.provider->pending_backfill_grants);
@@ -89,7 +75,9 @@ nlohmann::json keys_card_json(const page_translator& tr, const course& c, const 
     };
     return {{"stepik_added", added(c.stepik_keys_updated_at)},
         {"boomstream_added", added(c.boomstream_key_updated_at)},
-        {"has_boomstream_key", c.has_boomstream_key}, {"probe", probe_status_text(tr, last_probe)},
+        {"has_boomstream_key", c.has_boomstream_key},
+        {"probe", last_probe.finished_at || last_probe.is_running ? probe_status_text(tr, last_probe)
+                                                                  : tr.text(say("Test the connection"))},
         {"is_probe_bad", !last_probe.summary.is_good()}};
 }
 
@@ -185,7 +173,6 @@ async::task<nlohmann::json> course_settings_json(gateway& g, const visitor& who,
                     {"count", n}, {"label", tr.plural(say("Stop renewing {n} paid subscription"),
                                                 say("Stop renewing {n} paid subscriptions"), n)}};
         }
-        cards["course_summary"] = course_summary_json(tr, load_course_summary(tx, course_id));
         return cards;
     };
     const auto cards = co_await g.db.snapshot(body);
@@ -216,8 +203,11 @@ async::task<http::response> course_settings_page(gateway& g, http::request& requ
     const auto id = path_id(request, "course_id");
     require_can_view(who, id);
     auto data = co_await course_settings_json(g, who, id);
-    if (request.query.get("done"))
-        data["done"] = g.pages.text(who.language, say("Saved."));
+    if (const auto done = request.query.get("done"))
+        data["done"] = g.pages.text(who.language,
+            *done == "restored"
+                ? say("Course restored. Lessons that were passed in the meantime will unlock shortly.")
+                : say("Saved."));
     co_return render_admin_page(g, who, "/admin/courses", "course_settings", std::move(data));
 }
 

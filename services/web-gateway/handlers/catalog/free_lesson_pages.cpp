@@ -72,7 +72,7 @@ async::task<http::response> render_free_lesson_form(
     const auto v = co_await g.db.snapshot(body);
     const auto& l = require_course_lesson(v, path_id(request, "lesson_id"));
     const page_translator tr(g.pages, who);
-    auto data = lesson_header_json(g, v.course, l, who);
+    auto data = lesson_header_json(g, v.course, v.summary, l, who);
     data["may_change"] = rights_of(who, right::free_access).can_edit(id);
     data["subscription_code"] = error.empty() ? status.subscription_code.value_or("") : entered;
     data["wrong"] = error;

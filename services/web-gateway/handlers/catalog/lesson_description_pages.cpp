@@ -36,9 +36,13 @@ described_lesson require_described_lesson(db::transaction& tx, const http::reque
 async::task<http::response> render_description_editor(
     gateway& g, const http::request& request, const visitor& who, std::string entered, std::string error)
 {
-    auto body = [&](db::transaction& tx) { return require_described_lesson(tx, request); };
+    course_summary summary;
+    auto body = [&](db::transaction& tx) {
+        summary = load_course_summary(tx, path_id(request, "course_id"));
+        return require_described_lesson(tx, request);
+    };
     const auto found = co_await g.db.snapshot(body);
-    auto data = lesson_header_json(g, found.course, found.lesson, who);
+    auto data = lesson_header_json(g, found.course, summary, found.lesson, who);
     data.update({{"wrong", error}, {"description", error.empty() ? found.description : entered},
         {"description_html", markdown_to_html(found.description, 3)}});
     if (request.query.get("done"))

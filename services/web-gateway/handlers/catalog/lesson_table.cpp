@@ -144,6 +144,14 @@ std::string own_rule_text(
     return {};
 }
 
+// A first lesson has no previous one, and needs only the enrollment.
+courses::rule_kind effective_rule_kind(const media_catalog& media, const lesson& l, courses::rule_kind rule)
+{
+    const auto first = std::ranges::find(media.structure, false, &lesson::is_removed);
+    const bool is_first = first != media.structure.end() && first->id == l.id;
+    return is_first && rule == courses::rule_kind::with_previous ? courses::rule_kind::on_enrollment : rule;
+}
+
 // Some authors number their titles themselves.
 std::string numbered_title(const std::string& number, const std::string& title)
 {
@@ -155,14 +163,13 @@ nlohmann::json lesson_table_row_json(
 {
     const auto& l = *row.lesson;
     const auto rule = rule_for(l, v.rules);
-    const auto number = std::to_string(l.module_position) + "." + std::to_string(l.position);
-    nlohmann::json out{{"lesson_id", l.id}, {"lesson_title", l.name()},
-        {"heading", l.is_removed ? l.name() : numbered_title(number, l.name())},
+    nlohmann::json out{{"lesson_id", l.id}, {"lesson_title", l.name()}, {"heading", numbered_lesson_title(l)},
         {"lesson_path", path_of_course(v.course.id) + "/lessons/" + std::to_string(l.id)},
         {"badge", lesson_badge_json(tr, row)}, {main_action_of(row), true},
-        {"rule", rule_cell_text(tr, rule.rule, rule.days)}, {"has_own_rule", rule.scope == "lesson"},
-        {"is_free", row.is_free}, {"fails_for_visitors", row.fails_for_visitors},
-        {"is_disabled", row.is_disabled}, {"awaits_video", row.videos.empty() && row.is_reported}};
+        {"rule", rule_cell_text(tr, effective_rule_kind(v.media, l, rule.rule), rule.days)},
+        {"has_own_rule", rule.scope == "lesson"}, {"is_free", row.is_free},
+        {"fails_for_visitors", row.fails_for_visitors}, {"is_disabled", row.is_disabled},
+        {"awaits_video", row.videos.empty() && row.is_reported}};
     if (out.contains("offers_subscription"))
         out["adding_effect"] = tr.text(effect_of_adding(v.media, subscription_of(v.media, *row.least_ready)));
     if (!l.is_removed)
@@ -187,7 +194,7 @@ nlohmann::json lesson_table_modules(
         const auto id = l.is_removed ? std::string() : std::to_string(l.module_id);
         if (out.empty() || out.back()["module_id"] != id)
             out.push_back({{"module_id", id}, {"module_rule", own_rule_text(tr, v, "module", l.module_id)},
-                {"module_title", numbered_title(std::to_string(l.module_position) + ".", l.module_title)}});
+                {"module_title", numbered_module_title(l)}});
         out.back()["lessons"].push_back(lesson_table_row_json(tr, v, row));
     }
     return out;
@@ -213,6 +220,22 @@ nlohmann::json lesson_table_figures(
 
 } // namespace
 
+std::string numbered_lesson_title(const lesson& l)
+{
+    const auto number = std::to_string(l.module_position) + "." + std::to_string(l.position);
+    return l.is_removed ? l.name() : numbered_title(number, l.name());
+}
+
+std::string numbered_module_title(const lesson& l)
+{
+    return numbered_title(std::to_string(l.module_position) + ".", l.module_title);
+}
+
+nlohmann::json video_badge_json(const page_translator& tr, const media_part* video)
+{
+    return lesson_badge_json(tr, {.least_ready = video});
+}
+
 lesson_table_view read_lesson_table(db::transaction& tx, const gateway& g, std::int64_t course_id)
 {
     return {read_media_view(tx, g, course_id), load_access_rules(tx, course_id),
@@ -235,6 +258,7 @@ nlohmann::json lesson_table_json(
     const bool is_filtered = query.only_problems && out.contains("attention");
     if (is_filtered)
         std::erase_if(rows, [](const auto& row) { return !row.needs_attention(); });
+    out["has_move_targets"] = !lessons_without_videos(v.media).empty();
     out["is_filtered"] = is_filtered;
 
     const auto found =

@@ -23,7 +23,6 @@ namespace {
 struct lessons_tab_view
 {
     lesson_table_view table;
-    course_summary summary;
     std::optional<course_health> sync_health{};
     std::optional<provider_health> provider{};
     int unenrolled = 0;                 // with videos open
@@ -36,7 +35,6 @@ lessons_tab_view read_lessons_tab(db::transaction& tx, const gateway& g, const v
 {
     lessons_tab_view v;
     v.table = read_lesson_table(tx, g, id);
-    v.summary = load_course_summary(tx, id);
     v.sync_health = health_of_course(tx, id);
     v.provider = provider_health_of(tx, id);
     v.unenrolled = count_former_students(tx, std::vector{id})[id];
@@ -127,8 +125,7 @@ async::task<http::response> render_lessons_tab(
     auto body = [&](db::transaction& tx) { return read_lessons_tab(tx, g, who, id); };
     const auto v = co_await g.db.snapshot(body);
     const page_translator tr(g.pages, who);
-    auto data = course_header_json(g, v.table.course, "lessons", who);
-    data["course_summary"] = course_summary_json(tr, v.summary);
+    auto data = course_header_json(g, v.table.course, v.table.summary, "lessons", who);
     data["wrong"] = error;
     if (const auto done = query.text("done")) {
         data["done"] = tr.text(lessons_tab_message(*done));

@@ -167,7 +167,7 @@ http::response render_media_diff(gateway& g, const visitor& who, const media_vie
     for (const auto& m : v.media.existing)
         before.emplace(std::pair(m.lesson_id, m.part), &m);
 
-    auto data = course_header_json(g, v.course, "lessons", who);
+    auto data = course_header_json(g, v.course, v.summary, "lessons", who);
     data["media_path"] = path_of_media(v.course.id);
     data["table"] = text;
     data["mark"] = media_fingerprint(v.media);

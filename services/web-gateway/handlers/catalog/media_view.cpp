@@ -16,6 +16,7 @@ media_view read_media_view(db::transaction& tx, const gateway& g, std::int64_t c
     out.media = load_media_catalog(tx, out.course);
     out.api_key = load_course_keys(tx, g.keys, course_id).boomstream_api_key;
     out.boomstream_titles = load_boomstream_titles(tx, course_id);
+    out.summary = load_course_summary(tx, course_id);
     return out;
 }
 

@@ -3,6 +3,7 @@
 
 #include "domain/catalog/media_map.hpp"
 #include "handlers/middleware/gateway_context.hpp"
+#include "storage/catalog/course_summaries.hpp"
 #include "storage/catalog/courses.hpp"
 
 #include "coursegate/base/secret.hpp"
@@ -18,6 +19,7 @@ struct media_view
     media_catalog media;
     std::optional<base::secret> api_key{};
     std::map<std::string, std::string> boomstream_titles{}; // by video code
+    course_summary summary{};
 };
 
 // Throws `request_error` (course_not_found).

@@ -72,6 +72,7 @@ struct rules_view
     web_gateway::course course;
     media_catalog media;
     std::vector<access_rule> rules;
+    course_summary summary;
 };
 
 rules_view load_rules_view(db::transaction& tx, std::int64_t course_id)
@@ -79,6 +80,7 @@ rules_view load_rules_view(db::transaction& tx, std::int64_t course_id)
     rules_view out;
     out.course = require_course(tx, course_id, "course");
     out.media = load_media_catalog(tx, out.course);
+    out.summary = load_course_summary(tx, course_id);
     out.rules = load_access_rules(tx, course_id);
     return out;
 }
@@ -139,7 +141,7 @@ void add_rule_form_data(nlohmann::json& data, const page_translator& tr, const r
 http::response render_rule_form(
     gateway& g, const visitor& who, const rules_view& v, const rule_input& entered, const std::string& wrong)
 {
-    auto data = course_header_json(g, v.course, "lessons", who);
+    auto data = course_header_json(g, v.course, v.summary, "lessons", who);
     data["back_path"] = path_of_rule_scope(v, entered, "");
     data["wrong"] = wrong;
     add_rule_form_data(data, page_translator(g.pages, who), v, entered, rights_of(who));
@@ -169,7 +171,7 @@ http::response render_rule_impact(gateway& g, const visitor& who, const rules_vi
     const rule_input& entered, const rule_impact& gains, const site::contact_links& links)
 {
     const page_translator tr(g.pages, who);
-    auto data = course_header_json(g, v.course, "lessons", who);
+    auto data = course_header_json(g, v.course, v.summary, "lessons", who);
     data["back_path"] = path_of_rule_scope(v, entered, "");
     data["place"] = entered.scope_key;
     data["rule"] = entered.name;

@@ -9,6 +9,7 @@
 #include "coursegate/site/page_translator.hpp"
 #include "coursegate/site/request_reader.hpp"
 #include "coursegate/site/validation.hpp"
+#include "coursegate/slices/slices.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -43,6 +44,10 @@ nlohmann::json transfer_card_json(
     const page_translator tr(g.pages, who);
     const auto obstacle = transfer_obstacle(tx, course_id, offering_author(who));
     nlohmann::json out{{"obstacle", obstacle.empty() ? "" : tr.text(obstacle)}};
+    for (const auto& name : slices_with_obstacle(tx, course_id, obstacle))
+        for (const auto& entry : slices::find(name).navigation)
+            if (entry.place == slices::menu_location::sales || entry.place == slices::menu_location::courses)
+                out["remedies"].push_back({{"path", entry.path}, {"section", tr.text(entry.title)}});
     if (const auto offer = find_transfer(tx, course_id))
         out["offer"] = {{"recipient", offer->email}, {"day", tr.format_day(offer->expires_at)},
             {"link", acceptance_url(g, course_id)}};

@@ -2,6 +2,7 @@
 
 #include "domain/catalog/media_table.hpp"
 #include "handlers/catalog/course_pages.hpp"
+#include "handlers/catalog/lesson_table.hpp"
 #include "handlers/catalog/unlisted_videos.hpp"
 #include "handlers/middleware/admin_menu.hpp"
 #include "handlers/middleware/staff_auth.hpp"
@@ -30,11 +31,15 @@ std::string part_field_name(int part)
     return "video-" + std::to_string(part);
 }
 
+std::string part_choice_name(int part)
+{
+    return "choice-" + std::to_string(part);
+}
+
 // A lesson whose videos are being changed.
 struct edited_lesson
 {
     std::int64_t lesson_id = 0;
-    std::map<int, std::string> entered{}; // by part; 0: a new part
     std::string error{};
 };
 
@@ -43,25 +48,30 @@ nlohmann::json video_fields_json(
 {
     nlohmann::json out;
     out["attaching_effect"] = tr.text(effect_of_adding(v.media, v.media.default_subscription));
-    const auto add = [&](int part, const std::string& otherwise, std::string label) {
-        const auto entered = e.entered.find(part);
-        out["fields"].push_back({{"field", part_field_name(part)}, {"label", std::move(label)},
-            {"typed", entered == e.entered.end() ? otherwise : entered->second}});
+    const auto parts = std::ranges::count(v.media.existing, e.lesson_id, &media_part::lesson_id);
+    const auto picker = [&](int part) {
+        return nlohmann::json{{"field", part_field_name(part)}, {"choice", part_choice_name(part)},
+            {"label", part > 0 && parts > 1
+                          ? tr.text(say("Part {number}"), {{"number", std::to_string(part)}})
+                          : tr.text(say("Video from Boomstream"))}};
     };
     std::set<std::string> taken;
     for (const auto& m : v.media.existing) {
         taken.insert(m.boom_media);
-        if (m.lesson_id == e.lesson_id)
-            add(m.part, m.boom_media, tr.text(say("Part {number}"), {{"number", std::to_string(m.part)}}));
+        if (m.lesson_id != e.lesson_id)
+            continue;
+        out["fields"].push_back(picker(m.part));
+        out["fields"].back()["current"] = {{"code", m.boom_media}, {"name", video_caption(v, m)}};
     }
+    out[parts > 0 ? "additional" : "fields"].push_back(picker(0));
     const auto proposed = match_videos_by_title(v.media, available.videos);
     const auto found = proposed.find(e.lesson_id);
-    out["is_found"] = found != proposed.end() && !e.entered.contains(0);
-    add(0, found == proposed.end() ? std::string() : found->second,
-        tr.text(out.contains("fields") ? say("Additional video") : say("Boomstream video code or URL")));
+    out["is_found"] = found != proposed.end() && e.error.empty();
     for (const auto& video : available.videos)
         if (!taken.contains(video.code))
-            out["offered"].push_back({{"code", video.code}, {"name", video.title}});
+            out["offered"].push_back(
+                {{"code", video.code}, {"name", video_option_label(video, available.videos)},
+                    {"is_chosen", found != proposed.end() && found->second == video.code}});
     return out;
 }
 
@@ -70,17 +80,19 @@ async::task<http::response> render_lesson_videos(
 {
     const auto& l = require_course_lesson(v, e.lesson_id);
     const page_translator tr(g.pages, who);
-    auto data = lesson_header_json(g, v.course, l, who);
+    auto data = lesson_header_json(g, v.course, v.summary, l, who);
     data["wrong"] = e.error;
     for (const auto& m : v.media.existing)
         if (m.lesson_id == l.id)
             data["videos"].push_back({{"caption", video_caption(v, m)}, {"code", m.boom_media},
                 {"subscription", subscription_of(v.media, m).value_or("")},
-                {"status", tr.text(label_of(m.status))}, {"is_replacing", m.awaits_replacement()}});
+                {"badge", video_badge_json(tr, &m)}, {"poster", m.poster},
+                {"is_replacing", m.awaits_replacement()}});
     data["has_videos"] = data.contains("videos");
     for (const auto& target : lessons_without_videos(v.media))
         data["targets"].push_back({{"target_id", target.id}, {"target_title", target.name()}});
     data["has_targets"] = data.contains("targets");
+    data["shows_move"] = data.contains("targets") || l.is_removed;
     if (!l.is_removed) {
         data["link"] = g.urls.site + lesson_link_path(v.course.id, l.id);
         data["lesson_on_stepik"] = courses::stepik_step_url(l.id, {});
@@ -99,12 +111,43 @@ struct lesson_videos_input
     std::int64_t lesson_id = 0;
     std::map<int, std::string> entered;
     std::map<int, std::string> codes;
+    std::map<int, std::string> fields; // the list or the text field that each entry came from
 };
+
+// A typed code takes precedence over the list.
+void read_entered_videos(form& f, lesson_videos_input& w)
+{
+    for (int part = 0; part <= max_part_number; ++part)
+        for (const auto& field : {part_choice_name(part), part_field_name(part)})
+            if (const auto text = f.text_if_sent(field.c_str());
+                text && (!text->empty() || !w.entered.contains(part)))
+            {
+                w.entered[part] = *text;
+                w.fields[part] = field;
+            }
+}
+
+// Also marks the field that has the refused code.
+std::string record_refused_video(const gateway& g, const visitor& who, const media_view& v,
+    const lesson_videos_input& w, const std::string& code, const request_error& error)
+{
+    for (const auto& [part, entered] : w.codes)
+        if (entered == code)
+            who.refused_field = w.fields.at(part);
+    if (const auto used = std::ranges::find(v.media.existing, code, &media_part::boom_media);
+        used != v.media.existing.end())
+        for (const auto& l : v.media.structure)
+            if (l.id == used->lesson_id && l.id != w.lesson_id)
+                return page_translator(g.pages, who)
+                    .text(
+                        say("This video is already used in the lesson “{lesson}”."), {{"lesson", l.name()}});
+    return translate_error(g.pages, who.language, row_error_message(error));
+}
 
 void validate_entered_codes(lesson_videos_input& w)
 {
     for (const auto& [part, text] : w.entered)
-        w.codes[part] = text.empty() ? std::string() : validate_media_code(text, "video");
+        w.codes[part] = text.empty() ? std::string() : validate_media_code(text, w.fields.at(part));
 }
 
 // All parts that the lesson is to have. A part that the form did not name stays.
@@ -139,6 +182,15 @@ std::vector<media_part> desired_parts(const media_catalog& media, const lesson_v
 
 } // namespace
 
+std::string video_option_label(const available_video& video, const std::vector<available_video>& all)
+{
+    if (video.title.empty())
+        return video.code;
+    return std::ranges::count(all, video.title, &available_video::title) > 1
+               ? video.title + " · " + video.code
+               : video.title;
+}
+
 std::string media_table_text(const page_translator& tr, const std::vector<media_part>& rows)
 {
     if (rows.empty())
@@ -164,7 +216,7 @@ input::error_message row_error_message(const request_error& error)
 http::response render_media_import(
     gateway& g, const visitor& who, const media_view& v, const std::string& table, const std::string& error)
 {
-    auto data = course_header_json(g, v.course, "lessons", who);
+    auto data = course_header_json(g, v.course, v.summary, "lessons", who);
     data["media_path"] = path_of_media(v.course.id);
     data["wrong"] = error;
     data["table"] = table.empty() ? media_table_text(page_translator(g.pages, who), v.media.existing) : table;
@@ -201,9 +253,7 @@ async::task<http::response> media_lesson_form(gateway& g, http::request& request
     lesson_videos_input params;
     params.lesson_id = f.id("lesson");
     const bool removes_previous = f.text_or("remove_previous", "") == "on";
-    for (int part = 0; part <= max_part_number; ++part)
-        if (auto text = f.text_if_sent(part_field_name(part).c_str()))
-            params.entered.emplace(part, std::move(*text));
+    read_entered_videos(f, params);
     f.reject_unread_fields();
     auto load = [&](db::transaction& tx) { return read_media_view(tx, g, id); };
     const auto v = co_await g.db.snapshot(load);
@@ -223,7 +273,8 @@ async::task<http::response> media_lesson_form(gateway& g, http::request& request
             const auto rows = desired_parts(load_media_catalog(tx, c), params, subscriptions);
             const auto plan = put_media(tx, by, c, rows, params.lesson_id, false, false, unlisted.missing);
             if (const auto bad = plan.first_refused())
-                wrong = translate_error(g.pages, who.language, row_error_message(*plan.rows[*bad].reason));
+                wrong =
+                    record_refused_video(g, who, v, params, rows[*bad].boom_media, *plan.rows[*bad].reason);
             else if (removes_previous)
                 remove_previous_videos(tx, by, id, params.lesson_id);
         };
@@ -234,7 +285,7 @@ async::task<http::response> media_lesson_form(gateway& g, http::request& request
         wrong = error;
     if (wrong.empty())
         co_return http::response::redirect(path_of_lesson_row(id, params.lesson_id, "videos"));
-    const edited_lesson edited{params.lesson_id, params.entered, wrong};
+    const edited_lesson edited{params.lesson_id, wrong};
     co_return co_await render_lesson_videos(g, who, v, edited);
 }
 

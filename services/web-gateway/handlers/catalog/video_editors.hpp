@@ -20,6 +20,9 @@ http::response render_media_import(
 // recognised by its heading.
 std::string media_table_text(const page_translator& tr, const std::vector<media_part>& rows);
 
+// The title, with the code only if the title does not identify the video.
+std::string video_option_label(const available_video& video, const std::vector<available_video>& all);
+
 // Why a row was rejected although it could be parsed.
 input::error_message row_error_message(const request_error& error);
 

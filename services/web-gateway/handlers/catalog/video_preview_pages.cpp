@@ -1,6 +1,7 @@
 #include "handlers/catalog/video_preview_pages.hpp"
 
 #include "handlers/catalog/course_pages.hpp"
+#include "handlers/catalog/lesson_table.hpp"
 #include "handlers/catalog/media_view.hpp"
 #include "handlers/middleware/admin_menu.hpp"
 #include "handlers/middleware/staff_auth.hpp"
@@ -50,7 +51,7 @@ async::task<http::response> video_preview_page(gateway& g, http::request& reques
     const auto v = co_await g.db.snapshot(body);
     const auto& l = require_course_lesson(v, path_id(request, "lesson_id"));
     const page_translator tr(g.pages, who);
-    auto data = lesson_header_json(g, v.course, l, who);
+    auto data = lesson_header_json(g, v.course, v.summary, l, who);
     bool is_waiting = false;
     for (const auto& video : v.media.existing) {
         if (video.lesson_id != l.id)
@@ -58,7 +59,8 @@ async::task<http::response> video_preview_page(gateway& g, http::request& reques
         const auto found = previews.find(video.boom_media);
         const auto* preview = found == previews.end() ? nullptr : &found->second;
         const auto blocker = preview_blocker(tr, v, video, preview);
-        nlohmann::json part{{"caption", video_caption(v, video)}, {"blocker", blocker}};
+        nlohmann::json part{{"caption", video_caption(v, video)}, {"blocker", blocker},
+            {"badge", video_badge_json(tr, &video)}};
         if (preview == nullptr || !blocker.empty())
             data["may_start"] = may_watch;
         else if (preview->code.empty())

@@ -3,6 +3,7 @@
 #include "domain/catalog/video_selection.hpp"
 #include "handlers/catalog/boomstream_lookup.hpp"
 #include "handlers/catalog/course_pages.hpp"
+#include "handlers/catalog/lesson_table.hpp"
 #include "handlers/catalog/media_import_pages.hpp"
 #include "handlers/catalog/media_view.hpp"
 #include "handlers/catalog/video_editors.hpp"
@@ -15,7 +16,6 @@
 
 #include <nlohmann/json.hpp>
 
-#include <algorithm>
 #include <set>
 #include <utility>
 
@@ -24,11 +24,6 @@ namespace {
 
 constexpr std::size_t max_lessons_per_form = 900; // a form has at most 1024 fields
 constexpr std::size_t max_options = 20'000;       // of the whole page: 2 MB
-
-std::string video_option_label(const std::string& code, const std::string& title)
-{
-    return title.empty() ? code : title + " · " + code;
-}
 
 nlohmann::json option_json(const std::string& value, const std::string& name, bool is_chosen)
 {
@@ -48,6 +43,8 @@ public:
           proposed_(match_videos_by_title(media, videos)),
           lists_all_(videos.size() * media.structure.size() <= max_options)
     {
+        for (const auto& video : videos)
+            labels_.emplace(video.code, video_option_label(video, videos));
         for (const auto& m : media.existing)
             taken_.insert(m.boom_media);
         for (const auto& [lesson, code] : proposed_)
@@ -56,6 +53,10 @@ public:
 
     std::size_t matched_count() const { return proposed_.size(); }
     bool has_video(std::int64_t lesson) const { return firsts_.contains(lesson); }
+    const media_part* video_of(std::int64_t lesson) const
+    {
+        return has_video(lesson) ? firsts_.at(lesson) : nullptr;
+    }
     bool is_matched(std::int64_t lesson) const { return proposed_.contains(lesson); }
 
     nlohmann::json options_for(std::int64_t lesson)
@@ -65,10 +66,8 @@ public:
         if (const auto own = firsts_.find(lesson); own != firsts_.end()) {
             const auto& m = *own->second;
             chosen = m.boom_media;
-            const auto listed = std::find_if(
-                videos_.begin(), videos_.end(), [&](const available_video& v) { return v.code == chosen; });
-            out.push_back(option_json(
-                chosen, video_option_label(chosen, listed == videos_.end() ? m.title : listed->title), true));
+            labels_.emplace(chosen, m.title.empty() ? chosen : m.title); // if Boomstream does not list it
+            out.push_back(option_json(chosen, labels_.at(chosen), true));
         }
         const auto found = proposed_.find(lesson);
         const auto proposed = found == proposed_.end() ? std::string() : found->second;
@@ -78,8 +77,8 @@ public:
             if (video.code == chosen || !(is_proposed || (is_offered && listed_ < max_options)))
                 continue;
             ++listed_;
-            out.push_back(option_json(video.code + " " + video.subscription,
-                video_option_label(video.code, video.title), is_proposed));
+            out.push_back(
+                option_json(video.code + " " + video.subscription, labels_.at(video.code), is_proposed));
         }
         return out;
     }
@@ -89,6 +88,7 @@ private:
     std::map<std::int64_t, const media_part*> firsts_;
     std::map<std::int64_t, std::string> proposed_;
     std::set<std::string> taken_;
+    std::map<std::string, std::string> labels_; // by code
     bool lists_all_;
     std::size_t listed_ = 0;
 };
@@ -122,7 +122,7 @@ async::task<http::response> media_choice_page(gateway& g, http::request& request
     const auto found = co_await fetch_project_videos(g, v);
 
     const page_translator tr(g.pages, who);
-    auto data = course_header_json(g, v.course, "lessons", who);
+    auto data = course_header_json(g, v.course, v.summary, "lessons", who);
     data["media_path"] = path_of_media(id);
     if (!v.api_key)
         data["wrong"] = tr.text(say("This course has no Boomstream API key yet."));
@@ -130,21 +130,27 @@ async::task<http::response> media_choice_page(gateway& g, http::request& request
         data["wrong"] = tr.text(found.problem ? problem_message(*found.problem)
                                               : say("No videos found in this Boomstream project."));
     video_options all(v.media, found.videos);
-    data["lessons"] = nlohmann::json::array();
+    auto& modules = data["modules"] = nlohmann::json::array();
+    std::size_t shown = 0;
     std::size_t without = 0;
     for (const auto& l : v.media.structure) {
-        if (l.is_removed || data["lessons"].size() == max_lessons_per_form)
+        if (l.is_removed || ++shown > max_lessons_per_form)
             continue;
         without += !all.has_video(l.id);
         nlohmann::json one;
         one["field"] = lesson_field_name(l.id);
-        one["lesson_title"] = l.name();
+        one["lesson_title"] = numbered_lesson_title(l);
+        const auto* video = all.video_of(l.id);
+        one["poster"] = video ? video->poster : "";
+        one["badge"] = video_badge_json(tr, video);
         one["videos"] = all.options_for(l.id);
         one["is_found"] = all.is_matched(l.id);
         one["is_missing"] = !all.is_matched(l.id) && !all.has_video(l.id);
-        data["lessons"].push_back(std::move(one));
+        if (modules.empty() || modules.back()["module_id"] != l.module_id)
+            modules.push_back({{"module_id", l.module_id}, {"module_title", numbered_module_title(l)}});
+        modules.back()["lessons"].push_back(std::move(one));
     }
-    data["may_choose"] = !found.videos.empty() && !data["lessons"].empty();
+    data["may_choose"] = !found.videos.empty() && shown > 0;
     data["found"] = tr.text(say("Matched by title: {found} of {all}."),
         {{"found", std::to_string(all.matched_count())}, {"all", std::to_string(without)}});
     data["any_without"] = without > 0;

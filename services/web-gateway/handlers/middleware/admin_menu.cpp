@@ -121,7 +121,7 @@ std::vector<navigation_entry> all_menu_entries(const gateway& g)
     out.insert(out.end(), g.navigation.begin(), g.navigation.end());
     out.push_back(builtin_entry("/admin/calendar", say("Access expiry"), right::students, contacts));
     out.push_back(builtin_entry("/admin/audit-log", say("Audit log"), right::owner, settings));
-    out.push_back(builtin_entry(health_path, say("Health"), right::students, settings));
+    out.push_back(builtin_entry(health_path, say("Health"), right::students, today));
     return out;
 }
 
@@ -150,7 +150,7 @@ nlohmann::json admin_layout_data(const gateway& g, const site::visitor& who, std
             continue;
         const auto badge = badge_of(g, who, e.path);
         const bool is_alarm = e.path == health_path && badge.count > 0;
-        const auto place = is_alarm ? menu_location::today : e.place;
+        const auto place = e.place;
         const bool is_here =
             place != menu_location::create && place != menu_location::course && is_active_entry(here, e.path);
         if (is_here)

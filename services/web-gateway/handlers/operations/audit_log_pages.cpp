@@ -87,10 +87,12 @@ audit_log_params parse_audit_log_params(const http::request& request, const visi
     return out;
 }
 
-// An email says more than an id.
-std::string actor_label(const audit_row& r)
+// An email says more than an id. The page translates `token_name`; the CSV file keeps the identifier.
+std::string actor_label(const audit_row& r, std::string_view token_name = site::admin_token)
 {
     auto out = r.who_email.empty() ? r.actor : name_or_email("", r.who_email);
+    if (r.actor == site::admin_token)
+        out = token_name;
     if (r.on_behalf_of)
         out += " (" + *r.on_behalf_of + ")";
     if (r.api_key_id)
@@ -174,10 +176,14 @@ async::task<http::response> audit_log_page(gateway& g, http::request& request, c
             {"daemon", r.daemon.value_or("")},
             {"received", r.received_at ? tr.format_time(*r.received_at) : ""}});
         actors.add_to(data["rows"].back()["actor"], r.who_id,
-            slices::find_slice_by_source("/" + r.actor) ? tr.text(say("System")) : actor_label(r));
+            slices::find_slice_by_source("/" + r.actor)
+                ? tr.text(say("System"))
+                : actor_label(r, tr.text(say("Administrator token"))));
         targets.add_to(data["rows"].back()["target"], r.target_id, target_label(r, courses));
     }
     data["none"] = rows.empty();
+    data["has_reasons"] =
+        std::ranges::any_of(rows, [](const audit_row& r) { return !r.reason.value_or("").empty(); });
     data["of_an_author"] = params.filter.visible_courses.has_value();
     const auto query = params.query_string();
     data["filtered"] = !query.empty();

@@ -35,6 +35,8 @@ std::string expiry_title(const page_translator& tr, const access_expiry& e)
         return tr.text(say("Course access expires"));
     if (e.kind == "student")
         return tr.text(say("Individual access expires"));
+    if (e.kind == "goods")
+        return tr.text(say("A purchased add-on expires"));
     return e.cause.empty() ? tr.text(say("Access expires"))
                            : tr.text(say("Access expires ({cause})"), {{"cause", tr.text(e.cause)}});
 }

@@ -27,6 +27,7 @@ struct team_view
     std::vector<team_member> members;
     std::vector<team_invitation> invitations;
     course_summary summary;
+    std::vector<std::string> authors;
 };
 
 // Messages shown above the page, and the selected permissions of a rejected form.
@@ -56,6 +57,9 @@ nlohmann::json invitation_row(const page_translator& tr, const team_invitation& 
 void add_members_and_invitations(
     nlohmann::json& data, const page_translator& tr, const team_view& v, const team_feedback& feedback)
 {
+    data["sees_team"] = true;
+    for (const auto& name : v.authors)
+        data["authors"].push_back({{"person", name}, {"initials", initials_of(name)}});
     for (const auto& i : v.invitations)
         data[i.accepted_by ? "applicants" : "links"].push_back(invitation_row(tr, i));
     for (const auto& m : v.members) {
@@ -84,12 +88,11 @@ async::task<http::response> render_team_page(
         const auto seller = find_team_seller(tx, id, who.user_id);
         return team_view{require_course(tx, id, "course"), seller.has_value(),
             list_team_members(tx, id, seller), list_pending_team_invitations(tx, id),
-            load_course_summary(tx, id)};
+            load_course_summary(tx, id), list_author_names(tx, id)};
     };
     const auto v = co_await g.db.snapshot(body);
     const page_translator tr(g.pages, who);
-    auto data = course_header_json(g, v.course, "team", who);
-    data["course_summary"] = course_summary_json(tr, v.summary);
+    auto data = course_header_json(g, v.course, v.summary, "team", who);
     data["done"] = feedback.done;
     data["wrong"] = feedback.error;
     if (rights_of(who, right::owner).can_view(id))
@@ -149,9 +152,11 @@ async::task<http::response> team_invite_form(gateway& g, http::request& request,
     const auto token = generate_token();
     const auto by = who.as_actor(request);
     course c;
+    course_summary summary;
     stored_response made;
     auto body = [&](db::transaction& tx) {
         c = require_course(tx, id, "course");
+        summary = load_course_summary(tx, id);
         made = run_idempotent(tx, g.keys, sent, [&] {
             invite_to_team(tx, by, who.user_id, id, parse_permissions(names), base::sha256(token));
             return json_response(201, {{"link", g.urls.site + team_invitation_path(token)}});
@@ -169,7 +174,7 @@ async::task<http::response> team_invite_form(gateway& g, http::request& request,
         tr.text(say("Join my team for “{course}”. Open this link within two days, sign in, and accept the "
                     "invitation:"),
             {{"course", c.name()}});
-    auto data = course_header_json(g, c, "team", who);
+    auto data = course_header_json(g, c, summary, "team", who);
     data["link"] = link;
     data["in_short"] = permissions_summary(tr, *feedback.selected);
     data["letter"] = "mailto:?subject=" + base::percent_encode(tr.text(say("Team invitation"))) +

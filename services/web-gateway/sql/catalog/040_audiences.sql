@@ -1,8 +1,8 @@
 -- The audiences of the core, and the one function that finds the members of any audience.
 -- They belong to `accounts`, but need the tables of `catalog`, which is migrated later.
 
--- Each access that ends by itself and is not continued by another or by a subscription. `kind` is student or
--- entitlement. A canary's entitlements are trials of a few minutes.
+-- Each access that ends by itself and is not continued by another or by a subscription. `kind` is student,
+-- entitlement or goods, such as a homework package. A canary's entitlements are trials of a few minutes.
 create or replace view accounts.personal_access_ends as
     select e.kind, e.cause, e.user_id, e.course_id, e.until
     from (select 'student' as kind, '' as cause, user_id, course_id, null::bigint as lesson_id, access_until as until
@@ -15,7 +15,7 @@ create or replace view accounts.personal_access_ends as
         select from access.v_entitlements n where n.user_id = e.user_id and n.course_id = e.course_id
             and (n.lesson_id is null or n.lesson_id = e.lesson_id) and n.since <= e.until and coalesce(n.until > e.until, true))
     union all
-    select 'entitlement', 'bought', b.user_id, b.course_id, b.until from accounts.v_bought_goods b
+    select 'goods', 'bought', b.user_id, b.course_id, b.until from accounts.v_bought_goods b
     where not exists (select from accounts.v_renewing_orders where order_id = b.order_id)
         and not exists (select from accounts.v_bought_goods n where n.user_id = b.user_id
         and n.item_id = b.item_id and n.since <= b.until and coalesce(n.until > b.until, true));

@@ -17,7 +17,17 @@ constexpr db::statement select_course_summary{"catalog.course_summary", R"(
       coalesce(max(students), 0)::int as students, max(last_good_sweep_at) as synced_at
     from learning.v_course_health where course_id = $1)"};
 
+constexpr db::statement select_author_names{"accounts.select_author_names", R"(
+    select coalesce(nullif(btrim(u.first_name || ' ' || u.last_name), ''), u.email, '') as name
+    from accounts.user_roles r join accounts.users u on u.id = r.user_id
+    where r.role = 'author' and r.course_id = $1 order by r.given_at, u.id)"};
+
 } // namespace
+
+std::vector<std::string> list_author_names(db::transaction& tx, std::int64_t course_id)
+{
+    return db::column<std::string>(tx.exec(select_author_names, course_id), "name");
+}
 
 course_summary load_course_summary(db::transaction& tx, std::int64_t course_id)
 {

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 namespace coursegate::web_gateway {
 
@@ -18,5 +19,8 @@ struct course_summary
 };
 
 course_summary load_course_summary(db::transaction& tx, std::int64_t course_id);
+
+// The address stands in for an author without a name.
+std::vector<std::string> list_author_names(db::transaction& tx, std::int64_t course_id);
 
 } // namespace coursegate::web_gateway

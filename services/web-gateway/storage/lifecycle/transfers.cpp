@@ -55,6 +55,9 @@ constexpr db::statement select_transfer_obstacles{"catalog.select_transfer_obsta
     select array(select distinct reason from catalog.v_transfer_obstacles where course_id = $1) as reasons,
       exists (select from accounts.user_roles where course_id = $1 and user_id <> $2::uuid) as has_other_authors)"};
 
+constexpr db::statement select_obstacle_slices{"catalog.select_obstacle_slices",
+    "select distinct slice from catalog.v_transfer_obstacles where course_id = $1 and reason = any ($2::text[])"};
+
 constexpr db::statement upsert_transfer{"catalog.upsert_transfer", R"(
     insert into catalog.transfers (course_id, email, author_id, expires_at) values ($1, $2, $3, now() + interval '7 days')
     on conflict (course_id) do update set email = excluded.email, author_id = excluded.author_id, expires_at = excluded.expires_at)"};
@@ -103,6 +106,18 @@ std::string_view transfer_obstacle(
     if (db::get<bool>(found[0], "has_other_authors"))
         return say("This course has several authors, so only an administrator can transfer it.");
     return {};
+}
+
+std::vector<std::string> slices_with_obstacle(
+    db::transaction& tx, std::int64_t course_id, std::string_view obstacle)
+{
+    std::vector<std::string> reasons;
+    for (const auto& [reason, text] : obstacle_texts)
+        if (text == obstacle && reason != "shop_access") // only an administrator can remove that one
+            reasons.emplace_back(reason);
+    if (reasons.empty())
+        return {};
+    return db::column<std::string>(tx.exec(select_obstacle_slices, course_id, reasons), "slice");
 }
 
 void offer_transfer(db::transaction& tx, const actor& by, std::int64_t course_id,

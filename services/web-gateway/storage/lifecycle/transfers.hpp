@@ -24,6 +24,9 @@ std::optional<course_transfer> find_transfer(
 // Why this author, or else an admin, cannot transfer the course, as a translatable text. Empty if they can.
 std::string_view transfer_obstacle(
     db::transaction& tx, std::int64_t course_id, const std::optional<base::uuid>& author_id);
+// The slices on whose pages the author can remove that obstacle.
+std::vector<std::string> slices_with_obstacle(
+    db::transaction& tx, std::int64_t course_id, std::string_view obstacle);
 
 // Replaces an earlier offer. Throws `request_error` with the obstacle.
 void offer_transfer(db::transaction& tx, const actor& by, std::int64_t course_id,

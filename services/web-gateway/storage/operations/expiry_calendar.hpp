@@ -29,7 +29,7 @@ struct access_expiry
     base::time_point at{}; // the earliest of these ends
     std::int64_t course_id = 0;
     std::string course_title;
-    std::string kind;                      // "course", "student" or "entitlement"
+    std::string kind;                      // "course", "student", "entitlement" or "goods"
     std::string cause;                     // of an entitlement: a translatable message; may be empty
     int people = 0;                        // for a course: those who have unlocked videos
     std::vector<expiring_student> named{}; // the first of them that the reader may see; none for a course
