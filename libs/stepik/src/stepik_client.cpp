@@ -165,6 +165,10 @@ async::task<base::result<base::secret>> stepik_client::token_for(
     if (entry->refusal && (entry->refused_at >= arrived || clock::now() < entry->refusal_until))
         co_return *entry->refusal;
 
+    // A student's own request may come to wait for this token, so it must not queue behind bulk work. Repeats
+    // after a failure keep the caller's priority.
+    if (!entry->refusal)
+        priority = call_priority::urgent;
     entry->token = {};
     entry->refusal.reset();
     const auto requested_at = clock::now();

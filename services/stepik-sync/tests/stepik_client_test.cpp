@@ -108,6 +108,13 @@ TEST_CASE_METHOD(fixture, "one student's row is requested with urgent priority")
     CHECK(budget.entered[call_priority::sweep] == 0);
 }
 
+TEST_CASE_METHOD(fixture, "a sweep fetches its token urgently, because a student may wait for the same token")
+{
+    REQUIRE(fetch_grades_page().has_value());
+    CHECK(budget.entered[call_priority::urgent] == 1);
+    CHECK(budget.entered[call_priority::sweep] == 1);
+}
+
 TEST_CASE_METHOD(fixture, "many calls at once fetch one token")
 {
     int done = 0;
@@ -185,7 +192,7 @@ TEST_CASE_METHOD(fixture, "students are found by email")
     };
     CHECK(*find("ann+1@example.org") == std::vector<std::int64_t>{900000102});
     CHECK(find("nobody@example.org")->empty());
-    CHECK(budget.entered[call_priority::urgent] == 0);
+    CHECK(budget.entered[call_priority::urgent] == 1); // only the token
 }
 
 TEST_CASE_METHOD(fixture, "a wrong secret is distinguished from other errors and not retried repeatedly")
