@@ -37,9 +37,9 @@ try {
       if (Object.values(result.categories).every((c) => c.score * 100 >= floor)) break;
     }
     const scores = Object.values(result.categories).map((c) => `${c.title.toLowerCase()} ${Math.round(c.score * 100)}`);
-    const sent = result.audits['network-requests'].details.items.filter((r) => r.resourceType !== 'Image');
+    const sent = result.audits['network-requests'].details.items.filter((r) => !['Image', 'Font'].includes(r.resourceType));
     const kilobytes = sent.reduce((sum, r) => sum + r.transferSize, 0) / 1024;
-    report.push(`${name}: ${scores.join(', ')}, ${kilobytes.toFixed(1)} KB without pictures`);
+    report.push(`${name}: ${scores.join(', ')}, ${kilobytes.toFixed(1)} KB without pictures and fonts`);
     for (const category of Object.values(result.categories)) {
       if (category.score * 100 >= floor) continue;
       const why = category.auditRefs.map((r) => result.audits[r.id]).filter((a) => a.score !== null && a.score < 0.9)

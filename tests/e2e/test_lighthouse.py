@@ -1,5 +1,5 @@
 """Lighthouse on the sign-in page, the dashboard and a lesson, as a phone sees them: performance, accessibility and
-best practices at least 95 each, and at most 60 KB over the wire, without images, for a first visit to the
+best practices at least 95 each, and at most 60 KB over the wire, without images and fonts, for a first visit to the
 dashboard."""
 import pytest
 

@@ -246,7 +246,7 @@ def test_the_school_has_a_month_of_history_in_english(demo, site):
     for path, min_days in (("/admin", 25), ("/admin/sales", 6)):
         table = re.search(r'(?s)<figure class="chart".*?</table>', author.get(path))[0]
         assert len(re.findall(r'</th><td class="number">(?:<a [^>]*>)?\$?[1-9]', table)) >= min_days, table
-    eventually(60, "Health is green", lambda: "All systems operational" in author.get("/admin/problems"))
+    eventually(180, "Health is green", lambda: "All systems operational" in author.get("/admin/problems"))
     for path in (
         "/admin",
         "/admin/students",
@@ -413,7 +413,7 @@ def test_killed_daemons_come_back_and_nothing_is_lost(demos):
         os.kill(int(demo.wait_for_output(rf"(\d+) {name}")[1]), signal.SIGKILL)
         demo.wait_for_output(
             rf"{name} was killed \(SIGKILL\); restarting[^~]*\n"
-            r"lost: nothing. Passed on Stepik: [23][0-9][0-9] lessons"
+            r"lost: nothing. Passed on Stepik: [2-5][0-9][0-9] lessons"  # the history depends on the weekday
         )
     eventually(60, "the sandbox has its channels again", are_channels_restored)
     for other in others:

@@ -187,7 +187,8 @@ def test_an_author_previews_a_video_with_a_buyer_that_nothing_counts(world, less
         eventually(60, f"{method} has taken effect", lambda: sum(b["live"] for b in world.buyers()) == buyers_left)
         world.stop("boomstream-grant", signal.SIGKILL)
         world.sql("update access.preview_buyers set next_attempt_at = now()")  # the claim expires
-        world.start("boomstream-grant")
+        # After the usual deadline of 2 s, the daemon would delete the second buyer before a slow test sees one left.
+        world.start("boomstream-grant", BOOMSTREAM_DEADLINE_SECONDS=str(DELAY_SECONDS))
 
     author.send(single, single)
     codes = [play(single)]

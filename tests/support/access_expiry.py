@@ -54,6 +54,6 @@ def check_access_expiry(world, author):
         re.search(r"http[^<]+\.ics", author.send("/admin/calendar", "/admin/calendar", what="renew"))[0]
     )
     if (day, f"{TITLE}. Individual access expires: 1 student") not in events or not any(
-        "(bought)" in summary for _, summary in events
+        "A purchased add-on expires" in summary for _, summary in events
     ):
         raise Failed(f"the calendar: {events}")

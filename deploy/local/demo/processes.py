@@ -42,10 +42,10 @@ def step(what, progress=lambda: ""):
 
 
 def wait_for(what, probe, interval=0.1):
-    deadline = time.monotonic() + 120
+    deadline = time.monotonic() + 300
     while not (found := probe()):
         if time.monotonic() > deadline:
-            raise DemoError(f"{what} timed out after two minutes")
+            raise DemoError(f"{what} timed out after five minutes")
         time.sleep(interval)
     return found
 

@@ -474,7 +474,7 @@ TEST_CASE("the example of every write works, and is done once under its Idempote
     // What changes nothing, what needs a broker (test_first_grant.py), and what needs something to take back or an
     // account beside this one, a recording (tests/e2e/live) or Boomstream, and has tests of its own.
     const std::set<std::string> elsewhere{"checkCourseKeys", "redriveDeadLetters", "undo", "mergeUsers",
-        "uploadRecording", "migrateSubscription"};
+        "uploadRecording", "migrateSubscription", "acceptCourseTransfer"};
     const auto replace = [](std::string text, const std::string& what, const std::string& value) {
         for (auto at = text.find(what); at != text.npos; at = text.find(what, at + value.size()))
             text.replace(at, what.size(), value);

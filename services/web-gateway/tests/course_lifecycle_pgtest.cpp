@@ -184,11 +184,16 @@ TEST_CASE("a course is transferred only by an open offer, with keys that manage 
     {
         c.assign_role(c.boris, R"({"role": "author", "course_id": 7})");
         browser tool(c.g, c.site.port());
-        REQUIRE(
-            tool.send("POST", "/v1/course-transfers/5",
-                    R"({"stepik_client_id": "right-id", "stepik_client_secret": "right-secret", "boomstream_api_key": "right-key"})",
-                    {{"Authorization", "Bearer " + c.create_api_key(c.boris, {"courses"})}})
-                .status == 200);
+        const auto accept = [&, key = c.create_api_key(c.boris, {"courses"})] {
+            return tool.send("POST", "/v1/course-transfers/5",
+                R"({"stepik_client_id": "right-id", "stepik_client_secret": "right-secret", "boomstream_api_key": "right-key"})",
+                {{"Authorization", "Bearer " + key}, {"Idempotency-Key", "accept"}});
+        };
+        const auto first = accept();
+        REQUIRE(first.status == 200);
+        const auto again = accept();
+        CHECK(again.header("Idempotent-Replayed") == "true");
+        CHECK(again.text == first.text);
     }
     CHECK(
         c.g.query_value(

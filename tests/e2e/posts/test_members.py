@@ -283,7 +283,8 @@ def test_author_decides_about_people_whom_the_bot_did_not_let_in(school):
         tg.members_of(club.school, club.chat)
     ), listed  # with the owner
     assert all(
-        text in author.get(club.page) for text in ("Telegram не даёт ботам список участников", "только посчитал: 2")
+        text in author.get(club.page)
+        for text in ("Telegram не даёт ботам список участников", "Остальных участников: 2")
     )
     rival = add_person(club.school)
     world.gateway("PUT", f"/v1/users/{rival.id}/roles", {"role": "author", "course_id": 3701})
