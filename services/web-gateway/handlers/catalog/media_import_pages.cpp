@@ -157,6 +157,17 @@ void sort_changes(
                   : tr.plural(say("{n} video will be updated"), say("{n} videos will be updated"), count);
 }
 
+void add_row_counts(nlohmann::json& data, const page_translator& tr, int unchanged)
+{
+    data["has_bad"] = !data["bad"].empty();
+    data["bad_count"] = tr.plural(say("{n} row cannot be saved."), say("{n} rows cannot be saved."),
+        static_cast<int>(data["bad"].size()));
+    data["has_changes"] = !data["changes"].empty();
+    if (unchanged > 0)
+        data["unchanged"] =
+            tr.plural(say("{n} row is unchanged."), say("{n} rows are unchanged."), unchanged);
+}
+
 http::response render_media_diff(gateway& g, const visitor& who, const media_view& v, const std::string& text,
     const media_table& table, const media_import_plan& p, const subscription_lookup& at_boomstream,
     const unlisted_videos& unlisted)
@@ -232,13 +243,7 @@ http::response render_media_diff(gateway& g, const visitor& who, const media_vie
         data["exposing"].push_back({{"sentence", tr.text(effect)}});
     data["adds_to_subscription"] = !adding_effects.empty();
     data["unused"] = unused_columns_text(tr, table);
-    data["has_bad"] = !data["bad"].empty();
-    data["bad_count"] = tr.plural(say("{n} row cannot be saved."), say("{n} rows cannot be saved."),
-        static_cast<int>(data["bad"].size()));
-    data["has_changes"] = !data["changes"].empty();
-    if (unchanged > 0)
-        data["unchanged"] =
-            tr.plural(say("{n} row is unchanged."), say("{n} rows are unchanged."), unchanged);
+    add_row_counts(data, tr, unchanged);
     data["may_save"] = p.may_save && !p.plan.changed_lessons.empty();
     data["nothing_to_do"] = p.may_save && p.plan.changed_lessons.empty();
     return render_admin_page(g, who, courses_path, "media_change", std::move(data), p.may_save ? 200 : 422);

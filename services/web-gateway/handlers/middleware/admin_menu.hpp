@@ -32,7 +32,7 @@ nlohmann::json admin_layout_data(const gateway& g, const site::visitor& who, std
 // {link_path, link_title}.
 nlohmann::json course_tabs(const gateway& g, const site::visitor& who, std::int64_t course_id);
 
-// Reads what is broken, so that no page has to. Health is among the settings until something is.
+// Reads what is broken, so that no page has to.
 async::task<void> refresh_menu_state(gateway& g);
 // The same, if a page has shown the menu since the last read, or if that is half a minute old.
 async::task<void> refresh_menu_state_if_used(gateway& g);

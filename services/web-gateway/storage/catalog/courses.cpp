@@ -233,9 +233,7 @@ put_course_result put_course(db::transaction& tx, const base::keyring& keys, con
             return {fresh.course, true, true};
         const auto inserted = write_course(tx, insert_course, fresh);
         if (!inserted.empty()) {
-            put_course_result out;
-            out.course = read_course(inserted[0]);
-            out.created = out.changed = true;
+            const put_course_result out{read_course(inserted[0]), true, true};
             record_key_owner(tx, by, desired);
             if (out.course.default_subscription)
                 register_subscriptions(tx, desired.id, {*out.course.default_subscription});
