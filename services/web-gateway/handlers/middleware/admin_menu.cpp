@@ -150,12 +150,11 @@ nlohmann::json admin_layout_data(const gateway& g, const site::visitor& who, std
             continue;
         const auto badge = badge_of(g, who, e.path);
         const bool is_alarm = e.path == health_path && badge.count > 0;
-        const auto place = e.place;
-        const bool is_here =
-            place != menu_location::create && place != menu_location::course && is_active_entry(here, e.path);
+        const bool is_here = e.place != menu_location::create && e.place != menu_location::course &&
+                             is_active_entry(here, e.path);
         if (is_here)
-            current_place = place;
-        links[place].push_back(
+            current_place = e.place;
+        links[e.place].push_back(
             {{"path", e.path}, {"name", g.pages.text(who.language, e.title)}, {"chosen", is_here},
                 {"is_alarm", is_alarm}, {"count", badge.count > 0 ? std::to_string(badge.count) : ""},
                 {"tone", badge.is_critical ? "bad"
