@@ -137,6 +137,7 @@ TEST_CASE("an archived course is not listed, keeps its unlocked videos, and resu
     for (auto* other : {&c.b, &c.of_boris})
         CHECK(c.submit(*other, "/admin/courses/5/archive", {{"action", "archive"}}).status == 403);
     REQUIRE(c.submit(c.at, "/admin/courses/5/archive", {{"action", "archive"}}).status == 303);
+    CHECK(c.submit(c.at, "/admin/courses/5/archive", {{"action", "archiv"}}).status == 400);
     CHECK(c.g.last_audit().at("/action") == "course.archive");
     CHECK_FALSE(visitor.get("/").contains("Course 5"));
     CHECK(c.b.get("/lessons/501").contains("/lessons/501/watch"));

@@ -17,7 +17,10 @@ async::task<http::response> archive_course_form(gateway& g, http::request& reque
     const auto id = path_id(request, "course_id");
     require_can_edit(who, id);
     auto f = submitted_form(request);
-    const bool is_archived = f.text("action") == "archive";
+    const auto action = f.text("action");
+    if (action != "archive" && action != "restore")
+        throw invalid("action", "Must be archive or restore.");
+    const bool is_archived = action == "archive";
     const auto confirmed =
         validate_number(f.text_or("subscriptions_ending", "0"), "subscriptions_ending", 0, INT32_MAX);
     f.reject_unread_fields();
