@@ -18,6 +18,7 @@ pytestmark = [pytest.mark.long("posts"), pytest.mark.timeout(10 * 60)]
 PHOTO = photo_jpeg(8192, 6144, orientation=6).ljust(25_000_000, b"\0")
 REFUSED = {
     "more than 50 megapixels": photo_jpeg(9000, 6000),
+    "not progressive": photo_jpeg(8192, 6144, is_progressive=True),
     "larger than 25 MB": PHOTO + b"\0",
     "too many progressive scans": many_scans_jpeg(),
     "damaged or incomplete": PHOTO[:1000],

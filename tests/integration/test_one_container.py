@@ -1,9 +1,12 @@
 """The one-container image in Docker, against a managed database and broker. Render itself is not involved."""
+import base64
+import concurrent.futures
 import socket
 
 import pytest
 
 from support.external_commands import attempt, require_docker, run
+from support.images import costliest_jpeg
 from support.one_container import FIXED_SETTINGS, IMAGE, SERVICE, SITE, Platform
 from support.packages import build_image
 from support.phone import OFFSET
@@ -106,6 +109,22 @@ def test_an_enabled_module_runs_behind_the_gateway(platform):
     platform.servers.limit_database(40)
     platform.deploy(MODULES="billing")
     eventually(60, "billing responds", lambda: call(platform.gateway_url, "GET", "/v1/sellers", token=TOKEN)[0] == 200)
+
+
+def test_the_costliest_images_fit_into_the_container(platform):
+    container = platform.deploy()
+
+    def upload(file):
+        body = {"logo": base64.b64encode(file).decode()}
+        return call(platform.gateway_url, "PUT", "/v1/school", body, token=TOKEN)[0]
+
+    before = container.peak_megabytes()
+    assert upload(costliest_jpeg(extra_rows=1)) == 400
+    with concurrent.futures.ThreadPoolExecutor() as senders:
+        assert list(senders.map(upload, [costliest_jpeg()] * 3)) == [200] * 3
+    print(f"peak: {before} MB before the images, {container.peak_megabytes()} MB with them")
+    assert container.peak_megabytes() - before <= 200
+    assert "killed by signal" not in container.log()
 
 
 def test_each_pass_opens_once_through_a_redeploy_and_kills(platform):

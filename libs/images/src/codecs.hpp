@@ -4,20 +4,15 @@
 
 #include "coursegate/images/image_reencoding.hpp"
 
-#include <mutex>
-
 namespace coursegate::images {
 
 inline constexpr int channels = 4;
+inline constexpr std::size_t max_profile_bytes = 4 << 20; // profiles for printing have up to 3.5 MB
 
 struct refusal
 {
     errc reason;
 };
-
-// Throws `refusal` for too many pixels. A large image may need 400 MB, so a process decodes one at a time: hold the
-// result until the decoder's memory is freed.
-[[nodiscard]] std::unique_lock<std::mutex> admit_pixels(std::int64_t width, std::int64_t height);
 
 bitmap decode_jpeg(std::string_view file, const limits& wanted);
 bitmap decode_png(std::string_view file, const limits& wanted);

@@ -7,8 +7,6 @@
 namespace coursegate::images {
 namespace {
 
-constexpr std::size_t max_profile_bytes = 4 << 20; // profiles for printing have up to 3.5 MB
-
 // Null if the profile is unusable.
 std::shared_ptr<void> make_srgb_transform(std::string_view profile, cmsUInt32Number pixel_format)
 {

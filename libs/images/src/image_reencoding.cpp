@@ -22,6 +22,8 @@ struct images_errors final : std::error_category
             return "the image has too many pixels";
         case errc::unusual_jpeg:
             return "the JPEG has an unusual coding or too many scans";
+        case errc::needs_too_much_memory:
+            return "the image needs too much memory in its encoding";
         case errc::broken:
             break;
         }
@@ -45,15 +47,6 @@ const std::error_category& images_category() noexcept
 std::error_code make_error_code(errc e) noexcept
 {
     return {static_cast<int>(e), images_category()};
-}
-
-std::unique_lock<std::mutex> admit_pixels(std::int64_t width, std::int64_t height)
-{
-    if (width * height > max_pixels || std::max(width, height) > max_side)
-        throw refusal{errc::too_large};
-    constexpr std::int64_t max_small_pixels = 4'000'000;
-    static std::mutex large_image;
-    return width * height > max_small_pixels ? std::unique_lock(large_image) : std::unique_lock<std::mutex>();
 }
 
 base::result<bitmap> decode(std::string_view file, const limits& wanted)

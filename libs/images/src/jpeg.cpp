@@ -1,3 +1,4 @@
+#include "admission.hpp"
 #include "codecs.hpp"
 #include "color_profile.hpp"
 #include "orientation.hpp"
@@ -39,7 +40,7 @@ jpeg_metadata read_jpeg_metadata(std::string_view file)
         if (marker == jpeg_app1 && out.exif.empty() && content.starts_with(exif_prefix))
             out.exif = content;
         if (marker == jpeg_app2 && content.size() > profile_header_bytes &&
-            content.starts_with("ICC_PROFILE"))
+            content.starts_with("ICC_PROFILE") && out.profile.size() <= max_profile_bytes)
             out.profile += content.substr(profile_header_bytes);
         at += marker == 0xFF ? 1 : 2 + length; // 0xFF is padding
     }
@@ -68,14 +69,13 @@ struct scan_budget : jpeg_progress_mgr
     static constexpr int max_scans = 100;
     static constexpr std::int64_t visits_per_block = 12;
     static constexpr std::int64_t min_visits = 1'000'000;
-    static constexpr std::int64_t max_visits = 20'000'000; // progressive CMYK with `max_pixels`
 
     explicit scan_budget(const jpeg_decompress_struct& reader) : jpeg_progress_mgr{}
     {
         progress_monitor = charge;
         for (const auto& one : std::span(reader.comp_info, static_cast<std::size_t>(reader.num_components)))
             visits_left += visits_per_block * one.width_in_blocks * one.height_in_blocks;
-        visits_left = std::clamp(visits_left, min_visits, max_visits);
+        visits_left = std::max(visits_left, min_visits);
     }
 
     static void charge(j_common_ptr common)
@@ -94,6 +94,15 @@ struct scan_budget : jpeg_progress_mgr
     int scan = 0;
     std::int64_t visits_left = 0;
 };
+
+// libjpeg keeps all coefficients of a progressive file, and of one that has a scan for each color.
+std::int64_t coefficient_bytes(jpeg_decompress_struct& reader)
+{
+    std::int64_t blocks = 0;
+    for (const auto& one : std::span(reader.comp_info, static_cast<std::size_t>(reader.num_components)))
+        blocks += std::int64_t{one.width_in_blocks} * one.height_in_blocks;
+    return jpeg_has_multiple_scans(&reader) ? blocks * std::int64_t{sizeof(JBLOCK)} : 0;
+}
 
 // libjpeg scales to a half, a quarter or an eighth at no cost, and the scaler does the rest.
 bitmap read_jpeg_pixels(jpeg_decompress_struct& reader, dimensions size, std::string_view profile)
@@ -123,7 +132,7 @@ bitmap read_jpeg_pixels(jpeg_decompress_struct& reader, dimensions size, std::st
 
 bitmap decode_jpeg(std::string_view file, const limits& wanted)
 {
-    std::unique_lock<std::mutex> admission;
+    std::shared_ptr<void> admission;
     jpeg_error_mgr errors{};
     jpeg_decompress_struct reader{};
     reader.err = jpeg_std_error(&errors);
@@ -137,12 +146,13 @@ bitmap decode_jpeg(std::string_view file, const limits& wanted)
     if (reader.arith_code || reader.out_color_space == JCS_UNKNOWN)
         throw refusal{errc::unusual_jpeg};
     const dimensions stored{static_cast<int>(reader.image_width), static_cast<int>(reader.image_height)};
-    admission = admit_pixels(stored.width, stored.height);
     scan_budget budget(reader);
     reader.progress = &budget;
     const auto metadata = read_jpeg_metadata(file);
     const orientation turn(metadata.exif);
-    return turn.make_upright(read_jpeg_pixels(reader, turn.scaled_size(stored, wanted), metadata.profile));
+    const auto size = turn.scaled_size(stored, wanted);
+    admission = admit_image(stored, size, coefficient_bytes(reader));
+    return turn.make_upright(read_jpeg_pixels(reader, size, metadata.profile));
 }
 
 std::string compress_jpeg(const bitmap& image, int quality)

@@ -1,3 +1,4 @@
+#include "admission.hpp"
 #include "codecs.hpp"
 #include "color_profile.hpp"
 #include "orientation.hpp"
@@ -23,7 +24,7 @@ public:
         if (!info_)
             throw std::bad_alloc();
         png_set_read_fn(png_, this, on_read);
-        png_set_user_limits(png_, PNG_UINT_31_MAX, PNG_UINT_31_MAX); // admit_pixels() gives the better reason
+        png_set_user_limits(png_, PNG_UINT_31_MAX, PNG_UINT_31_MAX); // admit_image() gives the better reason
         constexpr png_byte needed_chunks[] = "iCCP\0gAMA\0eXIf";
         png_set_keep_unknown_chunks(png_, PNG_HANDLE_CHUNK_NEVER, nullptr, -1);
         png_set_keep_unknown_chunks(png_, PNG_HANDLE_CHUNK_AS_DEFAULT, needed_chunks, 3);
@@ -124,9 +125,10 @@ bitmap decode_png(std::string_view file, const limits& wanted)
 {
     png_reader reader(file);
     const auto stored = reader.read_header();
-    const auto admission = admit_pixels(stored.width, stored.height);
     const orientation turn(reader.exif());
-    return turn.make_upright(reader.read_pixels(stored, turn.scaled_size(stored, wanted)));
+    const auto size = turn.scaled_size(stored, wanted);
+    const auto admission = admit_image(stored, size, 0); // interlaced and 16-bit files are read by rows, too
+    return turn.make_upright(reader.read_pixels(stored, size));
 }
 
 } // namespace coursegate::images

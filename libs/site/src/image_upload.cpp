@@ -10,7 +10,9 @@
 #include <boost/asio/query.hpp>
 
 #include <algorithm>
+#include <charconv>
 #include <map>
+#include <utility>
 
 namespace coursegate::site {
 namespace {
@@ -85,6 +87,9 @@ request_error image_refusal(const char* field, std::error_code reason, std::stri
     if (reason == images::errc::too_large)
         return validation_error(field,
             say("The image has more than 50 megapixels, or a side of more than 65,500 pixels. Save a smaller copy."));
+    if (reason == images::errc::needs_too_much_memory)
+        return validation_error(field,
+            say("The image is too large for its format. Save it as a standard (not progressive) JPEG or as PNG, or reduce it to 3,000 pixels on the longer side."));
     if (reason == images::errc::broken)
         return validation_error(
             field, say("The image file is damaged or incomplete. Save it again, or select another one."));
@@ -97,19 +102,67 @@ request_error image_refusal(const char* field, std::error_code reason, std::stri
     return validation_error(field, say("Select a JPEG, PNG or WebP image."));
 }
 
-// The large body limit is for the image alone: 32 MB of small JSON values would take a gigabyte.
-image_body parse_image_body(const http::request& request, const char* field)
+// The longest string of a JSON text, without its quotes.
+std::string_view longest_json_string(std::string_view json)
+{
+    auto out = json.substr(0, 0);
+    const char* begin = nullptr;
+    bool is_escaped = false;
+    for (const char& c : json) {
+        if (c == '"' && !is_escaped) {
+            if (begin != nullptr && &c - begin > std::ssize(out))
+                out = {begin, &c};
+            begin = begin == nullptr ? &c + 1 : nullptr;
+        }
+        is_escaped = c == '\\' && !is_escaped;
+    }
+    return out;
+}
+
+// Some encoders escape each "+" or "/". Other escapes keep their backslash, which is not Base64.
+void unescape_base64(std::string& text)
+{
+    char* to = text.data();
+    for (const char *from = to, *end = to + text.size(); from < end; ++from) {
+        char c = *from;
+        if (c == '\\' && from[1] == '/')
+            c = *++from;
+        else if (c == '\\' && from[1] == 'u' && end - from >= 6) {
+            const bool is_hex = std::from_chars(from + 2, from + 6, c, 16).ptr == from + 6;
+            c = is_hex ? c : '\\';
+            from += 5;
+        }
+        *to++ = c;
+    }
+    text.resize(static_cast<std::size_t>(to - text.data()));
+}
+
+// The large body limit is for the image alone: 32 MB of small JSON values would take a gigabyte. The parser would also
+// copy the image four times, so it gets a placeholder for a large one.
+image_body parse_image_body(std::string body, const char* field)
 {
     constexpr std::ptrdiff_t max_commas = 20'000;
-    constexpr std::size_t max_other_bytes = 4 << 20; // some encoders escape each "+" or "/" of the image
+    constexpr std::size_t max_parsed_bytes = 1 << 20;
     constexpr auto too_much = "The body has too much data besides the image.";
-    if (std::ranges::count(request.body, ',') > max_commas)
+    const bool is_large = body.size() > max_parsed_bytes;
+    const auto image = is_large ? longest_json_string(body) : std::string_view(body).substr(0, 0);
+    if (body.size() - image.size() > max_parsed_bytes)
         throw invalid({}, too_much);
-    image_body out{body_reader(request)};
+    const auto begin = static_cast<std::size_t>(image.data() - body.data());
+    const auto placeholder = is_large ? base::to_string(base::new_uuid()) : std::string();
+    http::request rest;
+    rest.body = body.substr(0, begin) + placeholder + body.substr(begin + image.size());
+    if (std::ranges::count(rest.body, ',') > max_commas)
+        throw invalid({}, too_much);
+    image_body out{body_reader(rest)};
     const auto sent = out.fields.nullable_text(field);
-    const auto base64 = sent && *sent ? std::string_view(**sent) : std::string_view();
-    if (request.body.size() > base64.size() + max_other_bytes)
-        throw invalid({}, too_much);
+    auto base64 = sent && *sent ? **sent : std::string();
+    if (is_large) {
+        if (base64 != placeholder)
+            throw invalid({}, too_much);
+        base64 = std::move(body.erase(begin + image.size()).erase(0, begin));
+        unescape_base64(base64);
+    }
     auto file = base::from_base64(base64);
     if (!file.has_value())
         throw invalid(field, "Must be a Base64-encoded JPEG, PNG or WebP image.");
@@ -137,10 +190,9 @@ async::task<image_body> read_image_body(base::uuid user_id, const http::request&
 {
     constexpr std::size_t max_inline_bytes = 64 << 10; // a request without an image waits for nobody
     if (request.body.size() <= max_inline_bytes)
-        co_return parse_image_body(request, field);
-    const auto copy = std::make_shared<http::request>(); // the work may outlive the request
-    copy->body = request.body;
-    auto work = [copy, field] { return parse_image_body(*copy, field); };
+        co_return parse_image_body(request.body, field);
+    const auto copy = std::make_shared<std::string>(request.body); // the work may outlive the request
+    auto work = [copy, field] { return parse_image_body(std::move(*copy), field); };
     co_return co_await run_in_upload_turn(user_id, std::move(work));
 }
 

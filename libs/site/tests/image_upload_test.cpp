@@ -46,3 +46,18 @@ TEST_CASE("the large body limit of an image route is for the image alone")
     CHECK_THROWS_WITH(site::multipart::parse("multipart/form-data; boundary=x", body).text("title"),
         Catch::Contains("too much text"));
 }
+
+TEST_CASE("a large image in JSON may have escapes, and must be in its own field")
+{
+    const auto read = [](const std::string& field, const std::string& ending) {
+        http::request request;
+        request.body = R"({"title": "a \" and a \\", ")" + field + R"(": ")" + std::string(1 << 20, 'A') +
+                       ending + "\"}";
+        boost::asio::io_context loop;
+        return testkit::run(loop, [&] { return site::read_image_body({}, request, "poster"); }).file;
+    };
+    const auto file = read("poster", R"(\/\u002B/+)");
+    CHECK((file == std::string(3 << 18, '\0') + "\xFF\xEF\xFE"));
+    CHECK_THROWS_WITH(read("poster", "AAA\\u0141"), Catch::Contains("Base64"));
+    CHECK_THROWS_WITH(read("other", ""), Catch::Contains("too much data"));
+}

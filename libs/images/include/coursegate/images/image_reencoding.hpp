@@ -15,16 +15,19 @@ namespace coursegate::images {
 
 enum class errc
 {
-    unknown_kind = 1, // not a JPEG, PNG or still WebP
-    too_large,        // more than `max_pixels` or `max_side`
-    broken,           // damaged or incomplete
-    unusual_jpeg,     // arithmetic or lossless coding, 12 bits, or too many scans for its size
+    unknown_kind = 1,      // not a JPEG, PNG or still WebP
+    too_large,             // more than `max_pixels` or `max_side`
+    broken,                // damaged or incomplete
+    unusual_jpeg,          // arithmetic or lossless coding, 12 bits, or too many scans for its size
+    needs_too_much_memory, // a progressive JPEG, or a lossless or transparent WebP, beyond `max_decoder_bytes`
 };
 const std::error_category& images_category() noexcept;
 std::error_code make_error_code(errc e) noexcept;
 
 inline constexpr std::int64_t max_pixels = 50'500'000; // a "50 megapixel" sensor has 8192 × 6144
 inline constexpr int max_side = 65'500;
+// The most that a decoder may keep of one image. A progressive photo of 24 megapixels needs 70 MB.
+inline constexpr std::int64_t max_decoder_bytes = 72 << 20;
 
 // Rows from the top, four bytes a pixel: red, green, blue and alpha (opacity).
 struct bitmap
