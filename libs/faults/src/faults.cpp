@@ -38,7 +38,9 @@ constexpr db::statement select_by_course{"faults.read_by_course", R"(
 
 bool is_visible_in_all_courses(const slices::fault_kind& k, const readers& who)
 {
-    return (who.operators && is_visible_to(k, "operator")) || (who.support && is_visible_to(k, "support"));
+    const bool is_author = !who.authors_of || !who.authors_of->empty();
+    return (is_author && is_visible_to(k, "all_authors")) ||
+           (who.operators && is_visible_to(k, "operator")) || (who.support && is_visible_to(k, "support"));
 }
 
 template <class... More>

@@ -18,35 +18,53 @@ namespace {
 
 constexpr const char* topic = "mail_queue";
 
-// A delayed email counts as written when it becomes due: its date and its twelve hours of attempts begin then.
+// A delayed email counts as written when it becomes due: its date and its day of attempts begin then.
 // An email waits for the budget for three days at most.
 constexpr db::statement insert_email{"mail.insert_email", R"(
     insert into mail_queue (email_id, kind, user_id, email, language, subject, body, secret_ciphertext, until, due_at, created_at,
-      mailbox_id, source)
+      mailbox_id, source, requester)
     select $1, $2, $3, $4, $5, $6, $7, $8, coalesce($9, case when $12::text is not null then due + interval '3 days' end),
-      due, due, $11, $12
+      due, due, $11, $12, nullif($14::text, '')
     from greatest($10, now()) due where not $13::boolean on conflict do nothing)"};
 
+// $1: only first attempts.
 // An email that has expired is claimed without the budget, only to end it. The minute allows for the daemon's clock.
 constexpr db::statement take_due{"mail.take_due", R"(
     update mail_queue set attempt_count = attempt_count + 1, due_at = now() + interval '2 minutes', state = 'sending',
       unconfirmed_at = case when state = 'sending' then coalesce(unconfirmed_at, now()) else unconfirmed_at end
     where email_id = (select email_id from mail_queue where state in ('waiting', 'sending') and due_at <= now()
-        and (source is null or quota_charged_at is not null or until < now() - interval '1 minute')
+        and (attempt_count = 0 or not $1::boolean)
+        and (source is null or quota_charged_at is not null or not $1 and until < now() - interval '1 minute')
       order by due_at limit 1 for update skip locked)
     returning email_id, kind, user_id, email, language, subject, body, coalesce(secret_ciphertext, '') as secret_ciphertext,
       until, attempt_count, created_at)"};
 
-constexpr db::statement mark_sent{"mail.mark_sent",
-    "update mail_queue set state = 'sent', problem = '' where email_id = $1 and state = 'sending' returning state"};
+constexpr db::statement mark_sent{"mail.mark_sent", R"(
+    update mail_queue set state = 'sent', problem = '', failure_cause = 'none', attempted_at = now()
+    where email_id = $1 and state = 'sending' returning state)"};
 
+// An email fails when its next attempt could be more than a day after its first. One that ends without an attempt,
+// as by expiry, keeps the server's last reply.
 constexpr db::statement mark_failed{"mail.mark_failed", R"(
-    update mail_queue set problem = $3,
-      state = case when $2 = 'refused' or until <= now() or created_at < now() - interval '12 hours' then 'failed'
+    update mail_queue set problem = case when $4::text = 'none' and failure_cause <> 'none' then problem else $3 end,
+      failure_cause = coalesce(nullif($4, 'none'), failure_cause),
+      attempted_at = case when $4 = 'none' then attempted_at else now() end,
+      state = case when $2 = 'refused' or until <= now() or case when held_at is null then created_at
+            else quota_charged_at end < now() - interval '23 hours 30 minutes' then 'failed'
         when $2 = 'unknown' and unconfirmed_at is not null then 'unconfirmed' else 'waiting' end,
       unconfirmed_at = case when $2 = 'unknown' then coalesce(unconfirmed_at, now()) else unconfirmed_at end,
-      due_at = now() + make_interval(secs => least(1800, 5 * power(2, least(attempt_count, 12))))
+      due_at = least(until, now() + make_interval(secs => least(1800, 5 * power(2, least(attempt_count, 12)))))
     where email_id = $1 and state = 'sending' returning state)"};
+
+// Only the exact address has bounced: a server that knows no +tags still knows the mailbox.
+constexpr db::statement insert_bounce{"mail.insert_bounce", R"(
+    insert into mail_bounces (user_id, address_hash)
+    select user_id, md5(lower(email)) from accounts.v_emails where lower(email) = lower($1) order by user_id
+    on conflict (user_id) do update set address_hash = excluded.address_hash, bounced_at = now())"};
+
+constexpr db::statement delete_old_bounces{"mail.delete_old_bounces", R"(
+    delete from mail_bounces b where not exists (select from accounts.v_emails e
+      where e.user_id = b.user_id and md5(lower(e.email)) = b.address_hash))"};
 
 constexpr db::statement clear_text{"mail.clear_text",
     "update mail_queue set email = '', subject = '', body = '', secret_ciphertext = null where email_id = $1"};
@@ -115,15 +133,17 @@ void enqueue(db::transaction& tx, const queued_email& l)
     const auto box = l.secret_ciphertext.empty() ? db::param(nullptr) : db::bytea_param(l.secret_ciphertext);
     const auto budget = decide_budget(tx, l);
     tx.exec(insert_email, l.id, l.kind, l.user_id, l.to, l.language, l.subject, l.text, box, l.until,
-        l.not_before, budget.mailbox_id, budget.source, budget.is_dropped);
+        l.not_before, budget.mailbox_id, budget.source, budget.is_dropped, l.source);
     tx.wake_after_commit(topic);
 }
 
 std::optional<queued_email> claim_due_email(db::transaction& tx, int daily_budget)
 {
-    auto rows = tx.exec(take_due);
+    auto rows = tx.exec(take_due, true);
     if (rows.empty() && charge_next_email(tx, daily_budget))
-        rows = tx.exec(take_due);
+        rows = tx.exec(take_due, true);
+    if (rows.empty())
+        rows = tx.exec(take_due, false);
     if (rows.empty())
         return std::nullopt;
     const auto& r = rows[0];
@@ -173,7 +193,10 @@ async::task<void> queue::stop()
 async::task<std::chrono::microseconds> queue::send_next()
 {
     if (const auto now = std::chrono::steady_clock::now(); now >= next_purge_at_) {
-        auto forget = [this](db::transaction& tx) { tx.exec(delete_old, !server_.has_value()); };
+        auto forget = [this](db::transaction& tx) {
+            tx.exec(delete_old, !server_.has_value());
+            tx.exec(delete_old_bounces);
+        };
         co_await db_.transact(forget);
         next_purge_at_ = now + purge_interval;
     }
@@ -182,20 +205,19 @@ async::task<std::chrono::microseconds> queue::send_next()
     if (const auto left = paused_until_ - std::chrono::steady_clock::now(); left.count() > 0)
         co_return std::chrono::ceil<std::chrono::microseconds>(left);
     auto claim = [this](db::transaction& tx) { return claim_due_email(tx, server_->daily_budget); };
-    const auto due = co_await db_.transact(claim);
+    auto due = co_await db_.transact(claim);
     if (!due)
         co_return db::fallback_interval;
     const auto done = co_await deliver(*due);
     tries_counter(done.outcome).increment();
     co_await record_result(*due, done);
-    const bool is_away =
-        done.code == 0 && (done.outcome == outcome::later || done.outcome == outcome::unknown);
+    const bool is_away = done.code == 0 && done.cause == failure_cause::sender;
     if (is_away)
         paused_until_ = std::chrono::steady_clock::now() + server_retry_delay;
     co_return std::chrono::seconds(0);
 }
 
-async::task<result> queue::deliver(const queued_email& l)
+async::task<result> queue::deliver(queued_email& l)
 {
     result done;
     done.outcome = outcome::refused;
@@ -210,6 +232,7 @@ async::task<result> queue::deliver(const queued_email& l)
             done.why = "the email is no longer needed";
             co_return done;
         }
+        l.to = text->to;
         auto work = [server = *server_, text = *text] { return send(server, text); };
         done = co_await smtp_thread_.run(std::move(work));
     }
@@ -222,6 +245,7 @@ async::task<result> queue::deliver(const queued_email& l)
     catch (const std::exception& e) { // this email must not block the others
         log::error("could not render email", {{"email_id", base::to_string(l.id)}, {"error", e.what()}});
         done.outcome = outcome::later;
+        done.cause = failure_cause::message;
         done.why = "the email could not be rendered";
     }
     co_return done;
@@ -229,18 +253,20 @@ async::task<result> queue::deliver(const queued_email& l)
 
 async::task<void> queue::record_result(const queued_email& l, const result& done)
 {
-    const auto problem = std::to_string(done.code) + " " + done.why;
     std::function<void()> then;
     auto body = [&](db::transaction& tx) {
         then = nullptr;
-        const auto rows = done.outcome == outcome::accepted
-                              ? tx.exec(mark_sent, l.id)
-                              : tx.exec(mark_failed, l.id, to_string(done.outcome), problem);
+        const auto rows =
+            done.outcome == outcome::accepted
+                ? tx.exec(mark_sent, l.id)
+                : tx.exec(mark_failed, l.id, to_string(done.outcome), done.why, to_string(done.cause));
         // No row: this attempt's claim expired, and another attempt has finished the email.
         const auto state = rows.empty() ? std::string() : db::get<std::string>(rows[0], "state");
         if (state.empty() || state == "waiting")
             return state;
         tx.exec(clear_text, l.id);
+        if (done.outcome == outcome::refused && done.cause == failure_cause::address)
+            tx.exec(insert_bounce, l.to);
         if (hooks_.on_finished)
             then = hooks_.on_finished(tx, l,
                 state == "sent"          ? final_status::sent
@@ -253,7 +279,8 @@ async::task<void> queue::record_result(const queued_email& l, const result& done
         then();
     if (done.outcome != outcome::accepted)
         log::warning("could not send email to the SMTP server",
-            {{"email_id", base::to_string(l.id)}, {"kind", l.kind}, {"detail", problem}, {"state", state}});
+            {{"email_id", base::to_string(l.id)}, {"kind", l.kind}, {"detail", done.why},
+                {"cause", std::string(to_string(done.cause))}, {"state", state}});
 }
 
 } // namespace coursegate::mail

@@ -1,12 +1,14 @@
 #include "coursegate/mail/mail.hpp"
 
 #include "mime_parts.hpp"
+#include "smtp_reply.hpp"
 
 #include "coursegate/base/enum_names.hpp"
 #include "coursegate/base/url.hpp"
 
 #include <curl/curl.h>
 
+#include <charconv>
 #include <memory>
 #include <stdexcept>
 #include <string_view>
@@ -30,21 +32,63 @@ bool is_loopback(std::string_view url)
     return host == "localhost" || host == "[::1]" || (is_ipv4 && host.starts_with("127."));
 }
 
-result result_from_curl_code(CURLcode rc, long code, bool has_begun)
+// libcurl reports neither the text of a reply nor the command that it answers, except in its trace.
+struct session_trace
 {
-    result out;
-    out.code = static_cast<int>(code);
-    out.why = curl_easy_strerror(rc);
+    smtp_reply last{};
+    std::vector<std::string> private_words{}; // which a server may echo
+    int last_code = 0;                        // stays when the next command gets no reply
+    bool is_signing_in = false;
+    bool has_quit = false;
+
+    void on_command(std::string_view line)
+    {
+        has_quit = has_quit || line == "QUIT";
+        if (has_quit)
+            return;
+        last = {line.starts_with("MAIL ")   ? smtp_stage::sender
+                : line.starts_with("RCPT ") ? smtp_stage::recipient
+                : line == "DATA"            ? smtp_stage::data
+                                            : last.stage};
+        if (is_signing_in && last.stage == smtp_stage::session)
+            private_words.emplace_back(line);
+        is_signing_in = is_signing_in || line.starts_with("AUTH ");
+    }
+
+    void on_reply(std::string_view line)
+    {
+        constexpr std::size_t max_length = 2000;
+        int code = 0;
+        if (has_quit || line.size() < 3 ||
+            std::from_chars(line.data(), line.data() + 3, code).ec != std::errc())
+            return;
+        last_code = code;
+        if (code != last.code)
+            last = {last.stage, code};
+        if (line.size() > 4 && last.text.size() < max_length)
+            last.text.append(line.substr(4)).append(" ");
+    }
+};
+
+int record_trace(CURL*, curl_infotype type, char* data, std::size_t size, void* trace) noexcept
+{
+    const std::string_view text(data, size);
+    const auto line = text.substr(0, text.find_first_of("\r\n"));
+    if (type == CURLINFO_HEADER_OUT)
+        static_cast<session_trace*>(trace)->on_command(line);
+    else if (type == CURLINFO_HEADER_IN)
+        static_cast<session_trace*>(trace)->on_reply(line);
+    return 0;
+}
+
+result result_of_session(CURLcode rc, const session_trace& trace, bool has_begun)
+{
     if (rc == CURLE_OK)
-        out.outcome = outcome::accepted;
-    else if (code >= 500 && code < 600)
-        // A refused login is an error of our settings, not of the address, so retry later.
-        out.outcome = rc == CURLE_LOGIN_DENIED ? outcome::later : outcome::refused;
-    else if (code >= 400 && code < 500)
-        out.outcome = outcome::later;
-    else
-        out.outcome = has_begun ? outcome::unknown : outcome::later;
-    return out;
+        return {outcome::accepted, trace.last.code, ""};
+    if (trace.last.code >= 400)
+        return classify_refusal(trace.last, trace.private_words);
+    return {has_begun ? outcome::unknown : outcome::later, trace.last_code, curl_easy_strerror(rc),
+        failure_cause::sender};
 }
 
 } // namespace
@@ -56,12 +100,22 @@ std::string_view to_string(outcome o)
     return all.name_of(o);
 }
 
+std::string_view to_string(failure_cause c)
+{
+    static constexpr base::enum_names<failure_cause, 5> all{{{{failure_cause::none, "none"},
+        {failure_cause::sender, "sender"}, {failure_cause::address, "address"},
+        {failure_cause::mailbox, "mailbox"}, {failure_cause::message, "message"}}}};
+    return all.name_of(c);
+}
+
 // After a crash during send() it is unknown whether the server has the email, as after outcome::unknown. A resent
 // email has the same Message-ID, so most mail programs show it only once.
 result send(const settings& s, const email_message& l)
 {
     auto header_lines = format_headers(l, s.from);
     init_curl_once();
+    session_trace trace; // outlives the handle, whose cleanup sends QUIT
+    trace.private_words = {l.to.substr(0, l.to.find('@'))};
     const std::unique_ptr<CURL, decltype(&curl_easy_cleanup)> curl(curl_easy_init(), &curl_easy_cleanup);
     const std::string from = "<" + s.from + ">";
     if (!curl)
@@ -90,12 +144,13 @@ result send(const settings& s, const email_message& l)
     set(CURLOPT_TIMEOUT_MS, static_cast<long>(s.deadline.count()));
     set(CURLOPT_CONNECTTIMEOUT_MS, static_cast<long>(s.deadline.count()));
     set(CURLOPT_NOSIGNAL, 1L); // timeouts by signal are unsafe in a threaded process
+    set(CURLOPT_DEBUGFUNCTION, &record_trace);
+    set(CURLOPT_DEBUGDATA, &trace);
+    set(CURLOPT_VERBOSE, 1L);
     const auto rc = curl_easy_perform(curl.get());
-    long code = 0;
-    curl_easy_getinfo(curl.get(), CURLINFO_RESPONSE_CODE, &code);
     curl_off_t sent_bytes = 0;
     curl_easy_getinfo(curl.get(), CURLINFO_SIZE_UPLOAD_T, &sent_bytes);
-    return result_from_curl_code(rc, code, sent_bytes > 0);
+    return result_of_session(rc, trace, sent_bytes > 0);
 }
 
 } // namespace coursegate::mail

@@ -35,14 +35,45 @@ struct mail_budget_fixture : testkit::database
 
 } // namespace
 
-TEST_CASE_METHOD(mail_budget_fixture, "one source leaves a third of the budget to others", "[budget]")
+TEST_CASE_METHOD(mail_budget_fixture,
+    "through two days of a flood from ten sources, every newcomer gets an email", "[budget]")
 {
-    request(30, "flood");
-    CHECK(count_sendable(9) == 6);
-    request(5, "other");
-    CHECK(count_sendable(9) == 3);
-    sql("update accounts.mail_queue set quota_charged_at = quota_charged_at - interval '25 hours'");
-    CHECK(count_sendable(9) == 6 + 2);
+    request(200, "flood0");
+    CHECK(count_sendable(300) == 150);
+    for (int hour = 0; hour < 48; hour += 4) {
+        CAPTURE(hour);
+        for (int source = 0; source < 10; ++source)
+            request(5, "flood" + std::to_string(source));
+        count_sendable(300);
+        request(1, "buyer" + std::to_string(hour));
+        CHECK(count_sendable(300) == 1);
+        CHECK(
+            std::stoi(query_value(
+                "select count(*) from accounts.mail_queue where quota_charged_at > now() - interval '1 day'")) <=
+            300);
+        sql("update accounts.mail_queue set state = 'sent', quota_charged_at = quota_charged_at - interval '4 hours'"
+            " where quota_charged_at is not null");
+    }
+}
+
+TEST_CASE_METHOD(mail_budget_fixture, "the budget refills continuously", "[budget]")
+{
+    request(60, "flood");
+    CHECK(count_sendable(96) == 48);
+    sql("update accounts.mail_queue set quota_charged_at = quota_charged_at - interval '2 hours'");
+    CHECK(count_sendable(96) == 2);
+}
+
+TEST_CASE_METHOD(mail_budget_fixture,
+    "an imported student signs in although invitations have used the author's share", "[budget]")
+{
+    sql("insert into accounts.users (id, email, created_by) select gen_random_uuid(), 'invitation' || n || '@example.org',"
+        " 'user/bob' from generate_series(0, 19) n");
+    request(20, "invitation");
+    CHECK(count_sendable(16) == 8);
+    request(1, "home", "invitation19@example.org");
+    CHECK(count_sendable(16) == 1);
+    CHECK(query_value("select state from accounts.mail_queue where requester = 'home'") == "sending");
 }
 
 TEST_CASE_METHOD(mail_budget_fixture, "one mailbox cannot be flooded, with or without an account", "[budget]")
@@ -62,11 +93,21 @@ TEST_CASE_METHOD(
 {
     request(600, "class");
     int sent = 0;
-    for (int round = 0; round < 5; ++round) {
+    for (int round = 0; round < 8; ++round) {
         sent += count_sendable(mail::default_daily_budget);
         sql("insert into accounts.users (id, email, email_verified_at) select email_id, email, now() from accounts.mail_queue"
             " where state = 'sending' and substring(email from '[0-9]+')::int % 6 > 0;"
             "update accounts.mail_queue set state = 'sent' where state = 'sending'");
     }
     CHECK(sent == 600);
+}
+
+TEST_CASE_METHOD(
+    mail_budget_fixture, "a source that floods known addresses soon needs the budget", "[budget]")
+{
+    sql("insert into accounts.users (id, email) select gen_random_uuid(), 'flood' || n || '@example.org'"
+        " from generate_series(0, 9) n");
+    for (int i = 0; i < 10; ++i)
+        request(10, "flood");
+    CHECK(count_sendable(8) == 10 * 3 + 4);
 }

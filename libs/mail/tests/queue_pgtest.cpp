@@ -52,6 +52,16 @@ struct queue_fixture
         return database.query_value("select coalesce(string_agg((" + what +
                                     ")::text, ',' order by kind), '') from telegram.mail_queue");
     }
+    void reply_to_next(const std::string& command, const std::string& reply)
+    {
+        const mail_server server(std::vector{mail_server::replies{{command, reply}}});
+        poll_queue_once(settings_for(server));
+    }
+    std::string problem()
+    {
+        return database.query_value(
+            "select coalesce(max(detail), '') from catalog.v_open_problems where kind = 'emails'");
+    }
     void make_all_due() { database.sql("update telegram.mail_queue set due_at = now()"); }
 
     boost::asio::io_context loop;
@@ -159,12 +169,12 @@ TEST_CASE_METHOD(queue_fixture, "a failed email records the reason")
         hooks.render = [](db::transaction&, const mail::queued_email&) {
             return std::optional<mail::email_message>();
         };
-        why = "0 the email is no longer needed";
+        why = "the email is no longer needed";
     }
     SECTION("the email has expired")
     {
         email.until = base::now() - 2min;
-        why = "0 the email expired before it was sent";
+        why = "the email expired before it was sent";
     }
     SECTION("its address is invalid")
     {
@@ -198,7 +208,7 @@ TEST_CASE_METHOD(queue_fixture, "an email that cannot be rendered blocks no othe
     CHECK(server.emails().size() == 1);
     CHECK(column_of_all("state || ' ' || kind") == "waiting broken,sent ticket");
     database.sql(
-        "update telegram.mail_queue set due_at = now(), created_at = now() - interval '13 hours' where kind = 'broken'");
+        "update telegram.mail_queue set due_at = now(), created_at = now() - interval '24 hours' where kind = 'broken'");
     poll_queue_once(settings_for(server), hooks);
     CHECK(column_of_all("state || ' ' || kind") == "failed broken,sent ticket");
 }
@@ -224,4 +234,61 @@ TEST_CASE_METHOD(queue_fixture, "emails are deleted after a day, including unsen
         poll_queue_once(settings_for(server));
     }
     CHECK(column_of_all("state").empty());
+}
+
+TEST_CASE_METHOD(
+    queue_fixture, "a refusal of the sender keeps the email, and is a problem until email goes out")
+{
+    const std::string quota = "550 5.4.5 Daily limit exceeded";
+    enqueue(ticket_email());
+    reply_to_next("DATA", quota);
+    CHECK(column_of_all("state || ' ' || (due_at > now())") == "waiting true");
+    CHECK(problem() == quota);
+    make_all_due();
+    SECTION("its retry lets newer email go first")
+    {
+        enqueue({.kind = "code", .to = "boris@example.org"});
+        reply_to_next("text", "250 fine");
+        CHECK(column_of_all("state") == "sent,waiting");
+    }
+    SECTION("it is still retried after 23 hours")
+    {
+        database.sql("update telegram.mail_queue set created_at = now() - interval '23 hours'");
+        reply_to_next("DATA", quota);
+        CHECK(column_of_all("state") == "waiting");
+        make_all_due();
+    }
+    SECTION("the problem outlasts a code that has expired")
+    {
+        database.sql("update telegram.mail_queue set until = now() - interval '1 second'");
+        reply_to_next("text", "250 fine");
+        CHECK(column_of_all("state") == "failed");
+        CHECK(problem() == quota);
+        enqueue(ticket_email());
+    }
+    reply_to_next("text", "250 fine");
+    CHECK(problem().empty());
+}
+
+TEST_CASE_METHOD(queue_fixture,
+    "only a hard bounce suppresses an address, and only repeated refusals of messages are a problem")
+{
+    database.sql("insert into accounts.users (id, email) values (gen_random_uuid(), 'Anna@example.org')");
+    for (const std::string reply :
+        {"552 5.2.2 full", "452 4.2.2 full", "450 4.1.1 not yet", "550 5.1.1 unknown"})
+    {
+        enqueue(ticket_email());
+        reply_to_next("RCPT", reply);
+        CHECK(database.query_value("select count(*) from telegram.bounced_users()") ==
+              (reply.starts_with("550") ? "1" : "0"));
+    }
+    for (int i = 0; i < 3; ++i) {
+        CHECK(problem().empty());
+        enqueue(ticket_email());
+        reply_to_next("text", "554 5.7.1 spam");
+    }
+    CHECK(problem() == "554 5.7.1 spam");
+    database.sql("update accounts.users set deleted_at = now()");
+    poll_queue_once(std::nullopt);
+    CHECK(database.query_value("select count(*) from telegram.mail_bounces") == "0");
 }

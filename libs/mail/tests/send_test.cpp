@@ -60,6 +60,52 @@ TEST_CASE("the server's reply decides whether to retry")
     CHECK(send_with_replies({{"text", ""}}).outcome == mail::outcome::unknown);
 }
 
+TEST_CASE("refusals are told apart by their stage and their enhanced status code")
+{
+    const auto [command, reply, expected] = GENERATE(table<std::string, std::string, std::string>({
+        {"greeting", "554 no such service", "later sender"},
+        {"MAIL", "550 5.1.1 no such user", "later sender"},
+        {"MAIL", "530 5.7.0 Authentication required", "later sender"},
+        {"DATA", "550 5.4.5 Daily user sending limit exceeded", "later sender"},
+        {"RCPT", "550 5.4.5 Account over quota", "later sender"},
+        {"RCPT", "554 5.7.1 <anna@example.org>: Relay access denied", "later sender"},
+        {"RCPT", "554 5.7.1 <anna@example.org>: Recipient address rejected: Access denied", "later sender"},
+        {"RCPT", "550 5.1.0 <site@example.org>: Sender address rejected: User unknown", "later sender"},
+        {"RCPT", "553 5.1.8 Domain does not exist", "later sender"},
+        {"RCPT", "550 relay not permitted", "later sender"},
+        {"text", "554 Message rejected: Email address is not verified", "later sender"},
+        {"text", "554 5.2.0 STOREDRV.Submission.Exception:OutboundSpamException", "later sender"},
+        {"RCPT", "550 5.1.1 User unknown in relay recipient table", "refused address"},
+        {"RCPT", "550 5.7.1 No such user!", "refused address"},
+        {"RCPT", "550 <sender@relay.example> user unknown", "refused address"},
+        {"RCPT", "450 4.1.2 Recipient address rejected: Domain not found", "later address"},
+        {"RCPT", "550 5.4.1 Recipient address rejected: Access denied", "refused address"},
+        {"RCPT", "550 5.4.1 Relay Access Denied", "later sender"},
+        {"RCPT", "550 5.2.1 The user you are trying to contact is receiving mail at a rate that",
+            "later mailbox"},
+        {"RCPT", "550 5.2.1 The email account that you tried to reach is inactive", "refused mailbox"},
+        {"RCPT", "552 5.2.2 Quota exceeded", "refused mailbox"},
+        {"RCPT", "452 4.2.2 Quota exceeded", "later mailbox"},
+        {"RCPT", "450 4.7.1 Greylisted", "later mailbox"},
+        {"MAIL", "552 5.3.4 Too long", "refused message"},
+        {"text", "554 5.7.1 Message rejected under suspicion of SPAM", "refused message"},
+    }));
+    CAPTURE(command, reply);
+    const auto done = send_with_replies({{command, reply}});
+    CHECK(std::string(to_string(done.outcome)) + " " + std::string(to_string(done.cause)) == expected);
+}
+
+TEST_CASE("the reason quotes the whole reply, without addresses and credentials")
+{
+    CHECK(send_with_replies({{"RCPT", "550-5.1.1 <anna@example.org>: unknown\r\n550 user \"Anna\" \xff"}})
+              .why == "550 5.1.1 *** unknown user *** ?");
+    const mail_server::replies echo{
+        {"EHLO", "250-here\r\n250 AUTH PLAIN"}, {"AUTH", "334 "}, {"AHUAcA==", "535 5.7.8 bad AHUAcA=="}};
+    const mail_server server({echo});
+    CHECK(mail::send(settings_for("smtp://u:p@" + server.url().substr(7)), sample_email()).why ==
+          "535 5.7.8 bad ***");
+}
+
 TEST_CASE("an unreachable server is a temporary failure, and the reason has no email content")
 {
     const auto done = mail::send(settings_for("smtp://user:secret@127.0.0.1:1"), sample_email());

@@ -21,6 +21,9 @@ create table mail_queue (
     source     text,                                     -- whose share of the budget it needs; null: it needs none
     held_at    timestamptz,                              -- when it first found the budget used up
     quota_charged_at timestamptz,                              -- when the budget admitted it
+    requester  text,                                     -- who requested it, whether or not it needs the budget
+    failure_cause text     not null default 'none',      -- of the last try: mail::failure_cause
+    attempted_at timestamptz,                            -- when the last try ended
     -- unsure: the repeated try ended like the first
     constraint mail_queue_state_known check (state in ('waiting', 'sending', 'sent', 'failed', 'unconfirmed'))
 );
@@ -30,3 +33,13 @@ create index mail_queue_uncharged on mail_queue (source, due_at) where state = '
 create index mail_queue_charged on mail_queue (quota_charged_at) where quota_charged_at is not null;
 create index mail_queue_by_user on mail_queue (user_id);
 create index mail_queue_by_age on mail_queue (created_at);
+create index mail_queue_by_requester on mail_queue (requester, kind) where requester is not null;
+create index mail_queue_sent on mail_queue (attempted_at) where state = 'sent';
+create index mail_queue_refused on mail_queue (attempted_at) where failure_cause in ('sender', 'message');
+
+-- Hard bounces. A row counts until the account's address is changed or verified again.
+create table mail_bounces (
+    user_id uuid primary key,
+    address_hash text not null, -- MD5 of the address in lower case
+    bounced_at timestamptz not null default now()
+);

@@ -76,8 +76,10 @@ constexpr text_format acting_form{"student",
 constexpr text_format represented_form{
     "telegram_users", [](std::string_view text) { return text == "telegram_users" || text == "canary"; }};
 constexpr text_format title_form{"Webhooks", [](std::string_view text) { return !text.empty(); }};
-constexpr text_format reader_form{"author",
-    [](std::string_view text) { return text == "author" || text == "support" || text == "operator"; }};
+constexpr text_format reader_form{"author", [](std::string_view text) {
+                                      return text == "author" || text == "all_authors" || text == "support" ||
+                                             text == "operator";
+                                  }};
 constexpr text_format page_form{
     "/admin/courses/{course}", [](std::string_view text) { return text.starts_with('/'); }};
 
@@ -356,8 +358,8 @@ void read_storage(const object_reader& m, slice& out)
     out.append_only = read_own_tables(m, "append_only", out);
     out.in_use = read_own_tables(m, "in_use", out);
     out.disposable = read_own_tables(m, "disposable", out);
-    for (const auto* table :
-        {"call_budgets", "call_holders", "inbox", "idempotency_keys", "leases", "lookup_key", "mail_queue"})
+    for (const auto* table : {"call_budgets", "call_holders", "inbox", "idempotency_keys", "leases",
+             "lookup_key", "mail_bounces", "mail_queue"})
         out.disposable.push_back(first + "." + table);
     out.boxes = builtin_encrypted_columns(first);
     m.for_each_object("encrypted_columns",

@@ -44,12 +44,12 @@ constexpr db::statement select_staff{"telegram.staff_of_course", R"(
     select distinct c.bot, c.chat_id, n.locale, n.time_zone from accounts.v_staff_permissions r
     join accounts.v_notification_settings n on n.user_id = r.user_id and n.by_telegram
     join telegram.chats c on c.chat_id = n.telegram_id and not c.is_group and c.unreachable_at is null
-    where (r.course_id is null or r.course_id = $1) and r.can_repair @> '{owner}'
+    where (r.course_id is null or r.course_id = $1 or $1 is null) and r.can_repair @> '{owner}'
     order by c.chat_id, c.bot)"};
 
 constexpr db::statement select_chatless{"telegram.authors_without_chat", R"(
     select distinct r.user_id from accounts.v_roles r
-    where r.role = 'author' and r.course_id = $1 and not exists (select from accounts.v_notification_settings n
+    where r.role = 'author' and (r.course_id = $1 or $1 is null) and not exists (select from accounts.v_notification_settings n
       join telegram.chats c on c.chat_id = n.telegram_id and not c.is_group and c.unreachable_at is null
       where n.user_id = r.user_id and n.by_telegram))"};
 
@@ -114,12 +114,12 @@ std::vector<incident> claim_resolved_incidents(db::transaction& tx)
     return db::read_all<incident>(tx.exec(claim_resolved));
 }
 
-std::vector<staff_chat> list_staff_chats(db::transaction& tx, std::int64_t course_id)
+std::vector<staff_chat> list_staff_chats(db::transaction& tx, std::optional<std::int64_t> course_id)
 {
     return staff_chats_from_rows(tx.exec(select_staff, course_id));
 }
 
-std::vector<base::uuid> authors_without_chat(db::transaction& tx, std::int64_t course_id)
+std::vector<base::uuid> authors_without_chat(db::transaction& tx, std::optional<std::int64_t> course_id)
 {
     return db::column<base::uuid>(tx.exec(select_chatless, course_id), "user_id");
 }

@@ -37,15 +37,23 @@ const faults::fault& find_incident_problem(const incident& i, const std::vector<
         [&](const auto& f) { return f.course_id.value_or(0) == i.course_id && f.kind->name == i.kind; });
 }
 
+// The course whose authors are told. 0: none; nullopt: all courses.
+std::optional<std::int64_t> course_to_notify(const faults::fault& f)
+{
+    if (faults::is_visible_to(*f.kind, "all_authors"))
+        return std::nullopt;
+    return faults::is_visible_to(*f.kind, "author") ? f.course_id.value_or(0) : 0;
+}
+
 // Sends an email to the authors without Telegram. The email links to the page that says what to do.
 void notify_by_email(db::transaction& tx, const incident& i, const faults::fault& f)
 {
-    for (const auto& author : authors_without_chat(tx, i.course_id)) {
+    for (const auto& author : authors_without_chat(tx, course_to_notify(f))) {
         events::notification_requested n(events::sender::school(), author,
             "incident/" + std::to_string(i.incident_id), say("“{course}” needs your attention"),
-            f.sentence().text, {{"course", f.course_title}, {"n", std::to_string(f.n)}});
+            f.sentence().text, {{"course", title_of(f)}, {"n", std::to_string(f.n)}});
         n.set_link(f.help_page_path(), say("Admin area"));
-        n.course_id = i.course_id;
+        n.course_id = f.course_id;
         save_notification_request(tx, n);
     }
 }
@@ -109,10 +117,8 @@ void sync_and_announce_incidents(db::transaction& tx, bot_context& ctx)
     std::vector<new_message> all;
     for (const auto& i : claim_new_incidents(tx)) {
         const auto& f = find_incident_problem(i, now);
-        const bool is_for_authors = faults::is_visible_to(*f.kind, "author");
-        if (is_for_authors)
-            notify_by_email(tx, i, f);
-        const auto staff = list_staff_chats(tx, is_for_authors ? i.course_id : 0);
+        notify_by_email(tx, i, f);
+        const auto staff = list_staff_chats(tx, course_to_notify(f));
         for (const auto& c : deduplicate_chats(ctx.bots, i.course_id, staff)) {
             const texts::localizer v(ctx.texts, c.locale);
             all.push_back(message_for_chat(c, incident_message_key(i, c), incident_message(ctx, v, i, f)));

@@ -17,6 +17,8 @@ std::optional<std::chrono::seconds> lockout_remaining(const recent_failures& f, 
 {
     if (f.of_account < max_failures_per_account || !f.account_blocked_by)
         return std::nullopt;
+    if (f.of_source && *f.of_source < emails_reserved_per_source && f.of_account < max_emails_per_account)
+        return std::nullopt;
     return time_until_expiry(*f.account_blocked_by, now);
 }
 

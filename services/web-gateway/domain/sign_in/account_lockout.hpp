@@ -13,6 +13,11 @@ namespace coursegate::web_gateway {
 inline constexpr int max_failures_per_account = 10;
 inline constexpr std::chrono::hours failure_window{1};
 
+// Anybody can request emails to an address. So that this does not lock its owner out, a source that has requested
+// few may exceed the account's limit. The higher limit still bounds the guesses at the emailed codes.
+inline constexpr int emails_reserved_per_source = 2;
+inline constexpr int max_emails_per_account = 50;
+
 // The failed sign-ins of the last hour at one account. Failures from a network only slow that network down
 // (sign_in_throttle.hpp).
 struct recent_failures
@@ -21,6 +26,7 @@ struct recent_failures
     // The time of the oldest failure that keeps the count at the limit; the block ends when that failure
     // expires. Nothing below the limit.
     std::optional<base::time_point> account_blocked_by{};
+    std::optional<int> of_source{}; // only for requests for an email
 };
 
 // How long the account is blocked, at least one whole second; nothing if an attempt is allowed.

@@ -43,7 +43,7 @@ mail::queued_email build_invitation_email(const gateway& g, const due_invitation
 async::task<void> queue_invitation_emails(gateway& g)
 {
     auto body = [&](db::transaction& tx) {
-        for (const auto& due : claim_due_invitation_emails(tx, g.keys))
+        for (const auto& due : claim_due_invitation_emails(tx))
             mail::enqueue(tx, build_invitation_email(g, due));
     };
     if (g.passwords.can_send_email())

@@ -2,6 +2,7 @@
 
 #include "domain/sign_in/account_lockout.hpp"
 #include "handlers/middleware/step_up_auth.hpp"
+#include "handlers/sign_in/email_delay.hpp"
 #include "handlers/sign_in/login_protection.hpp"
 #include "handlers/sign_in/password_hashing.hpp"
 #include "handlers/sign_in/session_start.hpp"
@@ -175,7 +176,11 @@ async::task<http::response> change_email_form(gateway& g, http::request& request
         co_return out;
     }
     feedback.entered.clear();
-    feedback.done = g.pages.text(who.language, say("We sent an email to {email}."), {{"email", email}});
+    const bool is_delayed = co_await is_email_delayed(g, request);
+    feedback.done = g.pages.text(who.language,
+        is_delayed ? say("Our emails are delayed right now. If nothing arrives at {email}, try again later.")
+                   : say("We sent an email to {email}."),
+        {{"email", email}});
     co_return render_email_page(g, who, own, feedback);
 }
 

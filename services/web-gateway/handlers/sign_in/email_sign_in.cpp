@@ -3,7 +3,9 @@
 #include "domain/errors.hpp"
 #include "domain/sign_in/session.hpp"
 #include "handlers/middleware/sign_in_log.hpp"
+#include "handlers/middleware/user_concurrency_limits.hpp"
 #include "handlers/sign_in/duplicate_account_prompt.hpp"
+#include "handlers/sign_in/email_delay.hpp"
 #include "handlers/sign_in/login_protection.hpp"
 #include "handlers/sign_in/oauth_sign_in.hpp"
 #include "handlers/sign_in/password_hashing.hpp"
@@ -98,8 +100,8 @@ std::optional<std::chrono::seconds> queue_code_email(db::transaction& tx, const 
     auto secrets = derive_email_secrets(g, request, digits);
     secrets.link_hash = base::sha256(token);
     save_email_sign_in(tx, pending, secrets);
-    queue_sign_in_email(
-        tx, g.keys, pending.email, reader_of(request).language, base::secret(digits + token), keys.source);
+    queue_sign_in_email(tx, g.keys, pending.email, reader_of(request).language, base::secret(digits + token),
+        keys.source, s.now + email_code_ttl);
     return std::nullopt;
 }
 
@@ -120,6 +122,7 @@ async::task<http::response> request_email_code(gateway& g, http::request& reques
     auto mine = co_await begin_throttled_attempt(g, request, keys, attempt_kind::email);
     auto wait = mine.wait;
     if (!wait) {
+        const auto turn = co_await g.user_limits.email_codes.acquire(caller_network(request));
         auto body = [&](db::transaction& tx) { return queue_code_email(tx, g, request, keys, pending); };
         wait = co_await g.db.transact(body);
         mine.record_failure();
@@ -202,6 +205,9 @@ async::task<http::response> render_code_page(gateway& g, const http::request& re
     data["email"] = pending.email;
     data["next"] = pending.next;
     data["error"] = error.empty() ? std::string() : translate_for_request(g, request, error);
+    const bool is_delayed = co_await is_email_delayed(g, request);
+    data["is_delayed"] = is_delayed;
+    data["methods"] = provider_buttons_json(g, reader_of(request).language, pending.next);
     data["sign_in"] = with_next_param("/login", pending.next);
     data["here"] = with_next_param("/login/email?id=" + base::to_string(pending.sign_in_id), pending.next);
     co_return render_login_form(g, request, login_purpose, "email_code", data, status);
@@ -223,6 +229,7 @@ async::task<http::response> handle_expired_code(gateway& g, const http::request&
 
 async::task<http::response> handle_code_page(gateway& g, http::request& request, const email_form& f)
 {
+    const auto turn = co_await g.user_limits.email_codes.acquire(caller_network(request));
     const auto pending = co_await find_pending_sign_in(g, request, f.id);
     if (!pending)
         co_return uncached_redirect(with_next_param("/login", f.next));
@@ -352,6 +359,9 @@ async::task<http::response> run_email_step(gateway& g, http::request& request, e
     }
     catch (const db::constraint_violation&) {
         co_return sign_in_error_page(g, request, 409, try_again, "", f.next);
+    }
+    catch (const async::busy&) {
+        co_return with_retry_after(std::chrono::seconds(10), g.pages.error_page(503, reader_of(request)));
     }
     catch (const base::dependency_down&) {
     }

@@ -3,6 +3,7 @@
 #include "domain/sign_in/account_lockout.hpp"
 #include "domain/sign_in/session.hpp"
 #include "handlers/middleware/sign_in_log.hpp"
+#include "handlers/sign_in/email_delay.hpp"
 #include "handlers/sign_in/login_protection.hpp"
 #include "handlers/sign_in/oauth_sign_in.hpp"
 #include "handlers/sign_in/password_hashing.hpp"
@@ -381,6 +382,8 @@ async::task<http::response> handle_reset_request(gateway& g, http::request& requ
     if (wait)
         co_return rate_limited_page(g, request, reset_purpose, "password_reset", s, *wait);
     nlohmann::json data;
+    const bool is_delayed = co_await is_email_delayed(g, request);
+    data["is_delayed"] = is_delayed;
     data["done"] = true;
     data["sign_in"] = data["here"] = with_next_param("/login", s.next);
     co_return render_login_form(g, request, reset_purpose, "password_reset", data);

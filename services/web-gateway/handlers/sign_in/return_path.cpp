@@ -74,6 +74,21 @@ std::string format_unambiguous_price(
     return possible.size() == 1 ? possible.front() : std::string();
 }
 
+// Empty unless the buyer has chosen a subscription. Telegram's month has 30 days.
+std::string_view subscription_prompt(const offer_on_sale& offer, const std::string& query, bool has_price)
+{
+    const auto asked = http::query::parse(query);
+    if (asked.get("plan") != "subscription" || offer.renewal_terms.empty())
+        return {};
+    const auto way = asked.get("payment_method").value_or("");
+    for (const auto& [currency, term] : offer.renewal_terms)
+        if (has_price && way.find(" " + currency + " ") != way.npos)
+            return currency == "XTR" ? say("Sign in to subscribe to “{title}” for {price} every 30 days.")
+                   : term == "year"  ? say("Sign in to subscribe to “{title}” for {price} a year.")
+                                     : say("Sign in to subscribe to “{title}” for {price} a month.");
+    return say("Sign in to subscribe to “{title}”.");
+}
+
 } // namespace
 
 std::string with_next_param(const std::string& path, const std::string& next)
@@ -155,9 +170,11 @@ async::task<std::string> sign_in_prompt_for(gateway& g, const http::request& req
     }
     if (!offer)
         co_return std::string();
-    const auto price =
-        format_unambiguous_price(*offer, next.substr(std::min(end + 1, next.size())), language);
+    const auto query = next.substr(std::min(end + 1, next.size()));
+    const auto price = format_unambiguous_price(*offer, query, language);
     const values args{{"title", offer->title}, {"price", price}};
+    if (const auto prompt = subscription_prompt(*offer, query, !price.empty()); !prompt.empty())
+        co_return g.pages.text(language, prompt, args);
     if (std::ranges::any_of(offer->prices, [](const auto& one) { return one.second == 0; }))
         co_return g.pages.text(language, say("Sign in to get “{title}” for free."), args);
     co_return g.pages.text(language,

@@ -291,6 +291,7 @@ email_limit_keys make_email_limit_keys(const gateway& g, const std::string& ente
     email_limit_keys out;
     out.mailbox.account = g.keys.hmac("telegram_email_to", email_limit_key(entered));
     out.requester.account = g.keys.hmac("telegram_email_by", std::to_string(telegram_id));
+    out.mailbox.source = base::to_hex(out.requester.account);
     return out;
 }
 
@@ -313,8 +314,8 @@ stored_response send_verification_email(db::transaction& tx, const gateway& g, s
     const auto reader = find_email_recipient(tx, email);
     const auto until =
         save_telegram_code(tx, telegram_id, reader.user_id, email, code_hmac(g, telegram_id, code));
-    queue_sign_in_email(tx, g.keys, email, language, base::secret(code),
-        base::to_hex(limits.requester.account), "telegram_code");
+    queue_sign_in_email(
+        tx, g.keys, email, language, base::secret(code), limits.mailbox.source, until, "telegram_code");
     return json_response(202, {{"expires_at", base::to_iso8601(until)}});
 }
 

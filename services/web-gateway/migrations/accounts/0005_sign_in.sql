@@ -28,7 +28,7 @@ create index sessions_by_expiry on sessions (expires_at);
 create table sign_in_failures (
     failure_id bigint generated always as identity primary key,
     account_hmac bytea not null,
-    address_hmac bytea,
+    address_hmac bytea, -- of the source that requested an email
     at timestamptz not null default now()
 );
 create index sign_in_failures_by_account on sign_in_failures (account_hmac, at);

@@ -59,7 +59,8 @@ void queue_credential_email(db::transaction& tx, const base::keyring& keys, cons
 }
 
 void queue_sign_in_email(db::transaction& tx, const base::keyring& keys, const std::string& to,
-    const std::string& language, const base::secret& secret, const std::string& source, const char* kind)
+    const std::string& language, const base::secret& secret, const std::string& source,
+    base::time_point code_expires_at, const char* kind)
 {
     mail::queued_email out;
     out.kind = kind;
@@ -69,7 +70,7 @@ void queue_sign_in_email(db::transaction& tx, const base::keyring& keys, const s
     out.language = language;
     const auto id = base::to_string(out.id);
     out.secret_ciphertext = keys.encrypt(email_encryption_context(id), secret);
-    out.until = base::now() + link_email_ttl;
+    out.until = code_expires_at;
     mail::enqueue(tx, out);
 }
 

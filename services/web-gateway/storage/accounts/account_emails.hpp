@@ -32,11 +32,11 @@ void queue_credential_email(db::transaction& tx, const base::keyring& keys, cons
     const std::optional<std::string>& language = {});
 
 // The passwordless sign-in email, to an address that need not have an account. `secret`: the code, then the link's
-// token.
+// token. It is not sent after `code_expires_at`.
 inline constexpr const char* sign_in_email_kind = "email_sign_in";
 void queue_sign_in_email(db::transaction& tx, const base::keyring& keys, const std::string& to,
     const std::string& language, const base::secret& secret, const std::string& source,
-    const char* kind = sign_in_email_kind);
+    base::time_point code_expires_at, const char* kind = sign_in_email_kind);
 
 // The kind of an email that is queued with its subject and text (handlers/people/invitation_emails.hpp).
 inline constexpr const char* invitation_email_kind = "invitation";

@@ -29,10 +29,22 @@ constexpr db::statement insert_blocked{"accounts.insert_blocked", R"(
     select n.user_id, unnest(n.senders) from telegram.v_unsolicited_notifications n join accounts.users u on u.id = n.user_id
     where n.token = $1 and u.deleted_at is null on conflict do nothing)"};
 
+// Only an account that has verified its address sees and lifts the other blocks of its mailbox.
 constexpr db::statement select_blocked_courses{"accounts.select_blocked_courses", R"(
-    select r.sender, coalesce(nullif(c.title, ''), substr(r.sender, 8)) as title from accounts.blocked_senders r
+    select r.sender, coalesce(nullif(c.title, ''), substr(r.sender, 8)) as title
+    from (select sender from accounts.blocked_senders where user_id = $1
+      union select sender from accounts.v_blocked_senders join accounts.v_emails using (user_id)
+      where user_id = $1 and verified_at is not null) r
     left join catalog.courses c on 'course/' || c.course_id = r.sender
-    where r.user_id = $1 and r.sender like 'course/%' order by 2, 1)"};
+    where r.sender like 'course/%' order by 2, 1)"};
+
+constexpr db::statement select_accounts_of_mailbox{"accounts.accounts_of_own_mailbox", R"(
+    select o.id from accounts.users u join accounts.users o using (delivery_mailbox_id)
+    where u.id = $1 and (o.id = u.id or u.email_verified_at is not null) order by o.id)"};
+
+constexpr db::statement allow_invitations{"accounts.allow_invitations", R"(
+    update accounts.invitation_emails set is_refused = false where is_refused and $2 = any (senders)
+      and mailbox_id = (select delivery_mailbox_id from accounts.users where id = $1 and email_verified_at is not null))"};
 
 // An author belongs to a course by having the role now, or by having been blocked together with the course.
 constexpr db::statement delete_blocked{"accounts.allow_sender", R"(
@@ -64,7 +76,9 @@ std::vector<blocked_course> list_blocked_courses(db::transaction& tx, const base
 
 void unblock_sender(db::transaction& tx, const base::uuid& user_id, const std::string& sender)
 {
-    tx.exec(delete_blocked, user_id, sender);
+    for (const auto& account : db::column<base::uuid>(tx.exec(select_accounts_of_mailbox, user_id), "id"))
+        tx.exec(delete_blocked, account, sender);
+    tx.exec(allow_invitations, user_id, sender);
 }
 
 } // namespace coursegate::web_gateway

@@ -48,6 +48,7 @@ constexpr db::statement update_released{"accounts.release_email",
 // The first proof's time stays: an ordinary sign-in by email accepts no invitation that was made since.
 constexpr db::statement update_verified{"accounts.prove_email", R"(
     update accounts.users u set email_verified_at = coalesce(email_verified_at, now()), email_sign_in_disabled_at = null,
+      email_last_verified_at = now(),
       notify_by_email = notify_by_email or (email_sign_in_disabled_at is not null and accounts.acts_as_author(created_by)),
       has_duplicate_email = has_duplicate_email and exists (select from accounts.users o
         where lower(o.email) = lower(u.email) and not o.has_duplicate_email)

@@ -1,7 +1,6 @@
 #include "storage/people/invitation_emails.hpp"
 
 #include "coursegate/db/rows.hpp"
-#include "coursegate/input/mailbox.hpp"
 #include "coursegate/site/limit_reached.hpp"
 #include "coursegate/site/request_error.hpp"
 #include "coursegate/texts/catalogue.hpp"
@@ -57,11 +56,12 @@ constexpr db::statement take_invitation_email{"accounts.take_invitation_email", 
     left join accounts.users u on u.id = l.invitee_id and u.deleted_at is null and not accounts.has_signed_in(u.id))"};
 
 constexpr db::statement admit_invitation_email{"accounts.admit_invitation_email", R"(
-    update accounts.invitation_emails l set address_hmac = $3 where token = $1 and $2::text not like '%.invalid'
-      and not exists (select from accounts.invitation_emails o where o.address_hmac = $3 and o.senders && l.senders
+    update accounts.invitation_emails l set mailbox_id = m.id from (select md5(accounts.normalize_mailbox($2))::uuid as id) m
+    where token = $1 and $2::text not like '%.invalid'
+      and not exists (select from accounts.invitation_emails o where o.mailbox_id = m.id and o.senders && l.senders
         and (o.is_refused or o.course_id is not distinct from l.course_id))
       and not exists (select from accounts.users u join accounts.blocked_senders r on r.user_id = u.id
-        where lower(u.email) = $2 and r.sender = any (l.senders)))"};
+        where u.delivery_mailbox_id = m.id and r.sender = any (l.senders)))"};
 
 constexpr db::statement delete_invitation_emails{"accounts.delete_invitation_emails", R"(
     delete from accounts.invitation_emails where invitee_id in (select invitee_id from accounts.invitation_emails
@@ -103,7 +103,7 @@ invitation_counts count_import_invitations(db::transaction& tx, const base::uuid
     return db::read<invitation_counts>(tx.exec(count_invitations_of_import, import_id)[0]);
 }
 
-std::vector<due_invitation> claim_due_invitation_emails(db::transaction& tx, const base::keyring& keys)
+std::vector<due_invitation> claim_due_invitation_emails(db::transaction& tx)
 {
     std::vector<due_invitation> out;
     if (tx.exec(lock_invitation_emails).empty())
@@ -113,10 +113,8 @@ std::vector<due_invitation> claim_due_invitation_emails(db::transaction& tx, con
             db::read_first<due_invitation>(tx.exec(take_invitation_email, max_invitation_emails_per_day));
         if (!due)
             break;
-        const auto address = keys.hmac("invited_address", input::normalize_mailbox(due->email));
         if (!due->email.empty() &&
-            tx.exec(admit_invitation_email, due->token, due->email, db::bytea_param(address))
-                    .affected_rows() == 1)
+            tx.exec(admit_invitation_email, due->token, due->email).affected_rows() == 1)
             out.push_back(std::move(*due));
     }
     return out;

@@ -5,7 +5,6 @@
 // way. So no response tells the inviter who has an account or has blocked them.
 #pragma once
 
-#include "coursegate/base/keyring.hpp"
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/pool.hpp"
 #include "coursegate/site/visitor.hpp"
@@ -48,7 +47,7 @@ struct due_invitation
 // Marks the next emails within the daily limits as sent, and returns those that are to go out: not those to an address
 // that has blocked a sender or has had this invitation, nor to a person who has joined or been removed meanwhile. The
 // caller queues them in the same transaction.
-std::vector<due_invitation> claim_due_invitation_emails(db::transaction& tx, const base::keyring& keys);
+std::vector<due_invitation> claim_due_invitation_emails(db::transaction& tx);
 
 // Deletes up to `limit` emails that are a year old and have blocked nobody; returns how many.
 int purge_invitation_emails(db::transaction& tx, int limit);

@@ -5,8 +5,8 @@
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr db::statement select_offer{
-    "accounts.find_offer", "select title, currency, amount from catalog.v_offers where product_id = $1"};
+constexpr db::statement select_offer{"accounts.find_offer",
+    "select title, currency, amount, renewal_term from catalog.v_offers where product_id = $1"};
 
 constexpr db::statement select_sellers_with_terms{
     "accounts.sellers_with_terms", "select path from catalog.v_seller_terms limit 2"};
@@ -25,8 +25,11 @@ std::optional<offer_on_sale> find_offer(db::transaction& tx, const base::uuid& p
         return std::nullopt;
     offer_on_sale out{db::get<std::string>(rows[0], "title")};
     for (const auto& r : rows)
-        if (const auto currency = db::get_optional<std::string>(r, "currency"))
+        if (const auto currency = db::get_optional<std::string>(r, "currency")) {
             out.prices[*currency] = db::get<std::int64_t>(r, "amount");
+            if (const auto term = db::get_optional<std::string>(r, "renewal_term"))
+                out.renewal_terms[*currency] = *term;
+        }
     return out;
 }
 

@@ -16,6 +16,8 @@ struct offer_on_sale
 {
     std::string title;
     std::map<std::string, std::int64_t> prices{}; // by currency ("RUB"), in minor units
+    std::map<std::string, std::string>
+        renewal_terms{}; // "month" or "year", by the currencies of a subscription
 };
 
 // Nothing for a draft, a withdrawn product, or an unknown ID.

@@ -12,12 +12,14 @@ constexpr int account_locks = 0x63676163; // "cgac"
 constexpr db::statement lock_account{
     "accounts.lock_account", "select pg_advisory_xact_lock($1::int, $2::int)"};
 
-// Reads only the newest failures, up to the limit. The next attempt is allowed when the oldest of them expires.
+// Reads only the newest failures, up to the highest limit. The next attempt is allowed when the oldest of the newest $4
+// expires.
 constexpr db::statement select_state{"accounts.select_state", R"(
-    with of_account as (select at from accounts.sign_in_failures where account_hmac = $1
-        and at > statement_timestamp() - make_interval(hours => $3) order by at desc limit $4)
+    with of_account as (select at, address_hmac from accounts.sign_in_failures where account_hmac = $1
+        and at > statement_timestamp() - make_interval(hours => $3) order by at desc limit $6)
     select statement_timestamp() as now,
-      (select count(*) from of_account) as of_account, (select min(at) from of_account) as account_oldest,
+      (select count(*) from of_account) as of_account, (select count(*) from of_account where address_hmac = $7) as of_source,
+      (select min(at) from (select at from of_account order by at desc limit $4) newest) as account_oldest,
       u.id, case when coalesce(u.initial_code_expires_at > now(), true) then u.initial_code_hmac end as first_code,
       u.google_sub is not null as by_google, u.stepik_verified_at is not null as by_stepik,
       u.telegram_id is not null and u.telegram_verified_at is not null as by_telegram
@@ -25,7 +27,7 @@ constexpr db::statement select_state{"accounts.select_state", R"(
     order by u.has_duplicate_email, u.id limit 1)"};
 
 constexpr db::statement insert_failure{"accounts.insert_failure",
-    "insert into accounts.sign_in_failures (account_hmac, at) values ($1, statement_timestamp())"};
+    "insert into accounts.sign_in_failures (account_hmac, address_hmac, at) values ($1, $2, statement_timestamp())"};
 
 constexpr db::statement purge_failures{"accounts.purge_sign_in_failures", R"(
     delete from accounts.sign_in_failures
@@ -48,11 +50,13 @@ sign_in_state load_sign_in_state(db::transaction& tx, const attempt_keys& keys, 
     // Take the lock in its own statement, so that the read below sees what earlier lock holders committed.
     tx.exec(lock_account, account_locks, advisory_lock_key(keys.account));
     const auto r = tx.exec(select_state, db::bytea_param(keys.account), email, failure_window.count(),
-        max_failures_per_account, user_id)[0];
+        max_failures_per_account, user_id, max_emails_per_account, db::bytea_param(keys.source))[0];
     sign_in_state out;
     out.now = db::get<base::time_point>(r, "now");
     out.failures.of_account = db::get<int>(r, "of_account");
     out.failures.account_blocked_by = db::get_optional<base::time_point>(r, "account_oldest");
+    if (!keys.source.empty())
+        out.failures.of_source = db::get<int>(r, "of_source");
     out.user_id = db::get_optional<base::uuid>(r, "id");
     if (!r["first_code"].is_null())
         out.access_code = db::get_bytes(r, "first_code");
@@ -68,7 +72,7 @@ sign_in_state load_sign_in_state(db::transaction& tx, const attempt_keys& keys, 
 
 void record_sign_in_failure(db::transaction& tx, const attempt_keys& keys)
 {
-    tx.exec(insert_failure, db::bytea_param(keys.account));
+    tx.exec(insert_failure, db::bytea_param(keys.account), db::bytea_param(keys.source));
 }
 
 int purge_sign_in_failures(db::transaction& tx, int limit)

@@ -64,17 +64,29 @@ std::vector<std::string> format_headers(const email_message& l, const std::strin
 enum class outcome
 {
     accepted, // the server has accepted the email for delivery
-    refused,  // permanently: no such address, or we may not send to it (5xx)
-    later,    // not now (4xx), or the server was not reached: nothing was sent
+    refused,  // permanently: this address or this message will not be accepted
+    later,    // not now: a 4xx reply, a refusal of the sender, or no connection. Nothing was sent
     unknown,  // the connection broke while or after the text was sent: it may have been accepted
 };
 std::string_view to_string(outcome o); // "accepted", …: for metrics and the database
+
+// What a failure is about.
+enum class failure_cause
+{
+    none,
+    sender,  // our server, login, address, quota or reputation: the operator must know
+    address, // it does not exist; with outcome::refused, this is a hard bounce
+    mailbox, // it cannot take the email, for example because it is full
+    message, // its size or content
+};
+std::string_view to_string(failure_cause c);
 
 struct result
 {
     mail::outcome outcome = mail::outcome::later;
     int code = 0;    // the server's last reply code; 0 if there was no reply
     std::string why; // a message for operators; never an address, a password or what was in the email
+    failure_cause cause = failure_cause::none;
 };
 
 // Throws std::invalid_argument as format_headers does.

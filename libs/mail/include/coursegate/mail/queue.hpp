@@ -44,13 +44,18 @@ struct queued_email
 void enqueue(db::transaction& tx, const queued_email& l);
 
 // Claims the email that has waited longest, for two minutes, which is longer than an attempt may last. Returns nullopt
-// if no email is due. Emails that need the budget go last.
+// if no email is due. Emails that need the budget go after the others, and retries go last.
 std::optional<queued_email> claim_due_email(db::transaction& tx, int daily_budget = default_daily_budget);
+
+// Whether the email that `source` has just requested may have to wait, for the budget or for the mail server. It takes
+// no address, so that the answer is the same with and without an account.
+bool may_be_delayed(
+    db::transaction& tx, const std::string& source, const std::string& kind, int daily_budget);
 
 enum class final_status
 {
     sent,        // the server has it
-    failed,      // refused permanently, still failing after twelve hours, or expired
+    failed,      // refused permanently, still failing after a day, or expired
     unconfirmed, // it may have arrived: the connection broke twice after the text had begun to go out
 };
 
@@ -83,7 +88,7 @@ public:
     async::health check() const override { return loop_.check(); }
 
 private:
-    async::task<result> deliver(const queued_email& l);
+    async::task<result> deliver(queued_email& l); // sets `to` to the address that was tried
     async::task<void> record_result(const queued_email& l, const result& done);
 
     db::pool& db_;

@@ -1,0 +1,21 @@
+#include "handlers/sign_in/email_delay.hpp"
+
+#include "handlers/sign_in/login_protection.hpp"
+#include "handlers/sign_in/password_hashing.hpp"
+#include "storage/accounts/account_emails.hpp"
+
+namespace coursegate::web_gateway {
+
+async::task<bool> is_email_delayed(gateway& g, const http::request& request)
+{
+    if (!g.passwords.mail)
+        co_return false;
+    const auto source = email_request_keys(g, request, "", "").source;
+    // Only sign-in codes are queued for every address. A count of other kinds would reveal accounts.
+    auto body = [&](db::transaction& tx) {
+        return mail::may_be_delayed(tx, source, sign_in_email_kind, g.passwords.mail->daily_budget);
+    };
+    co_return co_await g.db.transact(body);
+}
+
+} // namespace coursegate::web_gateway
