@@ -324,8 +324,8 @@ http::response list_shops(world& w, const http::request&)
     }
     auto at_stripe = json::array();
     for (const auto& [key, a] : w.stripe.accounts)
-        at_stripe.push_back(
-            json{{"secret_key", key}, {"webhook_url", a.webhook_url}, {"signing_secret", a.signing_secret}});
+        at_stripe.push_back(json{{"secret_key", a.secret_key}, {"webhook_url", a.webhook_url},
+            {"signing_secret", a.signing_secret}});
     return control_response(
         json{{"yookassa", at_yookassa}, {"stripe", at_stripe}, {"crypto_pay", at_crypto_pay}});
 }
@@ -363,6 +363,7 @@ http::response set_stripe_account(world& w, const http::request& r)
                  ? stripe::account{key, "", stripe::stripe_checkout::first_signing_secret}
                  : known->second;
     a.webhook_url = read_webhook_url(f, a.webhook_url);
+    a.secret_key = f.text("rotated_key").value_or(a.secret_key);
     a.signing_secret = f.text("signing_secret").value_or(a.signing_secret);
     f.reject_unknown();
     w.stripe.accounts[key] = a;

@@ -289,9 +289,11 @@ json handle_stripe_get(world& w, const std::string& account, const http::request
 http::response handle_stripe_request(world& w, const http::request& r)
 try {
     const auto header = r.headers.get("Authorization").value_or("");
-    const auto account = header.starts_with("Bearer ") ? header.substr(7) : std::string();
-    if (!w.stripe.accounts.contains(account))
+    const auto found = std::ranges::find_if(
+        w.stripe.accounts, [&](const auto& one) { return header == "Bearer " + one.second.secret_key; });
+    if (found == w.stripe.accounts.end())
         throw stripe::api_error(401, "", "Invalid API Key provided.");
+    const auto& account = found->first; // its first key, which stays its name when the key is rotated
     w.stripe.expire_session();
     return r.method == "POST" ? post_idempotently(w, account, r)
                               : stripe_response(200, format_stripe_json(handle_stripe_get(w, account, r)));

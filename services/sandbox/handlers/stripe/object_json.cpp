@@ -23,6 +23,7 @@ json charge_json(const stripe::session& s, bool is_expanded)
 {
     json out{{"id", derived_id(s, "ch_")}, {"object", "charge"}, {"amount", s.amount},
         {"amount_refunded", s.refunded}, {"currency", s.currency}, {"paid", true},
+        {"payment_method_details", {{"type", "card"}, {"card", {{"brand", "visa"}, {"last4", "4242"}}}}},
         {"balance_transaction", derived_id(s, "txn_")}};
     const auto fee = s.amount * 29 / 1000 + 30;
     if (is_expanded)
