@@ -44,6 +44,11 @@ try {
     all.push_back(std::make_unique<stars>(db));
     all.push_back(std::make_unique<bank_transfer>());
     payment_worker money{ex, db, daemon.keys(), std::move(all), site_url};
+    // SIGUSR1 runs only timers. Through this one it also reaches the payments that a step of the clock has made due.
+    daemon.run_periodically(std::chrono::hours(1), "wake-payments", [&money]() -> async::task<void> {
+        money.wake();
+        co_return;
+    });
 
     auto& subscriptions = daemon.subscriptions();
     subscriptions.on<events::stars_paid>("billing.stars", "billing.on_stars_paid", on_stars_paid{db});

@@ -38,6 +38,8 @@ paths:
                 renews:
                   type: boolean
                   description: Starts a subscription at the regular price. Send it only after the user has agreed to that. Where renewal is not offered, the response is 409 cannot_renew.
+                term: {type: string, enum: [month, year], description: 'Required with `renews`: the period that the user has agreed to. If it has changed, the response is 409 terms_changed.'}
+                terms_version: {type: string, description: 'That of the product as it was shown. If it has changed, no order is created (409 terms_changed).'}
                 from: {type: string, description: 'A short tracking tag, stored on the order as tracking_tag.'}
                 unlock_mode:
                   type: string
@@ -74,14 +76,14 @@ paths:
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
         '409':
-          description: The product is already owned, not on sale, sold out or was reserved too long without payment, or its price has changed.
+          description: The product is already owned, not on sale, sold out or was reserved too long without payment, or its price or terms have changed.
           content:
             application/json:
               schema:
                 type: object
                 required: [error, message]
                 properties:
-                  error: {type: string, enum: [price_changed, unlock_mode_changed, bought_already, not_on_sale, sold_out, held_too_long, cannot_renew]}
+                  error: {type: string, enum: [price_changed, terms_changed, unlock_mode_changed, bought_already, not_on_sale, sold_out, held_too_long, cannot_renew, blocked]}
                   message: {type: string}
               example: {error: bought_already, message: 'The product cannot be purchased with these options, or the user already owns it.'}
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
@@ -754,6 +756,7 @@ components:
         description: {type: string, description: CommonMark without HTML or images.}
         term: {$ref: '#/components/schemas/Term'}
         days: {type: integer, nullable: true}
+        terms_version: {type: string, description: 'Changes with the title, access period, contents, event date, venue or terms of sale.'}
         unlock_mode: {$ref: '#/components/schemas/UnlockMode'}
         until: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/NullableTime'}
         state: {$ref: '#/components/schemas/ProductState'}

@@ -24,14 +24,21 @@ await onEachScreen(site, async (page, screen) => {
     await page.goto(site + path);
   }
 
-  await signInAs('buyer', `/shop/${product}`);
+  await page.goto(`${site}/shop/${product}`);
+  await page.getByRole('link', { name: 'One month for $20' }).waitFor();
+  await look('offer');
+  await page.getByRole('link', { name: 'Subscribe for $20 a month' }).click();
+  await page.getByText('Sign in to subscribe to “Python club” for $20 a month.').waitFor();
+  await signInAs('buyer', new URL(page.url()).searchParams.get('next'));
+  const button = await page.getByRole('button', { name: 'Subscribe for $20 a month' }).boundingBox();
+  assert.ok(button.y + button.height < page.viewportSize().height, 'the button is below the first screen');
   const consent = page.getByLabel('Renew automatically');
   assert.equal(await consent.isChecked(), false);
-  await page.getByText(/\$20 a month, next payment on \d+ \w+ \d{4}/).waitFor();
+  await page.getByText(/Next payment: \$20 on \d+ \w+ \d{4}/).waitFor();
   await consent.check();
   await look('checkout');
   await page.getByText('Other payment methods').click();
-  await page.getByText(/1.500.* a month, next payment on/).waitFor();
+  await page.getByText(/Next payment: 1.500.* on/).waitFor();
   await page.locator('#order button[value^=yookassa]').click();
   await page.waitForURL(`${sandbox}/**`);
   await page.locator('#pay').click();
@@ -42,6 +49,7 @@ await onEachScreen(site, async (page, screen) => {
   await page.goto(`${site}/purchases`);
   await look('purchases');
   await page.getByRole('link', { name: /^Manage or cancel/ }).click();
+  await page.getByText('Change payment method').click();
   await look('subscription');
   await page.getByRole('button', { name: 'Cancel subscription' }).click();
   await page.getByRole('heading', { name: 'Subscription cancelled' }).waitFor();

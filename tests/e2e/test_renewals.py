@@ -18,7 +18,7 @@ def running_shop():
 
 @pytest.fixture
 def shop(running_shop):
-    """Each test has products of its own, whose end also ends the test's subscriptions. It begins on the
+    """Each test has products of its own, and its subscriptions end with it. It begins on the
     morning of the first day of a month that is as long as Telegram's period."""
     start = running_shop.now().replace(hour=9, minute=0) + DAY
     while start.day != 1 or start.month not in (4, 6, 9, 11):
@@ -28,6 +28,10 @@ def shop(running_shop):
     running_shop.product = running_shop.add_product("Python club")
     yield running_shop
     running_shop.world.sql("update billing.products set state = 'withdrawn'")
+    running_shop.world.sql(
+        "select billing.cancel_after_restore(subscription_id, 'seller', 0) from billing.subscriptions"
+    )
+    running_shop.settle()
 
 
 def charges_of(shop, who):
@@ -176,7 +180,7 @@ def test_renewal_follows_what_has_changed_since_the_last_one(shop):
     author.send(transfer, transfer, details="Account 1", receipts="nobody", **{"in-RUB": "on"})
     unpaid = shop.state(late).unpaid_order_id
     page = shop.visit(late.email).get(f"/purchases/{unpaid}")
-    assert "One payment, without automatic renewal" in page
+    assert "One payment. Later renewals use your saved payment method" in page
     shop.visit(late.email).send(f"/purchases/{unpaid}", f"/purchases/{unpaid}/pay", payment_method="transfer")
     shop.run_until(shop.now() + 4 * DAY)
     shop.pay(late, again := shop.order(late, small))
@@ -197,8 +201,8 @@ def test_what_else_ends_a_subscription(shop):
         "erasure": shop.subscribe("stars"),
         "buyer": shop.subscribe("stars"),
         "replaced": shop.subscribe("yookassa"),
-        "goods_ended": shop.subscribe("stars", withdrawn := shop.add_product("Old club")),
     }
+    closed = shop.subscribe("stars", old_club := shop.add_product("Old club"))
     gifted = shop.subscribe("stripe")
     shop.cancel_as_seller(ended["seller"])
     shop.refund(ended["refund"])
@@ -207,7 +211,11 @@ def test_what_else_ends_a_subscription(shop):
     shop.world.control("POST", "/telegram/subscriptions/cancel", {"user": ended["buyer"].phone.id})
     lifetime = shop.order(ended["replaced"], shop.add_product("Forever", term="forever"))
     shop.pay(ended["replaced"], lifetime)
-    shop.add_product("Old club", withdrawn, state="withdrawn")
+    end_all = "/admin/sales/subscriptions", f"/admin/sales/products/{old_club}/end-subscriptions"
+    with pytest.raises(Refused, match="Nothing was cancelled"):
+        shop.visit(AUTHOR).send(*end_all)
+    shop.visit(AUTHOR).send(*end_all, subscriptions_ending="1")
+    closed.phone.wait_for_message("is cancelled", "The seller cancelled")
     shop.world.gateway("POST", "/v1/orders", {"product_id": shop.product, "email": gifted.email})
     for reason in ("dispute", "erasure", "buyer", "replaced"):
         eventually(60, f"cancelled for {reason}", lambda: shop.state(ended[reason]).cancel_reason == reason)
@@ -216,10 +224,52 @@ def test_what_else_ends_a_subscription(shop):
     assert {shop.state(who).cancel_reason: who for who in ended.values()} == ended
     assert all(len(shop.periods(who)) == 1 for who in (*ended.values(), gifted))
     assert shop.state(gifted).state == "active" and shop.has_access(gifted)
-    people = [who.phone.id for who in ended.values() if who.provider == "stars"]
+    people = [who.phone.id for who in (*ended.values(), closed) if who.provider == "stars"]
     payers = [one["source"]["user"]["id"] for one in shop.star_transactions() if "source" in one]
     assert sorted(payer for payer in payers if payer in people) == sorted(people), "Telegram charged again"
     assert shop.world.calls("stripe", "/detach") > 0
+
+
+def test_keys_of_another_account_need_a_confirmation_and_can_be_taken_back(shop):
+    who, form = shop.subscribe("stripe"), "/admin/sales/payment-methods/stripe"
+    right = shop.world.control("GET", "/payments/shops")["stripe"][0]["secret_key"]
+    shop.world.control("PUT", "/payments/stripe", {"secret_key": (wrong := right + "Other")})
+    with pytest.raises(Refused, match="cannot charge your subscribers"):
+        shop.visit(AUTHOR).send(form, form, secret=wrong)
+    shop.visit(AUTHOR).send(form, form, secret=wrong, subscriptions_affected="1")
+    try:
+        shop.run_until(shop.state(who).renews_at + HOUR)
+        who.phone.wait_for_message("We could not renew")
+        assert "does not recognize 1 saved card" in shop.visit(AUTHOR).get("/admin")
+    finally:
+        shop.visit(AUTHOR).send(form, form, secret=right)
+    shop.run_until(shop.now() + 2 * DAY)
+    assert charges_of(shop, who) == ["failed", "succeeded"]
+
+
+def test_pause_postpones_a_card_and_refunds_stars(shop):
+    card, stars = everybody = [shop.subscribe("yookassa"), shop.subscribe("stars")]
+    shop.world.sql("update catalog.courses set state = 'paused'")
+    try:
+        shop.run_until(shop.now() + 35 * DAY)
+        for who in everybody:
+            who.phone.wait_for_message("is on hold", "paused")
+            assert len(shop.periods(who)) == 1 and shop.has_access(who)
+            assert who.email in shop.visit(AUTHOR).get("/admin/sales/subscriptions?state=postponed")
+        stars.phone.wait_for_message("250", "Your refund for")
+    finally:
+        shop.world.sql("update catalog.courses set state = 'connected'")
+    resumed = shop.now()
+    shop.run_until(resumed + 27 * DAY)
+    for who in everybody:
+        _, (_, _, begins, ends) = shop.periods(who)
+        assert begins > resumed and ends - begins >= 30 * DAY
+        shop.cancel_on_site(who)
+
+    # Boomstream may ignore an earlier expiry, so the buyer is deleted when the paid period ends, without the grace.
+    shop.run_until(shop.state(card).paid_until + HOUR)
+    states = "select distinct state from access.v_grants where user_id = %s"
+    eventually(120, "the video is revoked", lambda: shop.world.sql(states, card.user_id) == [("revoked",)])
 
 
 def test_outage_uses_no_grace_and_a_late_charge_is_announced(shop):
@@ -301,6 +351,42 @@ def test_restored_cancellation_keeps_the_period_that_was_paid_before_it(shop):
         assert len(shop.periods(who)) == 2 and shop.has_access(who) and shop.state(who).cancel_reason == "buyer"
 
 
+def test_change_of_card_never_pays_a_period_twice(shop):
+    changes, abandons, races, too_late = (shop.subscribe(provider) for provider in ("stripe", "yookassa") * 2)
+    page = lambda who: text_of(shop.visit(who.email).get(f"/purchases/{who.order}/subscription"))
+    assert "Visa •••• 4242" in page(changes) and "MasterCard •••• 4444" in page(abandons)
+    stars = shop.subscribe("stars")
+    assert "from your balance" in page(stars) and not shop.begin_card_change(stars)
+    shop.cancel_on_site(stars)
+
+    due = shop.state(races).renews_at
+    shop.add_product("Python club", shop.product, state="withdrawn", prices=[{"currency": "USD", "amount": "90"}])
+    shop.decline(changes, "expired_card")
+    assert shop.change_card(changes)
+    assert shop.begin_card_change(abandons) == shop.begin_card_change(abandons) is not None
+    shop.run_until(due - HOUR / 6)
+    racing, late = shop.begin_card_change(races), shop.begin_card_change(too_late)
+    shop.run_until(due + HOUR / 6)
+    assert charges_of(shop, abandons) == ["succeeded"] and charges_of(shop, races) == []
+    shop.pay(races, racing)
+    shop.wait_until_paid(racing)
+    shop.run_until(due + 2 * HOUR)
+    assert charges_of(shop, too_late) == ["succeeded"]
+    by_hand = "select state from billing.payments where order_id = %s and charged_method_token is null"
+    assert shop.world.sql(by_hand, late) == [("cancelled",)]  # the provider's page has closed
+
+    path = f"/purchases/{abandons.order}/subscription"
+    shop.visit(abandons.email).send(path, f"{path}/payment-method", payment_method="yookassa", period="2")  # an old tab
+    assert not shop.world.sql("select from billing.orders where product_id = %s and period = 3", shop.product)
+
+    shop.run_until(due + 33 * DAY)
+    for who, automatic in ((changes, 1), (abandons, 2), (races, 1), (too_late, 2)):
+        _, totals, begins, ends = zip(*shop.periods(who))
+        assert totals == (PRICES[who.provider][1],) * 3 and begins[1:] == ends[:-1]
+        assert charges_of(shop, who) == ["succeeded"] * automatic
+    shop.assert_ledgers_agree()
+
+
 def test_renewal_is_refused_where_it_cannot_work(shop):
     forever = shop.add_product("Forever", term="forever")
     assert 'name="renews"' not in shop.visit(AUTHOR).get(f"/shop/{forever}")
@@ -335,7 +421,12 @@ def test_bot_sells_a_subscription_in_the_chat(shop):
     short_id = shop.world.sql("select rtrim(encode(uuid_send(%s), 'base64'), '=')", shop.product)
     menu = who.phone.wait_for_message()
     press = {"user": who.phone.id, "message": menu["message_id"], "data": f"buy_{short_id[0][0]}_250"}
-    shop.world.control("POST", "/telegram/press", press)
+    version = lambda: shop.world.sql("select billing.terms_version(%s)", shop.product)[0][0]
+    outdated = f"{press['data']}_{version()}_renews"
+    shop.add_product("Python club", shop.product, contents=[{"course_id": COURSE, "lesson_id": shop.lesson}])
+    shop.world.control("POST", "/telegram/press", {**press, "data": outdated})
+    who.phone.wait_for_message("The seller has changed this offer")
+    shop.world.control("POST", "/telegram/press", {**press, "data": f"{press['data']}_{version()}"})
     who.phone.press(who.phone.wait_for_message("The invoice expires"), "buy_")
     invoice = who.phone.wait_for_message("Telegram will charge ⭐ 250 now", "every 30 days")
     shop.world.control("POST", "/telegram/pay", {"user": who.phone.id, "invoice": who.phone.button(invoice, "http")})

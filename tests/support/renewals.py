@@ -35,6 +35,10 @@ NEXT_RETRY = """
         union all select now() from telegram.star_payments where charge_id not in (
             select provider_object_id from billing.payments where provider_object_id is not null)) work"""
 
+# Billing looks at a subscription on hold every hour, which would make too many steps.
+NEXT_PLAN = """
+    select min(case when hold_reason is null then due_at else now() + interval '2 days' end) from billing.subscriptions"""
+
 
 @dataclasses.dataclass
 class Subscriber:
@@ -57,6 +61,8 @@ def text_of(page):
 
 
 class RenewalShop:
+    daemons = DAEMONS
+
     def __init__(self, world, clock):
         self.world, self._clock, self._seconds_ahead = world, clock, 0
         self.without_stars = set()  # Telegram IDs
@@ -80,16 +86,16 @@ class RenewalShop:
         self.product = self.add_product("Python club")
 
     def start_daemons(self):
-        for daemon in DAEMONS:
+        for daemon in self.daemons:
             self.world.start(daemon, ready=False, APP_URL=self.world.gateway_url, TELEGRAM_BOT_TOKEN=BOT_TOKEN,
                              TELEGRAM_BOT_USERNAME="sandbox_bot")  # fmt: skip
-        for daemon in DAEMONS:
+        for daemon in self.daemons:
             self.world.wait_ready(daemon)
         self.is_down = False
 
     def kill_daemons(self):
         self.is_down = True
-        for daemon in DAEMONS:
+        for daemon in self.daemons:
             self.world.stop(daemon, signal.SIGKILL)
 
     def add_product(self, title, product=None, **changed):
@@ -114,7 +120,7 @@ class RenewalShop:
     def run_until(self, moment, at_each_step=lambda: None):
         """Lets time pass in steps, each of which ends three hours after the next thing that billing has planned."""
         while self.now() < moment:
-            (due,) = self.world.sql("select min(due_at) from billing.subscriptions")[0]
+            (due,) = self.world.sql(NEXT_PLAN)[0]
             self.jump_to(min(moment, due + 3 * HOUR) if due else moment)
             self.renew_at_telegram()
             at_each_step()
@@ -205,6 +211,21 @@ class RenewalShop:
         self.pay(who, order)
         self.wait_until_paid(order)
 
+    def begin_card_change(self, who):
+        """Goes as far as the provider's page. Returns the next period's order, or None if no change is offered."""
+        buyer, path = self.visit(who.email), f"/purchases/{who.order}/subscription"
+        if f"{path}/payment-method" not in buyer.get(path):
+            return None
+        page = buyer.send(path, f"{path}/payment-method", payment_method=who.provider)
+        return next((one for one in re.findall(r"/purchases/([0-9a-f-]{36})", page) if one != who.order), None)
+
+    def change_card(self, who):
+        order = self.begin_card_change(who)
+        if order:
+            self.pay(who, order)
+            self.wait_until_paid(order)
+        return bool(order)
+
     def cancel_on_site(self, who):
         path = f"/purchases/{who.order}/subscription"
         return self.visit(who.email).send(path, path)
@@ -283,7 +304,7 @@ class RenewalShop:
                 self.visit(AUTHOR).send("/admin/sales/payment-methods", "/admin/sales/reconciliation")
             return not is_behind
 
-        eventually(180, "all accounts are reconciled", is_done, every=2)
+        eventually(180, "all accounts are reconciled", is_done, every=0.7)
         self.settle()
 
     def assert_ledgers_agree(self):

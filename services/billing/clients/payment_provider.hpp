@@ -115,6 +115,7 @@ struct payment_response
     bool is_mode_outdated = false; // the rejection suggests that the stored account_mode is wrong
     receipt_status receipt = receipt_status::fine;
     std::string saved_method{};       // of a succeeded payment: the token for charging the payer again
+    std::string saved_method_label{}; // "Visa •••• 4242"
     bool is_renewal_rejected = false; // the provider does not let this account save payment methods
     bool is_charge_rejected =
         false; // of an unknown outcome: a saved method was not charged, by no fault of the buyer
@@ -132,6 +133,7 @@ struct refund_request
     std::string reason;
     payment_request payment;
     bool is_after_final_receipt = false; // the payment was a prepayment, and has been settled
+    bool has_new_email = false;          // the payment's receipt went to another address
 };
 
 struct refund_response
@@ -234,7 +236,14 @@ public:
         const payment_response none;
         co_return none;
     }
-    // Charges `p.saved_method`. The detail "permission_revoked" means that it can never be charged again.
+    // Whether the account knows a saved method, given by its token and by the provider's ID of the payment that saved
+    // it. Throws base::dependency_down.
+    virtual async::task<bool> knows_saved_method(const provider_account&, std::string, std::string)
+    {
+        co_return true;
+    }
+    // Charges `p.saved_method`. The detail "permission_revoked" means that it can never be charged again, and
+    // "unknown_method" that this account does not know it.
     virtual async::task<payment_response> charge_saved_method(const provider_account&, const payment_request&)
     {
         payment_response unsupported;

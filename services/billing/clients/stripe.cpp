@@ -226,7 +226,7 @@ async::task<payment_response> stripe::charge_saved_method(const provider_account
     {
         out.is_known = true;
         out.transition = payment_trigger::refused;
-        out.detail = "permission_revoked";
+        out.detail = method.is_ok() ? "permission_revoked" : "unknown_method";
     }
     co_return out;
 }
@@ -238,6 +238,16 @@ async::task<bool> stripe::release_saved_method(const provider_account& a, std::s
                 base::percent_encode(stripe_objects::parse_saved_card(token).payment_method) + "/detach";
     const auto got = co_await post(a, std::move(path), std::string(), base::new_uuid());
     co_return got.is_ok() || (is_final_rejection(got) && !got.is_auth_error());
+}
+
+async::task<bool> stripe::knows_saved_method(const provider_account& a, std::string token, std::string)
+{
+    auto path =
+        "/payment_methods/" + base::percent_encode(stripe_objects::parse_saved_card(token).payment_method);
+    const auto got = co_await get(a, std::move(path));
+    if (!got.is_ok() && !got.is_rejected())
+        throw base::dependency_down("Stripe did not respond: " + got.problem);
+    co_return got.is_ok();
 }
 
 async::task<payment_response> stripe::fetch_payment(const provider_account& a, const payment_request& p)

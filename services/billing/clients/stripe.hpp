@@ -36,6 +36,8 @@ public:
     async::task<payment_response> fetch_payment(const provider_account& a, const payment_request& p) override;
     async::task<refund_response> refund(const provider_account& a, const refund_request& r) override;
     async::task<payment_response> find_charge(const provider_account& a, const payment_request& p) override;
+    async::task<bool> knows_saved_method(
+        const provider_account& a, std::string token, std::string payment) override;
     async::task<payment_response> charge_saved_method(
         const provider_account& a, const payment_request& p) override;
     async::task<bool> release_saved_method(const provider_account& a, std::string token) override;

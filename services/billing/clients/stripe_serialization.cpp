@@ -1,6 +1,7 @@
 #include "clients/stripe_serialization.hpp"
 
 #include "clients/lenient_json_readers.hpp"
+#include "domain/card_label.hpp"
 #include "domain/quantity_proration.hpp"
 
 #include "coursegate/base/encoding.hpp"
@@ -176,6 +177,11 @@ payment_response parse_checkout_session(const nlohmann::json& session)
         const auto method = fields::json_text(intent, "payment_method");
         if (!customer.empty() && !method.empty())
             out.saved_method = customer + "/" + method;
+        const auto& card = fields::json_member(
+            fields::json_member(fields::json_member(intent, "latest_charge"), "payment_method_details"),
+            "card");
+        out.saved_method_label =
+            card_label(fields::json_text(card, "brand"), fields::json_text(card, "last4"));
     }
     else if (status == "expired") {
         out.transition = payment_trigger::cancelled;

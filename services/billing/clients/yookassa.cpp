@@ -1,6 +1,7 @@
 #include "clients/yookassa.hpp"
 
 #include "clients/lenient_json_readers.hpp"
+#include "domain/card_label.hpp"
 #include "domain/input_checks.hpp"
 #include "domain/quantity_proration.hpp"
 
@@ -84,7 +85,14 @@ payment_response parse_payment(const provider_account& a, const nlohmann::json& 
     out.receipt = receipt_status_of(a, p);
     if (const auto& method = fields::json_member(p, "payment_method");
         fields::json_member(method, "saved") == true)
+    {
+        const auto& card = fields::json_member(method, "card");
         out.saved_method = fields::json_text(method, "id");
+        out.saved_method_label =
+            card.is_object()
+                ? card_label(fields::json_text(card, "card_type"), fields::json_text(card, "last4"))
+                : fields::truncate_utf8(fields::json_text(method, "title"), max_title_length);
+    }
     if (out.amount && out.transition == payment_trigger::succeeded) {
         const auto income = amount_after_fee(p, *out.amount);
         if (income.currency == out.amount->currency && income.parts < out.amount->parts)
@@ -169,13 +177,14 @@ std::string refund_description(const refund_request& r)
 
 // A full refund needs no receipt from us: YooKassa derives it from the payment's receipt. That matters because the
 // buyer's account, and with it the email address, may be gone. After a final receipt, the payment's receipt names the
-// wrong mode.
+// wrong mode, and after a change of address the wrong recipient.
 std::string create_refund_body(const provider_account& a, const refund_request& r)
 {
     nlohmann::json out{{"payment_id", r.payment.provider_object_id}, {"amount", amount_json(r.amount)},
         {"description", refund_description(r)}};
     if (a.mode.issues_receipts &&
-        (r.amount != r.payment.amount || (r.is_after_final_receipt && !r.payment.email.empty())))
+        (r.amount != r.payment.amount ||
+            ((r.is_after_final_receipt || r.has_new_email) && !r.payment.email.empty())))
         out["receipt"] = fiscal_receipt_json(a, r.payment, r.amount, r.quantity);
     return fields::serialize_json(out);
 }
@@ -360,9 +369,18 @@ async::task<payment_response> yookassa::charge_saved_method(
     if (out.is_charge_rejected && parameter == "payment_method_id") {
         out.is_known = true;
         out.transition = payment_trigger::refused;
-        out.detail = "permission_revoked";
+        out.detail = "unknown_method";
     }
     co_return out;
+}
+
+async::task<bool> yookassa::knows_saved_method(const provider_account& a, std::string, std::string payment)
+{
+    auto path = "/payments/" + base::percent_encode(payment);
+    const auto got = co_await get(a, std::move(path));
+    if (!got.is_ok() && !got.is_rejected())
+        throw base::dependency_down("YooKassa did not respond: " + got.problem);
+    co_return got.is_ok();
 }
 
 async::task<payment_response> yookassa::fetch_payment(const provider_account& a, const payment_request& p)

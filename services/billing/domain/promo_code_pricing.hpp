@@ -19,6 +19,7 @@ enum class order_error
     not_on_sale,
     no_such_price, // the product has no price in this currency
     price_changed, // the page showed another price
+    terms_changed, // the page showed another access period, contents, terms of sale or renewal price
     no_such_code,
     code_over,     // the code has expired, or is disabled
     code_sold_out, // the code has no uses left
@@ -32,6 +33,7 @@ enum class order_error
     too_many_orders,
     sold_out,      // fewer seats are free than the buyer wants
     held_too_long, // the buyer has held seats repeatedly without paying
+    blocked,       // staff have banned the buyer from all of the contents, or locked them
     cannot_renew,  // not with this product, price or payment method
 };
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "domain/money.hpp"
+#include "domain/period_usability.hpp"
 
 #include "coursegate/base/clock.hpp"
 
@@ -34,10 +35,10 @@ enum class cancel_reason
     refund,
     dispute,
     erasure,        // the buyer's account was deleted
-    goods_ended,    // the product is no longer on sale, or cannot be delivered
-    replaced,       // the buyer has bought the same in another way
+    goods_ended,    // the seller has archived its courses
+    replaced,       // the buyer has the same for life, or in another subscription
     payment_failed, // the grace period has passed
-    method_revoked, // the provider no longer lets us charge the saved method
+    method_revoked, // the payer no longer lets us charge the saved method
 };
 std::string_view to_string(cancel_reason r);
 cancel_reason parse_cancel_reason(std::string_view word); // throws std::bad_optional_access
@@ -58,26 +59,31 @@ struct renewal_state
 {
     base::time_point now{};
     base::time_point renews_at{};
-    base::time_point access_until{}; // the end of the paid period, or of its extension
+    base::time_point
+        next_period_at{}; // the end of the paid term, or the date to which the renewal is postponed
+    base::time_point access_until{}; // including the grace
     bool is_yearly = false;
     bool is_charged_by_provider = false; // Stars
     bool is_renewal_reminder_sent = false;
     charge_status charge = charge_status::none;
+    bool is_buyer_paying = false; // the next period, to change the payment method
     bool is_past_due = false;
     int grace_days_left = 0;     // while it is past due
     base::time_point retry_at{}; // likewise
-    bool have_goods_ended = false;
-    bool is_paused = false;   // the goods cannot be delivered now, or the seller's keys are for another mode
-    bool is_replaced = false; // see cancel_reason
+    period_usability period{};
+    std::optional<hold_reason> hold{};   // the one that the buyer was told of
+    bool has_keys_of_other_mode = false; // test keys for a live subscription, or the reverse
     bool is_order_cancelled = false; // billing has refunded the next period's payment, and closed its order
-    bool is_order_expired = false;   // the next period has passed unpaid
     std::optional<cancel_reason> lost_cancellation{}; // one that we missed, or that a restore has undone
 };
 
 enum class renewal_action
 {
     wait,
-    extend_access, // the paid period ends before the renewal is settled
+    extend_access, // to `at`
+    hold,
+    reschedule,     // ends a hold; the next period counts from `at`
+    make_up_outage, // the next period counts from `at`
     remind,
     charge,
     begin_grace,
@@ -89,9 +95,22 @@ enum class renewal_action
 struct renewal_step
 {
     renewal_action action = renewal_action::wait;
-    base::time_point wait_until{};               // of `wait`
+    base::time_point at{};                       // of `wait`: when to ask again
     cancel_reason reason = cancel_reason::buyer; // of `cancel`
+    hold_reason hold = hold_reason::unavailable; // of `hold`
 };
+
+// The rule before each charge: why the next period must not be charged for now. Nothing: it may be, when it is due.
+std::optional<hold_reason> reason_to_postpone(const renewal_state& s);
+
+// Whether a charge that was planned earlier may still go to the provider.
+bool is_charge_still_due(const renewal_state& s);
+
+// Whether money for the next period goes back, if it is not from our own charge.
+bool is_payment_unwanted(const renewal_state& s);
+
+// From when the next period counts. If access has lapsed because billing was down, the buyer pays only for the grace.
+base::time_point start_after_outage(const renewal_state& s);
 
 // Carry the step out, and ask again until the answer is `wait` or `cancel`.
 renewal_step decide_renewal(const renewal_state& s);

@@ -24,6 +24,8 @@ settlement decide_settlement(const settlement_input& o)
         return back(auto_refund_reason::ended);
     if (o.is_off_sale)
         return back(auto_refund_reason::off_sale);
+    if (o.is_unusable)
+        return back(auto_refund_reason::unusable);
     if (!o.has_seats)
         return back(auto_refund_reason::sold_out);
     if (!o.holds_code_use)
@@ -52,6 +54,8 @@ std::string_view refund_reason_label(auto_refund_reason s)
         return say("The product was no longer on sale");
     case auto_refund_reason::cancelled:
         return say("The order was cancelled");
+    case auto_refund_reason::unusable:
+        return say("The subscription was on hold");
     }
     throw std::logic_error("billing: unknown refund reason");
 }
@@ -84,6 +88,9 @@ std::string_view refund_explanation(auto_refund_reason s)
     case auto_refund_reason::off_sale:
         return say("Your payment of {amount} for “{title}” arrived after sales ended. It will be refunded to "
                    "your original payment method.");
+    case auto_refund_reason::unusable:
+        return say(
+            "Renewal of “{title}” is on hold, so {amount} will be refunded to your original payment method.");
     case auto_refund_reason::cancelled:
         return say("Your order for “{title}” was cancelled, so {amount} will be refunded to your original "
                    "payment method.");

@@ -22,6 +22,7 @@ enum class auto_refund_reason
     ended,          // the product's term ended before the order was paid
     off_sale,       // the product's listing is no longer sold, as when an event is cancelled or over
     cancelled,      // the order was cancelled
+    unusable,       // a subscription's period would have given the buyer nothing
 };
 
 struct settlement_input
@@ -34,6 +35,7 @@ struct settlement_input
     bool holds_code_use = true; // the order holds a use of its promo code, or needs none
     bool has_seats = true;      // the order holds its seats, or they are still free, or it needs none
     bool is_off_sale = false;   // see billing.is_off_sale()
+    bool is_unusable = false;   // see domain/period_usability.hpp
 };
 
 struct settlement

@@ -54,6 +54,10 @@ std::optional<order_state> next_state(order_state s, order_trigger n)
         if (s == open)
             return expired;
         break;
+    case order_trigger::reopened:
+        if (s == open || s == expired)
+            return open;
+        break;
     case order_trigger::cancelled:
         if (s == open || s == expired)
             return cancelled;

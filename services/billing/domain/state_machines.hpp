@@ -21,6 +21,7 @@ enum class order_trigger
 {
     fully_paid, // the full amount has arrived, in time or late
     timed_out,
+    reopened, // a subscription's period that was postponed is due again
     cancelled,
     reversed, // a full refund, or a lost dispute
 };

@@ -9,6 +9,7 @@
 #include "storage/promo_code_attempts.hpp"
 #include "storage/sale_notifications.hpp"
 #include "storage/seat_inventory.hpp"
+#include "storage/subscription_alerts.hpp"
 #include "storage/waitlist_offers.hpp"
 
 #include "coursegate/log/log.hpp"
@@ -102,6 +103,8 @@ void start_timers(runtime::slice_daemon& daemon, int years)
         return run_in_batches(
             db, [](db::transaction& tx) { return send_renewal_reminders(tx, rows_per_transaction); });
     });
+    daemon.run_periodically(30s, "blocked-subscribers",
+        [&db]() -> async::task<void> { co_await db.transact(track_blocked_subscribers); });
     daemon.run_periodically(10min, "notify-sellers",
         [&db]() -> async::task<void> { co_await db.transact(send_daily_sales_digests); });
     daemon.run_periodically(1h, "purge-code-attempts",

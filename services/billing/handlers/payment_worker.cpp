@@ -2,6 +2,7 @@
 
 #include "domain/input_checks.hpp"
 #include "domain/renewal_decision.hpp"
+#include "storage/affected_subscriptions.hpp"
 #include "storage/missing_receipts.hpp"
 #include "storage/prepayment_final_receipts.hpp"
 #include "storage/renewals.hpp"
@@ -13,6 +14,7 @@
 #include "coursegate/texts/catalogue.hpp"
 
 #include <algorithm>
+#include <array>
 
 namespace coursegate::billing {
 namespace {
@@ -40,6 +42,7 @@ payment_worker::payment_worker(
     db_.on_commit(std::string(reversals_topic), reversals.waker());
     auto& renewals = loops_.add("subscriptions", [this] { return process_due_subscriptions(); });
     db_.on_commit(std::string(subscriptions_topic), renewals.waker());
+    all_loops_ = {&payments, &refunds, &lists, &receipts, &reversals, &renewals};
 
     db_.wake_when(payment_is_due, payments.waker());
     db_.wake_when(refund_is_due, refunds.waker());
@@ -55,6 +58,12 @@ async::task<void> payment_worker::stop()
 {
     co_await loops_.stop();
     co_await calls_.close(false);
+}
+
+void payment_worker::wake() const
+{
+    for (const auto* loop : all_loops_)
+        loop->wake();
 }
 
 provider* payment_worker::provider_by_name(std::string_view name) const
@@ -169,7 +178,7 @@ async::task<payment_response> payment_worker::charge_once(provider& by, payment_
     if (!out.is_known || out.transition)
         co_return out;
     auto check = [&](db::transaction& tx) { return may_charge(tx, p->request.payment_id); };
-    const bool is_wanted = co_await db_.read_once(check);
+    const bool is_wanted = co_await db_.snapshot(check);
     if (!is_wanted) {
         out.transition = payment_trigger::refused; // reconciliation finds a call that was still under way
         out.detail = "order_closed";
@@ -342,8 +351,29 @@ async::task<void> payment_worker::verify_and_save_account(site::actor by, accoun
     auto find = [&](db::transaction& tx) { return build_candidate_account(tx, keys_, w); };
     t.account = co_await db_.transact(find);
     t.account.mode = co_await there->verify_account(t.account);
+    if (!w.secret.empty())
+        co_await check_subscriber_cards(*there, t.account, w.subscriptions_affected);
     auto keep = [&](db::transaction& tx) { save_provider_account(tx, keys_, by, t); };
     co_await db_.transact(keep);
+}
+
+// Cards are saved in one account at the provider. The oldest and the newest differ if the seller has moved before. The
+// calls only read.
+async::task<void> payment_worker::check_subscriber_cards(
+    provider& by, const provider_account& account, std::int64_t confirmed)
+{
+    auto find = [&](db::transaction& tx) { return list_subscriber_cards(tx, account.account_id); };
+    const auto cards = co_await db_.read_once(find);
+    if (std::ssize(cards) <= confirmed)
+        co_return;
+    const std::array samples{cards.front(), cards.back()};
+    for (const auto& card : samples) {
+        const bool is_known = co_await by.knows_saved_method(account, card.token, card.provider_object_id);
+        if (!is_known || account.mode.is_test)
+            throw validation_error("subscriptions_affected",
+                texts::say(
+                    "Nothing was saved. This key cannot charge your subscribers’ saved cards: it may be a test key, or belong to another account."));
+    }
 }
 
 // A seller may connect a cash register at any time. After a failure or a crash the stored mode stays until the next

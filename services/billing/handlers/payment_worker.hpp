@@ -24,6 +24,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace coursegate::billing {
 
@@ -45,6 +46,8 @@ public:
     // Tests a seller's account at the provider, and saves the account if it works. Throws `request_error` naming the
     // wrong field, or base::dependency_down if the provider is unreachable.
     async::task<void> verify_and_save_account(site::actor by, account_input w);
+
+    void wake() const; // looks for all kinds of due work now
 
     const provider* find_provider(std::string_view name) const;
     const providers& all_providers() const { return all_; }
@@ -68,6 +71,8 @@ private:
     payment_ptr with_return_url(due_payment p) const;
     async::task<void> poll_payment(payment_ptr p);
     async::task<void> poll_payment_and_signal(payment_ptr p, std::shared_ptr<async::signal> done);
+    async::task<void> check_subscriber_cards(
+        provider& by, const provider_account& account, std::int64_t confirmed);
     async::task<payment_response> charge_once(provider& by, payment_ptr p);
     async::task<void> release_method(std::shared_ptr<const due_release> due);
     async::task<void> send_refund(refund_ptr r);
@@ -84,6 +89,7 @@ private:
     const std::string site_url_;
     async::task_group calls_;
     async::loops loops_;
+    std::vector<const async::loop*> all_loops_;
 };
 
 } // namespace coursegate::billing

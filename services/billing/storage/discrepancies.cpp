@@ -1,4 +1,5 @@
 #include "storage/discrepancies.hpp"
+#include "storage/star_charges.hpp"
 
 #include "storage/ledger.hpp"
 #include "storage/order_sql_helpers.hpp"
@@ -73,6 +74,8 @@ discrepancy read_discrepancy(const pqxx::row& r)
     out.theirs = read_money(r, "provider_amount", "provider_currency");
     out.resolutions = resolutions_for(out.kind,
         out.theirs && out.theirs->parts > 0 && (!out.ours || out.ours->currency == out.theirs->currency));
+    if (out.kind == discrepancy_kind::unknown && !out.order_id)
+        out.resolutions = {resolution::refund, resolution::fine};
     return out;
 }
 
@@ -108,6 +111,8 @@ void apply_resolution(
         return;
     if (d.kind == discrepancy_kind::refunded_at_provider)
         return accept_external_refund(tx, by, r, d);
+    if (d.kind == discrepancy_kind::unknown && !d.order_id)
+        return refund_unknown_star_charge(tx, d.provider_object_id);
     if (d.kind == discrepancy_kind::unknown)
         return credit_untracked_payment(tx,
             {d.order_id.value(), db::get<base::uuid>(r, "account_id"), d.provider_object_id,

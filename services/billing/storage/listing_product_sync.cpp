@@ -69,7 +69,7 @@ constexpr db::statement end_orders_off_sale{"billing.end_orders_off_sale", R"(
     update billing.orders set expires_at = now() where order_id = any (array(
       select o.order_id from billing.orders o join billing.products p using (product_id)
       where o.state = 'open' and o.expires_at > now() and p.listing_module is not null
-        and billing.is_off_sale(o.product_id, o.user_id, o.currency)
+        and o.subscription_id is null and billing.is_off_sale(o.product_id, o.user_id, o.currency)
       for no key update of o skip locked)))"};
 
 // The orders of an account that was just merged into another are about to move to that account.

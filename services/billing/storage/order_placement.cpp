@@ -61,8 +61,9 @@ constexpr db::statement select_offer{"billing.product_to_order", R"(
       (select min(amount) from billing.prices where product_id = $1 and (currency = $3 or amount = 0)) as price,
       (billing.quantity_limit($1, $2)).max_count as max_quantity,
       jsonb_build_object('seller_id', seller_id, 'title', title, 'term', term, 'days', days, 'until', until,
-        'contents', contents) as terms,
-      not exists (select from billing.unowned_contents($2, contents, p.until, w.progress_gated_course_ids)) as is_owned
+        'contents', contents) as terms, case when $4 then billing.terms_version($1) else '' end as terms_version,
+      not exists (select from billing.unowned_contents($2, contents, p.until, w.progress_gated_course_ids)) as is_owned,
+      (select bool_and(billing.is_part_blocked($2, part)) is true from jsonb_array_elements(contents) part) as is_blocked
     from billing.products p, billing.product_unlock_mode($1) w, billing.product_goods($1) g, lateral (
       select coalesce(jsonb_agg(jsonb_strip_nulls(jsonb_build_object('course_id', course_id, 'module_id', module_id,
         'lesson_id', lesson_id, 'item_id', item_id)) order by course_id, module_id, lesson_id, item_id), '[]') as contents
@@ -107,10 +108,11 @@ constexpr db::statement count_unpaid{"billing.unpaid_orders_of_the_hour", R"(
 constexpr db::statement insert_order{"billing.insert_order", R"(
     insert into billing.orders (order_id, product_id, user_id, email, currency, full_price, total, code_id, reserves_promo_code,
       granted_free_by, holds_seats, expires_at, quantity, tracking_tag, seller_id, title, term, days, until, contents,
-      mailbox_id, network, renewal_consent)
+      mailbox_id, network, renewal_consent, terms_version, has_separate_email)
     select $1, $2, $3, $4, $5, $6, $7, $8::uuid, $8::uuid is not null, $9, $13,
       now() + case when $13 then interval '10 minutes' else interval '30 minutes' end, $11, $12, terms.*,
-      (select mailbox_id from accounts.v_mailboxes where user_id = $3), case when $13 then $14::text end, $15
+      (select mailbox_id from accounts.v_mailboxes where user_id = $3), case when $13 then $14::text end, $15, $16,
+      $4 <> '' and not exists (select from accounts.v_emails where user_id = $3 and lower(email) = lower($4))
     from jsonb_to_record($10) as terms(seller_id uuid, title text, term text, days int, until timestamptz, contents jsonb)
     on conflict (order_id) do nothing)"};
 
@@ -131,6 +133,7 @@ struct product_offer
     bool has_ended = false;
     bool is_empty = true;
     bool is_owned = false;
+    bool is_blocked = false;
     bool allows_custom_amount = false;
     base::uuid seller_id{};
     std::optional<std::int64_t> price; // in the buyer's currency
@@ -138,14 +141,16 @@ struct product_offer
     std::optional<int>
         seats{};       // that the buyer can order; nothing: unlimited. Not set by load_product_offer()
     std::string terms; // JSON
+    std::string terms_version;
 };
 BOOST_DESCRIBE_STRUCT(product_offer, (),
-    (is_on_sale, has_ended, is_empty, is_owned, allows_custom_amount, seller_id, price, max_quantity, terms))
+    (is_on_sale, has_ended, is_empty, is_owned, is_blocked, allows_custom_amount, seller_id, price,
+        max_quantity, terms, terms_version))
 
-product_offer load_product_offer(db::transaction& tx, const order_input& w)
+product_offer load_product_offer(db::transaction& tx, const order_input& w, bool with_version = false)
 {
     return db::read_first<product_offer>(
-        tx.exec(select_offer, w.product_id, w.user_id, to_string(w.currency)))
+        tx.exec(select_offer, w.product_id, w.user_id, to_string(w.currency), with_version))
         .value_or(product_offer{});
 }
 
@@ -194,6 +199,8 @@ quote quote_price(db::transaction& tx, const order_input& w, const product_offer
         apply_code_to_quote(tx, w, out);
     if (offer.is_owned || offer.max_quantity == 0)
         out.refusal = order_error::bought_already;
+    else if (offer.is_blocked)
+        out.refusal = order_error::blocked;
     else if (w.quantity > offer.max_quantity)
         out.refusal = order_error::quantity_too_large;
     else if (!out.refusal && w.expected && *w.expected != out.total)
@@ -238,28 +245,33 @@ std::optional<order_error> check_order_rate_limit(
     return std::nullopt;
 }
 
-// False: this purchase cannot renew. A subscription in Stars lasts Telegram's 30 days instead of a calendar month.
-bool apply_renewal_terms(db::transaction& tx, const order_input& w, product_offer& offer, const quote& price)
+// Returns why this purchase cannot renew, if it cannot.
+// A subscription in Stars lasts Telegram's 30 days instead of a calendar month.
+std::optional<order_error> apply_renewal_terms(
+    db::transaction& tx, const order_input& w, product_offer& offer, const quote& price)
 {
     auto terms = nlohmann::json::parse(offer.terms);
     if (!can_renew(w.payment_method, terms.value("term", ""), price.full_price, price.total) ||
         std::ranges::count(list_renewing_providers(tx, offer.seller_id), w.payment_method) == 0)
-        return false;
+        return order_error::cannot_renew;
+    if (std::ranges::count(
+            w.shown_renewal_terms, renewal_terms_key(terms.value("term", ""), price.full_price)) == 0)
+        return order_error::terms_changed;
     if (price.total.currency == currency::stars) {
         terms.update({{"term", "days"}, {"days", star_period.count()}});
         offer.terms = terms.dump();
     }
-    return true;
+    return std::nullopt;
 }
 
 // False: the id belongs to another order. An order that costs nothing is paid at once, unless it is an offer.
 bool create_order(db::transaction& tx, const order_input& w, const product_offer& offer, const quote& price,
     const std::optional<std::string>& granted_free_by = {}, const events::cause& because = {})
 {
-    const auto inserted =
-        tx.exec(insert_order, w.order_id, w.product_id, w.user_id, w.email, to_string(price.total.currency),
-            price.full_price.parts, price.total.parts, price.code_id, granted_free_by, offer.terms,
-            w.quantity, w.tracking_tag, offer.seats.has_value(), w.network, w.renewal_consent);
+    const auto inserted = tx.exec(insert_order, w.order_id, w.product_id, w.user_id, w.email,
+        to_string(price.total.currency), price.full_price.parts, price.total.parts, price.code_id,
+        granted_free_by, offer.terms, w.quantity, w.tracking_tag, offer.seats.has_value(), w.network,
+        w.renewal_consent, offer.terms_version);
     if (inserted.affected_rows() == 0)
         return false;
     if (price.code_id)
@@ -270,6 +282,12 @@ bool create_order(db::transaction& tx, const order_input& w, const product_offer
 }
 
 } // namespace
+
+std::string renewal_terms_key(std::string_view term, const money& price)
+{
+    return std::string(term) + " " + std::string(to_string(price.currency)) + " " +
+           std::to_string(price.parts);
+}
 
 void lock_buyer_and_orders(db::transaction& tx, const base::uuid& user_id)
 {
@@ -287,7 +305,7 @@ placed_order place_order(db::transaction& tx, const order_input& w)
         return {std::nullopt, *known};
     }
 
-    auto offer = load_product_offer(tx, w);
+    auto offer = load_product_offer(tx, w, /*with_version=*/true);
     offer.seats = available_seats(tx, w.product_id, w.user_id);
     if (offer.is_on_sale && !offer.has_ended && !offer.is_owned && offer.max_quantity > 0 &&
         lacks_seats(offer, w))
@@ -296,8 +314,10 @@ placed_order place_order(db::transaction& tx, const order_input& w)
     const auto price = quote_price(tx, w, offer);
     if (price.refusal)
         return {price.refusal};
-    if (w.renewal_consent && !apply_renewal_terms(tx, w, offer, price))
-        return {order_error::cannot_renew};
+    if (w.terms_version && *w.terms_version != offer.terms_version)
+        return {order_error::terms_changed};
+    if (const auto refusal = w.renewal_consent ? apply_renewal_terms(tx, w, offer, price) : std::nullopt)
+        return {refusal};
     if (const auto refusal = w.is_offer ? std::nullopt : check_order_rate_limit(tx, w, offer, price))
         return {refusal};
     offer.seats = lock_available_seats(tx, w.product_id, w.user_id);

@@ -9,6 +9,7 @@
 #include "storage/orders.hpp"
 #include "storage/provider_account_rows.hpp"
 #include "storage/refunds.hpp"
+#include "storage/renewal_state.hpp"
 #include "storage/sale_notifications.hpp"
 #include "storage/seat_inventory.hpp"
 #include "storage/subscriptions.hpp"
@@ -39,13 +40,17 @@ constexpr db::statement select_buyer{
 constexpr db::statement select_settlement_input{"billing.order_to_settle", R"(
     select o.*, (select code from billing.promo_codes where code_id = o.code_id), at_hand,
       code_id is not null and not reserves_promo_code as lacks_use, coalesce(coalesce(until, ends_at) <= now(), false) as has_ended,
-      billing.is_off_sale(o.product_id, o.user_id, o.currency) as is_off_sale,
+      o.subscription_id is null and billing.is_off_sale(o.product_id, o.user_id, o.currency) as is_off_sale,
       not exists (select from billing.unowned_contents(o.user_id, o.contents, o.until, o.progress_gated_course_ids))
         or o.state = 'expired' and (select had > 0 and o.quantity > max_count from billing.quantity_limit(o.product_id, o.user_id))
         or o.state = 'expired' and o.begins_at is not null and exists (select from billing.orders e
           where e.user_id = o.user_id and e.state = 'paid' and e.ends_at > o.begins_at and billing.is_repeat_purchase(e, o))
         as is_owned
     from billing.orders o, billing.order_balance(o.order_id) where order_id = $1)"};
+
+// Our own charge was judged just before it was made.
+constexpr db::statement select_own_charge{"billing.has_own_charge",
+    "select from billing.payments where order_id = $1 and state = 'succeeded' and charged_method_token is not null"};
 
 constexpr db::statement reclaim_code_use{"billing.reclaim_code_use", R"(
     with taken as (update billing.promo_codes c set redemption_count = redemption_count + 1 from billing.orders o
@@ -160,8 +165,7 @@ events::notification_requested purchase_notification(
     auto n = order_notification(events::sender::course_if(o.is_complimentary, course_id), o, "paid",
         o.is_renewal() ? say("“{title}” is renewed") : say("You now have access to “{title}”"),
         purchase_notification_text(o), {});
-    if (!o.is_renewal())
-        n.order_id = o.order_id;
+    n.order_id = o.order_id; // also of a renewal: after a long outage its buyer must join the channel again
     if (o.opens != unlock_mode::no_videos && !o.is_renewal())
         n.values["how"] = unlock_mode_text(tr, o.opens);
     if (!o.is_complimentary)
@@ -253,6 +257,15 @@ void notify_partial_payment(
     outbox::add(tx, service, n, because);
 }
 
+void close_order(db::transaction& tx, const base::uuid& order_id, order_state s)
+{
+    tx.exec(update_state, order_id, to_string(s));
+    release_promo_uses(tx, {order_id});
+    schedule_closing_payments(tx, {order_id});
+}
+
+} // namespace
+
 void refund_surplus_and_notify(
     db::transaction& tx, const order& o, const settlement& s, const events::cause& because)
 {
@@ -266,15 +279,6 @@ void refund_surplus_and_notify(
         because);
 }
 
-void close_order(db::transaction& tx, const base::uuid& order_id, order_state s)
-{
-    tx.exec(update_state, order_id, to_string(s));
-    release_promo_uses(tx, {order_id});
-    schedule_closing_payments(tx, {order_id});
-}
-
-} // namespace
-
 void settle_order(db::transaction& tx, const base::uuid& order_id, const events::cause& because)
 {
     lock_buyer_orders(tx, db::get<base::uuid>(tx.exec(select_buyer, order_id).at(0), "user_id"));
@@ -283,6 +287,9 @@ void settle_order(db::transaction& tx, const base::uuid& order_id, const events:
     settlement_input status{o.state, o.total.parts, db::get<std::int64_t>(r, "at_hand"),
         db::get<bool>(r, "is_owned"), db::get<bool>(r, "has_ended")};
     status.is_off_sale = db::get<bool>(r, "is_off_sale");
+    if (decide_settlement(status).pays_order && o.is_renewal() &&
+        tx.exec(select_own_charge, order_id).empty())
+        status.is_unusable = is_payment_unwanted(load_renewal_state(tx, o.subscription_id.value()));
     if (decide_settlement(status).pays_order && o.state == order_state::expired)
         status.has_seats = try_reclaim_expired_seats(tx, order_id);
     if (decide_settlement(status).pays_order && db::get<bool>(r, "lacks_use"))
@@ -291,8 +298,11 @@ void settle_order(db::transaction& tx, const base::uuid& order_id, const events:
     const bool is_waiting = o.state == order_state::open;
     if (outcome.pays_order)
         mark_order_paid(tx, order_id, because);
-    else if (is_waiting && status.at_hand >= status.total)
-        close_order(tx, order_id, next_state(o.state, order_trigger::cancelled).value());
+    else if (is_waiting && status.at_hand >= status.total) // a renewal may become due again
+        close_order(tx, order_id,
+            next_state(o.state,
+                o.is_renewal() && !status.is_owned ? order_trigger::timed_out : order_trigger::cancelled)
+                .value());
     else if (is_waiting && status.at_hand > 0)
         notify_partial_payment(tx, o, status.at_hand, because);
     if (outcome.refund_amount > 0)

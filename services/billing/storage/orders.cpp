@@ -13,7 +13,7 @@ namespace coursegate::billing {
 BOOST_DESCRIBE_STRUCT(order, (),
     (order_id, number, seller_id, product_id, user_id, email, title, term, created_at, expires_at, paid_at,
         begins_at, ends_at, holds_seats, quantity, returned, withheld_amount, tracking_tag, is_test,
-        subscription_id))
+        subscription_id, has_separate_email, terms_version))
 
 namespace {
 

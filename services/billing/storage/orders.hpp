@@ -14,6 +14,7 @@
 #include "coursegate/db/pool.hpp"
 #include "coursegate/events/envelope.hpp"
 #include "coursegate/site/actor.hpp"
+#include "domain/settlement_decision.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -51,6 +52,8 @@ struct order
     bool is_test = false;             // paid with test money or, while unpaid, last sent to a test account
     bool has_renewal_consent = false; // the buyer has agreed to automatic renewal
     std::optional<base::uuid> subscription_id{};
+    bool has_separate_email = false; // receipts go to `email`, whatever the account's address
+    std::string terms_version{};
 
     bool is_renewal() const { return subscription_id && *subscription_id != order_id; }
     bool is_free() const { return full_price.parts == 0 && !is_complimentary; } // by its price, not by a code
@@ -103,7 +106,13 @@ struct order_input
     std::optional<std::string> network{}; // as buyer_network() returns it
     // The terms of automatic renewal by `payment_method`, as the buyer has read them; nothing: a single purchase.
     std::optional<std::string> renewal_consent{};
+    // The renewals that the buyer was offered, as renewal_terms_key() writes them. The consent holds for these only.
+    std::vector<std::string> shown_renewal_terms{};
+    std::optional<std::string> terms_version{}; // that the buyer was shown; any other is rejected
 };
+
+// "month RUB 150000"
+std::string renewal_terms_key(std::string_view term, const money& price);
 
 struct placed_order
 {
@@ -146,6 +155,9 @@ quantity_limit quantity_limit_of(
 // Call after money was booked for this order. If the money is enough, marks the order paid and grants access.
 // domain/settlement_decision.hpp decides what happens to the rest, and the buyer is notified.
 void settle_order(db::transaction& tx, const base::uuid& order_id, const events::cause& because = {});
+// Refunds money that was booked for the order and pays nothing.
+void refund_surplus_and_notify(
+    db::transaction& tx, const order& o, const settlement& s, const events::cause& because);
 
 // Revokes access, after a full refund or a decision of staff. Access ends at once, however long the refund
 // takes.

@@ -29,7 +29,7 @@ constexpr db::statement lease_due_payments{"billing.lease_due_payments", R"(
         from due where p.payment_id = due.payment_id returning p.*, due.again)
     select t.payment_id, t.provider_idempotency_key, t.requested_at, t.again, coalesce(t.provider_object_id, '') as provider_object_id, t.amount,
       case when t.amount = o.total then o.quantity else 1 end as unit_count,
-      t.currency, t.poll_count, o.title, o.number, o.order_id, o.user_id, o.email, o.expires_at, n.telegram_id, a.*,
+      t.currency, t.poll_count, o.title, o.number, o.order_id, o.user_id, billing.receipt_email(o) as email, o.expires_at, n.telegram_id, a.*,
       o.holds_seats and o.state <> 'open' as is_to_close, t.is_prepayment, t.is_test as is_test_payment,
       t.saves_method, t.charged_method_token, (select ends_at from billing.orders
         where subscription_id = o.subscription_id and period = o.period - 1) as previous_end
@@ -47,7 +47,7 @@ constexpr db::statement lease_one_payment{"billing.lease_one_payment", R"(
         from due where p.payment_id = due.payment_id returning p.*, due.again)
     select t.payment_id, t.provider_idempotency_key, t.requested_at, t.again, coalesce(t.provider_object_id, '') as provider_object_id, t.amount,
       case when t.amount = o.total then o.quantity else 1 end as unit_count,
-      t.currency, t.poll_count, o.title, o.number, o.order_id, o.user_id, o.email, o.expires_at, n.telegram_id, a.*,
+      t.currency, t.poll_count, o.title, o.number, o.order_id, o.user_id, billing.receipt_email(o) as email, o.expires_at, n.telegram_id, a.*,
       o.holds_seats and o.state <> 'open' as is_to_close, t.is_prepayment, t.is_test as is_test_payment,
       t.saves_method, t.charged_method_token, (select ends_at from billing.orders
         where subscription_id = o.subscription_id and period = o.period - 1) as previous_end
@@ -172,7 +172,7 @@ void credit_payment(db::transaction& tx, const due_payment& p, const payment_res
     track_missing_receipt(
         tx, {asked.payment_id, asked.payment_id, a.provider_object_id, asked.amount, a.receipt});
     if (asked.saves_method)
-        add_saved_method(tx, asked.payment_id, a.saved_method);
+        add_saved_method(tx, asked.payment_id, a.saved_method, a.saved_method_label);
     settle_order(tx, asked.order_id);
 }
 
@@ -279,7 +279,11 @@ void credit_untracked_payment(db::transaction& tx, const untracked_payment& f, c
     post_to_ledger(tx, {f.order_id, db::get<base::uuid>(a, "seller_id")}, db::get<std::string>(a, "provider"),
         payment_entries(id, f.amount));
     add_saved_method(tx, id, f.saved_method);
-    settle_order(tx, f.order_id, because);
+    if (f.refund_reason)
+        refund_surplus_and_notify(
+            tx, load_order_for_update(tx, f.order_id), {false, f.amount.parts, *f.refund_reason}, because);
+    else
+        settle_order(tx, f.order_id, because);
 }
 
 } // namespace coursegate::billing

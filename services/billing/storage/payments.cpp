@@ -1,4 +1,5 @@
 #include "storage/payments.hpp"
+#include "storage/payment_method_change.hpp"
 
 #include "domain/input_checks.hpp"
 #include "domain/payment_limits.hpp"
@@ -12,6 +13,8 @@
 #include "coursegate/site/audit.hpp"
 #include "coursegate/site/request_error.hpp"
 #include "coursegate/texts/catalogue.hpp"
+
+#include <algorithm>
 
 namespace coursegate::billing {
 
@@ -34,7 +37,7 @@ constexpr db::statement mark_test_order{
     "billing.mark_test_order", "update billing.orders set is_test = $2 where order_id = $1"};
 
 constexpr db::statement select_method{"billing.select_method",
-    "select account_id, is_test, renewal = 'on' as offers_renewal, now() + payment_window as until from billing.provider_accounts"
+    "select account_id, is_test, now() + payment_window as until from billing.provider_accounts"
     " where seller_id = $1 and is_enabled and $2 = any (currencies) and provider = $3"
     " and (not is_test or billing.may_pay_in_test_mode($4, seller_id))"};
 
@@ -159,7 +162,7 @@ payment find_or_create_payment(db::transaction& tx, const base::uuid& order_id, 
     check_payment_quota(tx, order_id);
     const auto id = base::new_uuid();
     tx.exec(insert_payment, id, order_id, account_id, to_string(missing.currency), missing.parts,
-        base::new_uuid(), is_test, o.has_renewal_consent && db::get<bool>(found[0], "offers_renewal"));
+        base::new_uuid(), is_test, std::ranges::count(list_saving_providers(tx, o), method) > 0);
     return read_payment(tx.exec(select_payment, id)[0]);
 }
 

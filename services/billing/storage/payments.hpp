@@ -10,6 +10,7 @@
 #include "coursegate/db/pool.hpp"
 #include "coursegate/events/envelope.hpp"
 #include "coursegate/site/actor.hpp"
+#include "domain/settlement_decision.hpp"
 
 #include <chrono>
 #include <cstdint>
@@ -128,6 +129,7 @@ struct untracked_payment
     money amount;
     std::optional<base::time_point> paid_at{}; // by the provider's clock; nothing: now
     std::string saved_method{};
+    std::optional<auto_refund_reason> refund_reason{}; // set: it pays nothing, and is refunded
 };
 // Books the money once, and settles the order.
 void credit_untracked_payment(

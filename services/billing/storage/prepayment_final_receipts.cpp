@@ -32,7 +32,7 @@ constexpr db::statement lease_final_receipts{"billing.lease_final_receipts", R"(
         where payment_id = any (array(select payment_id from billing.final_receipts where next_check_at <= now()
           order by next_check_at limit $1 for no key update skip locked))
         returning *)
-    select t.payment_id, t.amount, t.poll_count, p.currency, coalesce(p.provider_object_id, '') as provider_object_id, o.title, o.email, a.*,
+    select t.payment_id, t.amount, t.poll_count, p.currency, coalesce(p.provider_object_id, '') as provider_object_id, o.title, billing.receipt_email(o) as email, a.*,
       case when t.amount * o.quantity = o.total * (o.quantity - o.returned) then o.quantity - o.returned else 1 end as unit_count
     from taken t join billing.payments p using (payment_id) join billing.provider_accounts a using (account_id)
     join billing.orders o using (order_id))"};

@@ -36,7 +36,7 @@ constexpr db::statement upsert_account{"billing.save_account", R"(
     on conflict (seller_id, provider) do update set is_enabled = excluded.is_enabled, settings = excluded.settings,
       currencies = excluded.currencies, payment_window = excluded.payment_window, secret_ciphertext = excluded.secret_ciphertext, checked_at = now(), last_error = '',
       webhook_secret_ciphertext = excluded.webhook_secret_ciphertext, is_test = excluded.is_test, issues_receipts = excluded.issues_receipts,
-      renewal = excluded.renewal)"};
+      renewal = excluded.renewal, secret_changed_at = case when $14 then now() else provider_accounts.secret_changed_at end)"};
 
 constexpr db::statement update_renewal_rejected{"billing.reject_renewal",
     "update billing.provider_accounts set renewal = 'rejected' where account_id = $1 and renewal = 'on'"};
@@ -162,10 +162,13 @@ void save_provider_account(
         return s.empty() ? db::param(nullptr)
                          : db::bytea_param(keys.encrypt(encryption_context(column, row), s));
     };
+    const auto stored = tx.exec(select_account_of, a.seller_id, a.provider);
+    const bool is_secret_changed =
+        !stored.empty() && read_provider_account(stored[0], keys).secret != a.secret;
     tx.exec(upsert_account, a.account_id, a.seller_id, a.provider, t.is_enabled, a.settings.dump(),
         currencies, t.payment_window.count(), sealed("secret_ciphertext", a.secret), a.webhook_token,
         sealed("webhook_secret_ciphertext", a.webhook_secret), a.mode.is_test, a.mode.issues_receipts,
-        std::string(t.offers_renewal ? "on" : "off"));
+        std::string(t.offers_renewal ? "on" : "off"), is_secret_changed);
     site::write_audit(tx, service, by, "payment_account.save",
         account_audit_target(tx, a.seller_id, a.provider), nullptr,
         {{"settings", a.settings}, {"currencies", currencies}, {"is_enabled", t.is_enabled},

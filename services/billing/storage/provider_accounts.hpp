@@ -36,6 +36,7 @@ struct account_input
     std::vector<currency> currencies{}; // to accept; empty: all that the provider takes
     bool is_enabled = true;
     bool offers_renewal = false;
+    std::int64_t subscriptions_affected = 0; // how many the seller accepts that these keys cannot charge
 };
 
 struct seller_account

@@ -36,11 +36,13 @@ constexpr db::statement select_known_orders{
 
 // Payments that succeeded here and are missing from the provider's list. Skips those of the last hour: they
 // may have succeeded after the list was read. Test keys and live keys have separate lists. After a restore, a
-// renewal may be older at the provider than its row is.
+// renewal may be older at the provider than its row is. A payment from before the key last changed may be in
+// another account.
 constexpr db::statement select_missing_at_provider{"billing.payments_not_there", R"(
     select payment_id, order_id, provider_object_id, amount, p.currency from billing.payments p join billing.orders o using (order_id)
     where account_id = $1 and p.state = 'succeeded' and provider_object_id is not null and not provider_object_id = any ($3)
       and least(p.created_at, o.begins_at) > $2::timestamptz + interval '1 day'
+      and p.created_at > (select secret_changed_at from billing.provider_accounts where account_id = $1)
       and succeeded_at < now() - interval '1 hour' and p.is_test = $4)"};
 
 constexpr db::statement update_reconciled{"billing.finish_comparison", R"(
@@ -160,6 +162,8 @@ void finish_reconciliation(
         record_discrepancy(tx, {discrepancy_kind::not_paid, id, db::get<std::string>(r, "provider_object_id"),
                                    db::get<base::uuid>(r, "payment_id"), db::get<base::uuid>(r, "order_id"),
                                    read_money(r, "amount", "currency"), {}});
+    if (c.account.provider == "stars")
+        record_unknown_star_charges(tx, c.account);
     tx.exec(update_reconciled, id);
 }
 

@@ -19,10 +19,10 @@ constexpr db::statement lease_refunds{"billing.lease_refunds", R"(
         from due where r.refund_id = due.refund_id returning r.*, due.again)
     select t.refund_id, t.provider_idempotency_key, t.requested_at, t.again, coalesce(t.provider_object_id, '') as provider_object_id, t.poll_count,
       t.amount, coalesce(t.unit_count, 1) as unit_count, t.reason, p.payment_id, p.currency, p.amount as payment_amount,
-      coalesce(p.provider_object_id, '') as payment_object_id, o.title, o.number, o.order_id, o.user_id, o.email,
+      coalesce(p.provider_object_id, '') as payment_object_id, o.title, o.number, o.order_id, o.user_id, billing.receipt_email(o) as email,
       p.is_prepayment, exists (select from billing.final_receipts s where s.payment_id = p.payment_id
         and s.state <> 'waiting' and t.refund_id <> all (s.earlier_refund_ids)) as is_after_second_receipt,
-      n.telegram_id, a.*
+      o.email as ordered_email, n.telegram_id, a.*
     from taken t join billing.payments p using (payment_id) join billing.provider_accounts a using (account_id)
     join billing.orders o using (order_id) left join accounts.v_notification_settings n on n.user_id = o.user_id)"};
 
@@ -60,6 +60,7 @@ due_refund read_due_refund(const pqxx::row& r, const base::keyring& keys)
     p.order_id = db::get<base::uuid>(r, "order_id");
     p.user_id = db::get<base::uuid>(r, "user_id");
     p.email = db::get<std::string>(r, "email");
+    one.has_new_email = p.email != db::get<std::string>(r, "ordered_email");
     p.telegram_id = db::get_optional<std::int64_t>(r, "telegram_id");
     return out;
 }

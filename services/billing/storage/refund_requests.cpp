@@ -1,4 +1,5 @@
 #include "storage/refund_requests.hpp"
+#include "storage/sale_notifications.hpp"
 
 #include "domain/input_checks.hpp"
 #include "domain/quantity_proration.hpp"
@@ -51,13 +52,6 @@ constexpr db::statement update_request{"billing.answer_refund_request",
     "update billing.refund_requests set state = $2, answer = $3 where order_id = $1"};
 
 // Authors and members who may issue refunds, and administrators who get the shop's order notifications.
-constexpr db::statement select_request_recipients{"billing.select_request_recipients", R"(
-    select user_id from (
-      select m.user_id from accounts.v_staff_permissions m join billing.v_seller_courses c using (course_id)
-      where c.seller_id = $1
-      union select user_id from billing.sale_notification_settings where seller_id = $1) p
-    where billing.can_manage_shop(user_id, $1, '{sales,refunds}'))"};
-
 constexpr db::statement select_waiting_requests{"billing.waiting_requests", R"(
     select order_id, o.number, r.reason from billing.refund_requests r join billing.orders o using (order_id)
     where o.seller_id = $1 and r.state = 'requested' and o.state = 'paid' order by r.requested_at)"};
@@ -124,9 +118,7 @@ void add_refund_request(db::transaction& tx, const order& o, const std::string& 
 {
     tx.exec(insert_request, o.order_id, reason);
     const auto id = base::to_string(o.order_id);
-    for (const auto& user_id :
-        db::column<base::uuid>(tx.exec(select_request_recipients, o.seller_id), "user_id"))
-    {
+    for (const auto& user_id : list_staff_to_notify(tx, o.seller_id, "refunds")) {
         events::notification_requested n(events::sender::school(), user_id, "sale/" + id + "/refund-asked",
             say("A buyer requested a refund"), say("“{title}”, order {number}"),
             {{"title", o.title}, {"number", std::to_string(o.number)}});

@@ -1,4 +1,6 @@
 #include "storage/renewals.hpp"
+#include "storage/renewal_state.hpp"
+#include "storage/subscription_alerts.hpp"
 
 #include "domain/renewal_decision.hpp"
 #include "storage/order_sql_helpers.hpp"
@@ -11,11 +13,6 @@
 
 namespace coursegate::billing {
 
-BOOST_DESCRIBE_STRUCT(renewal_state, (),
-    (now, renews_at, access_until, is_yearly, is_charged_by_provider, is_renewal_reminder_sent, is_past_due,
-        grace_days_left, retry_at, have_goods_ended, is_paused, is_replaced, is_order_cancelled,
-        is_order_expired))
-
 namespace {
 
 constexpr int max_steps_at_once = 10;
@@ -26,49 +23,27 @@ constexpr db::statement lease_subscriptions{"billing.lease_due_subscriptions", R
         order by due_at limit $1 for no key update skip locked))
     returning subscription_id)"};
 
-// A gift or a purchase by hand postpones our charge. Telegram keeps its own schedule, and its charge then pays for the
-// time after them.
+// A gift or a purchase by hand postpones our charge, and its refund brings the charge forward, though not into the past.
+// Telegram keeps its own schedule.
 constexpr db::statement update_term_end{"billing.follow_term_end", R"(
-    update billing.subscriptions s set paid_until = n.paid_until,
-      renews_at = case when o.currency = 'XTR' then s.renews_at else n.paid_until - make_interval(hours => $2) end,
+    update billing.subscriptions s set paid_until = last.ends_at, state = 'active', postponed_until = earliest,
+      renews_at = case when o.currency = 'XTR' then s.renews_at else greatest(last.ends_at, earliest) - make_interval(hours => $2) end,
       is_renewal_reminder_sent = s.is_renewal_reminder_sent and o.currency = 'XTR'
-    from billing.orders o, billing.next_period(o) n
-    where s.subscription_id = $1 and o.subscription_id = $1 and o.period = s.period and n.paid_until <> s.paid_until
-      and not exists (select from billing.orders where subscription_id = $1 and period = s.period + 1))"};
+    from billing.orders o, billing.last_order_of_term(o) last, now() as earliest
+    where s.subscription_id = $1 and o.subscription_id = $1 and o.period = s.period and last.ends_at <> s.paid_until)"};
 
-// `has_missed_stars`: Telegram's list of transactions was read well after the charge was due, and all of it is
-// credited. If the list cannot be read, we stop waiting after a whole period.
-constexpr db::statement select_renewal_state{"billing.renewal_state", R"(
-    select now() as now, s.renews_at, greatest(s.paid_until, o.grace_until) as access_until, o.term = 'year' as is_yearly,
-      o.currency = 'XTR' as is_charged_by_provider, s.is_renewal_reminder_sent, s.state = 'past_due' as is_past_due, s.grace_days_left,
-      coalesce(s.retry_at, now()) as retry_at, billing.have_goods_ended(o, n.ends_at) as have_goods_ended,
-      (select is_paused from billing.goods_status(o.product_id)) or a.is_test <> p.is_test
-        or (select bool_and(t.archived_at is not null) is true from billing.order_courses c
-          join catalog.v_course_titles t using (course_id) where c.order_id = o.order_id) as is_paused,
-      not exists (select from billing.unowned_contents(o.user_id, o.contents, null, o.progress_gated_course_ids))
-        or n.paid_until > s.paid_until
-        or exists (select from billing.orders e join billing.subscriptions t on t.subscription_id = e.order_id
-          where e.user_id = o.user_id and t.state <> 'cancelled' and billing.is_repeat_purchase(e, o)
-            and (t.created_at, t.subscription_id) > (s.created_at, s.subscription_id)) as is_replaced,
-      coalesce(due.state = 'cancelled', false) as is_order_cancelled,
-      coalesce(due.state = 'expired', false) as is_order_expired,
-      coalesce(s.pending_cancel_reason, (select 'erasure' from accounts.v_closed_accounts
-        where user_id = o.user_id and merged_into is null)) as pending_cancel_reason,
-      charge.state as charge_state, charge.detail as charge_detail,
-      case when o.currency = 'XTR' then now() > s.renews_at + interval '30 days' or exists (
-        select from telegram.v_star_payments f join telegram.v_bots b on b.name = f.bot
-        where f.charge_id = p.provider_object_id and b.star_transactions_read_at > s.renews_at + interval '2 hours' and not exists (
-          select from telegram.v_star_payments c where c.payment_id = f.payment_id and not exists (
-            select from billing.payments k where k.account_id = p.account_id and k.provider_object_id = c.charge_id)))
-        else false end as has_missed_stars
-    from billing.subscriptions s
-    join billing.orders o on o.subscription_id = s.subscription_id and o.period = s.period
-    join billing.payments p on p.payment_id = s.payment_id join billing.provider_accounts a using (account_id)
-    cross join billing.next_period(o) n
-    left join billing.orders due on due.subscription_id = s.subscription_id and due.period = s.period + 1
-    left join lateral (select state, detail from billing.payments
-      where order_id = due.order_id and charged_method_token is not null order by created_at desc limit 1) charge on true
-    where s.subscription_id = $1)"};
+constexpr db::statement update_hold{"billing.hold_subscription",
+    "update billing.subscriptions set state = 'active', hold_reason = $2, held_at = now() where subscription_id = $1"};
+
+constexpr db::statement update_resumed{"billing.resume_subscription",
+    "update billing.subscriptions set state = 'active', hold_reason = null where subscription_id = $1"};
+
+constexpr db::statement update_schedule{"billing.reschedule_subscription", R"(
+    update billing.subscriptions set postponed_until = $2, renews_at = $3, is_renewal_reminder_sent = false
+    where subscription_id = $1)"};
+
+constexpr db::statement update_period_start{"billing.make_up_outage",
+    "update billing.subscriptions set postponed_until = $2 where subscription_id = $1"};
 
 constexpr db::statement update_reminded{"billing.update_reminded", R"(
     update billing.subscriptions set is_renewal_reminder_sent = true, renews_at = greatest(renews_at, $2::timestamptz)
@@ -84,14 +59,17 @@ constexpr db::statement update_due_at{
 // The order has what the seller has added to the product, and loses nothing that the seller has removed. It takes no
 // check of seats, because the subscriber has one.
 constexpr db::statement insert_renewal_order{"billing.open_next_period", R"(
-    insert into billing.orders (order_id, subscription_id, period, seller_id, product_id, user_id, email, mailbox_id, title,
+    insert into billing.orders (order_id, subscription_id, period, seller_id, product_id, user_id, mailbox_id, title,
       term, days, currency, full_price, total, renewal_consent, is_test, contents, unlock_mode, progress_gated_course_ids,
-      begins_at, ends_at, billing_cycle_anchor, months, expires_at, state)
-    select billing.renewal_order_id($1, s.period + 1), $1, s.period + 1, o.seller_id, o.product_id, o.user_id, o.email,
+      begins_at, ends_at, billing_cycle_anchor, months, expires_at, email, has_separate_email, terms_version, state)
+    select billing.renewal_order_id($1, s.period + 1), $1, s.period + 1, o.seller_id, o.product_id, o.user_id,
       o.mailbox_id, o.title, o.term, o.days, o.currency, o.full_price, o.full_price, o.renewal_consent, o.is_test,
       case when has_grown then today.contents else o.contents end, case when has_grown then mode.unlock_mode else o.unlock_mode end,
       case when has_grown then mode.progress_gated_course_ids else o.progress_gated_course_ids end,
       n.begins_at, n.ends_at, n.billing_cycle_anchor, n.months, n.ends_at,
+      billing.receipt_email(o), o.has_separate_email,
+      case when has_grown and exists (select from billing.products p where p.product_id = o.product_id and p.term = o.term)
+        then billing.terms_version(o.product_id) else o.terms_version end,
       case when s.state <> 'cancelled' then 'open' when s.period < s.pending_cancel_period then 'expired' else 'cancelled' end
     from billing.subscriptions s join billing.orders o on o.subscription_id = s.subscription_id and o.period = s.period,
       billing.next_period(o) n, billing.product_unlock_mode(o.product_id) mode,
@@ -99,6 +77,22 @@ constexpr db::statement insert_renewal_order{"billing.open_next_period", R"(
       billing.have_contents_grown(today.contents, o.contents) as has_grown
     where s.subscription_id = $1
       and not exists (select from billing.orders where subscription_id = $1 and period = s.period + 1))"};
+
+// An order that was postponed, or whose whole period has passed unpaid, gets the dates that are due now.
+constexpr db::statement update_reopened{"billing.reopen_next_period", R"(
+    update billing.orders due set state = $3, begins_at = n.begins_at, ends_at = n.ends_at, expires_at = n.ends_at,
+      billing_cycle_anchor = n.billing_cycle_anchor, months = n.months
+    from billing.subscriptions s join billing.orders o using (subscription_id, period), billing.next_period(o) n
+    where s.subscription_id = $1 and s.state <> 'cancelled' and due.subscription_id = $1 and due.period = s.period + 1
+      and due.state = any ($2) and (due.state <> $3 or due.ends_at <> n.ends_at))"};
+
+// The order may be weeks old, after a hold or an abandoned change of card. It gets what the seller has added since.
+constexpr db::statement update_grown_contents{"billing.grow_next_period", R"(
+    update billing.orders o set contents = billing.current_contents(o.product_id),
+      (unlock_mode, progress_gated_course_ids) = (select m.unlock_mode, m.progress_gated_course_ids from billing.product_unlock_mode(o.product_id) m),
+      terms_version = case when exists (select from billing.products p where p.product_id = o.product_id and p.term = o.term)
+        then billing.terms_version(o.product_id) else o.terms_version end
+    where o.subscription_id = $1 and o.state = 'open' and billing.have_contents_grown(billing.current_contents(o.product_id), o.contents))"};
 
 constexpr db::statement select_next_order{"billing.order_of_next_period", R"(
     select billing.renewal_order_id(subscription_id, period + 1) as order_id from billing.subscriptions
@@ -116,9 +110,8 @@ constexpr db::statement insert_charge{"billing.charge_saved_method", R"(
     on conflict (payment_id) do update set charged_method_token = excluded.charged_method_token)"};
 
 constexpr db::statement select_chargeable{"billing.may_charge", R"(
-    select from billing.payments p join billing.orders o using (order_id) join billing.subscriptions s using (subscription_id)
-    where p.payment_id = $1 and o.state = 'open' and o.ends_at > now() and s.pending_cancel_reason is null
-      and not exists (select from accounts.v_closed_accounts where user_id = o.user_id and merged_into is null))"};
+    select o.subscription_id from billing.payments p join billing.orders o using (order_id)
+    where p.payment_id = $1 and o.state = 'open' and o.ends_at > now())"};
 
 constexpr db::statement update_woken{"billing.wake_subscription", R"(
     update billing.subscriptions set due_at = now()
@@ -130,6 +123,9 @@ constexpr db::statement cancel_expired_period{"billing.cancel_expired_period", R
 
 constexpr db::statement select_credited{"billing.is_charge_credited",
     "select from billing.payments where account_id = $1 and provider_object_id = $2"};
+
+constexpr db::statement select_returned_charge{"billing.is_charge_returned",
+    "select from telegram.v_star_payments where charge_id = $1 and returned_at is not null"};
 
 constexpr db::statement select_subscription_of_period{"billing.subscription_of_period", R"(
     select subscription_id, true as has_order from billing.orders where order_id = $1 and seller_id = $2 and period > 1
@@ -146,44 +142,69 @@ constexpr db::statement insert_lost_payment{"billing.restore_renewal_payment", R
 constexpr db::statement select_same_payment{"billing.is_same_payment",
     "select from billing.payments where payment_id = $1 and coalesce(provider_object_id = $2, true)"};
 
-// Returns the ID of the next period's order, which it creates if need be.
-base::uuid open_next_period(db::transaction& tx, const base::uuid& subscription_id)
-{
-    tx.exec(insert_renewal_order, subscription_id);
-    return db::get<base::uuid>(tx.exec(select_next_order, subscription_id)[0], "order_id");
-}
-
 void start_charge(db::transaction& tx, const base::uuid& subscription_id)
 {
     tx.exec(insert_charge, open_next_period(tx, subscription_id));
     tx.wake_after_commit(std::string(payments_topic));
 }
 
-renewal_state load_renewal_state(db::transaction& tx, const base::uuid& subscription_id)
+void follow_term_end(db::transaction& tx, const base::uuid& id)
 {
-    tx.exec(update_term_end, subscription_id, charge_lead_time.count());
-    const auto r = tx.exec(select_renewal_state, subscription_id).at(0);
-    auto out = db::read<renewal_state>(r);
-    if (const auto why = db::get_optional<std::string>(r, "pending_cancel_reason"))
-        out.lost_cancellation = parse_cancel_reason(*why);
-    const auto charge = db::get_optional<std::string>(r, "charge_state");
-    if (charge == "cancelled" || charge == "failed")
-        out.charge = classify_decline(db::get<std::string>(r, "charge_detail"));
-    else if (charge)
-        out.charge = charge_status::pending;
-    else if (db::get<bool>(r, "has_missed_stars")) // only Telegram can try again
-        out.charge = charge_status::declined_for_good;
-    return out;
+    if (tx.exec(update_term_end, id, charge_lead_time.count()).affected_rows() > 0)
+        close_unpaid_period(tx, id, order_trigger::timed_out);
+}
+
+void hold_renewal(db::transaction& tx, const base::uuid& id, hold_reason why)
+{
+    tx.exec(update_hold, id, to_string(why));
+    close_unpaid_period(tx, id, order_trigger::timed_out);
+    if (why == hold_reason::blocked) // the timer may not have noticed it yet
+        track_blocked_subscribers(tx);
+    notify_renewal_postponed(tx, find_subscription(tx, id).value());
+}
+
+// Telegram's charge pays the next period, or is refunded. One that is refunded already comes again after a restore.
+void assign_due_charge(db::transaction& tx, const base::uuid& id, untracked_payment& charge)
+{
+    auto s = load_renewal_state(tx, id);
+    s.charge = charge_status::none; // it was not missed after all
+    const auto why = reason_to_postpone(s);
+    if (why && why != s.hold)
+        hold_renewal(tx, id, *why);
+    if (why || !tx.exec(select_returned_charge, charge.provider_object_id).empty()) {
+        const base::time_point next_charge = charge.paid_at.value() + star_period;
+        tx.exec(update_schedule, id, next_charge, next_charge);
+        wake_subscription_of(tx, id);
+        charge.refund_reason = auto_refund_reason::unusable;
+        return;
+    }
+    tx.exec(update_schedule, id, std::max(start_after_outage(s), s.period.usable_from), s.renews_at);
+    charge.order_id = open_next_period(tx, id);
 }
 
 void carry_out(db::transaction& tx, const base::uuid& id, const renewal_state& s, const renewal_step& step)
 {
     switch (step.action) {
     case renewal_action::wait:
-        tx.exec(update_due_at, id, step.wait_until);
+        tx.exec(update_due_at, id, step.at);
         return;
     case renewal_action::extend_access:
-        set_extended_access(tx, id, s.now + std::chrono::days(grace_days));
+        set_extended_access(tx, id, step.at);
+        return;
+    case renewal_action::hold:
+        hold_renewal(tx, id, step.hold);
+        return;
+    case renewal_action::reschedule:
+        tx.exec(update_resumed, id);
+        tx.exec(update_schedule, id, step.at,
+            s.is_charged_by_provider ? s.renews_at : step.at - charge_lead_time);
+        if (step.at != s.next_period_at)
+            close_unpaid_period(tx, id, order_trigger::timed_out);
+        return;
+    case renewal_action::make_up_outage:
+        tx.exec(update_period_start, id, step.at);
+        if (s.charge != charge_status::none) // its order has the old dates
+            open_next_period(tx, id);
         return;
     case renewal_action::remind:
         tx.exec(update_reminded, id, s.is_charged_by_provider ? s.renews_at : s.now + min_notice);
@@ -196,11 +217,13 @@ void carry_out(db::transaction& tx, const base::uuid& id, const renewal_state& s
         open_next_period(tx, id);
         tx.exec(update_grace, id, grace_days);
         notify_renewal_failed(tx, find_subscription(tx, id).value(), s.charge == charge_status::declined);
+        notify_staff_of_unknown_card(tx, id);
         return;
     case renewal_action::retry_charge:
         start_charge(tx, id);
         [[fallthrough]];
     case renewal_action::use_grace_day:
+        open_next_period(tx, id);
         tx.exec(update_grace, id, s.grace_days_left - 1);
         return;
     case renewal_action::cancel:
@@ -214,6 +237,15 @@ void carry_out(db::transaction& tx, const base::uuid& id, const renewal_state& s
 const db::due_condition subscription_is_due{
     std::chrono::seconds(2), "(select min(due_at) from billing.subscriptions) <= now()"};
 
+base::uuid open_next_period(db::transaction& tx, const base::uuid& subscription_id)
+{
+    const auto [from, to] = transition_for(order_trigger::reopened);
+    tx.exec(update_reopened, subscription_id, from, to);
+    tx.exec(update_grown_contents, subscription_id);
+    tx.exec(insert_renewal_order, subscription_id);
+    return db::get<base::uuid>(tx.exec(select_next_order, subscription_id)[0], "order_id");
+}
+
 std::vector<base::uuid> claim_due_subscriptions(db::transaction& tx, int limit)
 {
     return db::column<base::uuid>(tx.exec(lease_subscriptions, limit), "subscription_id");
@@ -223,6 +255,7 @@ void advance_subscription(db::transaction& tx, const base::uuid& subscription_id
 {
     if (load_subscription_for_update(tx, subscription_id).is_cancelled())
         return;
+    follow_term_end(tx, subscription_id);
     for (int steps = 0; steps < max_steps_at_once; ++steps) {
         const auto state = load_renewal_state(tx, subscription_id);
         const auto step = decide_renewal(state);
@@ -235,7 +268,9 @@ void advance_subscription(db::transaction& tx, const base::uuid& subscription_id
 
 bool may_charge(db::transaction& tx, const base::uuid& payment_id)
 {
-    return !tx.exec(select_chargeable, payment_id).empty();
+    const auto found = tx.exec(select_chargeable, payment_id);
+    return !found.empty() &&
+           is_charge_still_due(load_renewal_state(tx, db::get<base::uuid>(found[0], "subscription_id")));
 }
 
 void wake_subscription_of(db::transaction& tx, const base::uuid& order_id)
@@ -251,17 +286,19 @@ void credit_provider_renewal(db::transaction& tx, const base::uuid& subscription
     if (!tx.exec(select_credited, charge.account_id, charge.provider_object_id).empty())
         return;
     if (!s.is_cancelled()) { // we may have been down when the subscription should have ended
+        follow_term_end(tx, subscription_id);
         const auto step = decide_renewal(load_renewal_state(tx, subscription_id));
         if (step.action == renewal_action::cancel && step.reason != cancel_reason::payment_failed)
             cancel_subscription(tx, subscription_id, step.reason, because);
         s = find_subscription(tx, subscription_id).value();
     }
-    if (s.is_cancelled() || charge.paid_at > s.renews_at - std::chrono::days(grace_days))
-        charge.order_id = open_next_period(tx, subscription_id);
     if (s.is_cancelled()) {
+        charge.order_id = open_next_period(tx, subscription_id);
         const auto [from, to] = transition_for(order_trigger::cancelled);
         tx.exec(cancel_expired_period, charge.order_id, from, to);
     }
+    else if (charge.paid_at > s.renews_at - std::chrono::days(grace_days))
+        assign_due_charge(tx, subscription_id, charge);
     credit_untracked_payment(tx, charge, because);
 }
 

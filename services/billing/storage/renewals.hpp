@@ -21,13 +21,16 @@ std::vector<base::uuid> claim_due_subscriptions(db::transaction& tx, int limit);
 // Does all that is due for the subscription now, and plans the next look at it. Idempotent.
 void advance_subscription(db::transaction& tx, const base::uuid& subscription_id);
 
-// Whether the payment worker may still start this charge of a saved method: its order is open, and its period runs.
+// Returns the ID of the next period's order, which it creates or reopens if need be. Lock the subscription first.
+base::uuid open_next_period(db::transaction& tx, const base::uuid& subscription_id);
+
+// Whether the payment worker may still start this charge of a saved method: its order is open, and its period is usable.
 bool may_charge(db::transaction& tx, const base::uuid& payment_id);
 // Call when such a charge has been declined.
 void wake_subscription_of(db::transaction& tx, const base::uuid& order_id);
 
 // Credits a charge that Telegram has made for the subscription. It pays the next period if that is due. It is refunded
-// if it is early, or if the subscription is cancelled; `charge.order_id` is the order of its invoice.
+// if it is early, or if the subscription is on hold or cancelled; `charge.order_id` is the order of its invoice.
 void credit_provider_renewal(db::transaction& tx, const base::uuid& subscription_id, untracked_payment charge,
     const events::cause& because);
 

@@ -34,6 +34,13 @@ constexpr db::statement select_order_recipients{"billing.select_order_recipients
     where o.order_id = $1 and n.frequency = 'each' and o.total > 0
       and billing.can_manage_shop(n.user_id, n.seller_id, '{sales}'))"};
 
+constexpr db::statement select_staff_to_notify{"billing.select_staff_to_notify", R"(
+    select user_id from (
+      select m.user_id from accounts.v_staff_permissions m join billing.v_seller_courses c using (course_id)
+      where c.seller_id = $1
+      union select user_id from billing.sale_notification_settings where seller_id = $1) p
+    where billing.can_manage_shop(user_id, $1, array['sales', $2::text]))"};
+
 // A day begins at seven in the evening. What was earned in each currency is a row, and the free orders are
 // another, without a currency. Those who hear of each payment get only that one.
 constexpr db::statement claim_due_digests{"billing.claim_due_digests", R"(
@@ -81,6 +88,12 @@ void set_notification_frequency(
         tx.exec(upsert_frequency, seller_id, user_id, how);
     else
         throw site::invalid("notifications", "The notification frequency must be one of each, daily, none.");
+}
+
+std::vector<base::uuid> list_staff_to_notify(
+    db::transaction& tx, const base::uuid& seller_id, const std::string& permission)
+{
+    return db::column<base::uuid>(tx.exec(select_staff_to_notify, seller_id, permission), "user_id");
 }
 
 void notify_staff_of_order(db::transaction& tx, const base::uuid& order_id, const events::cause& because)

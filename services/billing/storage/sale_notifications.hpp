@@ -24,4 +24,8 @@ void notify_staff_of_order(db::transaction& tx, const base::uuid& order_id, cons
 // subscribers one of the free orders. Removes the subscriptions of people who have left.
 void send_daily_sales_digests(db::transaction& tx);
 
+// The shop's staff who have the permission, such as "refunds".
+std::vector<base::uuid> list_staff_to_notify(
+    db::transaction& tx, const base::uuid& seller_id, const std::string& permission);
+
 } // namespace coursegate::billing

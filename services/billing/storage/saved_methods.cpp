@@ -7,7 +7,10 @@ namespace coursegate::billing {
 namespace {
 
 constexpr db::statement insert_saved_method{"billing.add_saved_method",
-    "insert into billing.saved_methods (payment_id, token, detach_at) values ($1, $2, now()) on conflict do nothing"};
+    "insert into billing.saved_methods (payment_id, token, label, detach_at) values ($1, $2, $3, now()) on conflict do nothing"};
+
+constexpr db::statement select_label{"billing.saved_method_label",
+    "select label from billing.saved_methods join billing.subscriptions using (payment_id) where subscription_id = $1"};
 
 constexpr db::statement update_kept{
     "billing.keep_saved_method", "update billing.saved_methods set detach_at = null where payment_id = $1"};
@@ -39,10 +42,17 @@ constexpr db::statement delete_method{
 const db::due_condition method_release_is_due{
     std::chrono::seconds(2), "(select min(detach_at) from billing.saved_methods) <= now()"};
 
-void add_saved_method(db::transaction& tx, const base::uuid& payment_id, const std::string& token)
+void add_saved_method(
+    db::transaction& tx, const base::uuid& payment_id, const std::string& token, const std::string& label)
 {
     if (!token.empty())
-        tx.exec(insert_saved_method, payment_id, token);
+        tx.exec(insert_saved_method, payment_id, token, label);
+}
+
+std::string load_saved_method_label(db::transaction& tx, const base::uuid& subscription_id)
+{
+    const auto found = tx.exec(select_label, subscription_id);
+    return found.empty() ? std::string() : db::get<std::string>(found[0], "label");
 }
 
 void keep_saved_method(db::transaction& tx, const base::uuid& payment_id)

@@ -15,7 +15,10 @@
 namespace coursegate::billing {
 
 // Does nothing if `token` is empty.
-void add_saved_method(db::transaction& tx, const base::uuid& payment_id, const std::string& token);
+void add_saved_method(db::transaction& tx, const base::uuid& payment_id, const std::string& token,
+    const std::string& label = {});
+// Of the method that pays the subscription. Empty if the provider names none, or if it has been revoked.
+std::string load_saved_method_label(db::transaction& tx, const base::uuid& subscription_id);
 void keep_saved_method(db::transaction& tx, const base::uuid& payment_id);
 void schedule_method_release(db::transaction& tx, const base::uuid& payment_id);
 

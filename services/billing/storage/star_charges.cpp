@@ -66,6 +66,20 @@ constexpr db::statement select_star_refunds{"billing.star_refunds_of_invoice", R
       join billing.payments p on p.account_id = i.account_id and p.provider_object_id = s.charge_id
     where s.payment_id = $1)"};
 
+// A refund that Telegram has not made within an hour opens the discrepancy again. Older charges may be those of
+// purged orders.
+constexpr db::statement insert_unknown_charges{"billing.record_unknown_star_charges", R"(
+    insert into billing.discrepancies as d (discrepancy_id, kind, account_id, provider_object_id, provider_amount, provider_currency)
+    select gen_random_uuid(), 'unknown', $1, s.charge_id, s.stars, 'XTR' from telegram.v_star_payments s
+    where s.bot = $2 and s.returned_at is null and s.paid_at > now() - interval '11 months'
+      and not exists (select from billing.payments p where p.payment_id = s.payment_id)
+    on conflict (account_id, provider_object_id, kind) do update set settled_at = null, settled_by = null, remedy = null
+    where d.remedy = 'refund' and d.settled_at < now() - interval '1 hour')"};
+
+constexpr db::statement select_first_charge{"billing.first_charge_of_invoice", R"(
+    select f.charge_id from telegram.v_star_payments s join telegram.v_star_payments f using (payment_id)
+    where s.charge_id = $1 order by f.paid_at, f.charge_id limit 1)"};
+
 star_charge read_star_charge(const pqxx::row& r)
 {
     auto out = db::read<star_charge>(r);
@@ -136,7 +150,7 @@ void record_star_charge(db::transaction& tx, const events::stars_paid& e, const 
 {
     const auto found = tx.exec(select_invoiced, e.payment_id, e.charge_id);
     if (found.empty())
-        return; // the invoice is another installation's, or is not paid
+        return; // it is not paid, or reconciliation will find its invoice unknown
     const auto r = found[0];
     if (db::get<bool>(r, "is_first")) {
         schedule_payment_poll(tx, e.payment_id);
@@ -153,6 +167,19 @@ void record_star_charge(db::transaction& tx, const events::stars_paid& e, const 
         credit_provider_renewal(tx, *subscription_id, charge, because);
     else
         credit_untracked_payment(tx, charge, because);
+}
+
+void record_unknown_star_charges(db::transaction& tx, const provider_account& a)
+{
+    if (const auto bot = find_seller_bot(tx, a.seller_id))
+        tx.exec(insert_unknown_charges, a.account_id, *bot);
+}
+
+void refund_unknown_star_charge(db::transaction& tx, const std::string& charge_id)
+{
+    for (const auto& first : db::column<std::string>(tx.exec(select_first_charge, charge_id), "charge_id"))
+        request_star_cancellation(tx, first);
+    request_star_refund(tx, charge_id, base::new_uuid());
 }
 
 void schedule_stars_poll(db::transaction& tx, const base::uuid& payment_id)

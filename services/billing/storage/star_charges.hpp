@@ -60,4 +60,9 @@ void record_star_charge(db::transaction& tx, const events::stars_paid& e, const 
 // the invoice's subscription if the buyer has done so in Telegram.
 void schedule_stars_poll(db::transaction& tx, const base::uuid& payment_id);
 
+// Records a discrepancy for each charge of the seller's bot whose invoice we do not have, as after a restore.
+void record_unknown_star_charges(db::transaction& tx, const provider_account& a);
+// Asks the bot, through the outbox, to refund such a charge and to stop its subscription. The ledger never had it.
+void refund_unknown_star_charge(db::transaction& tx, const std::string& charge_id);
+
 } // namespace coursegate::billing

@@ -81,10 +81,19 @@ constexpr db::statement select_end{"billing.renewable_until",
     " where o.user_id = $1 and product_id = $2 and o.state = 'paid' and o.ends_at > now()"
     " and p.term in ('days', 'month', 'year')"};
 
+// As in billing.pay_order, the term follows what the buyer has paid for the same contents, in any product.
 constexpr db::statement select_new_term_end{"billing.end_of_new_term", R"(
-    select billing.months_later(now(), case term when 'month' then 1 when 'year' then 12 end,
+    select billing.months_later(coalesce(last.anchor, now()), coalesce(last.months, 0) + case p.term when 'month' then 1 when 'year' then 12 end,
       (select time_zone from accounts.v_notification_settings where user_id = $1)) as ends_at
-    from billing.products where product_id = $2)"};
+    from billing.products p left join lateral (
+      select e.months, case when e.months is null then e.ends_at else e.billing_cycle_anchor end as anchor from billing.orders e
+      where e.user_id = $1 and e.state = 'paid' and e.ends_at > now() and billing.is_repeat_purchase(billing.prospective_order($1, $2), e)
+      order by e.ends_at desc limit 1) last on true
+    where p.product_id = $2)"};
+
+constexpr db::statement select_replaced_subscription{"billing.would_replace_subscription", R"(
+    select from billing.subscriptions s join billing.orders o using (subscription_id, period)
+    where s.subscription_id = $2 and billing.holds_order(billing.prospective_order(o.user_id, $1), o))"};
 
 // Counts as billing.pay_order does.
 constexpr db::statement select_next_end{"billing.end_after_renewal", R"(
@@ -103,6 +112,12 @@ std::set<base::uuid> read_product_ids(const pqxx::result& rows)
         out.insert(db::get<base::uuid>(r, "product_id"));
     return out;
 }
+
+constexpr db::statement select_terms_version{
+    "billing.terms_version", "select coalesce(billing.terms_version($1), '') as version"};
+
+constexpr db::statement select_subscription_prices{"billing.subscription_prices",
+    "select product_id, currency from billing.subscription_prices where product_id = any ($1)"};
 
 } // namespace
 
@@ -186,6 +201,26 @@ std::optional<base::time_point> term_end_after_renewal(
 {
     const auto found = tx.exec(select_next_end, user_id, product_id);
     return found.empty() ? std::nullopt : db::get_optional<base::time_point>(found[0], "ends_at");
+}
+
+std::string load_terms_version(db::transaction& tx, const base::uuid& product_id)
+{
+    return db::get<std::string>(tx.exec(select_terms_version, product_id)[0], "version");
+}
+
+std::set<std::pair<base::uuid, std::string>> list_subscription_prices(
+    db::transaction& tx, const std::vector<base::uuid>& product_ids)
+{
+    std::set<std::pair<base::uuid, std::string>> out;
+    for (const auto& r : tx.exec(select_subscription_prices, product_ids))
+        out.emplace(db::get<base::uuid>(r, "product_id"), db::get<std::string>(r, "currency"));
+    return out;
+}
+
+bool would_replace_subscription(
+    db::transaction& tx, const base::uuid& product_id, const base::uuid& subscription_id)
+{
+    return !tx.exec(select_replaced_subscription, product_id, subscription_id).empty();
 }
 
 } // namespace coursegate::billing

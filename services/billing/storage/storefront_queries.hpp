@@ -69,8 +69,19 @@ std::optional<base::time_point> renewable_term_end(
 // When the term would end after that renewal.
 std::optional<base::time_point> term_end_after_renewal(
     db::transaction& tx, const base::uuid& user_id, const base::uuid& product_id);
-// The end of a month or a year of the product that begins now; nothing for a product with another term.
+// The end of a month or a year of the product that is bought now; nothing for a product with another term.
 std::optional<base::time_point> end_of_new_term(
     db::transaction& tx, const base::uuid& user_id, const base::uuid& product_id);
+
+// See billing.terms_version(). Read it in the same snapshot as what the buyer is shown.
+std::string load_terms_version(db::transaction& tx, const base::uuid& product_id);
+
+// The products and currencies ("RUB") in which everybody can subscribe.
+std::set<std::pair<base::uuid, std::string>> list_subscription_prices(
+    db::transaction& tx, const std::vector<base::uuid>& product_ids);
+
+// Whether subscribing to the product would end that subscription.
+bool would_replace_subscription(
+    db::transaction& tx, const base::uuid& product_id, const base::uuid& subscription_id);
 
 } // namespace coursegate::billing

@@ -24,6 +24,32 @@ events::notification_requested subscription_notification(db::transaction& tx, co
     return n;
 }
 
+// A charge is announced again after a hold, even if its date has stayed.
+std::string schedule_key(const subscription& s)
+{
+    return base::to_iso8601(s.renews_at) + (s.held_at ? "/" + base::to_iso8601(*s.held_at) : "");
+}
+
+std::string_view hold_cause(hold_reason why)
+{
+    switch (why) {
+    case hold_reason::covered:
+        return say("You currently have this access from another source.");
+    case hold_reason::blocked:
+        return say("The school has restricted your access.");
+    case hold_reason::unavailable:
+        return say("The content is paused or unavailable right now.");
+    case hold_reason::course_ending:
+        return say("The course closes before the next period would end.");
+    case hold_reason::archived:
+        return say(
+            "The course is archived. Unless it is restored, your subscription ends with the paid period.");
+    case hold_reason::payment_setup:
+        return say("The seller cannot accept your payment right now.");
+    }
+    throw std::logic_error("billing: unknown reason for a hold");
+}
+
 } // namespace
 
 std::string path_of_subscription(const base::uuid& subscription_id)
@@ -33,8 +59,7 @@ std::string path_of_subscription(const base::uuid& subscription_id)
 
 void notify_upcoming_renewal(db::transaction& tx, const subscription& s)
 {
-    auto n = subscription_notification(tx, s, "reminder/" + base::to_iso8601(s.renews_at),
-        say("“{title}” renews soon"),
+    auto n = subscription_notification(tx, s, "reminder/" + schedule_key(s), say("“{title}” renews soon"),
         say("Next payment: {amount}, {when}. If you do not want to renew, cancel your subscription before then."));
     n.times = {{"when", s.renews_at}};
     n.until = s.renews_at;
@@ -44,7 +69,8 @@ void notify_upcoming_renewal(db::transaction& tx, const subscription& s)
 void notify_renewal_failed(db::transaction& tx, const subscription& s, bool will_retry)
 {
     const auto order_id = base::to_string(s.unpaid_order_id.value());
-    auto n = subscription_notification(tx, s, "failed/" + order_id, say("We could not renew “{title}”"),
+    auto n = subscription_notification(tx, s, "failed/" + order_id + "/" + schedule_key(s),
+        say("We could not renew “{title}”"),
         will_retry
             ? say("Your payment of {amount} did not go through. We will try again tomorrow, or you can pay another way. You keep your access until {when}.")
             : say("Your payment of {amount} did not go through. Pay by {when} to keep your access."));
@@ -53,9 +79,29 @@ void notify_renewal_failed(db::transaction& tx, const subscription& s, bool will
     outbox::add(tx, service, n);
 }
 
+std::string hold_explanation(const subscription& s, const std::string& language)
+{
+    static const texts::catalogue all;
+    std::string out(all.text(language, hold_cause(s.hold.value())));
+    if (s.hold != hold_reason::archived)
+        out.append(" ").append(all.text(language,
+            s.provider == "stars"
+                ? say("If Telegram charges you in the meantime, we will refund the Stars.")
+                : say("You will not be charged in the meantime, and we will notify you before payments resume.")));
+    return out;
+}
+
+void notify_renewal_postponed(db::transaction& tx, const subscription& s)
+{
+    auto n = subscription_notification(tx, s, "postponed/" + schedule_key(s),
+        say("Renewal of “{title}” is on hold"), say("{why} You can cancel your subscription at any time."));
+    n.values["why"] = hold_explanation(s, locale_of_user(tx, s.user_id).language);
+    outbox::add(tx, service, n);
+}
+
 void notify_subscription_cancelled(db::transaction& tx, const subscription& s, const events::cause& because)
 {
-    const bool has_access = s.paid_until > base::now();
+    const bool has_access = s.paid_until > base::now() && !s.is_blocked;
     auto n = subscription_notification(tx, s, "cancelled", say("Your subscription to “{title}” is cancelled"),
         has_access ? say("{why} You will not be charged again. You have access until {ends}.")
                    : say("{why} You will not be charged again."));

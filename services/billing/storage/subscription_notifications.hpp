@@ -22,4 +22,8 @@ void notify_subscription_cancelled(db::transaction& tx, const subscription& s, c
 // A translatable sentence for the buyer.
 std::string_view cancellation_explanation(cancel_reason why);
 
+// Both need a subscription that is on hold.
+void notify_renewal_postponed(db::transaction& tx, const subscription& s);
+std::string hold_explanation(const subscription& s, const std::string& language);
+
 } // namespace coursegate::billing

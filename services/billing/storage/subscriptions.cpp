@@ -14,7 +14,7 @@ namespace coursegate::billing {
 
 BOOST_DESCRIBE_STRUCT(subscription, (),
     (subscription_id, seller_id, product_id, user_id, course_id, email, title, term, provider, is_test, state,
-        created_at, renews_at, paid_until, unpaid_order_id, grace_ends_at, cancelled_at))
+        created_at, renews_at, paid_until, unpaid_order_id, grace_ends_at, held_at, is_blocked, cancelled_at))
 BOOST_DESCRIBE_STRUCT(subscription_totals, (), (subscribers, past_due, recently_cancelled))
 
 namespace {
@@ -49,31 +49,42 @@ constexpr db::statement insert_subscription{"billing.begin_subscription", R"(
 
 constexpr db::statement update_period{"billing.advance_subscription", R"(
     update billing.subscriptions set state = 'active', period = $2, payment_id = coalesce($3, payment_id), paid_until = $4,
-      renews_at = $5, is_renewal_reminder_sent = false, grace_days_left = 0, retry_at = null, due_at = now()
+      renews_at = $5, is_renewal_reminder_sent = false, grace_days_left = 0, retry_at = null, due_at = now(),
+      hold_reason = null, held_at = null, postponed_until = null
     where subscription_id = $1)"};
 
 constexpr db::statement select_method_payment{"billing.method_of_subscription",
     "select payment_id from billing.subscriptions where subscription_id = $1"};
 
 constexpr db::statement update_cancelled{"billing.cancel_subscription", R"(
-    update billing.subscriptions set state = 'cancelled', cancel_reason = $2, cancelled_at = now(), due_at = null
+    update billing.subscriptions set state = 'cancelled', cancel_reason = $2, cancelled_at = now(), due_at = null, hold_reason = null
     where subscription_id = $1 returning payment_id, period < pending_cancel_period as has_lost_payment)"};
 
-constexpr db::statement close_unpaid_period{"billing.close_unpaid_period", R"(
+constexpr db::statement update_unpaid_period{"billing.close_unpaid_period", R"(
     update billing.orders set state = $3, expires_at = least(expires_at, now())
     where subscription_id = $1 and state = any ($2) returning order_id)"};
 
-// Returns the courses in which the buyer's access changes.
+// The buyer's other subscription to the same may have had its grace on the same order.
+constexpr db::statement update_others_due{"billing.wake_other_subscriptions", R"(
+    update billing.subscriptions set due_at = now() where state <> 'cancelled' and subscription_id = any (array(
+      select e.order_id from billing.orders o join billing.orders e using (user_id) where o.order_id = $1 and e.period = 1)))"};
+
+// Only the last order of the term has the grace, because the quotas of overlapping orders would add up. Returns the
+// courses in which the buyer's access changes.
 constexpr db::statement update_extension{"billing.extend_access", R"(
-    with changed as (update billing.orders set grace_until = $2
-        where subscription_id = $1 and grace_until is distinct from $2::timestamptz
-          and ($2 is null or period = (select period from billing.subscriptions where subscription_id = $1))
-        returning order_id, user_id, contents, coalesce(grace_until, ends_at) as until),
+    with wanted as (select e.order_id, case when e.order_id = last.order_id and $2 > e.ends_at then $2::timestamptz end as grace_until
+        from billing.subscriptions s join billing.orders o using (subscription_id, period), billing.last_order_of_term(o) last, billing.orders e
+        where s.subscription_id = $1 and e.user_id = o.user_id and (e.subscription_id = $1 or e.order_id = last.order_id and $2 is not null
+          or (e.product_id = o.product_id or billing.is_repeat_purchase(e, o)) and not exists (
+            select from billing.subscriptions t where t.subscription_id = e.subscription_id and t.state <> 'cancelled'))),
+      changed as (update billing.orders o set grace_until = w.grace_until from wanted w
+        where o.order_id = w.order_id and o.grace_until is distinct from w.grace_until
+        returning o.order_id, user_id, contents, coalesce(w.grace_until, ends_at) as until),
       entitled as (update billing.entitlements e set until = c.until from changed c where e.order_id = c.order_id)
     select distinct user_id, c.course_id from changed, jsonb_to_recordset(contents) as c(course_id bigint))"};
 
 constexpr db::statement select_seller_subscriptions{"billing.subscriptions_of_seller", R"(
-    select * from billing.v_subscriptions where seller_id = $1 and state = $2
+    select * from billing.v_subscriptions where seller_id = $1 and $2 = case when hold_reason is null then state else 'postponed' end
     order by coalesce(cancelled_at, created_at) desc, subscription_id offset $3 limit $4)"};
 
 constexpr db::statement count_subscriptions{"billing.count_subscriptions", R"(
@@ -84,7 +95,8 @@ constexpr db::statement count_subscriptions{"billing.count_subscriptions", R"(
 
 constexpr db::statement sum_monthly_revenue{"billing.monthly_recurring_revenue", R"(
     select currency, round(sum(amount / case term when 'year' then 12.0 else 1 end))::bigint as amount
-    from billing.v_subscriptions where seller_id = $1 and state <> 'cancelled' group by currency order by count(*) desc, currency)"};
+    from billing.v_subscriptions where seller_id = $1 and state <> 'cancelled' and hold_reason is null
+    group by currency order by count(*) desc, currency)"};
 
 std::vector<subscription> read_subscriptions(const pqxx::result& rows)
 {
@@ -94,6 +106,8 @@ std::vector<subscription> read_subscriptions(const pqxx::result& rows)
         one.amount = read_money(r, "amount", "currency").value();
         if (const auto why = db::get_optional<std::string>(r, "cancel_reason"))
             one.reason = parse_cancel_reason(*why);
+        if (const auto why = db::get_optional<std::string>(r, "hold_reason"))
+            one.hold = parse_hold_reason(*why);
     }
     return out;
 }
@@ -147,9 +161,9 @@ std::optional<subscription> record_paid_period(
         if (method)
             schedule_method_release(
                 tx, db::get<base::uuid>(tx.exec(select_method_payment, id)[0], "payment_id"));
-        set_extended_access(tx, id, std::nullopt, because);
         tx.exec(update_period, id, db::get<int>(r, "period"), method, ends_at, renews_at);
     }
+    set_extended_access(tx, id, ends_at + std::chrono::days(grace_days), because);
     if (method)
         keep_saved_method(tx, *method);
     return find_subscription(tx, id);
@@ -166,13 +180,20 @@ bool cancel_subscription(
     // An expired order still accepts late money, such as a transfer that the buyer sent on the last day of grace.
     const bool accepts_money =
         why == cancel_reason::payment_failed || db::get<bool>(cancelled[0], "has_lost_payment");
-    const auto [from, to] =
-        transition_for(accepts_money ? order_trigger::timed_out : order_trigger::cancelled);
-    for (const auto& order_id : read_order_ids(tx.exec(close_unpaid_period, subscription_id, from, to)))
-        settle_order(tx, order_id, because);
+    close_unpaid_period(
+        tx, subscription_id, accepts_money ? order_trigger::timed_out : order_trigger::cancelled, because);
+    tx.exec(update_others_due, subscription_id);
     if (why != cancel_reason::erasure)
         notify_subscription_cancelled(tx, find_subscription(tx, subscription_id).value(), because);
     return true;
+}
+
+void close_unpaid_period(
+    db::transaction& tx, const base::uuid& subscription_id, order_trigger how, const events::cause& because)
+{
+    const auto [from, to] = transition_for(how);
+    for (const auto& order_id : read_order_ids(tx.exec(update_unpaid_period, subscription_id, from, to)))
+        settle_order(tx, order_id, because);
 }
 
 void cancel_subscription_of(

@@ -42,6 +42,9 @@ struct subscription
     std::optional<base::time_point> grace_ends_at{}; // likewise
     std::optional<base::time_point> cancelled_at{};
     std::optional<cancel_reason> reason{};
+    std::optional<hold_reason> hold{};         // while its next charge is postponed
+    std::optional<base::time_point> held_at{}; // the start of the latest hold in this period
+    bool is_blocked = false;                   // by a ban or a manual lock, so no text may promise access
 
     bool is_cancelled() const { return state == "cancelled"; }
 };
@@ -72,7 +75,11 @@ void cancel_subscription_of(
 void cancel_subscription_as_seller(
     db::transaction& tx, const site::actor& by, const base::uuid& subscription_id);
 
-// Lets the access of the subscription's last paid order last until `until`; nothing: until its paid period ends.
+// Closes the order of the next period, if there is one, and refunds a partial payment.
+void close_unpaid_period(db::transaction& tx, const base::uuid& subscription_id, order_trigger how,
+    const events::cause& because = {});
+
+// Lets the subscription's access last until `until`; nothing: until its paid period ends.
 void set_extended_access(db::transaction& tx, const base::uuid& subscription_id,
     std::optional<base::time_point> until, const events::cause& because = {});
 
@@ -81,7 +88,7 @@ void set_extended_access(db::transaction& tx, const base::uuid& subscription_id,
 struct subscription_search
 {
     base::uuid seller_id{};
-    std::string state;
+    std::string state; // or "postponed"
     int skip = 0;
     int limit = 50;
 };

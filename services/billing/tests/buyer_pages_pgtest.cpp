@@ -1,4 +1,5 @@
 #include "storage/order_maintenance.hpp"
+#include "storage/prepayment_final_receipts.hpp"
 #include "storage/refund_requests.hpp"
 #include "storage/refunds.hpp"
 #include "tests/payments_fixture.hpp"
@@ -54,6 +55,20 @@ public:
                 {"code", code}, {"unlock_mode", form_field_value(page, "unlock_mode")}});
         CHECK(response.status == 303);
         return response.headers.get("Location").value_or("");
+    }
+    void sell_monthly_subscription()
+    {
+        sql("update billing.products set term = 'month'; "
+            "update billing.provider_accounts set renewal = 'on' where provider = 'yookassa'");
+    }
+    testkit::fake_gateway::test_response subscribe(const std::string& page)
+    {
+        const auto field = [&](const std::string& name) {
+            return std::pair(name, form_field_value(page, name));
+        };
+        return gateway.post(anna, "/shop/" + base::to_string(product) + "/order",
+            {field("once"), field("payment_method"), field("email"), field("code"), field("terms_version"),
+                field("renewal_terms"), {"renews", "on"}});
     }
     // As a browser does it.
     testkit::fake_gateway::test_response follow_redirect(const testkit::fake_gateway::test_response& a)
@@ -549,6 +564,121 @@ TEST_CASE("a buyer who renews monthly access sees that the remaining days are ke
     s.fake_api.simulate_payment(s.last_provider_payment_id());
     s.poll_payments();
     CHECK(page_contains(s.get_page(path), "Paid until " + promised));
+}
+
+TEST_CASE("a subscription is sold as one wherever its price is shown, and the choice survives the sign-in",
+    "[buyer]")
+{
+    storefront_fixture s;
+    s.sell_monthly_subscription();
+    site::visitor guest;
+    guest.language = "en";
+    guest.time_zone = "UTC";
+    const auto path = "/shop/" + base::to_string(s.product);
+    const std::vector<std::string> pages{path, path + "?box=1", "/shop", "/shop?front=1",
+        "/shops/" + base::to_string(s.seller),
+        "/shop?course=" + s.query_value("select min(course_id) from billing.product_contents")};
+    for (const auto& one : pages)
+        CHECK_THAT(
+            s.gateway.get(guest, one).text, Catch::Contains("₽ a month") && !Catch::Contains("Buy for"));
+    CHECK_THAT(s.gateway.get(guest, path).text,
+        Catch::Contains("plan%3Dsubscription") && Catch::Contains("plan%3Donce"));
+    CHECK(s.query_value("select renewal_terms ->> 'RUB' from billing.v_storefront") == "month");
+
+    const auto chosen = path + "?payment_method=yookassa%20RUB%20150000&plan=";
+    const auto asks_consent = Catch::Contains("name=\"renews\" required");
+    const auto goes_on = Catch::Contains("data-may-go-on");
+    CHECK_THAT(s.get_page(chosen + "subscription"), asks_consent && !goes_on);
+    CHECK_THAT(s.get_page(chosen + "once"), !asks_consent && goes_on);
+
+    s.sql("update billing.provider_accounts set renewal = 'off'");
+    CHECK_THAT(s.get_page(chosen + "subscription"), !asks_consent && !goes_on);
+    for (const auto& one : pages)
+        CHECK_THAT(s.gateway.get(guest, one).text, !Catch::Contains("₽ a month"));
+}
+
+TEST_CASE("a checkout asks again if any term has changed since it was shown", "[buyer]")
+{
+    storefront_fixture s;
+    s.sell_monthly_subscription();
+    s.sql("insert into billing.promo_codes (code_id, seller_id, code, amount, currency, max_per_person) "
+          "select gen_random_uuid(), seller_id, 'LESS', 50000, 'RUB', 1 from billing.products");
+    const auto path = "/shop/" + base::to_string(s.product) + "?code=LESS";
+    for (const auto* change :
+        {"update billing.products set term = 'year'", "update billing.products set title = 'Something else'",
+            "update billing.product_contents set lesson_id = 1",
+            "insert into billing.seller_terms select seller_id, now(), 'person', 'C', '', '-', 'None', '-', '{}', '{}' from billing.products",
+            // The first payment stays the same.
+            "update billing.prices set amount = amount + 100; update billing.promo_codes set amount = amount + 100",
+            "update billing.products set term = 'days', days = 7"})
+    {
+        CAPTURE(change);
+        const auto shown = s.get_page(path);
+        s.sql(change);
+        CHECK_THAT(s.subscribe(shown).text,
+            Catch::Contains("The seller has changed this offer.") && !Catch::Contains(" checked"));
+    }
+    const auto order_by_api = [&](nlohmann::json fields) {
+        fields.update({{"product_id", base::to_string(s.product)}, {"payment_method", "yookassa"},
+            {"currency", "RUB"}, {"amount", "1501"}});
+        return s.gateway.call(s.anna, "POST", "/v1/me/purchases", fields.dump());
+    };
+    const auto week = s.form_field_value(s.get_page(path), "terms_version");
+    s.sql("update billing.products set days = 6");
+    CHECK(page_contains(order_by_api({{"terms_version", week}}).text, "terms_changed"));
+    s.sql("update billing.products set term = 'month', days = null");
+    CHECK(page_contains(order_by_api({{"renews", true}, {"term", "year"}}).text, "terms_changed"));
+    CHECK(order_by_api({{"renews", true}}).status == 400);
+    CHECK(s.query_value("select count(*) from billing.orders") == "0");
+
+    CHECK(order_by_api({{"renews", true}, {"term", "month"}}).status == 201);
+    const auto order = s.subscribe(s.get_page(path)).headers.get("Location").value();
+    CHECK(order.starts_with("/purchases/"));
+}
+
+TEST_CASE("later receipts follow the account, unless the buyer entered another address", "[buyer]")
+{
+    const std::string change = GENERATE("address", "merge", "separate");
+    CAPTURE(change);
+    storefront_fixture s;
+    s.sell_monthly_subscription();
+    if (change == "separate")
+        s.anna.email = "accountant@example.org"; // fills the form's field
+    s.subscribe(s.get_page("/shop/" + base::to_string(s.product)));
+    s.fake_api.payments.at(s.last_provider_payment_id())["payment_method"] = {
+        {"id", "card"}, {"saved", true}};
+    s.fake_api.simulate_payment(s.last_provider_payment_id());
+    s.poll_payments();
+    const auto first =
+        base::parse_uuid(s.query_value("select subscription_id from billing.subscriptions")).value();
+    if (change == "merge") {
+        const auto other = s.add_visitor("new@example.org");
+        s.transact([&](db::transaction& tx) { reassign_orders(tx, s.anna.user_id, other.user_id); });
+        s.anna = other;
+    }
+    else
+        s.sql("update accounts.users set email = 'new@example.org' where email = 'anna@example.org'");
+
+    s.gateway.post(s.anna, "/purchases/" + base::to_string(first) + "/subscription/payment-method",
+        {{"period", "2"}, {"payment_method", "yookassa"}});
+    REQUIRE(s.fake_api.payments.size() == 2);
+    const auto recipient = "/receipt_was/customer/email"_json_pointer;
+    CHECK(s.fake_api.payments.at(s.last_provider_payment_id()).at(recipient) ==
+          (change == "separate" ? "accountant@example.org" : "new@example.org"));
+
+    s.transact([&](db::transaction& tx) {
+        return issue_refund(tx, s.clara, {first, {150000, currency::rub}, false, "asked"});
+    });
+    s.run_worker_until([&] { return !s.fake_api.refunds.empty(); });
+    // Without a receipt of ours, YooKassa uses the payment's address.
+    CHECK(s.fake_api.refunds.begin()->second.value(recipient, "") ==
+          (change == "separate" ? "" : "new@example.org"));
+
+    s.sql("insert into billing.final_receipts (payment_id, product_id, state, amount, next_check_at)"
+          " select payment_id, product_id, 'due', amount, now()"
+          " from billing.payments join billing.orders using (order_id) where period = 1");
+    const auto due = s.transact([&](db::transaction& tx) { return claim_due_receipts(tx, s.keys, 1); });
+    CHECK(due.at(0).payment.email == (change == "separate" ? "accountant@example.org" : "new@example.org"));
 }
 
 TEST_CASE("a failed payment shows why and can be retried; a partial payment asks for the rest", "[buyer]")

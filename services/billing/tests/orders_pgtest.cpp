@@ -5,7 +5,6 @@
 #include "storage/order_maintenance.hpp"
 #include "storage/promo_code_attempts.hpp"
 #include "storage/refunds.hpp"
-#include "storage/renewals.hpp"
 #include "storage/unlock_modes.hpp"
 
 #include "coursegate/async/task_group.hpp"
@@ -564,31 +563,4 @@ TEST_CASE("a product that went on sale during the transfer of its course is not 
     CHECK(o.try_place_order(o.make_order_input(o.add_buyer(), "course")).refusal == order_error::not_on_sale);
     CHECK(o.query_value("select count(*) from billing.v_storefront") == "0");
     CHECK(o.query_value("select count(*) from catalog.v_transfer_obstacles") == "0");
-}
-
-TEST_CASE("a bundle renews until its last course is archived", "[lifecycle]")
-{
-    shop_with_courses o;
-    o.sql(
-        R"(insert into billing.seller_courses (course_id, seller_id) select 6, seller_id from billing.sellers;
-    insert into billing.product_contents (product_id, course_id) select product_id, 6 from billing.products where term = 'month')");
-    const auto sold = o.place_order_or_throw(o.add_buyer(), "month");
-    o.pay_in_full(sold);
-    o.sql(
-        R"(insert into billing.subscriptions (subscription_id, payment_id, paid_until, renews_at, is_renewal_reminder_sent)
-    select order_id, payment_id, ends_at, now(), true from billing.payments join billing.orders using (order_id) limit 1;
-    insert into billing.saved_methods (payment_id, token) select payment_id, 'card' from billing.subscriptions;
-    update billing.orders set subscription_id = order_id, period = 1, grace_until = ends_at;
-    update catalog.courses set state = 'paused', archived_at = now())");
-    const auto renewals = [&] {
-        o.transact([&](db::transaction& tx) { advance_subscription(tx, sold.order_id); });
-        return o.query_number("select count(*) from billing.orders where period = 2");
-    };
-    CHECK(renewals() == 0);
-    o.sql("update catalog.courses set state = 'connected', archived_at = null where course_id = 6");
-    CHECK(
-        o.query_value(
-            "select string_agg(reason, ' ' order by course_id) from catalog.v_transfer_obstacles where reason <> 'on_sale'") ==
-        "renewing_bundle renewing");
-    CHECK(renewals() == 1);
 }

@@ -404,3 +404,19 @@ TEST_CASE("a provider's key is re-encrypted with a new SECRET_KEY", "[payments]"
                return build_candidate_account(tx, one, w);
            }).secret.expose() == "live_key");
 }
+
+TEST_CASE(
+    "a payment that the provider does not list is reported after the same key is saved again", "[payments]")
+{
+    payments_fixture t;
+    const auto object = t.begin_payment(t.add_order(), "yookassa");
+    t.fake_api.simulate_payment(object);
+    t.poll_payments();
+    t.fake_api.payments.erase(object);
+    t.sql("update billing.payments set succeeded_at = now() - interval '2 hours';"
+          "update billing.provider_accounts set created_at = now() - interval '9 days'");
+    t.connect_provider(
+        "yookassa", {{"shop_id", "100500"}, {"tax_system", "1"}, {"vat_code", "1"}}, "live_key");
+    t.reconcile_payments();
+    CHECK(t.query_value("select string_agg(kind, ' ') from billing.discrepancies") == "not_paid");
+}

@@ -16,6 +16,7 @@ renewal_state subscription_at(base::duration from_renewal)
     renewal_state s;
     s.now = renewal_day + from_renewal;
     s.renews_at = renewal_day;
+    s.next_period_at = renewal_day + 1h;
     s.access_until = renewal_day + 240h;
     s.is_renewal_reminder_sent = from_renewal > -72h;
     return s;
@@ -49,7 +50,7 @@ TEST_CASE("only a temporary decline is retried")
 TEST_CASE("a reminder comes before every charge, a week ahead for a year")
 {
     auto s = subscription_at(-100h);
-    CHECK(decide_renewal(s).wait_until == renewal_day - 72h);
+    CHECK(decide_renewal(s).at == renewal_day - 72h);
     s.is_yearly = true;
     CHECK(decide_renewal(s).action == renewal_action::remind);
     s = subscription_at(100h);
@@ -58,25 +59,40 @@ TEST_CASE("a reminder comes before every charge, a week ahead for a year")
     CHECK(decide_renewal(s).action == renewal_action::remind);
 }
 
-TEST_CASE("a product may be withdrawn for a while between two renewals")
+TEST_CASE("a period is usable as soon as any of its parts is")
 {
-    auto s = subscription_at(-100h);
-    s.have_goods_ended = true;
-    CHECK(decide_renewal(s).action == renewal_action::wait);
-    s.now = renewal_day - 72h;
-    CHECK(decide_renewal(s).reason == cancel_reason::goods_ended);
+    const period_part banned{.is_blocked = true}, owned{.is_replaced = true}, archived{.is_archived = true};
+    CHECK_FALSE(judge_period({banned, owned, archived, {}}).hold);
+    CHECK(judge_period({archived, banned}).hold == hold_reason::blocked);
+    CHECK(judge_period({owned, owned}).is_replaced);
+    CHECK_FALSE(judge_period({owned, banned}).is_replaced);
+    CHECK(judge_period({{.covered_until = renewal_day + 1h}, {.covered_until = renewal_day}, banned})
+              .usable_from == renewal_day);
 }
 
-TEST_CASE("goods that cannot be delivered are not charged for")
+TEST_CASE("only archiving ends a subscription whose period is unusable")
 {
-    auto s = subscription_at(1h);
-    s.is_paused = true;
-    CHECK(decide_renewal(s).action == renewal_action::wait);
-    s.now += 72h;
-    CHECK(decide_renewal(s).reason == cancel_reason::goods_ended);
-    s.now = renewal_day - 1h;
+    using enum hold_reason;
+    const auto why = GENERATE(covered, blocked, unavailable, course_ending, archived);
+    auto s = subscription_at(-72h);
+    s.is_charged_by_provider = GENERATE(false, true);
+    s.period.hold = why;
+    CHECK(decide_renewal(s).action == renewal_action::hold); // instead of the reminder
+    CHECK_FALSE(is_charge_still_due(s));
+    s.hold = why;
+    s.now += 9000h;
+    s.access_until += 9000h;
+    CHECK(decide_renewal(s).action == (why == archived ? renewal_action::cancel : renewal_action::wait));
+}
+
+TEST_CASE("Stars are refunded for other access only if it lasts about the whole period")
+{
+    auto s = subscription_at(0h);
     s.is_charged_by_provider = true;
-    CHECK(decide_renewal(s).reason == cancel_reason::goods_ended);
+    s.period.usable_from = renewal_day + std::chrono::days(7);
+    CHECK_FALSE(reason_to_postpone(s));
+    s.period.usable_from = renewal_day + std::chrono::days(28);
+    CHECK(reason_to_postpone(s) == hold_reason::covered);
 }
 
 TEST_CASE("a charge with an unknown outcome keeps access and uses no grace")
@@ -84,6 +100,8 @@ TEST_CASE("a charge with an unknown outcome keeps access and uses no grace")
     auto s = subscription_at(300h);
     s.charge = charge_status::pending;
     s.is_past_due = true;
+    REQUIRE(decide_renewal(s).action == renewal_action::make_up_outage);
+    s.next_period_at = decide_renewal(s).at;
     CHECK(decide_renewal(s).action == renewal_action::extend_access);
     s.access_until = s.now + 72h;
     CHECK(decide_renewal(s).action == renewal_action::wait);

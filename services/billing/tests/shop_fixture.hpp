@@ -151,7 +151,9 @@ public:
     void advance_time(const std::string& interval)
     {
         const std::map<std::string, std::string> times{
-            {"orders", "created_at,expires_at,paid_at,begins_at,billing_cycle_anchor,ends_at,until"},
+            {"orders",
+                "created_at,expires_at,paid_at,begins_at,billing_cycle_anchor,ends_at,until,grace_until"},
+            {"subscriptions", "paid_until,renews_at,retry_at,postponed_until"},
             {"entitlements", "since,until"}, {"promo_codes", "until"}, {"products", "until"},
             {"payments", "next_check_at,claimed_until,requested_at,succeeded_at"},
             {"refunds", "next_check_at,claimed_until,requested_at,decided_at,returned_at"}};

@@ -1,3 +1,4 @@
+#include "storage/discrepancies.hpp"
 #include "storage/star_charges.hpp"
 #include "tests/payments_fixture.hpp"
 
@@ -137,4 +138,36 @@ TEST_CASE("Stars: one credit for each charge, and none for others", "[notificati
 TEST_CASE("10,000 Stars events", "[.long]")
 {
     deliver_random_star_events(10'000);
+}
+
+TEST_CASE("a charge for an unknown invoice is a discrepancy until it is refunded")
+{
+    stars_fixture t;
+    t.connect_provider("stars", {{"receipts", "nobody"}}, "");
+    t.pay_invoice(t.create_invoice(), "known");
+    t.pay_invoice({}, "lost in a restore");
+    due_reconciliation due;
+    due.account.provider = "stars";
+    due.account.seller_id = t.seller;
+    due.account.account_id = base::parse_uuid(
+        t.query_value("select account_id from billing.provider_accounts where provider = 'stars'"))
+                                 .value();
+    const auto reconcile = [&](db::transaction& tx) {
+        finish_reconciliation(tx, due, std::nullopt);
+        return list_discrepancies(tx, t.seller);
+    };
+    const auto found = t.transact(reconcile);
+    REQUIRE(found.size() == 1);
+    CHECK(found[0].provider_object_id == "lost in a restore");
+    t.transact([&](db::transaction& tx) {
+        resolve_discrepancy(tx, staff_actor(), found[0].discrepancy_id, resolution::refund);
+    });
+    CHECK(
+        t.query_number(
+            "select count(*) from billing.outbox o where o::text ~ 'stars_(refund|cancellation)_requested'") ==
+        2);
+    CHECK(t.transact(reconcile).empty());
+    t.sql(
+        "update billing.discrepancies set settled_at = now() - interval '2 hours'"); // Telegram has not refunded it
+    CHECK(t.transact(reconcile).size() == 1);
 }

@@ -8,7 +8,9 @@
 namespace coursegate::telegram_bot {
 namespace {
 
+// A restored backup may be older than the bot's first invoice, which began the reading of Telegram's list.
 constexpr db::statement insert_payment{"telegram.add_star_payment", R"(
+    with begun as (update bots set star_transactions_offset = 0 where name = $2 and star_transactions_offset is null)
     insert into star_payments (charge_id, bot, telegram_id, payment_id, stars, paid_at)
     values ($1, $2, $3, $4, $5, $6) on conflict do nothing)"};
 

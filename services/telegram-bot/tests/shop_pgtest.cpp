@@ -48,6 +48,11 @@ TEST_CASE("a new user is greeted with the offers, also after opening the Mini Ap
     CHECK_THAT(render_as_text(s.press_button("lesson_5_504", s.make_update(unlinked_user))),
         Contains("[Buy for 250 ⭐ · Sold out]"));
     s.sql("update billing.products set capacity = null");
+    s.sql("update billing.products set term = 'month'; update billing.provider_accounts set renewal = 'on'");
+    for (const auto* data : {"courses", "back_5", "lesson_5_504"})
+        CHECK_THAT(render_as_text(s.press_button(data, s.make_update(unlinked_user))),
+            Contains("[Subscribe: ⭐ 250 every 30 days]"));
+    s.sql("update billing.products set term = 'forever'");
 
     s.sql(
         "insert into accounts.users (id, email, created_by, telegram_id, telegram_verified_at, locale)"

@@ -1,6 +1,7 @@
 #include "handlers/api/products_api.hpp"
 
 #include "handlers/api/serialization.hpp"
+#include "storage/storefront_queries.hpp"
 #include "storage/team_permissions.hpp"
 
 #include "coursegate/site/idempotency.hpp"
@@ -76,6 +77,13 @@ promo_code parse_promo_code_body(site::body_reader& body)
     return out;
 }
 
+nlohmann::json versioned_product_json(db::transaction& tx, const product& p)
+{
+    auto out = json_of(p);
+    out["terms_version"] = load_terms_version(tx, p.product_id);
+    return out;
+}
+
 } // namespace
 
 async::task<http::response> list_sellers_route(const context& ctx, http::request& request, const visitor& who)
@@ -91,10 +99,13 @@ async::task<http::response> list_products_route(
 {
     const auto asked = parse_seller_param(request);
     auto body = [&](db::transaction& tx) {
-        return list_seller_products(tx, resolve_seller(tx, who, asked).seller_id);
+        auto out = nlohmann::json::array();
+        for (const auto& p : list_seller_products(tx, resolve_seller(tx, who, asked).seller_id))
+            out.push_back(versioned_product_json(tx, p));
+        return out;
     };
     const auto found = co_await ctx.db.snapshot(body);
-    co_return http::response::json(200, {{"products", json_of(found)}});
+    co_return http::response::json(200, {{"products", found}});
 }
 
 async::task<http::response> put_product_route(const context& ctx, http::request& request, const visitor& who)
@@ -110,7 +121,7 @@ async::task<http::response> put_product_route(const context& ctx, http::request&
         auto p = params;
         p.seller_id = resolve_seller(tx, who, asked).seller_id;
         authorize_and_save_product(tx, by, who, p);
-        return site::json_response(200, json_of(*find_product(tx, id)));
+        return site::json_response(200, versioned_product_json(tx, *find_product(tx, id)));
     };
     co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, work);
 }

@@ -7,6 +7,7 @@
 #include "handlers/buyer_pages/landing_page.hpp"
 #include "handlers/buyer_pages/order_pages.hpp"
 #include "handlers/buyer_pages/product_display.hpp"
+#include "handlers/buyer_pages/product_page_data.hpp"
 #include "handlers/buyer_pages/subscriptions.hpp"
 #include "handlers/buyer_pages/waitlist.hpp"
 #include "storage/payments.hpp"
@@ -55,13 +56,8 @@ struct product_list_view
     std::set<base::uuid> reserved;           // sold out, but a seat is held for the visitor
     std::set<base::uuid> redundant;          // products that would add nothing for the visitor
     std::map<base::uuid, std::pair<seller, std::optional<seller_terms>>> sellers; // of the products
+    std::set<std::pair<base::uuid, std::string>> subscription_prices;
 };
-
-// For links to pages from which the buyer may go on to an order.
-std::string source_tag_query(const checkout_fields& entered)
-{
-    return entered.tracking_tag.empty() ? "" : "?from=" + base::percent_encode(entered.tracking_tag);
-}
 
 std::string listing_page_path(const product& p, const checkout_fields& entered)
 {
@@ -114,6 +110,7 @@ product_list_view load_product_list(db::transaction& tx, std::int64_t course_id,
     for (const auto& p : out.products)
         ids.push_back(p.product_id);
     out.parts = load_product_contents(tx, ids);
+    out.subscription_prices = list_subscription_prices(tx, ids);
     if (!who.user_id.is_nil()) {
         out.owned = owned_products(tx, who.user_id);
         out.redundant = redundant_products(tx, who.user_id);
@@ -133,6 +130,11 @@ nlohmann::json product_list_json(const site::page_translator& tr, const product_
     for (const auto& p : shelf.products) {
         auto card = product_card_json(tr, p, shelf.parts, who);
         card["path"] = checkout_path(p.product_id, entered);
+        const auto* price = preferred_price(p.prices, who);
+        if (price &&
+            shelf.subscription_prices.contains({p.product_id, std::string(to_string(price->currency))}))
+            card.update({{"price", format_recurring_price(tr, *price, to_string(p.term))},
+                {"term", tr.text(say("Subscription"))}});
         if (shelf.reserved.contains(p.product_id))
             card["seats_left"] = tr.text(say("Seat reserved"));
         card["is_bought"] = shelf.owned.contains(p.product_id);
@@ -177,48 +179,10 @@ async::task<http::response> render_home_page_shop(const context& ctx, const visi
 
 // ---- One product ----
 
-struct product_view
-{
-    product what;
-    std::vector<content_view> parts;
-    std::vector<item_description> items;
-    std::vector<module_view> modules;
-    std::optional<seller> sold_by;
-    std::optional<seller_terms> terms;
-    landing_content landing;
-    std::optional<base::time_point> renews_until{};
-    std::vector<payment_option> payment_options;
-    std::vector<std::string> in_test_mode; // providers
-    std::optional<order_error> refusal;
-    bool is_off_sale = false; // for this visitor
-    bool has_code = false;    // a valid promo code is applied
-    bool is_code_for_one = false;
-    quantity_limit limit;
-    int quantity = 1; // as requested, capped by the limit
-    bool is_owned = false;
-    product_gain gain;
-    bool is_sold_out = false;                // for this visitor, who may have a seat already
-    std::optional<order> reservation;        // the visitor's unpaid order that holds seats
-    std::optional<waitlist_status> waitlist; // set if the visitor may want more seats than are left
-    std::optional<base::time_point>
-        renewal_start{};                    // set if buying would renew: when the visitor's term ends
-    std::optional<subscription> subscribed; // the visitor's, unless it is cancelled
-    std::vector<std::string> renewing_providers;
-    std::optional<base::time_point> first_term_end{}; // if the visitor subscribed now
-    std::optional<site::request_error> amount_error;  // of a product with a custom amount
-};
-
 bool can_view_drafts(const visitor& who, const product& p)
 {
     const auto may = site::rights_of(who, site::right::sales);
     return std::ranges::any_of(p.contents, [&](const content& c) { return may.can_view(c.course_id); });
-}
-
-bool is_promo_code_error(order_error r)
-{
-    using enum order_error;
-    return r == no_such_code || r == code_over || r == code_sold_out || r == code_used ||
-           r == code_not_for_this || r == code_leaves_too_little || r == too_many_codes;
 }
 
 // Each price as the visitor would pay it. A code for a fixed amount leaves only the price in its currency.
@@ -238,17 +202,17 @@ std::vector<money> quoted_prices(
         const auto q = quote_order(tx, w);
         v.is_off_sale = q.refusal == order_error::not_on_sale;
         v.is_owned = v.is_owned || q.refusal == order_error::bought_already;
-        if (q.refusal && is_promo_code_error(*q.refusal))
+        if (q.refusal && (is_promo_code_error(*q.refusal) || q.refusal == order_error::blocked))
             v.refusal = q.refusal;
         else if (!q.refusal && tries_code) {
             with_code.push_back(q.total);
             v.has_code = true;
             v.is_code_for_one = q.is_code_for_one;
-            if (v.refusal == order_error::price_changed) // the page shows the code's discount instead
-                v.refusal.reset();
         }
     }
-    if (v.has_code && v.refusal == order_error::code_not_for_this)
+    if (v.has_code && v.refusal == order_error::code_not_for_this) // only in another currency
+        v.refusal = entered.refusal;
+    if (v.has_code && v.refusal == order_error::price_changed) // the page shows the code's discount instead
         v.refusal.reset();
     return v.has_code ? with_code : v.what.prices;
 }
@@ -296,10 +260,12 @@ void load_custom_amount(
 void load_renewal_options(db::transaction& tx, product_view& v, const visitor& who)
 {
     v.renewing_providers = list_renewing_providers(tx, v.what.seller_id);
-    v.first_term_end = v.renews_until ? v.renews_until : end_of_new_term(tx, who.user_id, v.what.product_id);
+    v.first_term_end = end_of_new_term(tx, who.user_id, v.what.product_id);
     for (auto& s : list_buyer_subscriptions(tx, who.user_id))
         if (s.product_id == v.what.product_id)
             v.subscribed = std::move(s);
+        else if (would_replace_subscription(tx, v.what.product_id, s.subscription_id))
+            v.replaced_titles.push_back(s.title);
 }
 
 product_view load_product_view(
@@ -315,6 +281,7 @@ product_view load_product_view(
         out.items = load_item_descriptions(tx, product_id, who.user_id);
     out.sold_by = find_seller(tx, out.what.seller_id);
     out.terms = find_seller_terms(tx, out.what.seller_id);
+    out.terms_version = load_terms_version(tx, product_id);
     if (!entered.is_box_only) {
         out.modules = load_product_modules(tx, product_id);
         out.landing = load_landing_content(tx, product_id);
@@ -358,244 +325,6 @@ product_view load_product_view(
     return out;
 }
 
-std::string order_error_text(const site::page_translator& tr, order_error r)
-{
-    switch (r) {
-    case order_error::not_on_sale:
-        return tr.text(say("This product is no longer on sale."));
-    case order_error::no_such_price:
-    case order_error::price_changed:
-        return tr.text(say("The price has changed. Review the new price."));
-    case order_error::no_such_code:
-        return tr.text(say("This promo code is invalid. Check the spelling."));
-    case order_error::code_over:
-        return tr.text(say("This promo code is no longer valid."));
-    case order_error::code_sold_out:
-        return tr.text(say("This promo code has reached its usage limit."));
-    case order_error::code_used:
-        return tr.text(say("You have already used this promo code."));
-    case order_error::code_not_for_this:
-        return tr.text(say("This promo code does not apply to this product."));
-    case order_error::code_leaves_too_little:
-        return tr.text(
-            say("With this promo code, the price is below the minimum for every payment method. Ask the "
-                "seller for another code."));
-    case order_error::bought_already:
-        return tr.text(say("You already own this."));
-    case order_error::quantity_too_large:
-        return tr.text(say("You cannot order that many. We selected the maximum quantity available."));
-    case order_error::another_order:
-        return tr.text(say("This page has expired. Click the button again."));
-    case order_error::too_many_codes:
-        return tr.text(say("Too many invalid promo codes. Try again in an hour."));
-    case order_error::too_many_orders:
-        return tr.text(say("Too many new orders. Try again in an hour."));
-    case order_error::cannot_renew:
-        return tr.text(
-            say("This payment method cannot renew this purchase automatically. Select another one, or clear "
-                "“Renew automatically”."));
-    case order_error::sold_out:
-        return tr.text(say("Sorry, there are no longer enough seats available."));
-    case order_error::held_too_long:
-        return tr.text(say(
-            "These seats are in demand, and you have already reserved some without paying. Pay for that order, try again tomorrow, or contact the seller."));
-    }
-    return {};
-}
-
-// A code that counts only after sign-in may have lowered the price, or left nothing to pay.
-bool is_option_selected(const payment_option& w, const checkout_fields& entered)
-{
-    if (w.provider.empty())
-        return !entered.payment_option_key.empty();
-    return entered.payment_option_key.starts_with(
-        w.provider + " " + std::string(to_string(w.price.currency)) + " ");
-}
-
-std::string pay_button_label(const site::page_translator& tr, const payment_option& w)
-{
-    return tr.text(w.provider == "crypto_pay" ? say("Pay {price} in crypto")
-                   : w.provider == "stars"    ? say("Pay {price} with Stars")
-                   : w.provider == "transfer" ? say("Pay {price} by transfer")
-                                              : say("Pay {price} by card"),
-        {{"price", format_money(w.price, tr.language())}});
-}
-
-// The amount and the date of the next payment; empty if this option cannot renew. A promo code lowers the first
-// payment only.
-std::string renewal_terms_text(
-    const site::page_translator& tr, const product_view& v, const payment_option& w)
-{
-    const auto regular = std::ranges::find(v.what.prices, w.price.currency, &money::currency);
-    if (std::ranges::count(v.renewing_providers, w.provider) == 0 || regular == v.what.prices.end() ||
-        !can_renew(w.provider, to_string(v.what.term), *regular, w.price))
-        return {};
-    const base::time_point next = w.price.currency == currency::stars
-                                      ? tr.now() + star_period
-                                      : v.first_term_end.value() - charge_lead_time;
-    return tr.text(say("With automatic renewal: {price}, next payment on {day}."),
-        {{"price", format_recurring_price(tr, *regular, to_string(v.what.term))},
-            {"day", tr.format_day(next)}});
-}
-
-nlohmann::json payment_options_json(
-    const site::page_translator& tr, const product_view& v, checkout_fields entered)
-{
-    auto out = nlohmann::json::array();
-    for (const auto& w : v.payment_options) {
-        entered.payment_option_key = w.form_key();
-        const auto next = checkout_path(v.what.product_id, entered) +
-                          (provider_needs_email(w.provider) ? "&needs_email=1" : "");
-        out.push_back(
-            {{"key", w.form_key()}, {"price", format_price(tr, w.price)}, {"is_free", w.price.parts == 0},
-                {"take", tr.text(v.limit.is_free_seat || v.what.event_starts_at ? say("Reserve a seat")
-                                                                                : say("Get it for free"))},
-                {"button", pay_button_label(tr, w)}, {"renewal_terms", renewal_terms_text(tr, v, w)},
-                {"sign_in", "/login?next=" + base::percent_encode(next)},
-                {"how", w.provider.empty() ? std::string()
-                                           : payment_method_label(tr, w.provider, v.in_test_mode)}});
-    }
-    return out;
-}
-
-void add_seat_availability(nlohmann::json& data, const site::page_translator& tr, const product_view& v)
-{
-    data["is_sold_out"] = v.is_sold_out;
-    if (v.is_sold_out || v.what.seats_left > 0) // else the visitor has one of the seats
-        data["seats_left"] = format_seats_left(tr, v.what.seats_left);
-    if (v.reservation)
-        data["holding"] = {{"by", tr.format_event_time(v.reservation->expires_at)},
-            {"order_path", path_of_purchase(v.reservation->order_id)}};
-}
-
-// Each quantity is a link, so that the buttons name the right price without a script.
-void add_quantity_links(nlohmann::json& data, const product_view& v, checkout_fields entered)
-{
-    data["quantity"] = v.quantity == 1 ? std::string() : std::to_string(v.quantity);
-    data["tracking_tag"] = entered.tracking_tag;
-    data["source_query"] = source_tag_query(entered);
-    data["has_quantities"] = v.limit.max_quantity > 1 && (!v.payment_options.empty() || v.quantity > 1);
-    data["is_code_for_one"] = v.has_code && v.is_code_for_one;
-    data["is_free_place"] = v.limit.is_free_seat;
-    data["costs_nothing"] = v.what.is_free();
-    entered.payment_option_key.clear();
-    for (entered.quantity = 1; entered.quantity <= v.limit.max_quantity; ++entered.quantity) {
-        auto path = checkout_path(v.what.product_id, entered);
-        if (entered.is_box_only) { // the buyer stays on the page that includes the box
-            std::ranges::replace(path, '?', '&');
-            path = v.what.listing_path + "?ticket_type=" + path.substr(path.find('/', 1) + 1) + "#buy";
-        }
-        data["quantities"].push_back(
-            {{"n", entered.quantity}, {"chosen", entered.quantity == v.quantity}, {"path", path}});
-    }
-}
-
-nlohmann::json product_page_data(const context& ctx, const site::page_translator& tr, const product_view& v,
-    const checkout_fields& entered, const visitor& who)
-{
-    nlohmann::json data{{"title", v.what.title}, {"description", markdown_to_html(v.what.description, 2)},
-        {"size", format_content_summary(tr, v.parts, v.what.title)}, {"term", format_access_term(tr, v.what)},
-        {"is_owned", v.is_owned}, {"is_draft", !v.what.is_purchasable()},
-        {"action", path_of_product(v.what.product_id) + "/order"},
-        {"once", base::to_string(base::new_uuid())}, {"in_app", is_in_mini_app(who)}};
-    if (v.what.unlocks_lessons())
-        data["to_videos"] = path_to_videos(v.what);
-    data["unlock_mode"] = to_string(v.what.opens);
-    data["unlock_description"] = unlock_mode_text(tr, v.what.opens);
-    data["adds_nothing"] = v.gain.adds_nothing;
-    if (!v.renewal_start || v.gain.adds_nothing) // a renewal says until when it lasts
-        data["gain"] = format_product_gain(tr, v.gain);
-    if (v.renewal_start)
-        data["ends"] = tr.format_last_day(*v.renewal_start);
-    data["goods"] = item_links_json(tr, v.parts);
-    for (const auto& p : v.items)
-        data["unit_count"].push_back(
-            {{"gives", tr.text(p.description)}, {"note", p.note.empty() ? std::string() : tr.text(p.note)}});
-    add_seat_availability(data, tr, v);
-    data["listing_path"] = v.what.listing_path;
-    data["listing_title"] = v.what.listing_title;
-    if (v.waitlist && v.what.is_purchasable())
-        data["line"] = waitlist_form_json(tr,
-            {.product_id = v.what.product_id,
-                .quantity = entered.quantity,
-                .tracking_tag = entered.tracking_tag},
-            *v.waitlist);
-    data["is_by_piece"] = v.what.is_sold_per_unit;
-    data["story"] = landing_page_json(tr, v.landing, v.parts.empty() ? std::string() : v.parts.front().cover);
-    data["has_modules"] = !v.modules.empty();
-    for (const auto& m : v.modules) {
-        auto lessons = nlohmann::json::array();
-        for (const auto& l : m.lessons)
-            lessons.push_back({{"lesson_title", l.title}, {"free_path", l.free_path}});
-        data["modules"].push_back({{"module_title", m.title}, {"lessons", std::move(lessons)},
-            {"count", tr.plural(say("{n} lesson"), say("{n} lessons"), static_cast<int>(m.lessons.size()))}});
-    }
-    if (v.sold_by)
-        data["law"] = legal_details_json(tr, *v.sold_by, v.terms);
-    if (v.renews_until)
-        data["renews_until"] = tr.format_last_day(*v.renews_until);
-    data["contact"] = v.sold_by ? v.sold_by->contact : std::string();
-
-    add_quantity_links(data, v, entered);
-    auto options = payment_options_json(tr, v, entered);
-    if (!options.empty()) {
-        data["first"].push_back(options.front());
-        options.erase(options.begin());
-    }
-    data["can_buy"] = !v.payment_options.empty();
-    data["has_others"] = !options.empty();
-    data["others"] = std::move(options);
-    if (data["first"].empty()) { // in the Mini App: the site may take what Telegram doesn't allow
-        const auto* price = preferred_price(v.what.prices, who);
-        data["price"] = price ? format_money(*price, tr.language()) : std::string();
-        data["on_site"] =
-            is_in_mini_app(who) ? ctx.site_url + path_of_product(v.what.product_id) : std::string();
-    }
-    if (v.has_code && !v.payment_options.empty()) {
-        const auto& now = v.payment_options.front().price;
-        const auto before = std::ranges::find(v.what.prices, now.currency, &money::currency);
-        data["was"] = format_money(*before, tr.language());
-        data["is_less"] = *before != now;
-    }
-
-    const auto email = entered.email.value_or(site::display_email(who.email));
-    data["email"] = email;
-    // An empty field above the button looks required, so it stays folded where no payment method needs it.
-    const auto mails_receipt = [](const auto& method) { return provider_needs_email(method.provider); };
-    data["email_first"] = (email.empty() && std::ranges::any_of(v.payment_options, mails_receipt)) ||
-                          (!entered.error.empty() && who.refused_field != "full_name");
-    data["code"] = v.has_code ? normalize_promo_code(entered.code) : entered.code;
-    data["error"] = entered.error;
-    // The organizer finds attendees by name, and an account that signed in by email has none.
-    data["asks_name"] = v.what.event_starts_at && who.first_name.empty() && who.last_name.empty();
-    data["full_name"] = entered.full_name.value_or("");
-    data["wants_offers"] = entered.wants_offers;
-    const auto can_renew_by = [&](const payment_option& w) { return !renewal_terms_text(tr, v, w).empty(); };
-    if (std::ranges::any_of(v.payment_options, can_renew_by))
-        data["renewal"] = {{"consent", renewal_consent_text(tr)}, {"is_ticked", entered.wants_renewal}};
-    if (v.subscribed)
-    { // a subscriber whose payment has failed may buy again, which replaces the subscription
-        data["subscription"] = subscription_json(tr, *v.subscribed);
-        data["is_owned"] = v.is_owned || !v.subscribed->unpaid_order_id;
-    }
-    if (v.refusal && !v.is_owned) // else the page says so anyway
-        data[is_promo_code_error(*v.refusal) ? "code_error" : "error"] = order_error_text(tr, *v.refusal);
-    data["path"] = path_of_product(v.what.product_id);
-    data["lesson"] = entered.lesson_id == 0 ? std::string() : std::to_string(entered.lesson_id);
-    // Checkout does not resume automatically if the visitor already owns the product, or has something to read or
-    // enter.
-    const bool may_have_it = v.reservation || ((!v.what.listing_path.empty() || !v.what.is_sold_per_unit) &&
-                                                  !v.items.empty() && !v.items.front().note.empty());
-    data["may_go_on"] = !may_have_it && !v.payment_options.empty() &&
-                        is_option_selected(v.payment_options.front(), entered) && !v.refusal &&
-                        !v.renewal_start && !v.gain.is_mostly_owned() && entered.error.empty() &&
-                        !data.contains("renewal");
-    data["needs_email"] =
-        !v.payment_options.empty() && provider_needs_email(v.payment_options.front().provider);
-    data["asks_email"] = !entered.payment_option_key.empty() && email.empty();
-    return data;
-}
-
 // Shows the product and counts the view, so that the seller can compare views with purchases.
 async::task<http::response> render_product_and_count_view(const context& ctx, const http::request& request,
     const visitor& who, base::uuid product_id, checkout_fields entered)
@@ -615,10 +344,16 @@ bool is_promo_attempt(const visitor& who, const std::string& code)
 
 } // namespace
 
+std::string source_tag_query(const checkout_fields& entered)
+{
+    return entered.tracking_tag.empty() ? "" : "?from=" + base::percent_encode(entered.tracking_tag);
+}
+
 checkout_fields parse_checkout_query(const http::request& request)
 {
     checkout_fields entered;
     entered.code = request.query.get("code").value_or("");
+    entered.plan = request.query.get("plan").value_or("");
     entered.payment_option_key = request.query.get("payment_method").value_or("");
     if (const auto lesson = request.query.get("lesson"))
         entered.lesson_id =
@@ -645,6 +380,7 @@ std::string checkout_path(const base::uuid& product_id, const checkout_fields& e
     add("from", entered.tracking_tag);
     add("amount", entered.amount);
     add("currency", entered.currency);
+    add("plan", entered.plan);
     add("payment_method", entered.payment_option_key);
     return path_of_product(product_id) + query;
 }
@@ -677,8 +413,7 @@ async::task<http::response> render_product_page(
     const bool may_try = tries_code && !entered.refusal;
     auto body = [&](db::transaction& tx) { return load_product_view(tx, product_id, entered, who); };
     auto view = co_await ctx.db.snapshot(body);
-    std::stable_partition(view.payment_options.begin(), view.payment_options.end(),
-        [&](const payment_option& w) { return is_option_selected(w, entered); });
+    put_chosen_option_first(view, entered);
     if (may_try)
         co_await end_promo_attempt(ctx, who, entered.code, view.refusal);
     if (view.is_off_sale && !view.what.listing_path.empty()) // that page says why

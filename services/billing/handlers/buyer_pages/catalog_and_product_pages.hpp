@@ -6,6 +6,7 @@
 
 #include <optional>
 #include <string>
+#include <vector>
 
 namespace coursegate::billing {
 
@@ -45,13 +46,18 @@ struct checkout_fields
     std::string amount{};       // as entered; only a product with a custom amount reads it
     std::string currency{};     // of `amount`: "RUB"
     bool is_box_only = false;
-    std::optional<std::string> full_name{}; // nothing: the form did not ask for it
+    std::optional<std::string> full_name{};     // nothing: the form did not ask for it
+    std::string plan{};                         // "subscription" or "once"; empty: the buyer has not chosen
+    std::optional<std::string> terms_version{}; // these two: what the form showed, as in order_input
+    std::vector<std::string> renewal_terms{};
 };
-// Reads ?code=, ?payment_method=, ?lesson=, ?quantity=, ?from=, ?amount= and ?currency=. Throws `request_error` naming "lesson"
-// or "quantity".
+// Reads ?code=, ?plan=, ?payment_method=, ?lesson=, ?quantity=, ?from=, ?amount= and ?currency=. Throws
+// `request_error` naming "lesson" or "quantity".
 checkout_fields parse_checkout_query(const http::request& request);
 // The product's URL, with the parameters that parse_checkout_query() reads.
 std::string checkout_path(const base::uuid& product_id, const checkout_fields& entered);
+// "?from=…" or nothing, for links to pages from which the buyer may go on to an order.
+std::string source_tag_query(const checkout_fields& entered);
 async::task<http::response> render_product_page(
     const context& ctx, const visitor& who, base::uuid product_id, checkout_fields entered);
 

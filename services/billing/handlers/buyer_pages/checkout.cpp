@@ -28,6 +28,7 @@
 
 #include <algorithm>
 #include <limits>
+#include <sstream>
 
 namespace coursegate::billing {
 namespace {
@@ -55,6 +56,8 @@ order_input build_order_input(const visitor& who, const base::uuid& product_id,
     out.code = entered.code;
     out.expected = chosen.price;
     out.payment_method = chosen.provider;
+    out.terms_version = entered.terms_version;
+    out.shown_renewal_terms = entered.renewal_terms;
     out.quantity = entered.quantity;
     out.tracking_tag = entered.tracking_tag;
     if (!entered.email->empty() || provider_needs_email(chosen.provider))
@@ -129,12 +132,37 @@ async::task<http::response> pay_in_other_currency(
     co_return co_await redirect_to_payment(ctx, new_id, provider);
 }
 
+checkout_fields read_checkout_form(site::form& f)
+{
+    checkout_fields entered;
+    entered.email = f.text_or("email", "");
+    entered.code = f.text_or("code", "");
+    entered.wants_offers = f.text_or("wants_offers", "") == "on";
+    entered.wants_renewal = f.text_or("renews", "") == "on";
+    entered.full_name = f.text_if_sent("full_name");
+    entered.lesson_id = site::validate_number(
+        f.text_or("lesson", "0"), "lesson", 0, std::numeric_limits<std::int64_t>::max());
+    entered.quantity = static_cast<int>(
+        site::validate_number(f.text_or("quantity", "1"), "quantity", 1, max_order_quantity));
+    entered.tracking_tag = site::normalize_source_tag(f.text_or("from", ""));
+    entered.amount = f.text_or("amount", "");
+    entered.currency = f.text_or("currency", "");
+    entered.plan = f.text_or("plan", "");
+    entered.terms_version = f.text_if_sent("terms_version");
+    std::istringstream shown(f.text_or("renewal_terms", ""));
+    for (std::string one; std::getline(shown, one, ',');)
+        entered.renewal_terms.push_back(one);
+    return entered;
+}
+
 std::string_view error_code_of(order_error r)
 {
     switch (r) {
     case order_error::price_changed:
     case order_error::no_such_price:
         return "price_changed";
+    case order_error::terms_changed:
+        return "terms_changed";
     case order_error::bought_already:
         return "bought_already";
     case order_error::quantity_too_large:
@@ -145,6 +173,8 @@ std::string_view error_code_of(order_error r)
         return "cannot_renew";
     case order_error::held_too_long:
         return "held_too_long";
+    case order_error::blocked:
+        return "blocked";
     default:
         return "not_on_sale"; // the request has no promo code
     }
@@ -163,19 +193,7 @@ async::task<http::response> handle_checkout(const context& ctx, http::request& r
     const auto once = option ? f.text("once") : f.text_or("once", "");
     const auto opens = f.text_if_sent(
         "unlock_mode"); // the unlock mode that the page showed; nothing: a page from the previous version
-    checkout_fields entered;
-    entered.email = f.text_or("email", "");
-    entered.code = f.text_or("code", "");
-    entered.wants_offers = f.text_or("wants_offers", "") == "on";
-    entered.wants_renewal = f.text_or("renews", "") == "on";
-    entered.full_name = f.text_if_sent("full_name");
-    entered.lesson_id = site::validate_number(
-        f.text_or("lesson", "0"), "lesson", 0, std::numeric_limits<std::int64_t>::max());
-    entered.quantity = static_cast<int>(
-        site::validate_number(f.text_or("quantity", "1"), "quantity", 1, max_order_quantity));
-    entered.tracking_tag = site::normalize_source_tag(f.text_or("from", ""));
-    entered.amount = f.text_or("amount", "");
-    entered.currency = f.text_or("currency", "");
+    auto entered = read_checkout_form(f);
     f.reject_unread_fields();
     if (!option) // by a redirect, so that the back button and a reload show the discount again
         co_return http::response::redirect(checkout_path(product_id, entered));
@@ -295,8 +313,13 @@ async::task<http::response> buy_product_route(const context& ctx, http::request&
     if (opens && !parse_unlock_mode(*opens))
         throw site::invalid("unlock_mode", "Must be one of no_videos, immediate, on_progress, mixed.");
     const bool renews = body.optional_flag("renews").value_or(false);
+    const auto period = body.optional_text("term");
+    if (renews ? period != "month" && period != "year" : period.has_value())
+        throw site::invalid("term", "Send month or year together with renews, and omit it otherwise.");
+    params.terms_version = body.optional_text("terms_version");
     body.reject_unread_fields();
     if (renews) {
+        params.shown_renewal_terms = {renewal_terms_key(*period, *params.expected)};
         params.payment_method = method;
         params.renewal_consent = renewal_consent_text(site::page_translator(ctx.pages, who));
     }

@@ -10,6 +10,7 @@
 #include "handlers/buyer_pages/subscriptions.hpp"
 #include "handlers/buyer_pages/waitlist.hpp"
 #include "storage/cross_author_privacy_checks.hpp"
+#include "storage/payment_method_change.hpp"
 #include "storage/payments.hpp"
 #include "storage/products.hpp"
 #include "storage/refunds.hpp"
@@ -70,9 +71,17 @@ struct purchase_view
     std::optional<subscription> subscribed;       // that the order belongs to
     std::vector<std::string> renewing_providers;  // read for an open order with the buyer's consent
 
+    // The buyer has opened the next period's order to change the payment method.
+    bool is_method_change() const
+    {
+        return order.state == order_state::open && subscribed && subscribed->state == "active" &&
+               subscribed->renews_at > base::now();
+    }
     // The order of a renewal stays open for its whole period, unless the subscription ends.
     base::time_point due_by() const
     {
+        if (is_method_change())
+            return subscribed->renews_at;
         return subscribed ? subscribed->grace_ends_at.value_or(order.expires_at) : order.expires_at;
     }
 
@@ -130,8 +139,13 @@ purchase_view load_purchase_view(db::transaction& tx, const visitor& who, const 
         out.waitlist_entries = list_waitlist_entries(tx, who.user_id, out.order.product_id);
     if (out.order.subscription_id)
         out.subscribed = find_subscription(tx, *out.order.subscription_id);
-    if (out.order.state == order_state::open && out.order.has_renewal_consent)
-        out.renewing_providers = list_renewing_providers(tx, out.order.seller_id);
+    if (out.order.state == order_state::open)
+        out.renewing_providers = list_saving_providers(tx, out.order);
+    if (out.is_method_change()) { // other methods would leave the old one in use
+        out.in_other_currencies.clear();
+        std::erase_if(out.payment_methods,
+            [&](const auto& method) { return std::ranges::count(out.renewing_providers, method) == 0; });
+    }
     out.sold_by = find_seller(tx, out.order.seller_id);
     const bool is_recent =
         base::now() - out.order.created_at < std::chrono::days(1) && !out.order.is_renewal();
@@ -234,18 +248,43 @@ std::string access_instructions(const site::page_translator& tr, const purchase_
     return tr.text(first.note.empty() ? first.description : first.note);
 }
 
+std::string deadline_text(
+    const site::page_translator& tr, const purchase_view& v, std::string_view without_seats)
+{
+    return tr.text(v.order.holds_seats ? say("Your seat is reserved until {by}.") : without_seats,
+        {{"by", tr.format_event_time(v.due_by())}});
+}
+
+status_message awaiting_payment_message(const site::page_translator& tr, const purchase_view& v)
+{
+    if (!v.payments.front().payment_instructions.empty())
+        return {tr.text(say("Waiting for your transfer")),
+            tr.text(
+                v.allows_custom_amount()
+                    ? say("The seller usually receives a transfer within one business day.")
+                    : say("You get access as soon as the seller receives the transfer, usually within one business "
+                          "day."))};
+    if (v.came == checkout_return::cancelled)
+        return {tr.text(say("Payment not completed")),
+            deadline_text(tr, v, say("You can pay for this order until {by}."))};
+    if (v.came == checkout_return::back)
+        return {tr.text(say("Not paid yet")),
+            deadline_text(tr, v, say("You can pay for this order until {by}.")) + " " +
+                tr.text(say("If you have just paid, this page will update in a few seconds."))};
+    return {tr.text(say("Waiting for your payment")),
+        tr.text(v.allows_custom_amount()
+                    ? say("If you have just paid, this page will update in a few seconds.")
+                    : say("Already paid? Your purchase will appear here in a few seconds."))};
+}
+
 status_message purchase_status_message(
     const site::page_translator& tr, const purchase_view& v, purchase_status stage)
 {
     const auto left = format_money(v.left, tr.language());
     const auto by = tr.format_event_time(v.due_by());
-    const auto until = [&](std::string_view without_seats) {
-        return tr.text(
-            v.order.holds_seats ? say("Your seat is reserved until {by}.") : without_seats, {{"by", by}});
-    };
     switch (stage) {
     case purchase_status::needs_payment_method:
-        return {tr.text(say("Ready for payment")), until(say("Payment is due by {by}."))};
+        return {tr.text(say("Ready for payment")), deadline_text(tr, v, say("Payment is due by {by}."))};
     case purchase_status::preparing:
         if (v.payments.front().is_automatic)
             return {tr.text(say("Renewing your subscription")),
@@ -257,29 +296,14 @@ status_message purchase_status_message(
                           "appear here.")
                     : say("Opening the payment page."))};
     case purchase_status::awaiting_payment:
-        if (!v.payments.front().payment_instructions.empty())
-            return {tr.text(say("Waiting for your transfer")),
-                tr.text(
-                    v.allows_custom_amount()
-                        ? say("The seller usually receives a transfer within one business day.")
-                        : say("You get access as soon as the seller receives the transfer, usually within one business "
-                              "day."))};
-        if (v.came == checkout_return::cancelled)
-            return {
-                tr.text(say("Payment not completed")), until(say("You can pay for this order until {by}."))};
-        if (v.came == checkout_return::back)
-            return {tr.text(say("Not paid yet")),
-                until(say("You can pay for this order until {by}.")) + " " +
-                    tr.text(say("If you have just paid, this page will update in a few seconds."))};
-        return {tr.text(say("Waiting for your payment")),
-            tr.text(v.allows_custom_amount()
-                        ? say("If you have just paid, this page will update in a few seconds.")
-                        : say("Already paid? Your purchase will appear here in a few seconds."))};
+        return awaiting_payment_message(tr, v);
     case purchase_status::payment_failed:
         return {tr.text(say("Payment failed")),
             tr.text(payment_failure_text(v.payments.front().detail)) + " " +
                 tr.text(say("You have not been charged.")) +
-                (v.order.holds_seats || v.subscribed ? " " + until(say("Payment is due by {by}.")) : "")};
+                (v.order.holds_seats || v.subscribed
+                        ? " " + deadline_text(tr, v, say("Payment is due by {by}."))
+                        : "")};
     case purchase_status::partially_paid:
         return {tr.text(say("{amount} still due"), {{"amount", left}}),
             tr.text(say("We received part of your payment. Pay the rest by {by}, or it will be refunded."),
@@ -339,7 +363,10 @@ nlohmann::json payment_buttons_json(const site::page_translator& tr, const purch
     for (const auto& other : v.in_other_currencies) {
         auto how = payment_method_label(tr, other.option.provider, v.in_test_mode);
         if (v.order.has_renewal_consent) // the buyer has agreed to no price in this currency
-            how = tr.text(say("{method}. One payment, without automatic renewal."), {{"method", how}});
+            how = tr.text(v.order.is_renewal()
+                              ? say("{method}. One payment. Later renewals use your saved payment method.")
+                              : say("{method}. One payment, without automatic renewal."),
+                {{"method", how}});
         out.push_back({{"payment_method", other.option.form_key()}, {"how", how},
             {"sum", format_money(other.option.price, tr.language())}});
     }
@@ -373,6 +400,7 @@ void add_renewal_data(nlohmann::json& data, const site::page_translator& tr, con
     if (v.subscribed) {
         data["subscription"] = subscription_json(tr, *v.subscribed);
         data["subscription"]["shows_status"] = !is_open;
+        data["subscription"]["is_method_change"] = v.is_method_change();
     }
     if (const auto method = std::ranges::find_if(v.payment_methods, renews);
         method != v.payment_methods.end())
@@ -384,17 +412,10 @@ void add_renewal_data(nlohmann::json& data, const site::page_translator& tr, con
         data["renewal_note"] = tr.text(say("This purchase does not renew automatically."));
 }
 
-nlohmann::json purchase_page_data(const site::page_translator& tr, const purchase_view& v, bool leads_on)
+void add_payment_data(
+    nlohmann::json& data, const site::page_translator& tr, const purchase_view& v, bool leads_on)
 {
     const auto stage = v.current_status();
-    const auto message = purchase_status_message(tr, v, stage);
-    const auto path = path_of_purchase(v.order.order_id);
-    nlohmann::json data{{"title", title_with_quantity(v.order.title, v.order.quantity)},
-        {"heading", message.heading}, {"sentence", message.sentence}, {"path", path},
-        {"number", std::to_string(v.order.number)}, {"left", format_money(v.left, tr.language())},
-        {"price", format_price(tr, v.order.total)}, {"waits", is_awaiting_provider(stage)},
-        {"is_open", stage == purchase_status::active}, {"is_complimentary", v.order.is_complimentary},
-        {"is_test", v.order.is_test}};
     if (stage == purchase_status::awaiting_payment) {
         const auto& p = v.payments.front();
         data["pay_url"] = p.pay_url;
@@ -426,6 +447,20 @@ nlohmann::json purchase_page_data(const site::page_translator& tr, const purchas
     data["no_payment_method"] = can_pay && data["first"].empty();
     data["has_others"] = !options.empty();
     data["others"] = std::move(options);
+}
+
+nlohmann::json purchase_page_data(const site::page_translator& tr, const purchase_view& v, bool leads_on)
+{
+    const auto stage = v.current_status();
+    const auto message = purchase_status_message(tr, v, stage);
+    const auto path = path_of_purchase(v.order.order_id);
+    nlohmann::json data{{"title", title_with_quantity(v.order.title, v.order.quantity)},
+        {"heading", message.heading}, {"sentence", message.sentence}, {"path", path},
+        {"number", std::to_string(v.order.number)}, {"left", format_money(v.left, tr.language())},
+        {"price", format_price(tr, v.order.total)}, {"waits", is_awaiting_provider(stage)},
+        {"is_open", stage == purchase_status::active}, {"is_complimentary", v.order.is_complimentary},
+        {"is_test", v.order.is_test}};
+    add_payment_data(data, tr, v, leads_on);
     if (v.allows_custom_amount())
         data["back"] = {{"action_path", v.what->listing_path}, {"what", v.what->listing_title}};
     else if (stage == purchase_status::active || stage == purchase_status::already_owned) {

@@ -12,7 +12,8 @@ std::vector<currency_option> other_currency_options(
     if (o.state != order_state::open || amount_due(tx, o) != o.total)
         return {};
     const auto sold = find_product(tx, o.product_id).value_or(product{});
-    if (sold.opens != o.opens) // a new order would not be what the buyer has read
+    // A new order must be what the buyer has read.
+    if (sold.opens != o.opens || load_terms_version(tx, o.product_id) != o.terms_version)
         return {};
     std::map<currency, order_input> inputs;
     std::vector<money> prices;
@@ -22,7 +23,8 @@ std::vector<currency_option> other_currency_options(
         order_input w;
         w.product_id = o.product_id;
         w.user_id = o.user_id;
-        w.email = o.email.empty() ? who.email : o.email;
+        w.email = o.has_separate_email ? o.email : who.email;
+        w.terms_version = o.terms_version;
         w.currency = price.currency;
         w.code = o.code;
         w.quantity = o.quantity;

@@ -2,12 +2,16 @@
 
 #include "handlers/buyer_pages/order_pages.hpp"
 #include "handlers/buyer_pages/product_display.hpp"
+#include "storage/payment_method_change.hpp"
+#include "storage/renewal_state.hpp"
+#include "storage/saved_methods.hpp"
 #include "storage/subscription_notifications.hpp"
 
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/page_part.hpp"
 #include "coursegate/site/request_error.hpp"
 #include "coursegate/site/request_reader.hpp"
+#include "coursegate/site/validation.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -31,6 +35,8 @@ std::string subscription_status_text(const site::page_translator& tr, const subs
     const auto amount = format_money(s.amount, tr.language());
     if (s.reason)
         return tr.text(cancellation_explanation(*s.reason));
+    if (s.hold)
+        return tr.text(say("Renewal is on hold.")) + " " + hold_explanation(s, std::string(tr.language()));
     if (s.grace_ends_at)
         return tr.text(say("Your payment of {amount} did not go through. Pay by {when} to keep your access."),
             {{"amount", amount}, {"when", tr.format_event_time(*s.grace_ends_at)}});
@@ -40,20 +46,70 @@ std::string subscription_status_text(const site::page_translator& tr, const subs
         say("Next payment: {amount} on {day}."), {{"amount", amount}, {"day", tr.format_day(s.renews_at)}});
 }
 
+nlohmann::json method_change_json(
+    const site::page_translator& tr, const subscription& s, const method_change_offer& offer)
+{
+    nlohmann::json out{{"is_stars", s.amount.currency == currency::stars},
+        {"is_offered", !offer.providers.empty()}, {"period", offer.period},
+        {"sum", format_money(s.amount, tr.language())}, {"day", tr.format_day(s.renews_at)}};
+    for (const auto& provider : offer.providers)
+        out["providers"].push_back({{"provider", provider}, {"how", payment_method_label(tr, provider)}});
+    return out;
+}
+
 async::task<http::response> subscription_page(const context& ctx, http::request& request, const visitor& who)
 {
     const auto order_id = site::path_uuid(request, "order");
-    auto body = [&](db::transaction& tx) { return load_own_subscription(tx, who, order_id); };
+    std::string saved_method;
+    method_change_offer change;
+    bool is_still_replaced = false; // the other purchase may have been refunded or cancelled since
+    auto body = [&](db::transaction& tx) {
+        auto out = load_own_subscription(tx, who, order_id);
+        saved_method = load_saved_method_label(tx, out.subscription_id);
+        change = load_method_change_offer(tx, out);
+        is_still_replaced =
+            out.reason == cancel_reason::replaced && judge_next_period(tx, out.subscription_id).is_replaced;
+        return out;
+    };
     const auto s = co_await ctx.db.snapshot(body);
     const site::page_translator tr(ctx.pages, who);
     auto data = subscription_json(tr, s);
-    data["method"] = payment_method_label(tr, s.provider);
+    data["method"] = saved_method.empty() ? payment_method_label(tr, s.provider) : saved_method;
+    if (s.state == "active")
+        data["change"] = method_change_json(tr, s, change);
+    if (is_in_mini_app(who)) // Telegram allows only Stars there
+        data["on_site"] = ctx.site_url + path_of_subscription(order_id);
     data["since"] = tr.format_day(s.created_at);
-    if (s.paid_until > tr.now())
+    data["is_blocked"] = s.is_blocked;
+    if (s.paid_until > tr.now() && !s.is_blocked)
         data["ends"] = tr.format_last_day(*s.paid_until);
-    if (s.is_cancelled() && s.reason != cancel_reason::goods_ended && s.reason != cancel_reason::replaced)
-        data["product_path"] = path_of_product(s.product_id);
+    if (s.is_cancelled() && s.reason != cancel_reason::goods_ended && !is_still_replaced)
+        data["product_path"] = path_of_product(s.product_id) + "?plan=subscription";
     co_return to_response(ctx.pages.render_content("subscription", data, reader_of(who)));
+}
+
+// A crash after COMMIT leaves an unpaid order, which the same form finds again and the automatic charge otherwise pays.
+async::task<http::response> handle_change_payment_method(
+    const context& ctx, http::request& request, const visitor& who)
+{
+    const auto order_id = site::path_uuid(request, "order");
+    auto f = site::submitted_form(request);
+    const auto period = static_cast<int>(site::validate_number(f.text("period"), "period", 2, 100'000));
+    const auto provider = f.text("payment_method");
+    f.reject_unread_fields();
+    auto find = [&](db::transaction& tx) { return load_own_subscription(tx, who, order_id); };
+    const auto s = co_await ctx.db.snapshot(find);
+    const bool is_lent = co_await needs_own_sign_in_method(ctx, who, s.product_id);
+    if (is_lent)
+        co_return redirect_to_sign_in_setup(path_of_subscription(order_id));
+    auto begin = [&](db::transaction& tx) {
+        return begin_method_change(tx, s.subscription_id, period, provider);
+    };
+    const auto wanted = co_await ctx.db.transact(begin);
+    if (!wanted) // the page shows what has changed
+        co_return http::response::redirect(path_of_subscription(order_id));
+    co_await ctx.payments.poll_payment_now(wanted->payment_id);
+    co_return http::response::redirect(path_of_purchase(wanted->order_id) + "?pay=1");
 }
 
 // Idempotent, so after a crash the request is simply sent again.
@@ -113,6 +169,7 @@ std::vector<site::inner_route> subscription_routes(const context& ctx)
     return {
         {"GET", "/purchases/{order}/subscription", by(subscription_page)},
         {"POST", "/purchases/{order}/subscription", by(handle_cancel_own_subscription)},
+        {"POST", "/purchases/{order}/subscription/payment-method", by(handle_change_payment_method)},
         {"DELETE", "/v1/me/subscriptions/{subscription_id}", by(cancel_own_subscription_route)},
     };
 }

@@ -16,6 +16,7 @@
 #include "storage/refund_requests.hpp"
 #include "storage/refunds.hpp"
 #include "storage/seller_terms.hpp"
+#include "storage/subscription_alerts.hpp"
 #include "storage/unlock_modes.hpp"
 
 #include "coursegate/site/contact_links.hpp"
@@ -43,6 +44,7 @@ struct order_details
     std::vector<final_receipt> prepayments;
     std::vector<fiscal_receipt> missing_receipts;
     std::optional<subscription> subscribed; // that the order belongs to
+    bool is_refund_offered = false;
     bool is_buyer_deleted = false;
     std::optional<missing_enrollment> to_enrol;
     bool is_self_employed = false; // the seller
@@ -79,6 +81,7 @@ order_details load_order_details(db::transaction& tx, const visitor& who, const 
     out.duplicates = find_duplicate_purchases(tx, out.order.seller_id, order_id);
     if (out.order.subscription_id)
         out.subscribed = find_subscription(tx, *out.order.subscription_id);
+    out.is_refund_offered = out.subscribed && is_refund_offered(tx, order_id);
     out.missing = amount_due(tx, out.order);
     out.to_enrol = find_missing_enrollment(tx, order_id);
     out.is_buyer_deleted = is_buyer_deleted(tx, out.order.user_id);
@@ -323,7 +326,7 @@ async::task<http::response> render_order_page(
         {"entries_path",
             std::string(sales_path) + "/ledger" + seller + "&order=" + base::to_string(order_id)},
         {"may_refund", w.may_refund}, {"may_give", w.may_give}, {"once", base::to_string(base::new_uuid())}};
-    w.links.add_to(data, o.user_id, o.email);
+    w.links.add_to(data, o.user_id, w.subscribed ? w.subscribed->email : o.email);
     if (!w.is_buyer_deleted && !o.is_complimentary && rights_of(who, site::right::students).can_edit_any())
         data["write_path"] = "/admin/new-message?student=" + base::to_string(o.user_id);
     data["total"] = o.is_complimentary ? std::string() : format_price(presenter, o.total);
@@ -331,7 +334,9 @@ async::task<http::response> render_order_page(
         data["full_price"] = presenter.money_text(o.full_price);
     if (const auto& s = w.subscribed)
         data["subscription"] = {{"price", format_recurring_price(presenter, s->amount, s->term)},
-            {"status", subscription_label(presenter, *s)}, {"may_end", w.may_refund && !s->is_cancelled()}};
+            {"status", subscription_label(presenter, *s)},
+            {"offers_refund", w.may_refund && w.is_refund_offered},
+            {"may_end", w.may_refund && !s->is_cancelled()}};
     if (o.ends_at && o.paid_at)
         data["ends"] = presenter.format_expiry(*o.ends_at);
     data["unlock_description"] = unlock_mode_text(presenter, o.opens);

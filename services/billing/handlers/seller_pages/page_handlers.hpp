@@ -24,7 +24,7 @@ sales_handler seller_waitlist_page, seller_waitlist_route;
 sales_handler orders_page, handle_gift_product, order_page, handle_refund_order, handle_cancel_order,
     handle_confirm_bank_transfer, handle_resolve_stuck_refund, handle_dispute, handle_refund_decision;
 // Subscriptions
-sales_handler subscriptions_page, handle_cancel_subscription;
+sales_handler subscriptions_page, handle_cancel_subscription, handle_end_subscriptions;
 // Accounts at payment providers
 sales_handler payment_methods_page, provider_settings_page, save_provider_form, handle_toggle_provider,
     handle_resolve_discrepancy, handle_reconcile_now;

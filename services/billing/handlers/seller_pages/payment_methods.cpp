@@ -28,6 +28,10 @@ std::string discrepancy_text(const shop_translator& tr, const discrepancy& x)
     case discrepancy_kind::order_mismatch:
         return tr.text(say("A payment of {theirs} belongs to a different order, not order {number}"), with);
     case discrepancy_kind::unknown:
+        if (!x.order_id)
+            return tr.text(
+                say("A payment of {theirs} belongs to no order, so the payer got nothing. A refund also stops its subscription"),
+                with);
         return tr.text(say("A payment of {theirs} for order {number} is not recorded here"), with);
     case discrepancy_kind::not_paid:
         return tr.text(say("Order {number} is marked as paid here, but not in {provider}"), with);

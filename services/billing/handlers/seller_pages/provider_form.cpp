@@ -4,12 +4,15 @@
 #include "handlers/seller_pages/page_handlers.hpp"
 #include "handlers/seller_pages/page_helpers.hpp"
 #include "handlers/seller_pages/price_limit_warnings.hpp"
+#include "storage/affected_subscriptions.hpp"
 #include "storage/provider_accounts.hpp"
 
 #include "coursegate/base/error.hpp"
 #include "coursegate/base/text.hpp"
+#include "coursegate/site/contact_links.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/request_reader.hpp"
+#include "coursegate/site/validation.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -119,28 +122,58 @@ void add_test_mode_data(nlohmann::json& data, const seller_account& a, const std
                 {{"product_title", p.title}, {"product_path", path_of_product(p.product_id)}});
 }
 
+nlohmann::json affected_subscribers_json(
+    db::transaction& tx, const shop_translator& tr, const visitor& who, const seller_account& a)
+{
+    constexpr std::size_t max_named = 20;
+    auto cards = list_subscriber_cards(tx, a.account_id);
+    nlohmann::json out{{"count", cards.size()}, {"has_more", cards.size() > max_named},
+        {"label", tr.plural(say("Save anyway. This affects {n} subscription"),
+                      say("Save anyway. This affects {n} subscriptions"), std::ssize(cards))}};
+    cards.resize(std::min(cards.size(), max_named));
+    const site::contact_links links(tx, who, cards, &subscriber_card::user_id, right::sales);
+    for (const auto& card : cards) {
+        out["subscribers"].push_back({{"title", card.title}});
+        links.add_to(out["subscribers"].back(), card.user_id, card.email);
+    }
+    return out;
+}
+
+nlohmann::json renewal_setting_json(const std::string& provider, const std::optional<seller_account>& a,
+    const std::optional<account_fields>& sent)
+{
+    const bool needs_approval = provider == "yookassa";
+    const bool is_on = a ? a->renewal == "on" : !needs_approval;
+    return {{"ticked", sent ? sent->offers_renewal : is_on}, {"needs_approval", needs_approval},
+        {"is_rejected", a && a->renewal == "rejected"}};
+}
+
 async::task<http::response> render_provider_form(const context& ctx, const visitor& who, std::string name,
     std::optional<std::string> asked, std::optional<account_fields> sent, site::form_error error)
 {
     const auto* p = ctx.payments.find_provider(name);
     managed_shops shops;
     std::vector<product> products;
+    nlohmann::json affected;
+    const shop_translator tr(ctx.pages, who);
     auto body = [&](db::transaction& tx) {
         shops = load_managed_shops(tx, who, asked);
         if (p == nullptr || shops.empty())
             throw site::not_found("Payment provider not found.");
         products = list_seller_products(tx, shops.current().seller_id);
-        return find_account_by_provider(tx, shops.current().seller_id, name);
+        auto found = find_account_by_provider(tx, shops.current().seller_id, name);
+        if (found && error.field == "subscriptions_affected")
+            affected = affected_subscribers_json(tx, tr, who, *found);
+        return found;
     };
     const auto a = co_await ctx.db.snapshot(body);
-    const shop_translator tr(ctx.pages, who);
     const auto form = provider_form_of(name);
     nlohmann::json data{{"provider_name", tr.provider_label(name)},
         {"money_path", shops.shop_page_path("/payment-methods")},
         {"action", std::string(sales_path) + "/payment-methods/" + name},
         {"seller", base::to_string(shops.current().seller_id)}, {"is_there", a.has_value()},
         {"is_enabled", a && a->is_enabled}, {"last_error", a ? a->last_error : std::string()},
-        {"has_secret", a && a->has_secret}};
+        {"has_secret", a && a->has_secret && affected.is_null()}, {"affected", affected}};
     if (!form.help.empty())
         data["help"] = tr.text(form.help);
     if (!form.secret.empty())
@@ -188,13 +221,8 @@ async::task<http::response> render_provider_form(const context& ctx, const visit
             data["currencies"].push_back(
                 {{"in", key}, {"name", tr.currency_name(c)}, {"ticked", is_checked}});
     }
-    if (provider_can_renew(name)) {
-        const bool needs_approval = name == "yookassa";
-        data["renewal"] = {{"ticked", sent ? sent->offers_renewal
-                                      : a  ? a->renewal == "on"
-                                           : !needs_approval},
-            {"needs_approval", needs_approval}, {"is_rejected", a && a->renewal == "rejected"}};
-    }
+    if (provider_can_renew(name))
+        data["renewal"] = renewal_setting_json(name, a, sent);
     data["several"] = data["currencies"].size() > 1;
     co_return render_sales_page(ctx, who, "sales_provider", data);
 }
@@ -229,6 +257,8 @@ async::task<http::response> save_provider_form(const context& ctx, http::request
     if (!provider_form_of(name).webhook_secret.empty())
         params.webhook_secret = base::secret(std::string(base::trimmed(f.text_or("webhook_secret", ""))));
     params.offers_renewal = entered.offers_renewal = f.text_or("offers_renewal", "") == "on";
+    params.subscriptions_affected = site::validate_number(
+        f.text_or("subscriptions_affected", "0"), "subscriptions_affected", 0, INT32_MAX);
     entered.currencies = f.checked_boxes("in-");
     for (const auto& in : entered.currencies)
         if (const auto c = parse_currency(in))

@@ -37,6 +37,7 @@ std::vector<site::inner_route> seller_routes(const context& ctx)
         {"POST", "/admin/sales/orders/{id}/returned", by(handle_resolve_stuck_refund)},
         {"POST", "/admin/sales/orders/{id}/dispute", by(handle_dispute)},
         {"POST", "/admin/sales/orders/{id}/cancel-subscription", by(handle_cancel_subscription)},
+        {"POST", "/admin/sales/products/{id}/end-subscriptions", by(handle_end_subscriptions)},
         {"GET", "/admin/sales/subscriptions", by(subscriptions_page)},
         {"GET", "/admin/sales/payment-methods", by(payment_methods_page)},
         {"GET", "/admin/sales/payment-methods/{provider}", by(provider_settings_page)},

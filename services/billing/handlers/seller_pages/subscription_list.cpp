@@ -4,6 +4,7 @@
 #include "handlers/buyer_pages/product_display.hpp"
 #include "handlers/buyer_pages/subscriptions.hpp"
 #include "handlers/seller_pages/page_handlers.hpp"
+#include "storage/affected_subscriptions.hpp"
 
 #include "coursegate/site/audience.hpp"
 #include "coursegate/site/contact_links.hpp"
@@ -11,6 +12,7 @@
 #include "coursegate/site/report_period.hpp"
 #include "coursegate/site/request_error.hpp"
 #include "coursegate/site/request_reader.hpp"
+#include "coursegate/site/validation.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -33,6 +35,7 @@ struct subscription_filter
 constexpr auto subscription_filters = std::to_array<subscription_filter>({
     {"active", say("Active subscriptions"), "subscribers"},
     {"past_due", say("Past due"), "past_due_subscribers"},
+    {"postponed", say("Renewals on hold"), ""},
     {"cancelled", say("Cancellations"), "former_subscribers"},
 });
 
@@ -61,6 +64,25 @@ std::string_view cancel_reason_label(cancel_reason why)
     throw std::logic_error("billing: unknown reason for a cancellation");
 }
 
+std::string_view hold_label(hold_reason why)
+{
+    switch (why) {
+    case hold_reason::covered:
+        return say("On hold: the buyer has other access");
+    case hold_reason::blocked:
+        return say("On hold: banned or locked");
+    case hold_reason::unavailable:
+        return say("On hold: content paused or unavailable");
+    case hold_reason::course_ending:
+        return say("On hold: course access expires too soon");
+    case hold_reason::archived:
+        return say("Ending: the course is archived");
+    case hold_reason::payment_setup:
+        return say("On hold: API keys are for another mode");
+    }
+    throw std::logic_error("billing: unknown reason for a hold");
+}
+
 nlohmann::json subscription_metrics_json(
     const shop_translator& tr, const subscription_totals& totals, const std::string& path)
 {
@@ -76,6 +98,72 @@ nlohmann::json subscription_metrics_json(
     return out;
 }
 
+async::task<http::response> render_subscriptions(const context& ctx, const visitor& who,
+    std::optional<std::string> seller, std::string state, int page, std::string error)
+{
+    const auto* const filter = std::ranges::find(subscription_filters, state, &subscription_filter::state);
+    if (filter == subscription_filters.end())
+        throw site::invalid("state", "The state must be one of active, past_due, postponed, cancelled.");
+
+    managed_shops shops;
+    subscription_totals totals;
+    std::vector<subscribed_product> endable;
+    bool is_offered = false;
+    nlohmann::json actions;
+    site::contact_links links;
+    auto body = [&](db::transaction& tx) {
+        shops = load_managed_shops(tx, who, seller);
+        if (shops.empty())
+            return std::vector<subscription>();
+        const auto& id = shops.current().seller_id;
+        totals = load_subscription_totals(tx, id);
+        if (has_shop_permission(who, shops.current(), right::refunds))
+            endable = list_subscribed_products(tx, id);
+        is_offered = !list_renewing_providers(tx, id).empty();
+        auto out = search_subscriptions(
+            tx, {id, state, (page - 1) * subscriptions_per_page, subscriptions_per_page + 1});
+        if (!out.empty() && !filter->audience.empty())
+            actions =
+                site::audience_actions(tx, who, std::string(filter->audience) + ":" + base::to_string(id));
+        links = {tx, who, out, &subscription::user_id, right::sales};
+        return out;
+    };
+    auto found = co_await ctx.db.snapshot(body);
+    if (shops.empty())
+        co_return http::response::redirect(std::string(sales_path));
+    const bool has_more = site::drop_extra_row(found, subscriptions_per_page);
+
+    const shop_translator tr(ctx.pages, who);
+    auto data =
+        with_navigation_tabs({{"error", error}, {"none", found.empty()}, {"audience_actions", actions}}, tr,
+            shops, "/subscriptions");
+    const auto path =
+        std::string(sales_path) + "/subscriptions?seller=" + data["seller"].get<std::string>() + "&state=";
+    data["metrics"] = subscription_metrics_json(tr, totals, path);
+    data["lists_active"] = state == "active";
+    data["lists_cancelled"] = state == "cancelled";
+    if (!is_offered && shops.is_owner())
+        data["settings_path"] = shops.shop_page_path("/payment-methods");
+    for (const auto& f : subscription_filters)
+        data["chips"].push_back({{"name", tr.text(f.label)}, {"chosen", f.state == state},
+            {"path", path + std::string(f.state)}});
+    for (const auto& s : found) {
+        data["subscriptions"].push_back({{"path", path_of_order(s.subscription_id)}, {"title", s.title},
+            {"price", with_test_suffix(tr, format_recurring_price(tr, s.amount, s.term), s.is_test)},
+            {"status", subscription_label(tr, s)}, {"is_cancelled", s.is_cancelled()},
+            {"is_held", s.hold.has_value()}, {"is_past_due", s.grace_ends_at.has_value()}});
+        links.add_to(data["subscriptions"].back(), s.user_id, s.email);
+    }
+    for (const auto& p : endable)
+        data["endable"].push_back(
+            {{"title", p.title}, {"path", path_of_product_editor(p.product_id)}, {"count", p.subscriptions},
+                {"label", tr.plural(say("Cancel {n} subscription"), say("Cancel {n} subscriptions"),
+                              p.subscriptions)}});
+    if (has_more)
+        data["older"] = path + state + "&page=" + std::to_string(page + 1);
+    co_return render_sales_page(ctx, who, "sales_subscriptions", data);
+}
+
 } // namespace
 
 std::string subscription_label(const shop_translator& tr, const subscription& s)
@@ -84,6 +172,8 @@ std::string subscription_label(const shop_translator& tr, const subscription& s)
         return tr.text(
             say("Cancelled on {day}: {why}"), {{"day", tr.format_day(s.cancelled_at.value())},
                                                   {"why", tr.text(cancel_reason_label(*s.reason))}});
+    if (s.hold)
+        return tr.text(hold_label(*s.hold));
     if (s.grace_ends_at)
         return tr.text(say("Payment failed. The grace period ends on {day}"),
             {{"day", tr.format_last_day(*s.grace_ends_at)}});
@@ -97,56 +187,34 @@ async::task<http::response> subscriptions_page(const context& ctx, http::request
     const auto state = query.text("state").value_or("active");
     const auto page = static_cast<int>(std::min(query.id("page").value_or(1), max_subscription_page));
     query.reject_unread_fields();
-    const auto* const filter = std::ranges::find(subscription_filters, state, &subscription_filter::state);
-    if (filter == subscription_filters.end())
-        throw site::invalid("state", "The state must be one of active, past_due, cancelled.");
+    const std::string no_error;
+    co_return co_await render_subscriptions(ctx, who, seller, state, page, no_error);
+}
 
-    managed_shops shops;
-    subscription_totals totals;
-    bool is_offered = false;
-    nlohmann::json actions;
-    site::contact_links links;
+// A resent form finds nothing left to end.
+async::task<http::response> handle_end_subscriptions(
+    const context& ctx, http::request& request, const visitor& who)
+{
+    const auto id = site::path_uuid(request, "id");
+    auto f = site::submitted_form(request);
+    const auto confirmed =
+        site::validate_number(f.text_or("subscriptions_ending", "0"), "subscriptions_ending", 0, INT32_MAX);
+    f.reject_unread_fields();
+    const auto by = who.as_actor(request);
+    std::string seller;
     auto body = [&](db::transaction& tx) {
-        shops = load_managed_shops(tx, who, seller);
-        if (shops.empty())
-            return std::vector<subscription>();
-        const auto& id = shops.current().seller_id;
-        totals = load_subscription_totals(tx, id);
-        is_offered = !list_renewing_providers(tx, id).empty();
-        auto out = search_subscriptions(
-            tx, {id, state, (page - 1) * subscriptions_per_page, subscriptions_per_page + 1});
-        if (!out.empty())
-            actions =
-                site::audience_actions(tx, who, std::string(filter->audience) + ":" + base::to_string(id));
-        links = {tx, who, out, &subscription::user_id, right::sales};
-        return out;
+        const auto p = find_product(tx, id);
+        if (!p)
+            throw site::not_found("Product not found.");
+        seller = base::to_string(load_authorized_shop(tx, who, p->seller_id).seller_id);
+        end_product_subscriptions(tx, by, *p, confirmed);
     };
-    auto found = co_await ctx.db.snapshot(body);
-    if (shops.empty())
-        co_return http::response::redirect(std::string(sales_path));
-    const bool has_more = site::drop_extra_row(found, subscriptions_per_page);
-
-    const shop_translator tr(ctx.pages, who);
-    auto data = with_navigation_tabs(
-        {{"none", found.empty()}, {"audience_actions", actions}}, tr, shops, "/subscriptions");
-    const auto path =
-        std::string(sales_path) + "/subscriptions?seller=" + data["seller"].get<std::string>() + "&state=";
-    data["metrics"] = subscription_metrics_json(tr, totals, path);
-    if (!is_offered && shops.is_owner())
-        data["settings_path"] = shops.shop_page_path("/payment-methods");
-    for (const auto& f : subscription_filters)
-        data["chips"].push_back({{"name", tr.text(f.label)}, {"chosen", f.state == state},
-            {"path", path + std::string(f.state)}});
-    for (const auto& s : found) {
-        data["subscriptions"].push_back({{"path", path_of_order(s.subscription_id)}, {"title", s.title},
-            {"price", with_test_suffix(tr, format_recurring_price(tr, s.amount, s.term), s.is_test)},
-            {"status", subscription_label(tr, s)}, {"is_cancelled", s.is_cancelled()},
-            {"is_past_due", s.grace_ends_at.has_value()}});
-        links.add_to(data["subscriptions"].back(), s.user_id, s.email);
-    }
-    if (has_more)
-        data["older"] = path + state + "&page=" + std::to_string(page + 1);
-    co_return render_sales_page(ctx, who, "sales_subscriptions", data);
+    const auto error = co_await site::catch_form_error(ctx.pages, who, ctx.db.transact(body));
+    const std::string state = "active";
+    if (!error.empty())
+        co_return co_await render_subscriptions(ctx, who, seller, state, 1, error.sentence);
+    co_return http::response::redirect(
+        std::string(sales_path) + "/subscriptions?state=cancelled&seller=" + seller);
 }
 
 } // namespace coursegate::billing

@@ -52,7 +52,9 @@ create table orders (
     -- Set when a subscription begins with this order, or creates it. The dates of a later period are set in advance.
     subscription_id uuid,
     period int,
-    grace_until timestamptz, -- access lasts beyond ends_at, while the next period's payment is awaited
+    grace_until timestamptz, -- access lasts beyond ends_at, while a subscription is to continue it
+    has_separate_email boolean not null default false, -- `email` was not the account's; see receipt_email()
+    terms_version text not null default '', -- as terms_version() had it; a renewal keeps it unless the contents grow
     check (reserves_promo_code <= (code_id is not null)),
     constraint orders_returned_check check (returned between 0 and quantity)
 );

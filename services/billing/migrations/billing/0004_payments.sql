@@ -42,6 +42,7 @@ create table provider_accounts (
     issues_receipts boolean not null default false,
     -- Whether buyers are offered automatic renewal. `rejected`: the provider has refused to save a payment method.
     renewal text not null default 'off' check (renewal in ('off', 'on', 'rejected')),
+    secret_changed_at timestamptz not null default '-infinity',
     unique (seller_id, provider)
 );
 
@@ -197,7 +198,8 @@ create table saved_methods (
     payment_id uuid primary key references payments, -- the payment that saved it
     token text not null,
     detach_at timestamptz, -- the next attempt to revoke it at the provider; null: a subscription uses it
-    detach_attempt_count int not null default 0
+    detach_attempt_count int not null default 0,
+    label text not null default '' -- "Visa •••• 4242"; empty: the provider names none
 );
 create index saved_methods_to_release on saved_methods (detach_at) where detach_at is not null;
 
@@ -220,6 +222,12 @@ create table subscriptions (
         ('buyer', 'seller', 'refund', 'dispute', 'erasure', 'goods_ended', 'replaced', 'payment_failed', 'method_revoked')),
     pending_cancel_reason text, -- of a cancellation that billing has yet to carry out; see cancel_after_restore()
     pending_cancel_period int not null default 0, -- a payment for a period up to this one came before that cancellation
+    -- Why the next charge is postponed; see domain/period_usability.hpp.
+    hold_reason text check (hold_reason in ('covered', 'blocked', 'unavailable', 'course_ending', 'archived', 'payment_setup')),
+    held_at timestamptz, -- when the latest hold began
+    postponed_until timestamptz, -- the next period counts from then at the earliest
+    blocked_at timestamptz, -- since when a ban or a manual lock has kept the buyer from something that is paid for
     check ((state = 'cancelled') = (cancel_reason is not null))
 );
+create index subscriptions_blocked on subscriptions (blocked_at) where blocked_at is not null;
 create index subscriptions_due on subscriptions (due_at) where due_at is not null;

@@ -71,7 +71,7 @@ const tryStorage = (use) => {
   }
 };
 const order = document.querySelector('#order');
-const { product, unlockMode } = document.querySelector('[data-unlock-mode]')?.dataset ?? {};
+const { product, termsVersion } = document.querySelector('[data-terms-version]')?.dataset ?? {};
 const amountOf = (paymentMethod) => Number(paymentMethod.split(' ').pop());
 const kindOf = (paymentMethod) => paymentMethod.slice(0, paymentMethod.lastIndexOf(' '));
 
@@ -85,7 +85,7 @@ function resumeCheckout() {
   const button = order.querySelector('button[name=payment_method]');
   const matchesIntent = amountOf(button.value) === 0 || (kindOf(button.value) === kindOf(intent.paymentMethod) && amountOf(button.value) <= amountOf(intent.paymentMethod));
   const isComplete = !('needsEmail' in order.dataset) || order.elements.email.value !== '';
-  if ('mayGoOn' in order.dataset && isComplete && matchesIntent && intent.unlockMode === unlockMode) order.requestSubmit(button);
+  if ('mayGoOn' in order.dataset && isComplete && matchesIntent && intent.termsVersion === termsVersion) order.requestSubmit(button);
 }
 
 const earlyFields = document.querySelector('#before-sign-in');
@@ -99,7 +99,7 @@ if (earlyFields) {
 function saveIntent(paymentMethod) {
   const name = earlyFields?.querySelector('[name=full_name]').value;
   const wantsOffers = earlyFields?.querySelector('[name=wants_offers]')?.checked;
-  tryStorage(() => localStorage.setItem('purchase-intent', JSON.stringify({ product, paymentMethod, unlockMode, name, wantsOffers, at: Date.now() })));
+  tryStorage(() => localStorage.setItem('purchase-intent', JSON.stringify({ product, paymentMethod, termsVersion, name, wantsOffers, at: Date.now() })));
 }
 
 if (order) {

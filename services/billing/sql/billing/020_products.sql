@@ -98,3 +98,24 @@ end $$;
 -- Always one row.
 create or replace function product_pricing(has_product_sources uuid) returns table (allows_custom_amount boolean) language sql stable as $$
     select allows_custom_amount from billing.products where product_id = has_product_sources $$;
+
+-- A digest of what a buyer agrees to, apart from the price and the unlock mode, which have errors of their own. A
+-- checkout sends back the one that it showed. It is short enough for a button in Telegram.
+create or replace function terms_version(product uuid) returns text
+language plpgsql stable security definer set search_path = billing, pg_temp as $$
+declare
+    contents jsonb := current_contents(product);
+    goods jsonb;
+begin
+    if contents @? '$[*].item_id' then
+        select jsonb_agg(jsonb_build_array((select min(description) from v_goods_terms t where t.item_id = c.item_id),
+            (select min(conditions::text) from v_goods_conditions k where k.item_id = c.item_id),
+            (select min(array[submissions_per_day, turnaround_seconds]) from v_goods_allowances a where a.item_id = c.item_id))
+            order by c.item_id) into goods
+        from product_contents c where c.product_id = product and c.item_id is not null;
+    end if;
+    return (select left(md5(jsonb_build_array(p.title, p.term, p.days, extract(epoch from p.until),
+            extract(epoch from p.event_starts_at), p.is_in_person, contents, goods,
+            (select to_jsonb(t) - 'since' from seller_terms t where t.seller_id = p.seller_id order by since desc limit 1))::text), 16)
+        from products p where p.product_id = product);
+end $$;

@@ -77,8 +77,8 @@ begin
     on conflict do nothing;
     return null;
 end $$;
-create or replace trigger insert_order_goods after insert on orders for each row when (new.contents @? '$[*].item_id')
-    execute function insert_order_goods();
+create or replace trigger insert_order_goods after insert or update of contents on orders for each row
+    when (new.contents @? '$[*].item_id') execute function insert_order_goods();
 
 create or replace function store_order_courses() returns trigger language plpgsql as $$
 begin
@@ -89,7 +89,7 @@ begin
     from jsonb_to_recordset(new.contents) as c(course_id bigint) where new.granted_free_by is null;
     return null;
 end $$;
-create or replace trigger store_order_courses after insert or update of user_id on orders for each row
+create or replace trigger store_order_courses after insert or update of user_id, contents on orders for each row
     execute function store_order_courses();
 
 -- The orders that count against a buyer's limits: those of all accounts of the person, and those placed with the
@@ -101,3 +101,10 @@ create or replace function orders_of_person(buyer uuid) returns setof orders lan
         union all select order_id from billing.retained_orders where user_id = any (array(table person))
         union all select order_id from billing.orders
             where mailbox_id = (select m.mailbox_id from accounts.v_mailboxes m where m.user_id = buyer))) $$;
+
+-- Where the order's next receipt goes: to the account's present address, unless the buyer has entered a separate one.
+create or replace function receipt_email(o orders) returns text language plpgsql stable as $$
+begin
+    return coalesce((select email from accounts.v_emails
+        where user_id = o.user_id and not o.has_separate_email and email not like '%.invalid'), o.email);
+end $$;

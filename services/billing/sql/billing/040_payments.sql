@@ -117,3 +117,11 @@ create or replace view v_return_terms as
         from seller_terms s where s.seller_id = o.seller_id
         order by case when s.since <= o.created_at then s.since end desc nulls last, s.since limit 1) t on true
     where o.state = 'paid';
+
+-- The prices at which everybody can subscribe, for the lists that show a price. The checkout decides by can_renew() of
+-- domain/renewal_decision.hpp, whose limit for Stars this repeats.
+create or replace view subscription_prices as
+    select p.product_id, r.currency, p.term from products p join prices r using (product_id)
+    where p.term in ('month', 'year') and r.amount > 0 and (r.currency <> 'XTR' or p.term = 'month' and r.amount <= 10000)
+        and exists (select from provider_accounts a where a.seller_id = p.seller_id and a.is_enabled and not a.is_test
+            and a.renewal = 'on' and r.currency = any (a.currencies));

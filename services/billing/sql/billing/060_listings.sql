@@ -31,7 +31,8 @@ create or replace view v_listed_products as
         l.missing in ('', 'payment_method') and l.is_on_sale and coalesce(l.sells_until > now(), true)
             and exists (select from products p where p.product_id = l.item_id and p.state = 'on_sale'
                 and product_id not in (select product_id from suspended_products)) as is_on_sale,
-        l.missing = '' as can_be_paid, l.missing, l.seller
+        l.missing = '' as can_be_paid, l.missing, l.seller,
+        exists (select from subscription_prices s where s.product_id = l.item_id) as can_renew
     from judged_listings l;
 
 -- Always one row. The texts are empty for a product that its seller keeps.

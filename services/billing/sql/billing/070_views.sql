@@ -8,6 +8,7 @@ create or replace view v_personal_data as
         || jsonb_strip_nulls(jsonb_build_object('source_lesson_id', source_lesson_id, 'refund_asked_at', r.requested_at,
             'refund_reason', r.reason, 'refund_answer', r.answer, 'quantity', nullif(quantity, 1),
             'returned', nullif(returned, 0), 'tracking_tag', nullif(tracking_tag, ''), 'renewal_terms', renewal_consent,
+            'saved_method', (select nullif(label, '') from saved_methods m where m.payment_id = s.payment_id),
             'subscription', s.state, 'subscription_cancelled_at', s.cancelled_at)) as data,
         case when granted_free_by is null then array(select distinct (c->>'course_id')::bigint from jsonb_array_elements(contents) c) end as courses
     from orders o left join refund_requests r using (order_id) left join subscriptions s on s.subscription_id = o.order_id
@@ -19,7 +20,8 @@ create or replace view v_personal_data as
 -- What the bot offers in a chat, and for how many Stars. A free product costs 0. The largest amount is that of
 -- domain/payment_limits.cpp.
 create or replace view v_star_offers as
-    select c.course_id, c.module_id, c.lesson_id, p.product_id, r.amount as stars
+    select c.course_id, c.module_id, c.lesson_id, p.product_id, r.amount as stars, terms_version(p.product_id),
+        exists (select from subscription_prices s where s.product_id = p.product_id and s.currency = 'XTR') as can_renew
     from products p join product_contents c using (product_id) join prices r using (product_id)
     where p.state = 'on_sale' and (p.until is null or p.until > now()) and c.item_id is null
         and p.product_id not in (select product_id from suspended_products)
@@ -46,7 +48,8 @@ create or replace view v_acceptances as
 -- What is on sale, with each price that can be paid now; a product without such a price has one row of nulls. The
 -- sign-in page says what a person is about to buy, and must not take that from its URL.
 create or replace view v_offers as
-    select p.product_id, p.title, r.currency, r.amount
+    select p.product_id, p.title, r.currency, r.amount,
+        (select s.term from subscription_prices s where s.product_id = p.product_id and s.currency = r.currency) as renewal_term
     from products p left join prices r on r.product_id = p.product_id and (r.amount = 0 or exists (select from public_accounts a
         where a.seller_id = p.seller_id and r.currency = any (a.currencies)))
     where p.state = 'on_sale' and (p.until is null or p.until > now()) and p.product_id not in (select product_id from suspended_products);
@@ -55,7 +58,7 @@ create or replace view v_offers as
 create or replace view v_star_products as
     select distinct o.course_id, o.product_id, p.title, o.stars, s.name as seller, s.contact,
         exists (select from product_contents c where c.product_id = o.product_id and c.course_id = o.course_id
-            and c.module_id is null and c.lesson_id is null and c.item_id is null) as is_whole_course
+            and c.module_id is null and c.lesson_id is null and c.item_id is null) as is_whole_course, o.can_renew
     from v_star_offers o join products p using (product_id) join sellers s using (seller_id);
 
 -- Orders for which money has come, and orders in Stars. `stars` is null for other currencies. Free tickets are left
@@ -92,8 +95,22 @@ create or replace view v_paid_orders as
         from payments p join refunds r using (payment_id) where p.order_id = o.order_id and r.decided_by <> 'billing') r
     where o.paid_at is not null and o.granted_free_by is null;
 
+-- Subscriptions that are past due because the seller's account at the provider does not know their card.
+create or replace view unknown_cards as
+    select s.subscription_id, o.seller_id, p.created_at
+    from subscriptions s join orders o on o.subscription_id = s.subscription_id and o.period = s.period + 1,
+        lateral (select detail, created_at from payments
+            where order_id = o.order_id and charged_method_token is not null order by created_at desc limit 1) p
+    where s.state = 'past_due' and p.detail = 'unknown_method';
+
+-- The paid periods that a ban or a manual lock has cut short, until the seller refunds some of their money.
+create or replace view refund_offers as
+    select o.order_id, o.subscription_id, o.seller_id, o.title, o.number, s.blocked_at
+    from subscriptions s join orders o using (subscription_id) join v_paid_orders p using (order_id)
+    where s.blocked_at is not null and s.blocked_at between o.paid_at and o.ends_at and o.state = 'paid' and p.refunded = 0;
+
 -- A seller's staff are those who hold a permission in all of the seller's courses. Nobody reports the receipts that a
--- seller issues manually as done, so they stay for three days.
+-- seller issues manually as done, so they stay for three days. So does the offer to refund a blocked subscriber.
 create or replace view v_today as
     select kind, array(select c.course_id from v_seller_courses c where c.seller_id = o.seller_id) as courses, since, path,
            currency, amount, null::text as title, null::text as time_zone, false as is_at_venue
@@ -103,6 +120,18 @@ create or replace view v_today as
           union all
           select 'refund_requests', o.seller_id, r.requested_at, '/admin/sales/orders/' || order_id, null, null
           from refund_requests r join orders o using (order_id) where r.state = 'requested' and o.state = 'paid'
+          union all
+          select 'blocked_subscribers', seller_id, blocked_at, '/admin/sales/orders/' || order_id, null, null
+          from refund_offers where blocked_at > now() - interval '3 days'
+          union all
+          select 'postponed_renewals', o.seller_id, s.held_at, '/admin/sales/subscriptions?state=postponed&seller=' || o.seller_id, null, null
+          from subscriptions s join orders o on o.order_id = s.subscription_id
+          where s.hold_reason in ('unavailable', 'course_ending', 'payment_setup') and not o.is_test
+          union all
+          select 'unknown_cards', seller_id, created_at, '/admin/sales/payment-methods?seller=' || seller_id, null, null from unknown_cards
+          union all
+          select 'unknown_payments', a.seller_id, d.found_at, '/admin/sales/payment-methods?seller=' || a.seller_id, null, null
+          from discrepancies d join provider_accounts a using (account_id) where d.settled_at is null and d.order_id is null
           union all
           select 'transfers', o.seller_id, p.created_at, '/admin/sales/orders/' || order_id, p.currency, p.amount
           from payments p join orders o using (order_id) where p.state = 'open' and p.payment_instructions <> '' and o.state = 'open'
@@ -164,11 +193,14 @@ create or replace view v_goods_sales as
 
 -- What everybody can buy now. `prices` maps each currency that can be paid to its amount in the currency's minor unit:
 -- {"RUB": 150000, "XTR": 900}. `seats_left` is null for an unlimited product. `whole_courses` are the courses that
--- the product unlocks whole, and `courses` are all of which it has a part.
+-- the product unlocks whole, and `courses` are all of which it has a part. `renewal_terms` has the currencies of a
+-- subscription, such as {"RUB": "month"}, or is null.
 create or replace view v_storefront as
     select p.product_id, p.seller_id, p.title, '/shop/' || p.product_id as path, r.prices,
         (select l.seats_left from v_seats_left l where l.product_id = p.product_id) as seats_left,
-        c.courses, c.whole_courses, p.created_at
+        c.courses, c.whole_courses, p.created_at,
+        (select jsonb_object_agg(s.currency, s.term) from subscription_prices s where s.product_id = p.product_id) as renewal_terms,
+        terms_version(p.product_id)
     from products p
     cross join lateral (select jsonb_object_agg(o.currency, o.amount) as prices from v_offers o
         where o.product_id = p.product_id and o.amount is not null) r

@@ -7,21 +7,23 @@ return md5(subscription || '/' || period)::uuid;
 -- `amount` is the price of each renewal in the currency's minor unit, and `term` is month, year or days (30 of them).
 -- `paid_until` is null if every period was refunded. `unpaid_order_id` and `grace_ends_at` are set while it is past due.
 create or replace view v_subscriptions as
-    select s.subscription_id, o.seller_id, o.product_id, o.user_id, o.email, o.title, o.term, o.currency,
+    select s.subscription_id, o.seller_id, o.product_id, o.user_id, receipt_email(o) as email, o.title, o.term, o.currency,
         (o.contents -> 0 ->> 'course_id')::bigint as course_id,
         o.full_price as amount, a.provider, p.is_test, s.state, s.renews_at, s.created_at, s.cancelled_at, s.cancel_reason,
         greatest(case when s.state <> 'cancelled' then s.paid_until end,
             (select max(e.ends_at) from orders e where e.user_id = o.user_id and e.product_id = o.product_id and e.state = 'paid'
                 and (e.subscription_id = s.subscription_id or e.paid_at <= s.cancelled_at))) as paid_until,
         case when s.state = 'past_due' then renewal_order_id(s.subscription_id, s.period + 1) end as unpaid_order_id,
-        case when s.state = 'past_due' then s.retry_at + (s.grace_days_left - 1) * interval '24 hours' end as grace_ends_at
+        case when s.state = 'past_due' then s.retry_at + (s.grace_days_left - 1) * interval '24 hours' end as grace_ends_at,
+        s.hold_reason, s.held_at, s.blocked_at is not null as is_blocked
     from subscriptions s join orders o on o.order_id = s.subscription_id
     join payments p on p.payment_id = s.payment_id join provider_accounts a using (account_id);
 
 -- The orders whose access a renewal will continue, gifts and purchases by hand included.
 create or replace view v_renewing_orders as
     select e.order_id from subscriptions s join orders o on o.order_id = s.subscription_id
-    join orders e on e.user_id = o.user_id and e.product_id = o.product_id where s.state = 'active';
+    join orders e on e.user_id = o.user_id and e.product_id = o.product_id
+    where s.state = 'active' and coalesce(s.hold_reason not in ('course_ending', 'archived'), true);
 
 -- The product's contents as an order stores them.
 create or replace function current_contents(has_product_sources uuid) returns jsonb language sql stable as $$
@@ -34,47 +36,41 @@ create or replace function have_contents_grown(newer jsonb, older jsonb) returns
     select newer <> older and not exists (select from jsonb_array_elements(older) o where not exists (
         select from jsonb_array_elements(newer) n where o.value @> n.value and o.value ? 'item_id' = n.value ? 'item_id')) $$;
 
+-- Of the purchases that continue `last`, the one that ends last.
+create or replace function last_order_of_term(last orders) returns orders language sql stable as $$
+    select e from billing.orders e where e.user_id = last.user_id and (e.order_id = last.order_id
+        or e.state = 'paid' and e.ends_at > last.ends_at and billing.is_repeat_purchase(e, last))
+    order by e.ends_at desc limit 1 $$;
+
 -- The period that follows all that the buyer has paid for, by hand or by gift, too. Months count as in
 -- billing.pay_order. A period that would be over before its grace has passed begins now instead, so nobody pays for
--- time that is gone. `last` is the subscription's latest paid order.
+-- time that is gone. A postponed one counts from its new date, but gives access from its payment on, because the access
+-- that postponed it may be withdrawn. `last` is the subscription's latest paid order.
 create or replace function next_period(last orders, out paid_until timestamptz, out begins_at timestamptz, out ends_at timestamptz,
     out billing_cycle_anchor timestamptz, out months int) language plpgsql stable as $$
 declare
     length int := case last.term when 'month' then 1 when 'year' then 12 end;
     zone text := (select time_zone from accounts.v_notification_settings where user_id = last.user_id);
-    latest billing.orders;
+    latest billing.orders := billing.last_order_of_term(last);
+    counts_from timestamptz := (select postponed_until from billing.subscriptions where subscription_id = last.subscription_id);
 begin
-    select * into latest from billing.orders e where e.user_id = last.user_id and e.state = 'paid'
-        and e.ends_at > last.ends_at and billing.is_repeat_purchase(e, last) order by e.ends_at desc limit 1;
-    if not found then
-        latest := last;
-    end if;
     paid_until := latest.ends_at;
-    begins_at := latest.ends_at;
-    billing_cycle_anchor := case when latest.months is not null then latest.billing_cycle_anchor else begins_at end;
-    months := coalesce(latest.months, 0) + length;
-    ends_at := coalesce(billing.months_later(billing_cycle_anchor, months, zone), begins_at + last.days * interval '24 hours');
+    counts_from := greatest(counts_from, paid_until);
+    if counts_from = paid_until and latest.months is not null then
+        billing_cycle_anchor := latest.billing_cycle_anchor;
+        months := latest.months + length;
+    else
+        billing_cycle_anchor := counts_from;
+        months := length;
+    end if;
+    begins_at := greatest(paid_until, least(counts_from, now()));
+    ends_at := coalesce(billing.months_later(billing_cycle_anchor, months, zone), counts_from + last.days * interval '24 hours');
     if ends_at < now() + interval '4 days' then
         begins_at := now();
         billing_cycle_anchor := now();
         months := length;
         ends_at := coalesce(billing.months_later(now(), months, zone), now() + last.days * interval '24 hours');
     end if;
-end $$;
-
--- Whether the seller no longer offers what the order holds for as long as `needed_until`.
-create or replace function have_goods_ended(o orders, needed_until timestamptz) returns boolean language plpgsql stable as $$
-begin
-    return not exists (select from billing.products where product_id = o.product_id and state = 'on_sale')
-        or billing.is_off_sale(o.product_id, o.user_id, o.currency)
-        or exists (select from jsonb_to_recordset(o.contents) as c(course_id bigint, item_id uuid)
-            where case when c.item_id is not null then not exists (select from billing.v_goods g where g.item_id = c.item_id)
-                else not exists (select from catalog.v_course_titles h where h.course_id = c.course_id)
-                    or exists (select from catalog.v_access_expiries e where e.course_id = c.course_id and e.access_until < needed_until)
-                end)
-        or not o.contents @? '$[*].item_id' and not exists (select from billing.entitlements_in(o.contents) r
-            where r.lesson_id is null or exists (select from learning.v_structure s
-                where s.course_id = r.course_id and s.lesson_id = r.lesson_id and not s.is_removed));
 end $$;
 
 -- Any order of a subscriber may move or end the subscription: a gift extends the term, a lifetime purchase replaces it.

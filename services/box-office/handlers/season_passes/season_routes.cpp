@@ -186,11 +186,11 @@ void add_season_offers_data(
     data["has_season"] =
         std::ranges::any_of(offers, [](const season_offer& s) { return s.held_until.has_value(); });
     for (const auto& s : offers)
-        data["season_passes"].push_back(
-            {{"season_id", base::to_string(s.season_id)}, {"season_title", s.title},
-                {"season_about", s.description}, {"is_year", s.term == "year"}, {"is_on_sale", s.is_on_sale},
-                {"season_price", base::format_money(price_of_season(s), tr.language())},
-                {"held_until", s.held_until ? tr.format_last_day(*s.held_until) : std::string()}});
+        data["season_passes"].push_back({{"season_id", base::to_string(s.season_id)},
+            {"season_title", s.title}, {"can_renew", s.can_renew}, {"season_about", s.description},
+            {"is_year", s.term == "year"}, {"is_on_sale", s.is_on_sale},
+            {"season_price", base::format_money(price_of_season(s), tr.language())},
+            {"held_until", s.held_until ? tr.format_last_day(*s.held_until) : std::string()}});
 }
 
 std::vector<site::inner_route> season_routes(const context& ctx)

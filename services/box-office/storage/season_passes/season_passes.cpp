@@ -51,6 +51,7 @@ constexpr db::statement select_season_offers{"tickets.season_offers", R"(
         where k.season is not null and ($2::uuid is null or s.state = 'announced' and s.ends_at > now()
             and k.ticket_type_id in (select ticket_type_id from tickets.seasons_for(s))))
     select season_id, title, description, term, currency, amount, is_on_sale,
+        exists (select from billing.v_listed_products where item_id = season_id and can_renew) as can_renew,
         case when $2 is null or admits then held_until end as held_until
     from offers where case when $2 is null then is_on_sale or held_until is not null
         when exists (select from offers where admits) then admits

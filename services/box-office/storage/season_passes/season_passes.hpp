@@ -40,9 +40,10 @@ struct season_offer
     std::int64_t amount = 0;
     bool is_on_sale = false;
     std::optional<base::time_point> held_until{}; // the visitor holds the season pass
+    bool can_renew = false;                       // it is sold as a subscription
 };
-BOOST_DESCRIBE_STRUCT(
-    season_offer, (), (season_id, title, description, term, currency, amount, is_on_sale, held_until))
+BOOST_DESCRIBE_STRUCT(season_offer, (),
+    (season_id, title, description, term, currency, amount, is_on_sale, held_until, can_renew))
 
 // The season passes that are on sale or that the person holds. With `show_id`: the season pass that admits the person
 // to this show, else those whose purchase now would. A nil `user_id` is an anonymous visitor.

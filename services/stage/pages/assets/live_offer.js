@@ -53,6 +53,7 @@ function renderCard(card, offer) {
   write('[data-regular-price]', formatPrice(offer.prices[currency], currency));
   write('[role=timer]', left < Infinity ? formatTimeLeft(left) : '');
   each('[data-discounted]', (one) => { one.hidden = !code; });
+  each('[data-renews]', (one) => { one.hidden = one.dataset.renews !== offer.renewal_terms?.[currency]; });
   each('[data-deadline]', (one) => one.remove());
   each('[data-countdown]', (one) => { one.hidden = left === Infinity; });
   write('[data-seats]', String(offer.seats_left ?? ''));
@@ -97,6 +98,7 @@ async function buyWithStars(card, offer) {
   const { pathname, searchParams } = new URL(path, window.location.href);
   const body = new URLSearchParams({
     csrf: card.dataset.csrf, once: String(Math.random()), payment_method: `stars XTR ${parts}`, from: searchParams.get('from'), code,
+    terms_version: offer.terms_version,
   });
   const purchasePath = (await window.miniApp.request(`/app${pathname}/order`, { method: 'POST', body })).headers.get('Location');
   const invoice = purchasePath && await awaitInvoice(purchasePath);
@@ -117,6 +119,7 @@ document.addEventListener('click', async (event) => {
   const button = event.target.closest('[data-offer] [data-buy]');
   const offer = button && JSON.parse(findCard().dataset.offer);
   if (!window.miniApp || !offer || !termsOf(findCard(), offer, 'XTR').parts || offer.seats_left === 0) return;
+  if (offer.renewal_terms?.XTR) return; // the product's page asks for the consent
   event.preventDefault();
   event.stopPropagation(); // the app would follow the link
   if (button.hasAttribute('aria-busy')) return;

@@ -10,7 +10,8 @@ $$;
 
 -- The card below the video, or null: {title, path, prices, seats_left}, as billing.v_storefront has them. The path
 -- ends in ?from=live-<number>. `discount` is {code, prices, until} while billing accepts the offer's promo code, else
--- null. In plpgsql, so that a batch without an offer plans nothing of billing's.
+-- null. Only a subscription has `renewal_terms`. The card itself sells only for Stars, and then has `terms_version`.
+-- In plpgsql, so that a batch without an offer plans nothing of billing's.
 create or replace function current_offer(of_show uuid) returns jsonb language plpgsql stable as $$
 declare
     shown stage.offers := (select o from stage.offers o where show_id = of_show and hidden_at is null);
@@ -26,7 +27,8 @@ begin
                     'until', to_char(k.until at time zone 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS"Z"'))
                 from billing.v_promo_codes k join billing.v_discounted_prices d using (code_id)
                 where k.code_id = shown.code_id and d.product_id = w.product_id and w.prices ? d.currency
-                group by k.code, k.until))
+                group by k.code, k.until)) || jsonb_strip_nulls(jsonb_build_object('renewal_terms', w.renewal_terms,
+            'terms_version', case when w.prices ? 'XTR' then w.terms_version end))
         from tickets.v_shows s join billing.v_seller_courses c using (course_id)
         join billing.v_storefront w on w.seller_id = c.seller_id and w.product_id = shown.product_id where s.show_id = of_show);
 end $$;

@@ -22,6 +22,8 @@ std::string_view purchase_error_text(const std::string& refusal)
         return say("You already own this.");
     if (refusal == "price_changed")
         return say("The price has changed. Open the lesson again to see it.");
+    if (refusal == "terms_changed")
+        return say("The seller has changed this offer. Open the lesson again to see it.");
     if (refusal == "sold_out")
         return say("Sold out");
     if (refusal == "held_too_long")
@@ -78,10 +80,12 @@ std::string format_seats_left(const update_context& t, std::optional<int> left)
                                : t.tr.plural(say("{n} seat left"), say("{n} seats left"), *left));
 }
 
-std::string buy_label(const update_context& t, std::int64_t stars)
+std::string buy_label(const update_context& t, std::int64_t stars, bool renews)
 {
-    return t.tr.text(
-        stars == 0 ? say("Get it for free") : say("Buy for {stars} ⭐"), {{"stars", std::to_string(stars)}});
+    return t.tr.text(stars == 0 ? say("Get it for free")
+                     : renews   ? say("Subscribe: ⭐ {stars} every 30 days")
+                                : say("Buy for {stars} ⭐"),
+        {{"stars", std::to_string(stars)}});
 }
 
 } // namespace
@@ -90,11 +94,13 @@ std::vector<offered_product> list_star_products(db::transaction& tx, const updat
 {
     std::vector<offered_product> out;
     for (const auto& p : read_star_products(tx)) {
-        const auto price = p.stars == 0 ? t.tr.text(say("Free")) : std::to_string(p.stars) + " ⭐";
+        auto price = p.stars == 0 ? t.tr.text(say("Free")) : std::to_string(p.stars) + " ⭐";
+        if (p.can_renew)
+            price = t.tr.text(say("{amount} every 30 days"), {{"amount", price}});
         out.push_back({.course_id = p.course_id,
             .html = title_html(p.title) + " · " + price + format_seats_left(t, p.seats_left),
             .label = "🛒 " + truncate_text(p.title, 36) + " · " + price,
-            .short_label = buy_label(t, p.stars),
+            .short_label = buy_label(t, p.stars, p.can_renew),
             .path = "/shop/" + base::to_string(p.product_id)});
     }
     return out;
@@ -112,13 +118,18 @@ async::task<void> add_buy_with_stars_button(
     if (!offer)
         co_return;
     const auto stars = std::to_string(offer->stars);
-    const auto label = buy_label(t, offer->stars) + format_seats_left(t, offer->seats_left);
+    const auto label = buy_label(t, offer->stars, offer->can_renew) + format_seats_left(t, offer->seats_left);
     const bool opens_page =
         is_unlinked || (offer->seats_left == 0 && ctx.has_mini_app); // has the waiting list
-    const auto buy_it =
-        opens_page
-            ? mini_app_button(ctx, "/shop/" + base::to_string(offer->product_id), label, t.update.is_group)
-            : callback_button(label, "buy_" + encode_short_uuid(offer->product_id) + "_" + stars);
+    const auto data =
+        "buy_" + encode_short_uuid(offer->product_id) + "_" + stars + "_" + offer->terms_version;
+    if (offer->can_renew && !opens_page)
+        card.rows.insert(card.rows.begin(),
+            std::vector<button>{
+                callback_button(t.tr.text(say("One month for {price}"), {{"price", stars + " ⭐"}}), data)});
+    const auto buy_it = opens_page ? mini_app_button(ctx, "/shop/" + base::to_string(offer->product_id),
+                                         label, t.update.is_group)
+                                   : callback_button(label, offer->can_renew ? data + "_renews" : data);
     card.rows.insert(card.rows.begin(), std::vector<button>{buy_it});
 }
 
@@ -137,9 +148,12 @@ async::task<response> handle_buy_button(bot_context& ctx, const update_context& 
     call.path = "/v1/me/purchases";
     call.body = {{"product_id", base::to_string(*product_id)}, {"payment_method", "stars"},
         {"currency", "XTR"}, {"amount", std::to_string(stars)}};
-    const bool renews = pressed.string_at(3) == "renews";
+    const bool renews = t.update.data.ends_with("_renews");
     if (renews)
-        call.body["renews"] = true;
+        call.body.update({{"renews", true}, {"term", "month"}});
+    if (const std::string version(pressed.string_at(3));
+        !version.empty() && version != "renews") // older buttons have none
+        call.body["terms_version"] = version;
     call.actor_id = t.account->user_id;
     call.key = t.idempotency_key();
     const auto api_response = co_await ctx.gateway.call(std::move(call));

@@ -9,7 +9,7 @@ namespace coursegate::telegram_bot {
 
 // purchase.cpp: an invoice in Stars
 async::task<response> handle_buy_button(
-    bot_context& ctx, const update_context& t); // button "buy_<product>_<stars>[_renews]"
+    bot_context& ctx, const update_context& t); // button "buy_<product>_<stars>_<terms version>[_renews]"
 // Adds the button "Buy for 250 ⭐" to the card of a lesson that a purchase unlocks.
 async::task<void> add_buy_with_stars_button(
     bot_context& ctx, const update_context& t, const lesson_card& c, message& card);

@@ -26,6 +26,8 @@ std::string cancellation_data(const base::uuid& subscription_id)
 std::string subscription_status_html(const update_context& t, const buyer_subscription& s)
 {
     const auto amount = base::format_money(s.amount, t.tr.language());
+    if (s.is_on_hold)
+        return translate_html(t.tr, say("Renewal is on hold."));
     if (s.grace_ends_at)
         return translate_html(t.tr,
             say("Your payment of {amount} did not go through. Pay by {when} to keep your access."),
@@ -61,11 +63,12 @@ message cancellation_question(const update_context& t, const buyer_subscription&
 {
     message out{translate_html(
         t.tr, say("Cancel your subscription to “{title}”?"), {{"title", truncate_text(s.title, 100)}})};
-    out.html +=
-        "\n" + (s.paid_until > t.tr.now()
-                       ? translate_html(t.tr, say("If you cancel, you keep your access until {ends}."),
-                             {{"ends", t.tr.format_last_day(*s.paid_until)}})
-                       : translate_html(t.tr, say("If you cancel, your access ends now.")));
+    if (!s.is_blocked)
+        out.html +=
+            "\n" + (s.paid_until > t.tr.now()
+                           ? translate_html(t.tr, say("If you cancel, you keep your access until {ends}."),
+                                 {{"ends", t.tr.format_last_day(*s.paid_until)}})
+                           : translate_html(t.tr, say("If you cancel, your access ends now.")));
     out.rows.push_back({callback_button(
         t.tr.text(say("Cancel subscription")), cancellation_data(s.subscription_id) + "_yes")});
     out.rows.push_back({callback_button(t.tr.text(say("Keep subscription")), "renewal")});

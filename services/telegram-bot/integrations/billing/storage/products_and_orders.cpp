@@ -4,14 +4,15 @@
 
 namespace coursegate::telegram_bot {
 
-BOOST_DESCRIBE_STRUCT(star_product, (), (course_id, product_id, title, stars, seller, contact, seats_left))
+BOOST_DESCRIBE_STRUCT(
+    star_product, (), (course_id, product_id, title, stars, seller, contact, seats_left, can_renew))
 BOOST_DESCRIBE_STRUCT(
     support_order, (), (order_id, number, title, state, created_at, stars, seller, contact, is_own, language))
 
 namespace {
 
 constexpr db::statement select_star_products{"telegram.star_products", R"(
-    select course_id, product_id, title, stars, seller, contact,
+    select course_id, product_id, title, stars, seller, contact, can_renew,
       (select seats_left from billing.v_seats_left l where l.product_id = p.product_id) from billing.v_star_products p
     order by course_id, is_whole_course desc, stars, product_id)"};
 

@@ -21,6 +21,7 @@ struct star_product
     std::string seller;
     std::string contact;             // the seller's; may be empty
     std::optional<int> seats_left{}; // nullopt: unlimited
+    bool can_renew = false;
 };
 
 // By course; whole courses first, then the cheapest.

@@ -17,7 +17,8 @@ constexpr db::statement select_payable{"telegram.find_payable", R"(
     left join accounts.v_students buyer on buyer.user_id = o.user_id)"};
 
 constexpr db::statement select_offer{"telegram.find_star_offer", R"(
-    select * from (select product_id, stars, (select seats_left from billing.v_seats_left l where l.product_id = o.product_id)
+    select * from (select product_id, stars, can_renew, terms_version,
+        (select seats_left from billing.v_seats_left l where l.product_id = o.product_id)
       from billing.v_star_offers o where course_id = $1 and coalesce(module_id = $2, lesson_id = $3, true)) offers
     order by seats_left is not distinct from 0, stars limit 1)"};
 
@@ -60,7 +61,8 @@ std::optional<star_offer> find_star_offer(db::transaction& tx, const lesson_ref&
     if (rows.empty())
         return std::nullopt;
     return star_offer{db::get<base::uuid>(rows[0], "product_id"), db::get<std::int64_t>(rows[0], "stars"),
-        db::get_optional<int>(rows[0], "seats_left")};
+        db::get_optional<int>(rows[0], "seats_left"), db::get<bool>(rows[0], "can_renew"),
+        db::get<std::string>(rows[0], "terms_version")};
 }
 
 bool has_invoice(db::transaction& tx, const base::uuid& payment_id)

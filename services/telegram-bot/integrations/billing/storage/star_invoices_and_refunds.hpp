@@ -28,6 +28,8 @@ struct star_offer
     base::uuid product_id{};
     std::int64_t stars = 0;
     std::optional<int> seats_left{}; // nullopt: unlimited
+    bool can_renew = false;
+    std::string terms_version{};
 };
 struct lesson_ref
 {

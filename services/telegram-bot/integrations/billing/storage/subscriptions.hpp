@@ -21,6 +21,8 @@ struct buyer_subscription
     std::optional<base::time_point> paid_until{};
     std::optional<base::uuid> unpaid_order_id{};     // set while a failed payment is in its grace period
     std::optional<base::time_point> grace_ends_at{}; // likewise
+    bool is_on_hold = false;
+    bool is_blocked = false; // by a ban or a manual lock
 };
 
 // Those that are not cancelled, the next renewal first.

@@ -1,0 +1,58 @@
+#include "domain/period_usability.hpp"
+
+#include "coursegate/base/enum_names.hpp"
+
+#include <algorithm>
+
+namespace coursegate::billing {
+namespace {
+
+constexpr base::enum_names<hold_reason, 6> hold_reasons{
+    {{{hold_reason::covered, "covered"}, {hold_reason::blocked, "blocked"},
+        {hold_reason::unavailable, "unavailable"}, {hold_reason::course_ending, "course_ending"},
+        {hold_reason::archived, "archived"}, {hold_reason::payment_setup, "payment_setup"}}}};
+
+std::optional<hold_reason> hold_of_part(const period_part& p)
+{
+    if (p.is_archived)
+        return hold_reason::archived;
+    if (p.is_blocked)
+        return hold_reason::blocked;
+    if (p.is_course_ending)
+        return hold_reason::course_ending;
+    if (p.is_unavailable)
+        return hold_reason::unavailable;
+    if (p.is_replaced || p.is_covered_indefinitely)
+        return hold_reason::covered;
+    return std::nullopt;
+}
+
+} // namespace
+
+std::string_view to_string(hold_reason r)
+{
+    return hold_reasons.name_of(r);
+}
+
+hold_reason parse_hold_reason(std::string_view word)
+{
+    return hold_reasons.find(word).value();
+}
+
+period_usability judge_period(const std::vector<period_part>& parts)
+{
+    std::vector<hold_reason> holds;
+    std::vector<base::time_point> starts;
+    for (const auto& p : parts)
+        if (const auto hold = hold_of_part(p))
+            holds.push_back(*hold);
+        else
+            starts.push_back(p.covered_until.value_or(base::time_point{}));
+    if (!starts.empty())
+        return {.usable_from = std::ranges::min(starts)};
+    if (holds.empty())
+        return {.hold = hold_reason::unavailable};
+    return {std::ranges::all_of(parts, &period_part::is_replaced), std::ranges::min(holds)};
+}
+
+} // namespace coursegate::billing

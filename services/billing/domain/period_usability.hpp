@@ -1,0 +1,45 @@
+// Whether the next period of a subscription gives its buyer anything. It does if any of its parts does.
+#pragma once
+
+#include "coursegate/base/clock.hpp"
+
+#include <optional>
+#include <string_view>
+#include <vector>
+
+namespace coursegate::billing {
+
+// Why a charge is postponed. Of the reasons of a bundle's parts, the first in this order is named.
+enum class hold_reason
+{
+    covered,       // the buyer has the same from another source for now
+    blocked,       // staff have banned the buyer, or locked all the videos
+    unavailable,   // the course is paused, or the goods are gone or cannot be delivered
+    course_ending, // access to the course ends within the period
+    archived,      // the only reason that ends the subscription: the seller has confirmed that
+    payment_setup, // the seller's keys are for another mode
+};
+std::string_view to_string(hold_reason r);
+hold_reason parse_hold_reason(std::string_view word); // throws std::bad_optional_access
+
+// A course, module, lesson or item.
+struct period_part
+{
+    bool is_replaced = false; // owned for life, or in a larger or newer subscription
+    bool is_archived = false;
+    bool is_blocked = false;
+    bool is_unavailable = false;
+    bool is_course_ending = false;
+    bool is_covered_indefinitely = false;            // by access that the buyer may still lose
+    std::optional<base::time_point> covered_until{}; // by temporary access
+};
+
+struct period_usability
+{
+    bool is_replaced = false;
+    std::optional<hold_reason> hold{};
+    base::time_point usable_from{}; // if there is no hold: when temporary access to the first part ends
+};
+period_usability judge_period(const std::vector<period_part>& parts);
+
+} // namespace coursegate::billing
